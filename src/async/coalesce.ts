@@ -1,7 +1,7 @@
 // Callers who ask for the same thing at the same time share one flight. Its result is not kept: this is no cache. Who joins a
 // flight may get what was true before the call, so nothing that must be linearizable goes this way.
 
-import { orAborted } from './abort.ts';
+import { notNeeded, orAborted } from './abort.ts';
 
 interface Flight<T> {
   readonly result: Promise<T>;
@@ -39,6 +39,6 @@ export class Coalesce<Key, T> {
   /** The flight has landed, or nobody is on it any more: the next caller starts a new one. */
   #end(key: Key, flight: Flight<T>): void {
     if (this.#flights.get(key) === flight) this.#flights.delete(key);
-    flight.controller.abort();
+    flight.controller.abort(notNeeded);
   }
 }

@@ -586,6 +586,9 @@ export const limits = {
   chunksInFlightDefault: 4,
   /** Up to so many changed chunks of one file travel each by itself, more of them in packs. */
   chunksSentSingly: 8,
+  /** A mount sends up to so many bytes without a touch, and under a stamp that it read up to so long ago. */
+  untouchedBytesMax: 256 * KiB,
+  stampRecentMs: 1 * second,
   /** So many times more small chunks than large ones are on their way at once. */
   fineWindowFactor: 8,
   /** Files that are changed in place have chunks of this size at least, and so many in place of one of the usual size. */
@@ -745,7 +748,7 @@ export const limits = {
   mountRequestBytesMax: 1 * MiB,
   /** Requests that the kernel sends without waiting for earlier ones; then its readers and writers wait. */
   mountBackgroundMax: 64,
-  /** Requests read from the kernel at once. Each such read holds a thread of libuv's. */
+  /** Threads that wait for the kernel's requests where the event loop cannot. */
   mountReceivers: 2,
   /** Names and attributes are believed by the kernel so long; changes of others end that sooner, as far as they are heard of. */
   mountCacheMsDefault: 30 * second,
@@ -818,6 +821,13 @@ export const limits = {
   mountDraftBytesMax: 128 * MiB,
   /** Of a file that is longer only the parts that change are fetched and sent. */
   mountHeldEditBytesMax: 64 * KiB,
+  /** Except for its first versions while its bytes are in memory. They are counted for so many files; the oldest is forgotten first. */
+  mountWholeStoresMax: 3,
+  mountWholeStoresKept: 4096,
+  /** Memory for files that were written or opened lately; the one that was unused longest goes. */
+  mountRecentBytesMax: 64 * MiB,
+  /** The manifest of an unchanged file serves further opens for so long: the leader may move its bytes. */
+  mountManifestMs: 5 * second,
   /** Names that are remembered; then everything is forgotten that the trackers can be asked for. */
   mountKnownNamesMax: 200_000,
   /** A directory with more entries is not read as a whole to be remembered. */

@@ -1,9 +1,10 @@
 // Port: trees that a client changes alone. It answers its programs from its own memory and tells the trackers soon afterwards; whoever else looks there
 // makes the trackers recall the lease first, and then sees everything.
 
-import type { Ino, LogIndex } from '../base/ids.ts';
+import type { ContentId, Ino, LogIndex } from '../base/ids.ts';
 import type { DoneBefore } from '../model/tree-lease.ts';
 import type { FileContent, GroupedOperation, OperationId } from '../model/operation.ts';
+import type { Shortcuts } from './write/shortcuts.ts';
 
 export interface TreeLeases {
   /**
@@ -49,12 +50,19 @@ export interface HeldTree {
 export interface SmallFile {
   /** Where it will be, by no symbolic link: its directory says in which class it is stored, or the nearest one that the trackers know. */
   readonly path: string;
+  /** A directory above it that gives files the same class. Files that name the same one cost one question. */
+  readonly classDirectory?: string;
   /** At most one chunk (4 MiB). They must not change before the answer. */
   readonly bytes: Uint8Array;
 }
 
 /** Bytes of new files that are durable before any name leads to them. */
 export interface ContentStore {
-  /** One content a file, in their order; those of one class share chunks. Each has to be published within a few minutes, or stored again (`reupload`). */
-  storeSmall(files: readonly SmallFile[], signal: AbortSignal): Promise<readonly FileContent[]>;
+  /**
+   * One content a file, in their order; those of one class share chunks. Each has to be published within a few minutes.
+   * After `reupload` the caller stores them again, without shortcuts.
+   */
+  storeSmall(files: readonly SmallFile[], signal: AbortSignal, shortcuts?: Shortcuts): Promise<readonly FileContent[]>;
+  /** The content id that a small file with these bytes gets. Nothing is sent. */
+  idOf(bytes: Uint8Array): Promise<ContentId>;
 }

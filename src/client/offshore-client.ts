@@ -183,7 +183,7 @@ class OffshoreClient implements RemoteFiles {
       },
     };
     const contents = new ClusterContents({ context: this.#uploads, classes: new HeldFileClass({ trackers: this.#trackers, clock }) });
-    this.contents = { storeSmall: (files, outer) => this.#while(outer, (signal) => contents.storeSmall(files, signal)) };
+    this.contents = { storeSmall: (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts)), idOf: (bytes) => contents.idOf(bytes) };
   }
 
   async stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo> {

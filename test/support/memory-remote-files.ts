@@ -87,6 +87,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
     level: () => this.level,
   });
   readonly contents: ContentStore = {
+    idOf: async (bytes) => contentIdOfBody(bytes),
     storeSmall: async (files, signal) => {
       throwIfAborted(signal);
       return files.map(({ path, bytes }) => {

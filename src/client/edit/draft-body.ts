@@ -4,6 +4,7 @@
 import { limits } from '../../base/limits.ts';
 import type { Expect } from '../../model/operation.ts';
 import { slicesOfRange, type ByteSpan } from '../core/chunk-plan.ts';
+import { allShortcuts } from '../write/shortcuts.ts';
 import { EditedChunks, type NumberedChunk } from './edited-chunks.ts';
 import type { EditContext, FileBase } from './file-base.ts';
 import { RecentChunks } from './recent-chunks.ts';
@@ -115,7 +116,7 @@ export class DraftBody {
   }
 
   async chunks(): Promise<EditedChunks> {
-    return (this.#chunks ??= await EditedChunks.begin(this.path, this.#base, this.#deps.context, this.#deps.signal));
+    return (this.#chunks ??= await EditedChunks.begin(this.path, this.#base, this.#deps.context, this.#deps.signal, allShortcuts));
   }
 
   /** Is to take the place of another version, of which it has nothing. */

@@ -8,6 +8,7 @@ import { chunkCount, isZero } from '../core/chunk-plan.ts';
 import { type Reach, weakest } from '../core/reach.ts';
 import type { EditContext, FileBase } from './file-base.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
+import { noShortcuts, type Shortcuts, skipsTouch } from '../write/shortcuts.ts';
 import { makeDurable } from '../write/small-contents.ts';
 import { TouchQueue } from '../write/touch-queue.ts';
 import { sendChunk, storeChunk } from '../write/store-chunk.ts';
@@ -28,6 +29,7 @@ export class EditedChunks {
   readonly #path: string;
   #base: FileBase;
   readonly #context: EditContext;
+  readonly #shortcuts: Shortcuts;
   readonly #touches: TouchQueue;
   readonly #written = new Map<number, ManifestEntry>();
   readonly #stored: Extract<ManifestEntry, { kind: 'chunk' }>[] = [];
@@ -36,7 +38,8 @@ export class EditedChunks {
   /** What had to travel. */
   bytesSent = 0;
 
-  private constructor(path: string, base: FileBase, grant: WriteGrant, context: EditContext) {
+  private constructor(path: string, base: FileBase, grant: WriteGrant, context: EditContext, shortcuts: Shortcuts) {
+    this.#shortcuts = shortcuts;
     this.#path = path;
     this.#base = base;
     this.#grant = grant;
@@ -44,8 +47,20 @@ export class EditedChunks {
     this.#touches = new TouchQueue({ writer: context.writer, grant: () => this.#grant });
   }
 
-  static async begin(path: string, base: FileBase, context: EditContext, signal: AbortSignal): Promise<EditedChunks> {
-    return new EditedChunks(path, base, await context.layouts.grant(base.storageClass, signal), context);
+  static async begin(
+    path: string,
+    base: FileBase,
+    context: EditContext,
+    signal: AbortSignal,
+    shortcuts = noShortcuts,
+  ): Promise<EditedChunks> {
+    return new EditedChunks(
+      path,
+      base,
+      await context.layouts.grant(base.storageClass, signal, shortcuts.stamp),
+      context,
+      shortcuts,
+    );
   }
 
   get grant(): WriteGrant {
@@ -67,8 +82,21 @@ export class EditedChunks {
   }
 
   /** Everything that the chunk has from now on. */
-  async put(number: number, bytes: Uint8Array, signal: AbortSignal): Promise<ManifestEntry> {
-    const { entry, reach, bytesSent } = await storeChunk(bytes, { touches: this.#touches, grant: () => this.#grant }, this.#context, signal);
+  put(number: number, bytes: Uint8Array, signal: AbortSignal): Promise<ManifestEntry> {
+    return this.#put({ number, bytes }, this.#touches, signal);
+  }
+
+  async #put(
+    { number, bytes }: NumberedChunk,
+    touches: TouchQueue | undefined,
+    signal: AbortSignal,
+  ): Promise<ManifestEntry> {
+    const { entry, reach, bytesSent } = await storeChunk(
+      bytes,
+      { touches, grant: () => this.#grant },
+      this.#context,
+      signal,
+    );
     this.#note(number, entry, reach, bytesSent);
     return entry;
   }
@@ -76,16 +104,26 @@ export class EditedChunks {
   /** The same for several: one by one while they are few, which is quicker, and in packs when there are many. */
   async putAll(chunks: readonly NumberedChunk[], signal: AbortSignal): Promise<void> {
     if (chunks.length <= limits.chunksSentSingly) {
-      await Promise.all(chunks.map(({ number, bytes }) => this.put(number, bytes, signal)));
+      const touches = skipsTouch(chunks, this.#shortcuts) ? undefined : this.#touches;
+      await Promise.all(chunks.map((chunk) => this.#put(chunk, touches, signal)));
       return;
     }
-    const named = await Promise.all(chunks.map(async ({ number, bytes }) => ({ number, bytes, chunk: isZero(bytes) ? undefined : await this.#context.hasher.name(bytes) })));
-    const packed = new Map(named.flatMap(({ chunk, bytes }) => (chunk === undefined ? [] : [[chunk, { chunk, bytes }] as const])));
-    const states = await makeDurable(packed, this.#grant, this.#context, signal);
+    const named = await Promise.all(
+      chunks.map(async ({ number, bytes }) => ({
+        number,
+        bytes,
+        chunk: isZero(bytes) ? undefined : await this.#context.hasher.name(bytes),
+      })),
+    );
+    const packed = new Map(
+      named.flatMap(({ chunk, bytes }) => (chunk === undefined ? [] : [[chunk, { chunk, bytes }] as const])),
+    );
+    const states = await makeDurable(packed, this.#grant, this.#context, signal, this.#shortcuts);
     for (const { number, bytes, chunk } of named) {
       const state = chunk === undefined ? undefined : mustExist(states.get(chunk), 'every chunk has a state');
       if (state !== undefined && 'error' in state) throw state.error;
-      const entry: ManifestEntry = chunk === undefined ? { kind: 'hole', bytes: bytes.length } : { kind: 'chunk', chunk, bytes: bytes.length };
+      const entry: ManifestEntry =
+        chunk === undefined ? { kind: 'hole', bytes: bytes.length } : { kind: 'chunk', chunk, bytes: bytes.length };
       this.#note(number, entry, state?.reach, state === undefined || state.shared ? 0 : bytes.length);
     }
   }
@@ -96,7 +134,10 @@ export class EditedChunks {
     if (entry === undefined) return this.#base.chunk(number, length, signal);
     const bytes = new Uint8Array(length);
     if (entry.kind === 'hole') return bytes;
-    const stored = await this.#context.reader.read({ path: this.#path, storageClass: this.#base.storageClass, chunk: entry.chunk, bytes: entry.bytes }, signal);
+    const stored = await this.#context.reader.read(
+      { path: this.#path, storageClass: this.#base.storageClass, chunk: entry.chunk, bytes: entry.bytes },
+      signal,
+    );
     bytes.set(stored.subarray(0, length));
     return bytes;
   }
@@ -117,13 +158,24 @@ export class EditedChunks {
     for (let number = 0; number < chunkCount(fileBytes, chunkBytes); number += 1) {
       const length = lengthOf(number);
       const written = this.#written.get(number);
-      const kept = written === undefined ? this.#base.kept(number, length) : written.bytes === length ? written : undefined;
+      const kept =
+        written === undefined ? this.#base.kept(number, length) : written.bytes === length ? written : undefined;
       if (kept === undefined) missing.push(number);
       else entries[number] = kept;
     }
-    await forEachLimit(inBatches(missing, this.chunksAtOnce), limits.chunksInFlightDefault, async (numbers, inner) => {
-      await this.putAll(await Promise.all(numbers.map(async (number) => ({ number, bytes: await this.chunk(number, lengthOf(number), inner) }))), inner);
-    }, signal);
+    await forEachLimit(
+      inBatches(missing, this.chunksAtOnce),
+      limits.chunksInFlightDefault,
+      async (numbers, inner) => {
+        await this.putAll(
+          await Promise.all(
+            numbers.map(async (number) => ({ number, bytes: await this.chunk(number, lengthOf(number), inner) })),
+          ),
+          inner,
+        );
+      },
+      signal,
+    );
     for (const number of missing) entries[number] = mustExist(this.#written.get(number), 'what was missing is stored');
     return entries;
   }
@@ -139,11 +191,19 @@ export class EditedChunks {
     this.#grant = await layouts.grant(this.#base.storageClass, signal);
     for (const stored of inBatches(this.#stored, limits.touchChunksMax)) {
       const held = await writer.touch(stored, this.#grant, signal);
-      await forEachLimit(stored, limits.chunksInFlightDefault, async (entry, inner) => {
-        if (writer.judge(entry, held.get(entry.chunk) ?? new Set(), this.#grant).enough) return;
-        const bytes = await reader.read({ path: this.#path, storageClass: this.#base.storageClass, chunk: entry.chunk, bytes: entry.bytes }, inner);
-        await sendChunk({ chunk: entry.chunk, bytes }, this.#grant, this.#context, inner);
-      }, signal);
+      await forEachLimit(
+        stored,
+        limits.chunksInFlightDefault,
+        async (entry, inner) => {
+          if (writer.judge(entry, held.get(entry.chunk) ?? new Set(), this.#grant).enough) return;
+          const bytes = await reader.read(
+            { path: this.#path, storageClass: this.#base.storageClass, chunk: entry.chunk, bytes: entry.bytes },
+            inner,
+          );
+          await sendChunk({ chunk: entry.chunk, bytes }, this.#grant, this.#context, inner);
+        },
+        signal,
+      );
     }
   }
 

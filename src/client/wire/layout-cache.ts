@@ -24,6 +24,9 @@ export interface WriteGrant {
   readonly stamp: LogIndex;
 }
 
+/** `recent`: the stamp of the last grant does, if that was a moment ago. It saves a request, and risks `reupload`. */
+export type StampAge = 'fresh' | 'recent';
+
 export class LayoutCache {
   readonly #timeoutMs: number;
   readonly #trackers: TrackerClient;
@@ -31,12 +34,21 @@ export class LayoutCache {
   readonly #clock: Clock;
   readonly #rng: Rng;
   readonly #reads = new Coalesce<string, { readonly layout: Layout; readonly index: LogIndex }>();
+  readonly #lastGrants = new Map<string, { readonly grant: WriteGrant; readonly untilMs: number }>();
   #layout: Layout | undefined;
   #level = 1;
   /** Of many files only the first one waits for a seeder. */
   #seederlessSinceMs: number | undefined;
 
-  constructor(options: { readonly timeoutMs: number }, deps: { readonly trackers: TrackerClient; readonly identity: ClusterIdentity; readonly clock: Clock; readonly rng: Rng }) {
+  constructor(
+    options: { readonly timeoutMs: number },
+    deps: {
+      readonly trackers: TrackerClient;
+      readonly identity: ClusterIdentity;
+      readonly clock: Clock;
+      readonly rng: Rng;
+    },
+  ) {
     this.#timeoutMs = options.timeoutMs;
     this.#trackers = deps.trackers;
     this.#identity = deps.identity;
@@ -69,18 +81,37 @@ export class LayoutCache {
   }
 
   /** A linearizable read, and with it a stamp; waits until the class has lists with seeders in them (`too-few-copies` otherwise, `no-seeder` soon when there is none at all). */
-  async grant(storageClass: string, signal: AbortSignal): Promise<WriteGrant> {
+  async grant(storageClass: string, signal: AbortSignal, stamp: StampAge = 'fresh'): Promise<WriteGrant> {
+    const nowMs = this.#clock.monotonicMs();
+    const last = this.#lastGrants.get(storageClass);
+    if (stamp === 'recent' && last !== undefined && nowMs < last.untilMs) return last.grant;
+    const grant = await this.#readGrant(storageClass, signal);
+    this.#lastGrants.set(storageClass, { grant, untilMs: nowMs + limits.stampRecentMs });
+    return grant;
+  }
+
+  async #readGrant(storageClass: string, signal: AbortSignal): Promise<WriteGrant> {
     const parsed = parseStorageClass(storageClass);
     if (parsed === undefined) throw new OffshoreError('bad-answer', { storageClass });
     const code = classCode(parsed);
     await this.#awaitFirstSeeder(signal);
-    const options = { attemptsMax: limits.trackerAttemptsMax, deadlineMs: this.#timeoutMs, backoff: { baseMs: 50, capMs: 1000 } };
-    return retry(async (attempt) => {
-      const { layout, index } = await this.#readOpen(storageClass, code, attempt.signal);
-      const lists = layout.classes.find((each) => each.classCode === code);
-      if (lists === undefined || lists.partitions.some((each) => each.now.length === 0)) throw new OffshoreError('too-few-copies', { storageClass });
-      return { storageClass, classCode: code, stamp: index };
-    }, options, { clock: this.#clock, rng: this.#rng }, signal);
+    const options = {
+      attemptsMax: limits.trackerAttemptsMax,
+      deadlineMs: this.#timeoutMs,
+      backoff: { baseMs: 50, capMs: 1000 },
+    };
+    return retry(
+      async (attempt) => {
+        const { layout, index } = await this.#readOpen(storageClass, code, attempt.signal);
+        const lists = layout.classes.find((each) => each.classCode === code);
+        if (lists === undefined || lists.partitions.some((each) => each.now.length === 0))
+          throw new OffshoreError('too-few-copies', { storageClass });
+        return { storageClass, classCode: code, stamp: index };
+      },
+      options,
+      { clock: this.#clock, rng: this.#rng },
+      signal,
+    );
   }
 
   /** A cluster that has just begun gets a moment for its seeders to join. */
@@ -95,7 +126,11 @@ export class LayoutCache {
   }
 
   /** The layout once the class has its first lists. */
-  async #readOpen(storageClass: string, code: ClassCode, signal: AbortSignal): Promise<{ readonly layout: Layout; readonly index: LogIndex }> {
+  async #readOpen(
+    storageClass: string,
+    code: ClassCode,
+    signal: AbortSignal,
+  ): Promise<{ readonly layout: Layout; readonly index: LogIndex }> {
     const read = await this.#read(undefined, signal);
     if (read.layout.classes.some((each) => each.classCode === code)) return read;
     try {
@@ -109,9 +144,17 @@ export class LayoutCache {
     return this.#read(undefined, signal);
   }
 
-  #read(storageClass: string | undefined, signal: AbortSignal): Promise<{ readonly layout: Layout; readonly index: LogIndex }> {
+  #read(
+    storageClass: string | undefined,
+    signal: AbortSignal,
+  ): Promise<{ readonly layout: Layout; readonly index: LogIndex }> {
     return this.#reads.run(storageClass ?? '', signal, async (inner) => {
-      const answer = await this.#trackers.read('layout', { known: this.#layout?.version, class: storageClass }, layoutAnswer, inner);
+      const answer = await this.#trackers.read(
+        'layout',
+        { known: this.#layout?.version, class: storageClass },
+        layoutAnswer,
+        inner,
+      );
       this.#identity.learn(answer.cluster, 'layout');
       this.#level = Math.max(this.#level, answer.level ?? 1);
       return { layout: this.#adopt(answer.layout), index: answer.index };

@@ -5,6 +5,7 @@ import type { FileContent, Operation, Outcome } from '../../model/operation.ts';
 import { refused } from '../../../test/contract/file-outcomes.ts';
 import { type FakeWorld, fakeWorld, patternBytes, readAll } from '../../../test/support/fake-client.ts';
 import type { SmallFile } from '../held-tree.ts';
+import { allShortcuts } from './shortcuts.ts';
 
 const pack = 'POST /v1/chunks/pack';
 
@@ -125,6 +126,31 @@ test('a file that is too long, and seeders that are too few, are refused', async
   const error: unknown = await store(world, filesOf([10, 1500])).catch((failure: unknown) => failure);
   assert.ok(error instanceof Error);
   assert.is((await store(world, filesOf([10])))[0]?.kind, 'inline');
+});
+
+test('with shortcuts a small file costs one request, and a large one is still asked for first', async () => {
+  const world = fakeWorld({ chunkBytes: 512 * KiB });
+  const counts = () => ['GET /v1/layout', 'POST /v1/chunks/touch', pack].map((each) => world.cluster.count(each));
+  const requestsFor = async (bytes: number) => {
+    const before = counts();
+    await world.drive(world.files.contents.storeSmall(filesOf([bytes]), world.signal, allShortcuts));
+    return counts().map((count, at) => count - (before[at] ?? 0));
+  };
+  await requestsFor(4000);
+  assert.equal(await requestsFor(5000), [0, 0, 1]);
+  await world.clock.advance(limits.stampRecentMs);
+  assert.equal(await requestsFor(limits.untouchedBytesMax + 1), [1, 3, 1]);
+});
+
+test('the content id of bytes is the one that they get when they are published', async () => {
+  const world = fakeWorld({ chunkBytes: 256 * KiB });
+  const zeros = [100, 9000].map((bytes) => ({ path: `/t/zeros-${bytes}`, bytes: new Uint8Array(bytes) }));
+  const files = [...filesOf([0, 10, 1024, 1025, 70_000]), ...zeros];
+  const outcomes = await publish(world, files, await store(world, files));
+  assert.equal(
+    await Promise.all(files.map(({ bytes }) => world.files.contents.idOf(bytes))),
+    outcomes.map((outcome) => outcome.ok && outcome.contentId),
+  );
 });
 
 test.run();

@@ -3,13 +3,16 @@
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
+import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { FileContent } from '../../model/operation.ts';
 import { planPacks } from '../core/pack-plan.ts';
 import type { ContentStore, SmallFile } from '../held-tree.ts';
 import { BudgetShare } from './budget-share.ts';
 import type { HeldFileClass } from './held-file-class.ts';
+import { noShortcuts, type Shortcuts } from './shortcuts.ts';
 import { type NamedBytes, nameBytes, storeContents } from './small-contents.ts';
+import { contentOfBytes } from './source-content.ts';
 import type { UploadContext } from './upload-context.ts';
 
 const groupBounds = { bytes: limits.treeGroupBytesMax, chunks: limits.treeGroupFilesMax } as const;
@@ -23,7 +26,11 @@ export class ClusterContents implements ContentStore {
     this.#classes = deps.classes;
   }
 
-  async storeSmall(files: readonly SmallFile[], signal: AbortSignal): Promise<readonly FileContent[]> {
+  async storeSmall(
+    files: readonly SmallFile[],
+    signal: AbortSignal,
+    shortcuts = noShortcuts,
+  ): Promise<readonly FileContent[]> {
     const { chunkBytes } = this.#context;
     const long = files.find(({ bytes }) => bytes.length > chunkBytes);
     if (long !== undefined) {
@@ -34,13 +41,21 @@ export class ClusterContents implements ContentStore {
     const contents = await mapLimit(
       groups,
       limits.transfersDefault,
-      ({ items }, inner) => this.#storeGroup(items, inner),
+      ({ items }, inner) => this.#storeGroup(items, shortcuts, inner),
       signal,
     );
     return contents.flat();
   }
 
-  async #storeGroup(files: readonly SmallFile[], signal: AbortSignal): Promise<readonly FileContent[]> {
+  idOf(bytes: Uint8Array): Promise<ContentId> {
+    return contentOfBytes(bytes, this.#context);
+  }
+
+  async #storeGroup(
+    files: readonly SmallFile[],
+    shortcuts: Shortcuts,
+    signal: AbortSignal,
+  ): Promise<readonly FileContent[]> {
     const budget = new BudgetShare(this.#context.budget);
     try {
       // The caller has the files in memory; here they are once more, as the chunks that they share.
@@ -54,11 +69,11 @@ export class ClusterContents implements ContentStore {
       const named = await mapLimit(
         files,
         limits.smallReadsMax,
-        ({ path, bytes }, inner) => nameBytes(bytes, () => this.#classes.of(path, inner), this.#context),
+        (file, inner) => nameBytes(file.bytes, () => this.#classes.of(file, inner), this.#context),
         signal,
       );
       const contents = new Map<NamedBytes, FileContent>();
-      for (const attempted of await storeContents(named, this.#context, signal)) {
+      for (const attempted of await storeContents(named, this.#context, signal, shortcuts)) {
         if ('error' in attempted) throw attempted.error;
         contents.set(attempted.loaded, attempted.content);
       }

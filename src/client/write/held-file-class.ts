@@ -8,6 +8,7 @@ import { limits } from '../../base/limits.ts';
 import { defaultClass, formatStorageClass } from '../../model/storage-class.ts';
 import { nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
+import type { SmallFile } from '../held-tree.ts';
 import { parentOf } from './new-file-class.ts';
 
 interface Believed {
@@ -27,9 +28,8 @@ export class HeldFileClass {
     this.#clock = deps.clock;
   }
 
-  /** Class for a file at this path. */
-  async of(path: string, signal: AbortSignal): Promise<string> {
-    return (await this.#inside(parentOf(path), signal)).storageClass;
+  async of({ path, classDirectory = parentOf(path) }: SmallFile, signal: AbortSignal): Promise<string> {
+    return (await this.#inside(classDirectory, signal)).storageClass;
   }
 
   async #inside(directory: string, signal: AbortSignal): Promise<Believed> {

@@ -13,6 +13,7 @@ import type { Reach } from '../core/reach.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import type { Holders, WriteResult } from './chunk-writer.ts';
 import { type FileToJoin, joinFiles } from './join-files.ts';
+import { noShortcuts, type Shortcuts, skipsTouch } from './shortcuts.ts';
 import type { UploadContext } from './upload-context.ts';
 
 /** A file in memory, at most one chunk long. */
@@ -56,12 +57,13 @@ export async function storeContents<File extends NamedBytes>(
   files: readonly File[],
   context: UploadContext,
   signal: AbortSignal,
+  shortcuts = noShortcuts,
 ): Promise<readonly Attempted<File>[]> {
   const attempted: Attempted<File>[] = [];
   for (const storageClass of new Set(files.map((each) => each.storageClass))) {
     const members = files.filter((each) => each.storageClass === storageClass);
     if (storageClass === undefined) attempted.push(...members.map((loaded) => inline(loaded, context)));
-    else attempted.push(...(await storeClass(storageClass, members, context, signal)));
+    else attempted.push(...(await storeClass(storageClass, members, context, signal, shortcuts)));
   }
   return attempted;
 }
@@ -76,9 +78,10 @@ async function storeClass<File extends NamedBytes>(
   files: readonly File[],
   context: UploadContext,
   signal: AbortSignal,
+  shortcuts: Shortcuts,
 ): Promise<readonly Attempted<File>[]> {
   try {
-    const grant = await context.layouts.grant(storageClass, signal);
+    const grant = await context.layouts.grant(storageClass, signal, shortcuts.stamp);
     const chunks = new Map<ChunkId, PackedChunk>();
     const places = await bundleAll(files, chunks, context, signal);
     for (const loaded of files) {
@@ -86,7 +89,7 @@ async function storeClass<File extends NamedBytes>(
         chunks.set(loaded.chunk, { chunk: loaded.chunk, bytes: loaded.bytes });
       }
     }
-    const states = await makeDurable(chunks, grant, context, signal);
+    const states = await makeDurable(chunks, grant, context, signal, shortcuts);
     return files.map((loaded): Attempted<File> => {
       const place = places.get(loaded);
       const chunk = place?.bundle.chunk ?? loaded.chunk;
@@ -129,13 +132,14 @@ export async function makeDurable(
   grant: WriteGrant,
   context: UploadContext,
   signal: AbortSignal,
+  shortcuts: Shortcuts,
 ): Promise<ReadonlyMap<ChunkId, ChunkState>> {
   const { writer } = context;
   const states = new Map<ChunkId, ChunkState>();
   if (chunks.size === 0) return states;
   const named = [...chunks.values()].map(({ chunk, bytes }) => ({ chunk, bytes: bytes.length }));
-  const held = await writer.touch(named, grant, signal);
-  const holdersOf = (chunk: ChunkId): Holders => held.get(chunk) ?? new Set();
+  const held = skipsTouch(chunks.values(), shortcuts) ? undefined : await writer.touch(named, grant, signal);
+  const holdersOf = (chunk: ChunkId): Holders => held?.get(chunk) ?? new Set();
   const missing: PackedChunk[] = [];
   for (const chunk of chunks.values()) {
     const known = { chunk: chunk.chunk, bytes: chunk.bytes.length };

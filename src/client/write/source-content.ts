@@ -10,22 +10,42 @@ import { isZero } from '../core/chunk-plan.ts';
 import type { FileSource } from '../remote-files.ts';
 import type { UploadContext } from './upload-context.ts';
 
-export async function contentOfSource(source: FileSource, context: UploadContext, signal: AbortSignal): Promise<ContentId> {
-  const isInline = source.bytes <= limits.inlineBytesMax;
-  const chunkBytes = isInline ? limits.chunkBytesDefault : context.chunkBytes;
+export async function contentOfSource(
+  source: FileSource,
+  context: UploadContext,
+  signal: AbortSignal,
+): Promise<ContentId> {
+  const chunkBytes = chunkBytesOf(source.bytes, context);
   const budget = new BudgetShare(context.budget);
-  const name = async ({ bytes, release }: Piece): Promise<ManifestEntry> => {
-    try {
-      if (!isInline && isZero(bytes)) return { kind: 'hole', bytes: bytes.length };
-      return { kind: 'chunk', chunk: await context.hasher.name(bytes), bytes: bytes.length };
-    } finally {
-      release();
-    }
-  };
+  const name = ({ bytes, release }: Piece): Promise<ManifestEntry> =>
+    entryOf(bytes, source.bytes, context).finally(release);
   try {
-    const entries = await mapLimit(cut(source, { path: '', chunkBytes }, budget, signal), limits.chunksInFlightDefault, name, signal);
+    const entries = await mapLimit(
+      cut(source, { path: '', chunkBytes }, budget, signal),
+      limits.chunksInFlightDefault,
+      name,
+      signal,
+    );
     return contentIdOf({ bytes: source.bytes, chunkBytes, entries }, context.sha256);
   } finally {
     budget[Symbol.dispose]();
   }
+}
+
+/** The same for a file that is in memory. */
+export async function contentOfBytes(bytes: Uint8Array, context: UploadContext): Promise<ContentId> {
+  const chunkBytes = chunkBytesOf(bytes.length, context);
+  const entries: ManifestEntry[] = [];
+  for (let at = 0; at < bytes.length; at += chunkBytes)
+    entries.push(await entryOf(bytes.subarray(at, at + chunkBytes), bytes.length, context));
+  return contentIdOf({ bytes: bytes.length, chunkBytes, entries }, context.sha256);
+}
+
+function chunkBytesOf(fileBytes: number, { chunkBytes }: UploadContext): number {
+  return fileBytes <= limits.inlineBytesMax ? limits.chunkBytesDefault : chunkBytes;
+}
+
+async function entryOf(bytes: Uint8Array, fileBytes: number, { hasher }: UploadContext): Promise<ManifestEntry> {
+  if (fileBytes > limits.inlineBytesMax && isZero(bytes)) return { kind: 'hole', bytes: bytes.length };
+  return { kind: 'chunk', chunk: await hasher.name(bytes), bytes: bytes.length };
 }

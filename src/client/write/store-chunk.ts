@@ -15,15 +15,15 @@ export interface StoredEntry {
   readonly reach: Reach | undefined;
 }
 
-/** `bytesSent` is 0 when the cluster had the chunk. */
+/** `bytesSent` is 0 when the cluster had the chunk. Without `touches` it is sent in any case. */
 export async function storeChunk(
-  bytes: Uint8Array, under: { readonly touches: TouchQueue; readonly grant: () => WriteGrant }, context: UploadContext, signal: AbortSignal,
+  bytes: Uint8Array, under: { readonly touches: TouchQueue | undefined; readonly grant: () => WriteGrant }, context: UploadContext, signal: AbortSignal,
 ): Promise<StoredEntry & { readonly bytesSent: number }> {
   if (isZero(bytes)) return { entry: { kind: 'hole', bytes: bytes.length }, reach: undefined, bytesSent: 0 };
   const { hasher, writer } = context;
   const chunk = await hasher.name(bytes);
   const entry = { kind: 'chunk', chunk, bytes: bytes.length } as const;
-  const held = await under.touches.touch(entry, signal);
+  const held: Holders = await under.touches?.touch(entry, signal) ?? new Set();
   const grant = under.grant();
   const { enough, reach } = writer.judge(entry, held, grant);
   if (enough) return { entry, reach, bytesSent: 0 };
