@@ -16,7 +16,7 @@ export interface Entrant {
 
 export interface Opponent extends Entrant {
   /** Of the ratio ours / its: at least, or at most where less is better. */
-  readonly aim: number;
+  readonly aim?: number | undefined;
 }
 
 export interface Entrants {
@@ -68,7 +68,12 @@ export class Tournament {
       const about = { name: `${name}, beside ${entrant.name}`, unit, better, ours: ours.side() };
       if (problem !== undefined) return { ...about, missing: { name: entrant.name, ...problem } };
       const ratio = summarize(quotients(ours.figures, contender.figures)).median;
-      return { ...about, reference: contender.side(), ratio, aim: entrant.aim };
+      return {
+        ...about,
+        reference: contender.side(),
+        ratio,
+        ...(entrant.aim === undefined ? {} : { aim: entrant.aim }),
+      };
     });
   }
 

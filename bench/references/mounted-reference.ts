@@ -1,4 +1,4 @@
-// What MooseFS and GlusterFS have in common here: daemons on this machine that keep three copies, and directories where a client of theirs is mounted.
+// What the references that are mounted have in common: daemons on this machine, and directories where a client of theirs is mounted.
 
 import type { Bench } from '../harness/bench.ts';
 import { Mount, type MountOptions } from '../harness/mount.ts';

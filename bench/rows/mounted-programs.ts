@@ -107,7 +107,7 @@ const programs: readonly Program[] = [
 
 export const mountedPrograms: readonly Row[] = programs.map((program) => ({
   name: `mount-${program.script}`,
-  about: `${program.about}, on a mount; references: the local disk, mounted MooseFS 3 and GlusterFS 10`,
+  about: `${program.about}, on a mount; references: the local disk, bindfs, mounted MooseFS 3 and GlusterFS 10`,
   packages: [...program.packages, ...coldFilesPackages],
   run: (bench) => raceProgram(bench, program),
 }));
@@ -148,7 +148,7 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
         { name: 'the local disk', aim: localTimesMax[syncs], play: playOn((use) => onLocalDisk(bench, use)) },
         ...peers.map((peer) => ({
           name: peer.name,
-          aim: 1,
+          aim: peer.aim,
           play: playOn((use) => onPeer(bench, { peer, closedFiles }, use)),
         })),
       ],

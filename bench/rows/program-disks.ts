@@ -1,10 +1,11 @@
-// Where programs work that the benchmark compares: on a mounted cluster, on the local disk, and on a mounted MooseFS or GlusterFS. Only one of them runs
+// Where programs work that the benchmark compares: on a mounted cluster, on the local disk, and on a mounted bindfs, MooseFS or GlusterFS. Only one of them runs
 // at a time, and nothing of it stays.
 
 import { mkdir, rm } from 'node:fs/promises';
 import type { Bench } from '../harness/bench.ts';
 import { withOwnCluster } from '../harness/own-cluster.ts';
 import type { Groups } from '../harness/process-usage.ts';
+import { Bindfs, bindfsPackages } from '../references/bindfs.ts';
 import { Glusterfs, glusterfsPackages } from '../references/glusterfs.ts';
 import { Moosefs, moosefsPackages } from '../references/moosefs.ts';
 import type { MountedReference, ReferenceOptions } from '../references/mounted-reference.ts';
@@ -21,13 +22,16 @@ type Use = (disk: Disk) => Promise<void>;
 
 export interface Peer {
   readonly name: string;
+  /** Of its time, at most. */
+  readonly aim?: number;
   readonly packages: readonly string[];
   start(bench: Bench, options: ReferenceOptions): Promise<MountedReference>;
 }
 
 export const peers: readonly Peer[] = [
-  { name: 'MooseFS', packages: moosefsPackages, start: (...how) => Moosefs.start(...how) },
-  { name: 'GlusterFS', packages: glusterfsPackages, start: (...how) => Glusterfs.start(...how) },
+  { name: 'bindfs', packages: bindfsPackages, start: (...how) => Bindfs.start(...how) },
+  { name: 'MooseFS', aim: 1, packages: moosefsPackages, start: (...how) => Moosefs.start(...how) },
+  { name: 'GlusterFS', aim: 1, packages: glusterfsPackages, start: (...how) => Glusterfs.start(...how) },
 ];
 
 export async function onOwnCluster(bench: Bench, use: Use): Promise<void> {

@@ -1,0 +1,28 @@
+// bindfs passes each request of the kernel on to a local directory, in C. It shows what FUSE itself costs.
+
+import { mkdir } from 'node:fs/promises';
+import type { Bench } from '../harness/bench.ts';
+import type { MountOptions } from '../harness/mount.ts';
+import { MountedReference, type ReferenceOptions } from './mounted-reference.ts';
+
+export const bindfsPackages = ['bindfs'] as const;
+
+export class Bindfs extends MountedReference {
+  static start(bench: Bench, options: ReferenceOptions): Promise<Bindfs> {
+    return new Bindfs(bench, options).started();
+  }
+
+  protected async startDaemons(): Promise<void> {
+    await mkdir(this.#source, { recursive: true });
+  }
+
+  protected async clientAt(point: string): Promise<MountOptions> {
+    // It lets the kernel keep names and attributes for as long as our mount does.
+    const args = ['-f', '-o', 'attr_timeout=30,entry_timeout=30', this.#source, point];
+    return { name: 'bindfs', point, program: 'bindfs', args };
+  }
+
+  get #source(): string {
+    return `${this.options.folder}/source`;
+  }
+}
