@@ -13,6 +13,11 @@ export function toUtf8(text: string): Uint8Array | undefined {
   return encodeAscii(text) ?? encodeAny(text);
 }
 
+/** Whether a well-formed text has more bytes than these. A short text is not encoded to find out. */
+export function exceedsUtf8(text: string, bytesMax: number): boolean {
+  return text.length * 3 > bytesMax && encodeUtf8(text).length > bytesMax;
+}
+
 const unpaired = /\p{Surrogate}/u;
 
 /** False for a text with half a surrogate pair, which has no UTF-8 form. */

@@ -15,10 +15,6 @@ import type { AttributeWish } from './core/request.ts';
 import { withoutSetIds } from './core/set-ids.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
-import { Refused } from './refused.ts';
-
-/** `ls` asks for labels and lists of rights, and for no other file once it hears this. The kernel asks before each first write: one error serves all. */
-const notKept = new Refused('EOPNOTSUPP');
 
 export class AttributeCalls {
   readonly #context: MountContext;
@@ -54,7 +50,6 @@ export class AttributeCalls {
   }
 
   async extended(node: KernelNode, name: string, signal: AbortSignal): Promise<Uint8Array> {
-    if (!isUsersAttribute(name)) throw notKept;
     const found = (await this.#extendedOf(node, signal)).find((each) => each.name === name);
     const value = found === undefined ? undefined : fromBase64(found.value);
     if (value === undefined) throw new OffshoreError('no-attribute', { name });

@@ -5,6 +5,7 @@ import { isOffshoreError, messageOf } from '../base/errors.ts';
 import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { WatchedChange } from '../protocol/watch-api.ts';
+import type { KernelNode } from './core/node-table.ts';
 import type { MountContext } from './mount-context.ts';
 
 /** Ends by its signal only. */
@@ -46,8 +47,20 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
     if (exchanged === true) table.swap(from, to);
     else if (moved?.ino === ino) table.move(from, to);
   }
+  if (what === 'remove' && moved?.ino === ino) forgetNamesBelow(moved, context);
   // Its other names lead to it still.
   if (what === 'remove' && from !== undefined && moved?.ino === ino && moved.places.length > 1) table.leave(from);
   const node = table.ofIno(ino);
   if (node !== undefined) void context.forgetAttributes(node);
+}
+
+/** A tree goes in one change, and programs may stand anywhere in it. */
+function forgetNamesBelow(top: KernelNode, context: MountContext): void {
+  const directories = new Set([top]);
+  for (const parent of directories) {
+    for (const [name, child] of parent.children) {
+      void context.forgetName({ parent, name });
+      if (child.children.size > 0) directories.add(child);
+    }
+  }
 }

@@ -9,7 +9,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import { AttributeCalls, isUsersAttribute } from './attribute-calls.ts';
 import { followChanges } from './change-follower.ts';
 import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, sightAnswer, spaceAnswer } from './core/answer.ts';
-import { errnoOfCode } from './core/errno.ts';
+import { type Errno, errnoOfCode } from './core/errno.ts';
 import { type KernelNode, NodeTable } from './core/node-table.ts';
 import { allocateKeepsSize, version } from './core/protocol.ts';
 import { parseRequest, type KernelCall, type KernelRequest } from './core/request.ts';
@@ -35,7 +35,10 @@ export class ClusterMount {
   readonly #ending = new AbortController();
   /** Requests that can be given up, by their id. */
   readonly #waits = new Map<number, { readonly thread: number; readonly stop: AbortController; readonly endsBy: 'any-signal' | 'death' }>();
-  readonly #running = new Set<Promise<void>>();
+  /** Of a request that was answered and not given up. Making a signal takes longer than most answers. */
+  #spareStop: AbortController | undefined;
+  #running = 0;
+  #onIdle: (() => void) | undefined;
 
   constructor({ root, ...options }: MountOptions & { readonly root: NodeInfo }, deps: MountDeps) {
     this.#context = new MountContext(options, new NodeTable(root), deps);
@@ -48,8 +51,7 @@ export class ClusterMount {
   /** Serves until the directory is not mounted any more. */
   async run(): Promise<void> {
     const following = followChanges(this.#context, this.#ending.signal);
-    await Promise.all(Array.from({ length: limits.mountReceivers }, () => this.#receive()));
-    await Promise.all(this.#running);
+    await this.#serveAll();
     await this.save();
     await this.#locks.end();
     this.#ending.abort(new OffshoreError('aborted', { reason: 'unmounted' }));
@@ -62,20 +64,20 @@ export class ClusterMount {
     await this.#context.held?.end();
   }
 
-  async #receive(): Promise<void> {
-    for (;;) {
-      const message = await this.#context.deps.device.receive();
-      if (message === undefined) return;
-      const running = this.#serve(message).finally(() => this.#running.delete(running));
-      this.#running.add(running);
-    }
+  /** Until the directory is unmounted and every request has its answer. */
+  async #serveAll(): Promise<void> {
+    await this.#context.deps.device.receive((message) => void this.#serve(message));
+    if (this.#running > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
   }
 
   async #serve(message: KernelMessage): Promise<void> {
     const request = parseRequest(message.bytes);
     const { id, call } = request;
     const { device, warn } = this.#context.deps;
+    this.#running += 1;
     try {
+      const refused = this.#refusedAtOnce(request);
+      if (refused !== undefined) return device.answer([refusal(id, refused)]);
       const parts = await this.#call(request, this.#signalFor(request));
       if (parts !== undefined) device.answer([answerHead(id, parts), ...parts]);
     } catch (error) {
@@ -84,15 +86,33 @@ export class ClusterMount {
       if (error instanceof AssertionError) throw error;
       if (!isOffshoreError(error) && !(error instanceof Refused)) warn(`${call.kind} failed: ${messageOf(error)}`);
     } finally {
-      this.#waits.delete(id);
+      this.#endWait(id);
       message.release();
+      this.#running -= 1;
+      if (this.#running === 0) this.#onIdle?.();
     }
   }
 
-  /** Making a signal takes as long as most answers: only calls that can be given up have their own. */
+  /** A third of the requests for a new file are refused, and an exception costs more than the answer. */
+  #refusedAtOnce({ node, call }: KernelRequest): Errno | undefined {
+    // `ls` asks for labels and access lists, and for those of no other file once it hears this.
+    if (call.kind === 'get-extended' && !isUsersAttribute(call.name)) return 'EOPNOTSUPP';
+    if (call.kind === 'lookup' && this.#names.isKnownAbsent({ parent: this.#node(node), name: call.name })) return 'ENOENT';
+    return undefined;
+  }
+
+  #endWait(id: number): void {
+    const wait = this.#waits.get(id);
+    if (wait === undefined) return;
+    this.#waits.delete(id);
+    if (!wait.stop.signal.aborted) this.#spareStop = wait.stop;
+  }
+
+  /** Only calls that can be given up have their own. No work may listen to it after the answer: the next call gets it. */
   #signalFor({ id, thread, call }: KernelRequest): AbortSignal {
     if (!interruptible.has(call.kind) && call.kind !== 'set-lock') return this.#context.forever;
-    const stop = new AbortController();
+    const stop = this.#spareStop ?? new AbortController();
+    this.#spareStop = undefined;
     this.#waits.set(id, { thread, stop, endsBy: call.kind === 'set-lock' ? 'any-signal' : 'death' });
     return stop.signal;
   }
@@ -145,7 +165,7 @@ export class ClusterMount {
         return [];
       case 'sync-directory': await this.#context.held?.sync(this.#node(request.node).ino); return [];
       case 'release-directory': await names.closeDirectory(call.handle); return [];
-      default: return this.#callNode(this.#node(request.node), call, request, signal);
+      default: return await this.#callNode(this.#node(request.node), call, request, signal);
     }
   }
 

@@ -7,8 +7,8 @@ export interface KernelMessage {
 }
 
 export interface KernelDevice {
-  /** The next request; undefined once the directory is not mounted any more. May be called while another call waits. */
-  receive(): Promise<KernelMessage | undefined>;
+  /** Passes each request to `take`, which must not throw. Resolves once the directory is not mounted any more. */
+  receive(take: (message: KernelMessage) => void): Promise<void>;
   /** One whole answer. The kernel takes it at once; what it does not want any more is dropped. */
   answer(parts: readonly Uint8Array[]): void;
   /** Something unasked. May wait for answers, so no answer may wait for it that its node is locked for. */

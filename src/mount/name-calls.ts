@@ -6,7 +6,7 @@ import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import type { ContentId } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import { encodeUtf8 } from '../base/utf8.ts';
+import { encodeUtf8, exceedsUtf8 } from '../base/utf8.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import { usableSpace } from '../client/admin/usable-space.ts';
 import type { Operation } from '../model/operation.ts';
@@ -59,6 +59,11 @@ export class NameCalls {
       if (error instanceof OffshoreError && error.code === 'not-found') this.#context.table.leave(place);
       throw error;
     }
+  }
+
+  /** True when a lease of this mount shows that the name leads nowhere. False: `lookup` has to find out. */
+  isKnownAbsent(place: Place): boolean {
+    return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place)) === true;
   }
 
   async attributes(node: KernelNode, signal: AbortSignal): Promise<Pick<Sight, 'info' | 'attributesMs'>> {
@@ -168,7 +173,7 @@ export class NameCalls {
 
   openDirectory(node: KernelNode): number {
     const handle = (this.#last += 1);
-    this.#listings.set(handle, new DirectoryListing(() => this.#remote.list(this.#context.pathOf(node), new AbortController().signal)));
+    this.#listings.set(handle, new DirectoryListing(() => this.#remote.list(this.#context.pathOf(node), this.#context.forever)));
     return handle;
   }
 
@@ -269,7 +274,7 @@ export class NameCalls {
   }
 
   #pathIn({ parent, name }: Place): string {
-    if (name.length > limits.nameBytesMax || encodeUtf8(name).length > limits.nameBytesMax) throw new Refused('ENAMETOOLONG');
+    if (exceedsUtf8(name, limits.nameBytesMax)) throw new Refused('ENAMETOOLONG');
     return joinPath(this.#context.pathOf(parent), name);
   }
 }

@@ -1,12 +1,14 @@
-// A directory of this machine whose requests come to this process, over /dev/fuse. A read of it waits in a thread of libuv's until there is a request, and
-// only unmounting ends it: a process that ended without would hang. So the mount ends with the process, however that ends, SIGKILL excepted.
+// A directory of this machine whose requests come to this process, over /dev/fuse. The mount ends with the process, however that ends, SIGKILL excepted:
+// a thread that waits in a read of the device would keep the process from ending.
 
-import { closeSync, openSync, read, readdirSync, readFileSync, write, writevSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, write, writeSync, writevSync } from 'node:fs';
+import { totalBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { KiB, limits } from '../base/limits.ts';
 import { shellWord } from '../base/shell-word.ts';
 import type { KernelDevice, KernelMessage } from '../mount/device.ts';
 import { errnoCodeOf } from './errno-code.ts';
+import { readRequests } from './fuse/read-requests.ts';
 import { mountDevice, mountedAt, mountType, unmount, unmountNow } from './mount-table.ts';
 
 export interface FuseOptions {
@@ -20,11 +22,8 @@ export interface FuseOptions {
   readonly powers?: readonly ('suid' | 'dev')[];
 }
 
-/** What comes before the bytes of the largest write. */
-const headBytes = 4 * KiB;
-/** Messages up to this size are copied, so that their buffer can take the next one. */
-const copiedBytesMax = 16 * KiB;
-const buffersKept = 8;
+/** Smaller answers are joined and written as one piece, which is quicker than naming their parts. */
+const joinedBytesMax = 16 * KiB;
 const sigkillBit = 1 << 8;
 
 /** Throws what keeps this directory from being mounted, with the cure. */
@@ -48,7 +47,7 @@ export async function mountFuse(directory: string, options: FuseOptions): Promis
 export class FuseDevice implements KernelDevice {
   readonly #file: number;
   readonly #directory: string;
-  readonly #buffers: Buffer[] = [];
+  readonly #joined = new Uint8Array(joinedBytesMax);
   readonly #onExit: () => void;
   #state: 'mounted' | 'ended' = 'mounted';
   #lastSeen = { thread: 0, process: 0, ms: 0 };
@@ -63,25 +62,16 @@ export class FuseDevice implements KernelDevice {
     process.once('exit', this.#onExit);
   }
 
-  async receive(): Promise<KernelMessage | undefined> {
-    const buffer = this.#buffers.pop() ?? Buffer.allocUnsafeSlow(limits.mountRequestBytesMax + headBytes);
-    const giveBack = (): void => {
-      if (this.#buffers.length < buffersKept) this.#buffers.push(buffer);
-    };
-    while (this.#state === 'mounted') {
-      const length = await this.#read(buffer);
-      if (length === undefined) continue;
-      if (length > copiedBytesMax) return { bytes: buffer.subarray(0, length), release: giveBack };
-      const bytes = Uint8Array.prototype.slice.call(buffer, 0, length);
-      giveBack();
-      return { bytes, release: () => undefined };
-    }
-    return undefined;
+  async receive(take: (message: KernelMessage) => void): Promise<void> {
+    await readRequests(this.#file, take);
+    this.#state = 'ended';
+    process.off('exit', this.#onExit);
   }
 
   answer(parts: readonly Uint8Array[]): void {
     try {
-      writevSync(this.#file, parts);
+      if (totalBytes(parts) > joinedBytesMax) writevSync(this.#file, parts);
+      else this.#writeJoined(parts);
     } catch (error) {
       // Nobody waits for it any more (ENOENT), or the directory is not mounted any more.
       if (errnoCodeOf(error) === undefined) throw error;
@@ -120,23 +110,13 @@ export class FuseDevice implements KernelDevice {
     if (this.#state === 'mounted') await unmount(this.#directory, 'idle');
   }
 
-  /** Undefined when there was nothing to read after all. */
-  #read(buffer: Buffer): Promise<number | undefined> {
-    return new Promise((resolve, reject) => {
-      read(this.#file, buffer, 0, buffer.length, null, (error, length) => {
-        if (error === null) return resolve(length);
-        const code = errnoCodeOf(error);
-        if (code === 'ENODEV' || code === 'ECONNABORTED') this.#finish();
-        else if (code !== 'ENOENT' && code !== 'EINTR' && code !== 'EAGAIN') return reject(error);
-        resolve(undefined);
-      });
-    });
-  }
-
-  #finish(): void {
-    if (this.#state === 'ended') return;
-    this.#state = 'ended';
-    process.off('exit', this.#onExit);
+  #writeJoined(parts: readonly Uint8Array[]): void {
+    let length = 0;
+    for (const part of parts) {
+      this.#joined.set(part, length);
+      length += part.length;
+    }
+    writeSync(this.#file, this.#joined, 0, length);
   }
 }
 

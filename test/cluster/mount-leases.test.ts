@@ -106,6 +106,41 @@ if (why === undefined) {
     assert.ok(texts.split('\n').length >= 3);
   });
 
+  test('one file of a tree that a program removed comes back from the trash, and all of it by undo', async () => {
+    await mounted.whileMounted([], async (mnt) => {
+      const { cluster } = mounted;
+      const make = (top: string) => `mkdir -p ${top}/a ${top}/b; echo 1 > ${top}/a/f; echo 2 > ${top}/b/g; sync ${top}`;
+      await bash(`${make('undone')}; ${make('restored')}; rm -r restored; sync .; rm -r undone; sync .`, mnt);
+      await cluster.must(['undo', '--yes']);
+      await cluster.must(['trash', 'restore', '/restored/a/f']);
+      assert.is((await bash('cat undone/a/f undone/b/g restored/a/f', mnt)).stdout, '1\n2\n1\n');
+    });
+  });
+
+  test('a program that stands in a tree which another client removes finds its files gone', async () => {
+    await mounted.whileMounted(['-o', 'cache=3600s'], async (mnt) => {
+      await bash('mkdir -p stood/in; echo 1 > stood/in/f', mnt);
+      await mounted.cluster.must(['ls', '/stood/in']);
+      const directory = await open(`${mnt}/stood/in`, 'r');
+      const file = `/proc/${process.pid}/fd/${directory.fd}/f`;
+      assert.is((await bash(`stat -c %s ${file}`, mounted.local)).stdout, '2\n');
+      await mounted.cluster.must(['rm', '-r', '/stood']);
+      const waiting = `for i in $(seq 300); do [ -e ${file} ] || exec echo gone; sleep 0.1; done`;
+      const { stdout } = await bash(waiting, mounted.local);
+      await directory.close();
+      assert.is(stdout, 'gone\n');
+    });
+  });
+
+  test('a Node.js whose event loop cannot wait for the device serves the mount by threads', async () => {
+    const preload = mounted.cluster.path('no-bindings.cjs');
+    await writeFile(preload, 'delete process.binding;');
+    const serving = await mounted.mount([], { env: { NODE_OPTIONS: `--require ${preload}` } });
+    const { stdout } = await bash('seq 500000 > threads; sync threads; tail -1 threads', mounted.mnt);
+    await mounted.cluster.must(['umount', mounted.mnt]);
+    assert.equal([stdout, (await serving.done).code], ['500000\n', 0]);
+  });
+
   test('with -o sync every change is there when its call returns', async () => {
     const serving = await mounted.mount(['-o', 'sync']);
     await bash('mkdir s; for i in 1 2 3; do echo $i > s/$i; done; mv s/3 s/4', mounted.mnt);

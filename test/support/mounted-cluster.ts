@@ -51,7 +51,7 @@ export class MountedCluster {
   /** Answers once the mount says that the directory is there: the kernel lists one that a killed process served too. */
   async mount(
     options: readonly string[] = [],
-    { directory = this.mnt, ...running }: { readonly directory?: string } & Pick<RunOptions, 'timeoutMs'> = {},
+    { directory = this.mnt, ...running }: { readonly directory?: string } & Pick<RunOptions, 'timeoutMs' | 'env'> = {},
   ): Promise<Serving> {
     const serving = this.cluster.start(['mount', ...options, directory], { timeoutMs: asLongAsItTakes, ...running });
     const isThere = new Promise<boolean>((settle) => {

@@ -1,10 +1,11 @@
 // Answers to the kernel, and what it is told unasked, from data to bytes. The layouts are those of include/uapi/linux/fuse.h, little-endian as in `request.ts`.
 
 import { totalBytes } from '../../base/bytes.ts';
+import { Slab } from '../../base/slab.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { NodeInfo, NodeKind } from '../../model/node-info.ts';
 import { errno, type Errno } from './errno.ts';
-import { factsOf, type SpecialFile } from './posix-facts.ts';
+import { factsOf, type FineTime, type SpecialFile } from './posix-facts.ts';
 import { abilities, expireOnly, headerBytes, lockAbilities, lockTypes, notices, version } from './protocol.ts';
 import type { LockRequest } from './range-locks.ts';
 
@@ -206,11 +207,9 @@ function writeAttributes(out: Out, at: number, info: NodeInfo): void {
   const mtime = modified ?? { ms: info.mtimeMs, ns: 0 };
   // A new name in a directory moves both of its times, and the state has only the first. A time that a program set is told by the facts.
   const ctimeMs = info.kind === 'directory' && modified === undefined ? Math.max(info.mtimeMs, info.ctimeMs) : info.ctimeMs;
-  for (const [i, { ms, ns }] of [accessed ?? mtime, mtime, { ms: ctimeMs, ns: 0 }].entries()) {
-    const seconds = Math.floor(ms / 1000);
-    out.long(at + 24 + 8 * i, seconds);
-    out.int(at + 48 + 4 * i, Math.floor(ms - seconds * 1000) * 1e6 + ns);
-  }
+  writeTime(out, at, 0, accessed ?? mtime);
+  writeTime(out, at, 1, mtime);
+  writeTime(out, at, 2, { ms: ctimeMs, ns: 0 });
   out.int(at + 60, typeBits[special?.kind ?? info.kind] | info.mode);
   out.int(at + 64, info.links);
   out.int(at + 68, info.uid);
@@ -219,30 +218,43 @@ function writeAttributes(out: Out, at: number, info: NodeInfo): void {
   out.int(at + 80, preferredBytes);
 }
 
+/** The three times of a node have their seconds side by side, and then their nanoseconds. */
+function writeTime(out: Out, at: number, which: number, { ms, ns }: FineTime): void {
+  const seconds = Math.floor(ms / 1000);
+  out.long(at + 24 + 8 * which, seconds);
+  out.int(at + 48 + 4 * which, Math.floor(ms - seconds * 1000) * 1e6 + ns);
+}
+
+const slab = new Slab();
+
 /** Fields by their place; what is not written is zero. */
 class Out {
   readonly bytes: Uint8Array;
-  readonly #view: DataView;
 
   constructor(length: number) {
-    this.bytes = new Uint8Array(length);
-    this.#view = new DataView(this.bytes.buffer);
+    this.bytes = slab.take(length);
   }
 
   short(at: number, value: number): void {
-    this.#view.setUint16(at, value, true);
+    this.bytes[at] = value;
+    this.bytes[at + 1] = value >> 8;
   }
 
   int(at: number, value: number): void {
-    this.#view.setUint32(at, value, true);
+    const { bytes } = this;
+    bytes[at] = value;
+    bytes[at + 1] = value >> 8;
+    bytes[at + 2] = value >> 16;
+    bytes[at + 3] = value >> 24;
   }
 
   exact(at: number, value: bigint): void {
-    this.#view.setBigUint64(at, value, true);
+    this.int(at, Number(BigInt.asUintN(32, value)));
+    this.int(at + 4, Number(value >> 32n));
   }
 
   long(at: number, value: number): void {
-    this.#view.setUint32(at, value % 2 ** 32, true);
-    this.#view.setInt32(at + 4, Math.floor(value / 2 ** 32), true);
+    this.int(at, value | 0);
+    this.int(at + 4, Math.floor(value / 2 ** 32));
   }
 }

@@ -39,11 +39,15 @@ const letters = { pipe: 'p', socket: 's', 'character-device': 'c', 'block-device
 
 type FactsSource = Pick<NodeInfo, 'kind' | 'bytes' | 'mtimeMs' | 'extended'>;
 
+/** The kernel asks about one file several times in a row. */
+let lastParsed: { readonly value: string; readonly facts: PosixFacts } = { value: '', facts: {} };
+
 /** What holds for this version of the node. */
 export function factsOf({ kind, bytes, mtimeMs, extended }: FactsSource): PosixFacts {
   const { value } = storedFacts(extended);
   if (value === undefined) return {};
-  const { special, accessed, modified } = parseFacts(value);
+  if (lastParsed.value !== value) lastParsed = { value, facts: parseFacts(value) };
+  const { special, accessed, modified } = lastParsed.facts;
   return {
     special: kind === 'file' && bytes === 0 ? special : undefined,
     accessed,

@@ -8,6 +8,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
+import { allShortcuts, noShortcuts, type Shortcuts } from '../../client/write/shortcuts.ts';
 import type { FileContent, OperationId } from '../../model/operation.ts';
 import { ChangeGroup, doneBefore, type GroupedChange } from './core/change-group.ts';
 import type { Change, Turn } from './core/judge.ts';
@@ -16,6 +17,8 @@ export interface QueueDeps {
   readonly lease: HeldTree;
   readonly contents: ContentStore;
   readonly clock: Clock;
+  /** The directory that decides about the storage class of a file. */
+  readonly classDirectoryOf: (path: string) => string;
   /** The lease is lost, or `abandoned`: what was not told by then never happened, as far as this mount can know. */
   readonly ended: AbortSignal;
   /** Nobody waits for the trackers any more. */
@@ -93,12 +96,13 @@ export class ChangeQueue {
   }
 
   get isFull(): boolean {
-    const groups = [this.#open, ...this.#closed.map(({ group }) => group)];
-    const sum = (of: (group: ChangeGroup) => number): number => groups.reduce((total, group) => total + of(group), 0);
-    return (
-      sum(({ changes }) => changes.size) >= limits.mountUntoldMax ||
-      sum(({ contentBytes }) => contentBytes) >= limits.mountUntoldBytesMax
-    );
+    let changes = this.#open.changes.size;
+    let bytes = this.#open.contentBytes;
+    for (const { group } of this.#closed) {
+      changes += group.changes.size;
+      bytes += group.contentBytes;
+    }
+    return changes >= limits.mountUntoldMax || bytes >= limits.mountUntoldBytesMax;
   }
 
   /** Until the trackers know everything up to a change. Throws what went wrong meanwhile; it is tried again all the same. */
@@ -137,7 +141,7 @@ export class ChangeQueue {
       partSize: limits.togetherOperationsMax,
     };
     // Whoever tells it hears of a failure.
-    closed.storing = this.#store(closed).catch(() => undefined);
+    closed.storing = this.#store(closed, allShortcuts).catch(() => undefined);
     this.#closed.push(closed);
     if (!this.#telling) void this.#tellAll();
   }
@@ -168,7 +172,7 @@ export class ChangeQueue {
     await closed.storing;
     for (let uploads = 0; closed.left.length > 0; ) {
       const part = closed.left.slice(0, closed.partSize);
-      await this.#store(closed);
+      await this.#store(closed, noShortcuts);
       try {
         const operations = part.map((change) => {
           const content = closed.stored.get(change);
@@ -208,8 +212,8 @@ export class ChangeQueue {
     this.#deps.refused(change, error);
   }
 
-  async #store(closed: ClosedGroup): Promise<void> {
-    const { contents, ended } = this.#deps;
+  async #store(closed: ClosedGroup, shortcuts: Shortcuts): Promise<void> {
+    const { contents, classDirectoryOf, ended } = this.#deps;
     const missing = closed.left.flatMap((change) => {
       const { operation } = change;
       if (
@@ -219,12 +223,14 @@ export class ChangeQueue {
         closed.stored.has(change)
       )
         return [];
-      return [{ change, file: { path: operation.path, bytes: operation.content.bytes } }];
+      const { path, content } = operation;
+      return [{ change, file: { path, bytes: content.bytes, classDirectory: classDirectoryOf(path) } }];
     });
     if (missing.length === 0) return;
     const stored = await contents.storeSmall(
       missing.map(({ file }) => file),
       ended,
+      shortcuts,
     );
     for (const [i, { change }] of missing.entries()) {
       const content = stored[i];

@@ -21,11 +21,13 @@ import type { Operation, Outcome } from '../../model/operation.ts';
 import type { WatchAnswer } from '../../protocol/watch-api.ts';
 import { isWithin, pathsOf } from './core/paths.ts';
 import { Versions } from './core/versions.ts';
+import { WholeStores } from './core/whole-stores.ts';
 import type { HeldContent } from './core/write-nodes.ts';
 import { type DraftHome, HeldDraft } from './held-draft.ts';
 import { type LeasedTree, type ToldChange, toError } from './leased-tree.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
 import { OwnTrees } from './own-trees.ts';
+import { RecentFiles } from './recent-files.ts';
 
 /** `doneMs`: when the program did what is published, which counts for the times of the file as far as the mount works alone there. */
 export interface MountDraft extends FileDraft {
@@ -40,7 +42,7 @@ export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' |
 }
 
 export interface HeldFilesDeps {
-  readonly remote: MountFiles & Pick<RemoteFiles, 'contentOf'>;
+  readonly remote: MountFiles;
   readonly leases: TreeLeases;
   readonly contents: ContentStore;
   readonly clock: Clock;
@@ -64,21 +66,25 @@ export class HeldFiles implements MountFiles {
   readonly #own = new Set<LogIndex>();
   /** Nodes of which changes were lost, until a program that relies on them was told. */
   readonly #lost = new Map<Ino, number>();
+  readonly #wholeStores = new WholeStores();
+  readonly #recent: RecentFiles;
   readonly #home: DraftHome;
   readonly #forever = new AbortController().signal;
-  #emptyContent: Promise<ContentId> | undefined;
+  #emptyContent: ContentId | undefined;
 
   constructor(deps: HeldFilesDeps) {
     this.#deps = deps;
+    this.#recent = new RecentFiles(deps.clock);
     this.#trees = new OwnTrees({
       ...deps,
       versions: this.#versions,
+      wholeStores: this.#wholeStores,
       told: (changes, index) => this.#told(changes, index),
       lost: (paths, inos) => this.#lose(paths, inos),
     });
     this.#home = {
       memory: { bytes: 0 },
-      contentOf: (bytes) => this.#contentOf(bytes),
+      contentOf: (bytes) => deps.contents.idOf(bytes),
       publish: (path, content, options) => this.#publish(path, content, options),
       begin: (ino, over, lastPath) => this.#begin(ino, over, lastPath),
     };
@@ -107,6 +113,11 @@ export class HeldFiles implements MountFiles {
       this.#versions.heard(info.version);
       return info;
     }
+  }
+
+  /** A shortcut of `stat`: false says nothing. */
+  isKnownAbsent(path: string): boolean {
+    return this.#trees.over(path)?.isKnownAbsent(path) === true;
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
@@ -149,12 +160,17 @@ export class HeldFiles implements MountFiles {
       if (node === 'over') continue;
       const bytes = node === 'elsewhere' ? undefined : node.info.bytes === 0 ? emptyBytes : node.bytes;
       if (node !== 'elsewhere' && node.info.kind === 'file' && bytes !== undefined) return memoryFile(node.info, bytes);
+      const recent = node === 'elsewhere' ? undefined : this.#recent.find(path, node.info);
+      if (recent !== undefined) return recent;
       await (node === 'elsewhere' ? tree.settle(signal) : tree.settlePath(path, signal));
       const file = await this.#deps.remote.open(path, signal);
       if (node === 'elsewhere') return file;
       // It was changed while the trackers were asked.
       if (node.bytes !== undefined) continue;
-      if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) return withInfo(file, node.info);
+      if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) {
+        this.#recent.keepOpened(path, file);
+        return withInfo(file, node.info);
+      }
       tree.doubt(path, 'node');
       return file;
     }
@@ -230,19 +246,10 @@ export class HeldFiles implements MountFiles {
   async #contentIn(operation: Operation): Promise<HeldContent | undefined> {
     if (operation.kind !== 'publish' || operation.content.kind !== 'inline') return undefined;
     const { bytes } = operation.content;
-    return { bytes, contentId: await this.#contentOf(bytes) };
-  }
-
-  async #contentOf(bytes: Uint8Array): Promise<ContentId> {
-    const name = (): Promise<ContentId> =>
-      this.#deps.remote.contentOf(
-        { kind: 'file', bytes: bytes.length, read: async (offset, length) => bytes.subarray(offset, offset + length) },
-        this.#forever,
-      );
-    if (bytes.length > 0) return name();
+    if (bytes.length > 0) return { bytes, contentId: await this.#deps.contents.idOf(bytes) };
     // Every file begins so.
-    this.#emptyContent ??= name();
-    return this.#emptyContent;
+    this.#emptyContent ??= await this.#deps.contents.idOf(bytes);
+    return { bytes, contentId: this.#emptyContent };
   }
 
   async #heldDraft(
@@ -255,7 +262,13 @@ export class HeldFiles implements MountFiles {
     if (typeof node === 'string') return node;
     if (node.ino !== ino || node.info.kind !== 'file') throw new OffshoreError('changed', { path });
     if (from.kind === 'nothing') return new HeldDraft({ ino, path, bytes: emptyBytes }, this.#home);
-    if (node.bytes === undefined && node.info.bytes > limits.mountHeldEditBytesMax) return 'elsewhere';
+    if (node.info.bytes === 0)
+      return new HeldDraft({ ino, path, bytes: emptyBytes, over: node.info.contentId }, this.#home);
+    const isInMemory = node.bytes !== undefined || this.#recent.hasBytes(node.info);
+    const isEditedHere = isInMemory
+      ? this.#wholeStores.allowsAnother(node.info)
+      : node.info.bytes <= limits.mountHeldEditBytesMax;
+    if (!isEditedHere) return 'elsewhere';
     const file = await this.open(path, signal);
     const parts: Uint8Array[] = [];
     for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) parts.push(part);
@@ -267,7 +280,9 @@ export class HeldFiles implements MountFiles {
     content: HeldContent,
     { attributes = {}, extended }: DraftPublishOptions,
   ): Promise<Receipt | 'elsewhere'> {
-    const { bytes, contentId } = content;
+    const { bytes, contentId, ino, over } = content;
+    const isEdit = ino !== undefined && over !== undefined && over !== this.#emptyContent;
+    if (isEdit && !this.#wholeStores.allowsAnother({ ino, bytes: bytes.length })) return 'elsewhere';
     const operation = {
       kind: 'publish',
       path,
@@ -290,6 +305,7 @@ export class HeldFiles implements MountFiles {
       if (outcome === 'over') continue;
       if (outcome === 'elsewhere') return outcome;
       if (!outcome.ok) throw toError(outcome);
+      this.#recent.keepWritten(contentId, bytes);
       return { path, bytes: bytes.length, contentId, index: outcome.index, ...noReach };
     }
   }

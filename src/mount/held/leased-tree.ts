@@ -16,7 +16,7 @@ import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
 import { ChangeQueue } from './change-queue.ts';
 import type { ChangeGroup, GroupedChange } from './core/change-group.ts';
-import type { Turn } from './core/judge.ts';
+import { isSpot, type Turn } from './core/judge.ts';
 import {
   isDoubtful,
   isShared,
@@ -29,6 +29,7 @@ import {
 import { isWithin } from './core/paths.ts';
 import { perform } from './core/perform.ts';
 import type { Versions } from './core/versions.ts';
+import type { WholeStores } from './core/whole-stores.ts';
 import type { HeldContent } from './core/write-nodes.ts';
 
 export interface LeasedTreeDeps {
@@ -36,6 +37,7 @@ export interface LeasedTreeDeps {
   readonly contents: ContentStore;
   readonly clock: Clock;
   readonly versions: Versions;
+  readonly wholeStores: WholeStores;
   /** These nodes are now as this entry of the log made them. */
   readonly told: (changes: readonly ToldChange[], index: LogIndex) => void;
   readonly refused: (change: GroupedChange, error: OffshoreError) => void;
@@ -85,6 +87,7 @@ export class LeasedTree {
       lease,
       contents: deps.contents,
       clock: deps.clock,
+      classDirectoryOf: (file) => this.#known.classDirectoryOf(file),
       ended: this.#lost,
       abandoned: this.#abandoned.signal,
       told: (changes, index) => this.#told(changes, index),
@@ -123,7 +126,7 @@ export class LeasedTree {
   /** The node that a path leads to. `elsewhere`: only the trackers can say it. */
   async look(path: string, signal: AbortSignal): Promise<KnownNode | 'elsewhere' | 'over'> {
     if (path === this.path) {
-      await this.#while(() => this.#heard(signal));
+      if (this.#lease.isSilent) await this.#while(() => this.#heard(signal));
       return this.#standing === 'over' ? 'over' : this.#known.top;
     }
     const spot = await this.#find(path, signal);
@@ -131,6 +134,14 @@ export class LeasedTree {
     if (spot.node === undefined) throw new OffshoreError('not-found', { path });
     // Of a file with names elsewhere they know more, once they know what was done here.
     return isShared(spot.node) ? 'elsewhere' : spot.node;
+  }
+
+  /** True when the path leads nowhere, and no question or wait is needed to know that. */
+  isKnownAbsent(path: string): boolean {
+    if (path === this.path || this.#is('over') || this.#lease.isSilent) return false;
+    this.#use();
+    const found = this.#known.find(path);
+    return isSpot(found) && found.node === undefined;
   }
 
   /** Does it here, and tells the trackers later. `elsewhere`: they have to do it themselves. */
@@ -152,7 +163,7 @@ export class LeasedTree {
         continue;
       }
       this.#use();
-      const turn = { ...this.#turn(content?.doneMs), operationId };
+      const turn = this.#turn(operationId, content?.doneMs);
       const performed = perform(this.#known, this.#deps.versions.known(operation), turn, content);
       if ('ok' in performed) return performed;
       if ('outcome' in performed) {
@@ -254,10 +265,10 @@ export class LeasedTree {
     this.#usedMs = this.#deps.clock.monotonicMs();
   }
 
-  #turn(doneMs = this.#nowMs): Turn {
+  #turn(operationId: string | undefined, doneMs = this.#nowMs): Turn {
     // The trackers let nothing happen before the lease was given.
     const wallMs = Math.max(this.#beganMs, doneMs) as WallMillis;
-    return { number: this.#number + 1, version: this.#deps.versions.next(), wallMs, ino: this.#inos[0] };
+    return { number: this.#number + 1, version: this.#deps.versions.next(), wallMs, ino: this.#inos[0], operationId };
   }
 
   get #nowMs(): WallMillis {
@@ -347,9 +358,13 @@ export class LeasedTree {
   }
 
   #told(changes: readonly GroupedChange[], index: LogIndex): void {
-    const { versions, told } = this.#deps;
+    const { versions, wholeStores, told } = this.#deps;
     versions.heard(index);
-    for (const { version } of changes) versions.told(version, index);
+    for (const { version, node, operation } of changes) {
+      versions.told(version, index);
+      if (operation.kind === 'publish' && operation.content.kind === 'inline')
+        wholeStores.note(node.ino, operation.content.bytes.length);
+    }
     // What changed again meanwhile keeps the version of that, which lies below this index.
     const latest = changes.filter(({ node, version }) => node.info.version === version);
     for (const { node } of latest) node.info = { ...node.info, version: index };

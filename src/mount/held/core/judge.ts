@@ -3,7 +3,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import { encodeUtf8 } from '../../../base/utf8.ts';
+import { exceedsUtf8 } from '../../../base/utf8.ts';
 import type { Expect, GroupedOperation, Operation, Outcome } from '../../../model/operation.ts';
 import { type KnownNode, type KnownTree, type Refused, refused, type Spot, type Unknown } from './known-tree.ts';
 
@@ -52,7 +52,8 @@ export function isSpot<S extends Spot>(found: S | Refused | Unknown): found is S
 }
 
 export function placeOf(tree: KnownTree, path: string): Spot | Refused | Unknown {
-  const isTooLong = encodeUtf8(path).length > limits.pathBytesMax || path.split('/').length > limits.directoryDepthMax;
+  const isTooDeep = path.length >= limits.directoryDepthMax && path.split('/').length > limits.directoryDepthMax;
+  const isTooLong = isTooDeep || exceedsUtf8(path, limits.pathBytesMax);
   return isTooLong ? refused('path-too-long', path) : tree.find(path);
 }
 

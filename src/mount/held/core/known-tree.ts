@@ -6,6 +6,7 @@ import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import type { Ino } from '../../../base/ids.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Outcome } from '../../../model/operation.ts';
+import { parentOf } from './paths.ts';
 
 export interface KnownNode {
   readonly ino: Ino;
@@ -85,10 +86,7 @@ export class KnownTree {
 
   /** What a path below the top leads to. */
   find(path: string): Spot | Refused | Unknown {
-    const names = path
-      .slice(this.path === '/' ? 0 : this.path.length)
-      .split('/')
-      .filter((name) => name !== '');
+    const names = this.#namesTo(path);
     const last = names.pop();
     assert(last !== undefined, 'a place is below the top');
     let directory = this.top;
@@ -112,6 +110,16 @@ export class KnownTree {
     if (!isKnown)
       return { unknown: 'name', directory, path: at, name: last, changed: Math.max(changed, entry?.changed ?? 0) };
     return { directory, name: last, node: entry?.node, changed: Math.max(changed, entry?.changed ?? 0) };
+  }
+
+  /** The top, when no directory between it and the file has a storage class of its own; else the file's directory. */
+  classDirectoryOf(path: string): string {
+    let directory: KnownNode | undefined = this.top;
+    for (const name of this.#namesTo(path).slice(0, -1)) {
+      directory = directory.entries.get(name)?.node;
+      if (directory === undefined || directory.info.storageClass !== undefined) return parentOf(path);
+    }
+    return this.path;
   }
 
   /** What the trackers said of a name. What is known already is newer. */
@@ -185,6 +193,13 @@ export class KnownTree {
     for (const node of this.#byIno.values()) {
       if (node.names === 0 && node.changed <= told) this.#byIno.delete(node.ino);
     }
+  }
+
+  #namesTo(path: string): string[] {
+    return path
+      .slice(this.path.length)
+      .split('/')
+      .filter((name) => name !== '');
   }
 
   /** True when everything in it is gone. */

@@ -1,0 +1,113 @@
+// What work under a lease asks of the cluster, counted in requests and bytes.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { mkdir, must, newWorld, publish, type World } from '../../../test/mount-files/held-world.ts';
+import { patternBytes, readAll } from '../../../test/support/fake-client.ts';
+import type { Ino } from '../../base/ids.ts';
+import { KiB, limits } from '../../base/limits.ts';
+import type { SmallFile } from '../../client/held-tree.ts';
+import type { MountDraft } from './held-files.ts';
+
+const { signal } = new AbortController();
+
+async function draftOf({ files, paths }: World, path: string): Promise<MountDraft> {
+  const { ino } = await files.stat(path, 'never', signal);
+  paths.set(ino as Ino, path);
+  return files.draft(path, { ino, from: { kind: 'present' } }, signal);
+}
+
+async function textOf({ files }: World, path: string): Promise<string> {
+  const file = await files.open(path, signal);
+  let text = '';
+  for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) text += Buffer.from(part);
+  return text;
+}
+
+function storedBy({ remote }: World): readonly SmallFile[] {
+  const stored: SmallFile[] = [];
+  const { storeSmall } = remote.contents;
+  remote.contents.storeSmall = (files, inner) => {
+    stored.push(...files);
+    return storeSmall(files, inner);
+  };
+  return stored;
+}
+
+function openedBy({ remote }: World): readonly string[] {
+  const opened: string[] = [];
+  const open = remote.open.bind(remote);
+  remote.open = (path, inner) => {
+    opened.push(path);
+    return open(path, inner);
+  };
+  return opened;
+}
+
+for (const how of ['stays open', 'is opened each time']) {
+  test(`a log that ${how} is stored whole a few times only, however often it is synced`, async () => {
+    const world = await newWorld();
+    const stored = storedBy(world);
+    const parts = [patternBytes(200 * KiB), ...Array.from({ length: 20 }, (_, at) => patternBytes(100, at))];
+    await must(world.files, publish('/w/log'));
+    let draft = await draftOf(world, '/w/log');
+    for (const part of parts) {
+      await draft.write('end', part);
+      await draft.publish('/w/log', { signal });
+      await world.files.settle();
+      if (how === 'stays open') continue;
+      draft.drop();
+      draft = await draftOf(world, '/w/log');
+    }
+    assert.is(stored.length, limits.mountWholeStoresMax);
+    assert.ok(Buffer.concat(parts).equals(await readAll(world.remote, '/w/log')));
+  });
+}
+
+test('a file is opened again without a question, until another client has changed it', async () => {
+  const world = await newWorld();
+  const { files, remote } = world;
+  await remote.run([publish('/w/old', 'first')], { signal });
+  await must(files, publish('/w/new'));
+  const draft = await draftOf(world, '/w/new');
+  await draft.write(0, Buffer.from('mine'));
+  await draft.publish('/w/new', { signal });
+  await files.settle();
+  const opened = openedBy(world);
+  const texts = async () => [await textOf(world, '/w/old'), await textOf(world, '/w/new')];
+  assert.equal([...(await texts()), ...(await texts())], ['first', 'mine', 'first', 'mine']);
+  assert.equal(opened, ['/w/old']);
+
+  await files.end();
+  await remote.run([publish('/w/old', 'later'), publish('/w/new', 'ours')], { signal });
+  await must(files, publish('/w/takes-a-lease'));
+  assert.equal(await texts(), ['later', 'ours']);
+});
+
+test('new files get the class of the held directory, unless a directory between has its own', async () => {
+  const world = await newWorld();
+  const { files, remote } = world;
+  await remote.run([mkdir('/w/cold'), { kind: 'set-policy', path: '/w/cold', storageClass: 'copies=2' }], { signal });
+  const stored = storedBy(world);
+  await must(files, mkdir('/w/d'));
+  await must(files, mkdir('/w/cold/e'), publish('/w/d/f', 'x'), publish('/w/cold/e/f', 'y'));
+  await files.settle();
+  assert.equal(
+    stored.map(({ classDirectory }) => classDirectory),
+    ['/w', '/w/cold/e'],
+  );
+});
+
+test('a name is known to be absent only while the lease holds', async () => {
+  const { files } = await newWorld();
+  await must(files, mkdir('/w/d'));
+  await must(files, publish('/w/d/f'));
+  assert.equal(
+    ['/w/d/g', '/w/d/f', '/w', '/other'].map((path) => files.isKnownAbsent(path)),
+    [true, false, false, false],
+  );
+  await files.end();
+  assert.is(files.isKnownAbsent('/w/d/g'), false);
+});
+
+test.run();

@@ -1,0 +1,80 @@
+// Reads the kernel's requests from /dev/fuse until the directory is unmounted (docs/decisions/0085). The event loop
+// waits for the device itself where Node.js allows that; otherwise threads wait in blocking reads. Neither way closes
+// the device: answers that are still under way must not reach another file with the same number.
+
+import { read } from 'node:fs';
+import { Socket, type SocketConstructorOpts } from 'node:net';
+import { promisify } from 'node:util';
+import { limits } from '../../base/limits.ts';
+import type { KernelMessage } from '../../mount/device.ts';
+import { errnoCodeOf } from '../errno-code.ts';
+import { RequestBuffers } from './request-buffers.ts';
+
+type Take = (message: KernelMessage) => void;
+
+/** The part of Node's undocumented binding of libuv's pipes that is used here. */
+interface PipeBinding {
+  readonly Pipe: new (type: number) => PipeHandle;
+  readonly constants: { readonly SOCKET: number };
+}
+
+interface PipeHandle {
+  /** Zero, or a negative error number. */
+  open(file: number): number;
+  readStop(): number;
+}
+
+export async function readRequests(file: number, take: Take): Promise<void> {
+  const buffers = new RequestBuffers();
+  const handle = maybeOpenAsPipe(file);
+  try {
+    if (handle !== undefined) await readInEventLoop(handle, buffers, take);
+    else await Promise.all(Array.from({ length: limits.mountReceivers }, () => readInThread(file, buffers, take)));
+  } catch (error) {
+    const code = errnoCodeOf(error);
+    const isUnmounted = code === 'ENODEV' || code === 'ECONNABORTED';
+    if (!isUnmounted) throw error;
+  }
+}
+
+/** `new Socket({ fd })` refuses character devices, though libuv can wait for any descriptor that can be polled. */
+function maybeOpenAsPipe(file: number): PipeHandle | undefined {
+  try {
+    const { Pipe, constants } = (process as unknown as { binding(name: string): PipeBinding }).binding('pipe_wrap');
+    const handle = new Pipe(constants.SOCKET);
+    return handle.open(file) === 0 ? handle : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, take: Take): Promise<never> {
+  const onread = {
+    buffer: () => buffers.take(),
+    callback: (length: number, buffer: Uint8Array): boolean => {
+      take(buffers.toMessage(buffer, length));
+      return true;
+    },
+  };
+  return new Promise((_, reject) => {
+    const socket = new Socket({ handle, onread, readable: true, writable: false } as SocketConstructorOpts);
+    socket._destroy = (error) => {
+      handle.readStop();
+      reject(error);
+    };
+  });
+}
+
+async function readInThread(file: number, buffers: RequestBuffers, take: Take): Promise<never> {
+  const readInto = promisify(read);
+  for (;;) {
+    const buffer = buffers.take();
+    try {
+      const { bytesRead } = await readInto(file, buffer, 0, buffer.length, null);
+      take(buffers.toMessage(buffer, bytesRead));
+    } catch (error) {
+      const code = errnoCodeOf(error);
+      if (code !== 'ENOENT' && code !== 'EINTR' && code !== 'EAGAIN') throw error;
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// Memory for the kernel's requests. Each read of /dev/fuse must offer room for the largest write, though nearly all
+// requests are small. A buffer is never read into while a message still uses it.
+
+import { KiB, limits } from '../../base/limits.ts';
+import { Slab } from '../../base/slab.ts';
+import type { KernelMessage } from '../../mount/device.ts';
+
+/** The headers before the bytes of the largest write. */
+const headBytes = 4 * KiB;
+/** Messages up to this size are copied, so that their buffer can take the next one. */
+const copiedBytesMax = 16 * KiB;
+const buffersKept = 8;
+
+export class RequestBuffers {
+  readonly #free: Uint8Array[] = [];
+  readonly #slab = new Slab();
+
+  take(): Uint8Array {
+    return this.#free.pop() ?? new Uint8Array(limits.mountRequestBytesMax + headBytes);
+  }
+
+  /** The request that was read into `buffer`. The caller takes another buffer for its next read. */
+  toMessage(buffer: Uint8Array, length: number): KernelMessage {
+    const read = buffer.subarray(0, length);
+    if (length > copiedBytesMax) return { bytes: read, release: () => this.#giveBack(buffer) };
+    const bytes = this.#slab.take(length);
+    bytes.set(read);
+    this.#giveBack(buffer);
+    return { bytes, release: releaseNothing };
+  }
+
+  #giveBack(buffer: Uint8Array): void {
+    if (this.#free.length < buffersKept) this.#free.push(buffer);
+  }
+}
+
+function releaseNothing(): void {}
