@@ -57,7 +57,8 @@ if (why === undefined) {
       const before = await sentBytes();
       assert.is((await bash(`cmp ${mnt}/image ${mounted.cluster.path('image')} && echo equal`, '/')).stdout, 'equal\n');
       const moved = (await sentBytes()) - before;
-      assert.ok(moved < 1.1 * bytes.length, `${moved} bytes`);
+      // On a busy machine a chunk that is late is asked of the second seeder too, up to three times.
+      assert.ok(moved < 1.5 * bytes.length, `${moved} bytes`);
     });
   });
 

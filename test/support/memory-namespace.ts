@@ -312,6 +312,7 @@ export class MemoryNamespace<C extends StoredContent> {
       if (node.children.size > 0) throw new OffshoreError('not-empty', { path: operation.path });
     }
     place.parent.children.delete(place.name);
+    place.parent.mtimeMs = this.#wallMs;
     node.links = (node.links ?? 1) - 1;
     return { removed: treeInodes(node) };
   }

@@ -9,9 +9,11 @@ import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
 import { allShortcuts, noShortcuts, type Shortcuts } from '../../client/write/shortcuts.ts';
+import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, OperationId } from '../../model/operation.ts';
 import { ChangeGroup, doneBefore, type GroupedChange } from './core/change-group.ts';
 import type { Change, Turn } from './core/judge.ts';
+import type { KnownNode } from './core/known-tree.ts';
 
 export interface QueueDeps {
   readonly lease: HeldTree;
@@ -88,6 +90,12 @@ export class ChangeQueue {
       entryBytes >= limits.mountGroupEntryBytesMax;
     if (isFull) this.#close();
     else this.#cancel ??= this.#deps.clock.schedule(limits.mountTellMsMax, () => this.#close());
+  }
+
+  /** The attributes of a node for a program: telling the trackers will not change them. */
+  show(node: KnownNode): NodeInfo {
+    this.#open.pinTime(node);
+    return node.info;
   }
 
   /** Until there is room for more. Throws why nothing goes on. */

@@ -58,6 +58,29 @@ test('times are what the trackers have, also of a directory whose file was writt
   }
 });
 
+test('the time of a directory that a program saw stays until its names change again', async () => {
+  const { files, remote, clock } = await newWorld();
+  const timeIn = async (where: Pick<HeldFiles, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
+  for (const looksAt of [0, 1]) {
+    const path = `/w/f${looksAt}`;
+    await must(files, publish(path));
+    let seen = 0;
+    for (const uid of [0, 1]) {
+      if (uid === looksAt) seen = await timeIn(files);
+      await clock.advance(100);
+      await must(files, { kind: 'set-attributes', path, change: { uid }, follow: 'never' });
+    }
+    await files.settle();
+    assert.equal([await timeIn(files), await timeIn(remote)], [seen, seen]);
+  }
+  await must(files, publish('/w/brief'));
+  const seen = await timeIn(files);
+  await clock.advance(100);
+  await must(files, unlink('/w/brief'));
+  await files.settle();
+  assert.equal([await timeIn(files), await timeIn(remote)], [seen + 100, seen + 100]);
+});
+
 test('what a command removes is told by itself, under its name', async () => {
   const world = await newWorld();
   const { files, remote } = world;

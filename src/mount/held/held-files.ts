@@ -107,7 +107,7 @@ export class HeldFiles implements MountFiles {
       const tree = this.#trees.over(path);
       const node = tree === undefined ? 'elsewhere' : await tree.look(path, signal);
       if (node === 'over') continue;
-      if (node !== 'elsewhere') return node.info;
+      if (tree !== undefined && node !== 'elsewhere') return tree.show(node);
       await tree?.settle(signal);
       const info = await this.#deps.remote.stat(path, follow, signal);
       this.#versions.heard(info.version);

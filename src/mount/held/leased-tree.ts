@@ -120,7 +120,11 @@ export class LeasedTree {
   }
 
   get top(): NodeInfo {
-    return this.#known.top.info;
+    return this.show(this.#known.top);
+  }
+
+  show(node: KnownNode): NodeInfo {
+    return this.#queue.show(node);
   }
 
   /** The node that a path leads to. `elsewhere`: only the trackers can say it. */
@@ -193,7 +197,7 @@ export class LeasedTree {
       await this.#while(() => this.#learn({ unknown: 'names', directory: node, path, name: '', changed }, signal));
     }
     if (this.#is('over')) return 'over';
-    return isWhole(node) && !hasShared(node) ? entriesOf(node) : 'elsewhere';
+    return isWhole(node) && !hasShared(node) ? entriesOf(node, this.#queue) : 'elsewhere';
   }
 
   /** Until the trackers know everything that was done here, so that they can go on. */
@@ -399,9 +403,9 @@ function hasShared({ entries }: KnownNode): boolean {
   return [...entries.values()].some(({ node }) => node !== undefined && isShared(node));
 }
 
-function* entriesOf({ entries }: KnownNode): Generator<DirectoryEntry> {
+function* entriesOf({ entries }: KnownNode, queue: ChangeQueue): Generator<DirectoryEntry> {
   for (const name of [...entries.keys()].sort(compareUtf8)) {
     const node = entries.get(name)?.node;
-    if (node !== undefined) yield { name, node: node.info };
+    if (node !== undefined) yield { name, node: queue.show(node) };
   }
 }

@@ -29,6 +29,8 @@ export class ChangeGroup {
   readonly #ties = new Map<KnownNode, number>();
   /** When the names of a directory changed last before this group. */
   readonly #times = new Map<KnownNode, WallMillis>();
+  /** Changes whose time a program saw as that of a directory: they are neither joined nor left out. */
+  readonly #pinned = new Set<GroupedChange>();
   readonly #spots: Pick<Spot, 'directory' | 'name'>[] = [];
   /** The command that all of it is a part of, for whoever takes that back. */
   #operationId: string | undefined;
@@ -73,7 +75,7 @@ export class ChangeGroup {
     const own = this.#own.get(node);
     if (what === 'writes') {
       const last = own?.at(-1);
-      const joined = last === undefined ? undefined : join(last.operation, operation);
+      const joined = last === undefined || this.#pinned.has(last) ? undefined : join(last.operation, operation);
       if (last !== undefined && joined !== undefined) {
         this.#count(last.operation, -1);
         Object.assign(last, { operation: joined, wallMs, version });
@@ -100,13 +102,22 @@ export class ChangeGroup {
 
   /** Whether the operation removes what nobody else can have seen. */
   isUnmade({ kind }: GroupedOperation, node: KnownNode): boolean {
-    return (
-      kind === 'remove' && this.#own.get(node)?.[0]?.what === 'makes' && node.names === 0 && this.#tiesOf(node) === 0
-    );
+    const first = this.#own.get(node)?.[0];
+    const isUnseen = first?.what === 'makes' && !this.#pinned.has(first);
+    return kind === 'remove' && isUnseen && node.names === 0 && this.#tiesOf(node) === 0;
+  }
+
+  /** A program is about to see the time of a directory. Gives it the time that the trackers will have, for good. */
+  pinTime(directory: KnownNode): void {
+    if (!this.#times.has(directory)) return;
+    const last = [...this.#changes].findLast(({ directories }) => directories.includes(directory));
+    if (last !== undefined) this.#pinned.add(last);
+    const mtimeMs = this.times().get(directory) ?? directory.info.mtimeMs;
+    if (mtimeMs !== directory.info.mtimeMs) directory.info = { ...directory.info, mtimeMs };
   }
 
   /** When the names of directories changed last, as the trackers will have it. */
-  *times(): Generator<readonly [KnownNode, WallMillis]> {
+  times(): ReadonlyMap<KnownNode, WallMillis> {
     const times = new Map(this.#times);
     for (const { operation, node, what, directories, wallMs } of this.#changes) {
       for (const directory of directories) times.set(directory, wallMs);
@@ -115,7 +126,7 @@ export class ChangeGroup {
       if (operation.kind === 'set-attributes' && operation.change.mtimeMs !== undefined)
         times.set(node, operation.change.mtimeMs);
     }
-    yield* times;
+    return times;
   }
 
   #leaveOut(node: KnownNode, own: readonly GroupedChange[]): void {
