@@ -787,6 +787,10 @@ export const limits = {
   mountLockRefusedMs: 300,
   /** A lock that others had is given to a program once this mount has heard of all their changes; after so long it is an error. */
   mountHearMsMax: 10 * second,
+  /** How often a mount tries a chunk again within its timeout: for 14 s at least when it writes, which outlasts the restart of a seeder. */
+  mountRetries: 8,
+  /** A mount says why programs get EIO at most once in this time. */
+  mountFailureToldMs: 10 * second,
   /** Rest before the changes are followed again after a failure. */
   mountFollowRestMs: 1 * second,
   /** A program that removed or moved nothing for this long begins a new operation with its next change. */

@@ -37,6 +37,7 @@ export class ClusterMount {
   readonly #waits = new Map<number, { readonly thread: number; readonly stop: AbortController; readonly endsBy: 'any-signal' | 'death' }>();
   /** Of a request that was answered and not given up. Making a signal takes longer than most answers. */
   #spareStop: AbortController | undefined;
+  #explainedMs = Number.NEGATIVE_INFINITY;
   #running = 0;
   #onIdle: (() => void) | undefined;
 
@@ -85,12 +86,23 @@ export class ClusterMount {
       // A bug ends the mount before it damages data.
       if (error instanceof AssertionError) throw error;
       if (!isOffshoreError(error) && !(error instanceof Refused)) warn(`${call.kind} failed: ${messageOf(error)}`);
+      else if (isOffshoreError(error) && errnoOfCode(error.code) === 'EIO') this.#explain(request, error);
     } finally {
       this.#endWait(id);
       message.release();
       this.#running -= 1;
       if (this.#running === 0) this.#onIdle?.();
     }
+  }
+
+  /** EIO tells a program nothing, so the mount's log has the cause. */
+  #explain({ node, call }: KernelRequest, error: OffshoreError): void {
+    const { table, deps } = this.#context;
+    const nowMs = deps.clock.monotonicMs();
+    if (error.code === 'aborted' || nowMs < this.#explainedMs + limits.mountFailureToldMs) return;
+    this.#explainedMs = nowMs;
+    const known = table.get(node);
+    deps.warn(`a program got an I/O error (${call.kind}, ${(known && table.pathOf(known)) ?? 'a removed file'}): ${error.message}`);
   }
 
   /** A third of the requests for a new file are refused, and an exception costs more than the answer. */

@@ -154,7 +154,7 @@ if (why === undefined) {
   });
 
   test('a file that could not be written goes again; what another program made of it stays', async () => {
-    await mounted.whileMounted(['--timeout=5s', '-o', 'sync'], async (mnt) => {
+    const printed = await mounted.whileMounted(['--timeout=5s', '-o', 'sync'], async (mnt) => {
       const { cluster } = mounted;
       await writeFile(`${mnt}/old`, 'old\n');
       await cluster.cluster('kill', 'seeder-1', 'seeder-2');
@@ -166,6 +166,20 @@ if (why === undefined) {
       while ((await bash('cat empty old', mnt)).stdout !== 'old\n') await pause(200);
       assert.is((await bash('ls', mnt)).stdout, 'empty\nold\n');
       await cluster.cluster('start', 'seeder-1', 'seeder-2');
+    });
+    assert.match(printed, /a program got an I\/O error \(flush, \/new\): \S/);
+  });
+
+  test('a program that writes while too few seeders are up waits for their restart', async () => {
+    await mounted.whileMounted(['-o', 'sync'], async (mnt) => {
+      const { cluster } = mounted;
+      await cluster.cluster('kill', 'seeder-1', 'seeder-2');
+      const writing = writeFile(`${mnt}/patient`, Buffer.alloc(5000, 1)).catch(() => undefined);
+      // Commands of the shell have given up by then.
+      const early = await Promise.race([writing.then(() => 'answered'), pause(7000).then(() => 'waits')]);
+      await cluster.cluster('start', 'seeder-1', 'seeder-2');
+      await writing;
+      assert.is(early, 'waits');
     });
   });
 } else {

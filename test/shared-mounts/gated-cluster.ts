@@ -147,6 +147,12 @@ export class GatedCluster implements AsyncDisposable {
     try {
       const status = await this.client.files.status(AbortSignal.timeout(5000));
       const up = status.seeders.filter(({ state }) => state === 'up').map(({ name }) => String(name));
+      // The trackers call a killed seeder up for a few seconds more.
+      for (const [name, port] of this.#ports) {
+        const answer = await fetch(`http://127.0.0.1:${port}/readyz`, { signal: AbortSignal.timeout(5000) });
+        await answer.text();
+        if (!answer.ok) return [name];
+      }
       return seeders.filter((name) => !up.includes(name));
     } catch {
       return ['an answer'];

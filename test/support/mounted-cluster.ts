@@ -64,8 +64,8 @@ export class MountedCluster {
     return serving;
   }
 
-  /** Afterwards the directory is not mounted, whatever happened. */
-  async whileMounted(options: readonly string[], use: (mnt: string) => Promise<void>): Promise<void> {
+  /** Afterwards the directory is not mounted, whatever happened. Answers what the mount printed. */
+  async whileMounted(options: readonly string[], use: (mnt: string) => Promise<void>): Promise<string> {
     const { child, done } = await this.mount(options);
     try {
       await use(this.mnt);
@@ -78,6 +78,7 @@ export class MountedCluster {
     await this.cluster.must(['umount', this.mnt]);
     const { code, stderr } = await done;
     assert.is(code, 0, stderr);
+    return stderr;
   }
 
   /** Runs a script of bash in the mounted directory and in the local one; both must print the same. Answers what they printed. */

@@ -54,7 +54,7 @@ With --timeout a program that needs the cluster gets an error after that time (3
 
   async #serve(wish: MountWish, trackers: readonly string[]): Promise<void> {
     const { connect, mounts } = this.session.deps;
-    const remote = await connect(trackers, this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') });
+    const remote = await connect(trackers, { retries: limits.mountRetries, ...(this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') }) });
     const tell = (text: string): void => void this.note(text).catch(() => undefined);
     try {
       await mounts.serve(wish, remote, { mounted: () => tell(`The cluster is mounted at ${wish.directory}`), warn: tell }, this.signal);
