@@ -51,7 +51,7 @@ export async function playSeed(options: SeedOptions, deps: SeedDeps): Promise<Se
     await mounts.makeDirectory(top);
     const killer = { ...deps, rng: seededRng(randomInt(rng, 0, 2 ** 31)), story };
     const killing = faults ? killNodes(killer, calm.signal) : Promise.resolve(0);
-    const working = workFor(seconds, { mounts, rng, top, story, faults }).finally(() => calm.abort());
+    const working = workFor(seconds, { seed, mounts, rng, top, story, faults }).finally(() => calm.abort());
     const [{ tree, harmed }, nodesKilled] = await Promise.all([working, killing]);
     await compareAll(tree, { mounts, top, story, folder: deps.folder });
     await mounts.end();
@@ -64,6 +64,7 @@ export async function playSeed(options: SeedOptions, deps: SeedDeps): Promise<Se
 }
 
 interface Stage {
+  readonly seed: number;
   readonly mounts: SharedMounts;
   readonly rng: Rng;
   readonly top: string;
@@ -86,8 +87,9 @@ async function workFor(
     const tag = `${top.slice(1)}.${number}`;
     story.push(`${path}:`);
     await mounts.makeDirectory(path);
-    if (faults && number % 3 === 0) {
-      const harm = harms[randomInt(rng, 0, harms.length - 1)] as (typeof harms)[number];
+    // On a busy machine a seed has time for few scenes. Four seeds in a row still meet every kind of harm.
+    if (faults && number % 2 === 1) {
+      const harm = harms[(stage.seed + harmed.length) % harms.length] as (typeof harms)[number];
       trees.push(inDirectory(name, await doHarm({ harm, mounts, rng, top: path, tag, story })));
       harmed.push(harm);
     } else {
