@@ -1,7 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { TrackerWorld } from '../../../test/support/tracker-world.ts';
+import { OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
-import { judgeStates, type PeerMarks } from './state-comparison.ts';
+import { limits } from '../../base/limits.ts';
+import { judgeStates, keepComparing, type PeerMarks, type StateComparisonDeps } from './state-comparison.ts';
 
 const marks = (...pairs: readonly (readonly [number, string])[]): PeerMarks['marks'] => pairs.map(([index, hash]) => ({ index: index as LogIndex, hash }));
 
@@ -27,6 +30,25 @@ test('two peers that differ from each other are no majority', () => {
 
 test('without a common index nothing is concluded', () => {
   assert.equal(judgeStates(marks([7, 'x']), [{ name: 'b', marks: marks([8, 'y']) }], 3), { kind: 'alone' });
+});
+
+test('a tracker that is removed while it asks the others ends its comparison without an error', async () => {
+  const { clock, state } = await TrackerWorld.ready();
+  let asked = 0;
+  const raft = {
+    status: () => ({ id: 1, members: [{ id: 1 }, { id: 2, name: 'b', url: 'http://b' }] }),
+    machine: () => {
+      if (asked > 0) throw new OffshoreError('stopping');
+      return state.machine;
+    },
+  };
+  const send = async () => {
+    asked += 1;
+    return { status: 503 };
+  };
+  const ended = keepComparing({ raft, send, clock } as unknown as StateComparisonDeps, new AbortController().signal).catch((error: unknown) => error);
+  await clock.advance(limits.stateCompareRestMs);
+  assert.equal([await ended, asked], [undefined, 1]);
 });
 
 test.run();

@@ -4,7 +4,7 @@
 import { sleep } from '../../async/sleep.ts';
 import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import { OffshoreError } from '../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
@@ -78,8 +78,13 @@ export async function keepComparing(deps: StateComparisonDeps, signal: AbortSign
   let compared: LogIndex | undefined;
   while (!signal.aborted) {
     await sleep(limits.stateCompareRestMs, deps.clock, signal).catch(() => undefined);
-    if (signal.aborted || ownMarks(deps.raft).at(-1)?.index === compared) continue;
-    compared = await compareOnce(deps, signal);
+    try {
+      if (!signal.aborted && ownMarks(deps.raft).at(-1)?.index !== compared) compared = await compareOnce(deps, signal);
+    } catch (error) {
+      // Raft has failed, as it does when this tracker is removed. It reports that itself.
+      if (isOffshoreError(error, 'stopping')) return;
+      throw error;
+    }
   }
 }
 
