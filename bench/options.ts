@@ -24,11 +24,12 @@ const sizes = {
 
 /** Ends the process on wrong use. */
 export function readOptions(): Options {
-  const { names, quick, json, profile, disks, 'base-port': basePort, record, ...given } = toldOptions({
+  const { names, quick, json, profile, disks, 'base-port': basePort, record, 'no-fill': noFill, ...given } = toldOptions({
     name: 'bench', names: rows.map(({ name }) => name),
     about: `How fast a real cluster is, beside programs that do a part of its work. Missing ones are installed from Debian's packages (root).\n\n${rows.map(({ name, about }) => `  ${name.padEnd(14)} ${about}`).join('\n')}`,
   }, {
     quick: flag('small sizes and two rounds: whether it works, not how fast it is'), ...sizes,
+    'no-fill': flag('leave free memory as it is before each turn: quicker, and enough for rows that write little'),
     disks: text(tmpdir(), 'where the data goes, in a fresh folder for each row'), 'base-port': whole(24_000, 'our own nodes listen above it, references above N + 200', 1024, 60_000),
     json: text(undefined, 'a file for the results as JSON'), record: flag('results into docs/evidence/bench.jsonl and the table of docs/performance.md'),
     profile: text(undefined, 'a folder for processor profiles of all that is ours, and where their time went; makes everything slower'),
@@ -36,7 +37,7 @@ export function readOptions(): Options {
   if (record && (quick || profile !== undefined)) wrongUse('bench', '--record takes neither --quick nor --profile: such figures say nothing');
   const told = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   return {
-    rows: rows.filter(({ name }) => names.includes(name)), sizes: { ...(quick ? quickSizes : fullSizes), ...told }, disks: resolve(disks), basePort, record,
+    rows: rows.filter(({ name }) => names.includes(name)), sizes: { ...(quick ? quickSizes : fullSizes), ...told, ...(noFill ? { memory: 'as it is' as const } : {}) }, disks: resolve(disks), basePort, record,
     ...(json === undefined ? {} : { json: resolve(json) }), ...(profile === undefined ? {} : { profiles: resolve(profile) }),
   };
 }

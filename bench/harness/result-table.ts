@@ -21,7 +21,7 @@ export function tableOf(reports: readonly RecordedReport[]): string {
 function runsOf(reports: readonly RecordedReport[]): ReadonlyMap<string, readonly string[]> {
   const runs = new Map<string, string[]>();
   for (const { row, machine, sizes, date, revision } of reports) {
-    const run = `${sizes.rounds} ${sizes.rounds === 1 ? 'round' : 'rounds'} on ${date.slice(0, 10)}, revision ${revision}, ${machine}`;
+    const run = `${sizes.rounds} ${sizes.rounds === 1 ? 'round' : 'rounds'}${sizes.memory === 'as it is' ? ' with `--no-fill`' : ''} on ${date.slice(0, 10)}, revision ${revision}, ${machine}`;
     runs.set(run, [...(runs.get(run) ?? []), row]);
   }
   return runs;
