@@ -192,11 +192,13 @@ const client = fc.constantFrom({}, { holder: 'aa'.repeat(16) }, { holder: 'bb'.r
 
 /** What a leader does when the batch comes into a leased tree; here nobody renews a lease. */
 async function runAtLast(world: StateWorld, batch: BatchCommand): Promise<CommandResult> {
-  const result = await world.command(batch);
-  if (result.kind !== 'refused') return result;
-  assert.is(result.code, 'leased');
-  world.age += limits.treeLeaseMs;
-  return world.command(batch);
+  for (let round = 0; ; round += 1) {
+    const result = await world.command(batch);
+    if (result.kind !== 'refused' || round > limits.treeLeasesMax) return result;
+    assert.is(result.code, 'leased');
+    world.age += limits.treeLeaseMs;
+    await world.command({ kind: 'expire-leases', tops: (result.details['trees'] as string[]).map((top) => Number(top) as Ino) });
+  }
 }
 
 test('whatever passes the check of a leader is applied, remembered and answered again, and never ends a tracker', async () => {

@@ -15,7 +15,7 @@ import type { QuotaUse } from '../../src/model/tree-quota.ts';
 import type { WatchAnswer, WatchedChange, WatchScope } from '../../src/protocol/watch-api.ts';
 import { searchTree, type TreeSearch } from '../../src/roles/tracker/tree-search.ts';
 import {
-  change, changeExtended, type DirectoryNode, type FileNode, filesBelow, join, type NodeBase, pageOf, pickBase, sortedEntries, type StoredContent, toInfo, treeBytes, treeInodes, type TreeNode,
+  change, changeExtended, type DirectoryNode, type FileNode, filesBelow, join, namesOf, type NodeBase, pageOf, pickBase, sortedEntries, type StoredContent, toInfo, treeBytes, treeInodes, type TreeNode,
 } from './memory-nodes.ts';
 import { dropLease, type MemoryLeases, mustBeHeld, renewLease, takeLease } from './memory-leases.ts';
 import { dropLock, holdersOf, type MemoryLocks, takeLock } from './memory-locks.ts';
@@ -394,8 +394,4 @@ export class MemoryNamespace<C extends StoredContent> {
 
 function made(node: NodeBase): Partial<Extract<Outcome, { ok: true }>> {
   return { ino: node.ino, version: node.version };
-}
-
-function namesOf(path: string): readonly string[] {
-  return path.split('/').filter((name) => name !== '');
 }

@@ -115,3 +115,7 @@ export function join(target: string, above: readonly string[], below: readonly s
   }
   return `/${[...names, ...below].join('/')}`;
 }
+
+export function namesOf(path: string): readonly string[] {
+  return path.split('/').filter((name) => name !== '');
+}

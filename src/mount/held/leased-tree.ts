@@ -9,7 +9,6 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { compareUtf8 } from '../../base/utf8.ts';
 import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
@@ -17,15 +16,8 @@ import type { Operation, Outcome } from '../../model/operation.ts';
 import { ChangeQueue } from './change-queue.ts';
 import type { ChangeGroup, GroupedChange } from './core/change-group.ts';
 import { isSpot, type Turn } from './core/judge.ts';
-import {
-  isDoubtful,
-  isShared,
-  type KnownNode,
-  KnownTree,
-  type Refused,
-  type Spot,
-  type Unknown,
-} from './core/known-tree.ts';
+import { entriesOf, hasShared, isWhole } from './core/known-listing.ts';
+import { isShared, type KnownNode, KnownTree, type Refused, type Spot, type Unknown } from './core/known-tree.ts';
 import { isWithin } from './core/paths.ts';
 import { perform } from './core/perform.ts';
 import type { Versions } from './core/versions.ts';
@@ -197,7 +189,7 @@ export class LeasedTree {
       await this.#while(() => this.#learn({ unknown: 'names', directory: node, path, name: '', changed }, signal));
     }
     if (this.#is('over')) return 'over';
-    return isWhole(node) && !hasShared(node) ? entriesOf(node, this.#queue) : 'elsewhere';
+    return isWhole(node) && !hasShared(node) ? entriesOf(node, (each) => this.show(each)) : 'elsewhere';
   }
 
   /** Until the trackers know everything that was done here, so that they can go on. */
@@ -391,21 +383,4 @@ export class LeasedTree {
 
 export function toError({ code, details }: Refused): OffshoreError {
   return new OffshoreError(code, details);
-}
-
-/** All names are known, and what they lead to. */
-function isWhole({ standing, entries }: KnownNode): boolean {
-  return standing === 'whole' && ![...entries.values()].some(({ node }) => isDoubtful(node));
-}
-
-/** What became of such files under their other names only the trackers know. */
-function hasShared({ entries }: KnownNode): boolean {
-  return [...entries.values()].some(({ node }) => node !== undefined && isShared(node));
-}
-
-function* entriesOf({ entries }: KnownNode, queue: ChangeQueue): Generator<DirectoryEntry> {
-  for (const name of [...entries.keys()].sort(compareUtf8)) {
-    const node = entries.get(name)?.node;
-    if (node !== undefined) yield { name, node: queue.show(node) };
-  }
 }
