@@ -11,6 +11,7 @@ import { compiledForm, compiledName, writeLauncher } from './scripts/build/launc
 import { attributesPackage, copyAttributesAddon } from './scripts/build/attributes-addon.mjs';
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
+import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
 import { compiledWat } from './scripts/compiled-wat.mjs';
 import { root } from './scripts/source-files.mjs';
 
@@ -37,6 +38,7 @@ export async function build(outDir = join(root, 'dist')) {
     define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes) },
     plugins: [levelAddon(addons.level), compiledWat],
   });
+  writeFileSync(temporary, await withQuickSpreads(readFileSync(temporary, 'latin1')), 'latin1');
   const others = Object.keys(addons.attributes).length === 0 ? [] : [partOf(attributesPackage)];
   const bundle = nameBundle(outDir, temporary);
   replace(join(outDir, compiledName(bundle, process)), compiledForm({ folder: outDir, bundle, node: process.execPath }));

@@ -5,15 +5,25 @@ import { assert } from './assert.ts';
 export const emptyBytes: Uint8Array = new Uint8Array(0);
 
 const hexDigits = '0123456789abcdef';
-const hexPairs: readonly string[] = Array.from(
-  { length: 256 },
-  (_, byte) => hexDigits.charAt(byte >> 4) + hexDigits.charAt(byte & 15),
-);
+/** A call takes only so many arguments. */
+const codesAtOnce = 4096;
 
 /** Lower-case hex, two digits a byte. */
 export function toHex(bytes: Uint8Array): string {
+  const codes = new Array<number>(2 * bytes.length);
+  for (let i = 0; i < bytes.length; i += 1) {
+    const byte = bytes[i] as number;
+    codes[2 * i] = hexDigits.charCodeAt(byte >> 4);
+    codes[2 * i + 1] = hexDigits.charCodeAt(byte & 15);
+  }
+  return textOfCodes(codes);
+}
+
+/** A text in one piece. One that grows by `+=` is a chain of pieces, which V8 keeps, and joins when the text is first read. */
+export function textOfCodes(codes: readonly number[] | Uint8Array): string {
+  if (codes.length <= codesAtOnce) return String.fromCharCode.apply(undefined, codes as number[]);
   let text = '';
-  for (let i = 0; i < bytes.length; i += 1) text += hexPairs[bytes[i] as number];
+  for (let at = 0; at < codes.length; at += codesAtOnce) text += textOfCodes(codes.slice(at, at + codesAtOnce));
   return text;
 }
 

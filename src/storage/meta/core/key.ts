@@ -3,7 +3,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { Brand } from '../../../base/brand.ts';
-import { fromBinary } from '../../../base/bytes.ts';
+import { fromBinary, textOfCodes, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
 import { decodeUtf8, encodeUtf8 } from '../../../base/utf8.ts';
 
@@ -45,9 +45,9 @@ export function utf8(text: string): string {
 
 /** Two code units a byte of hex become one. */
 export function hex(text: string): string {
-  let key = '';
-  for (let i = 0; i < text.length; i += 2) key += String.fromCharCode(digit(text.charCodeAt(i)) * 16 + digit(text.charCodeAt(i + 1)));
-  return key;
+  const codes = new Array<number>(Math.ceil(text.length / 2));
+  for (let i = 0; i < codes.length; i += 1) codes[i] = digit(text.charCodeAt(2 * i)) * 16 + digit(text.charCodeAt(2 * i + 1));
+  return textOfCodes(codes);
 }
 
 function digit(code: number): number {
@@ -55,9 +55,7 @@ function digit(code: number): number {
 }
 
 export function fromBytes(bytes: Uint8Array): Key {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += 1024) text += String.fromCharCode(...bytes.subarray(at, at + 1024));
-  return text as Key;
+  return textOfCodes(bytes) as Key;
 }
 
 export function toBytes(key: string): Uint8Array {
@@ -82,9 +80,7 @@ export function readU64(key: string, at: number): number {
 /** `length` bytes of a key as hex. */
 export function readHex(key: string, at: number, length: number): string {
   if (at + length > key.length) throw new DecodeError('key ends too early');
-  let text = '';
-  for (let i = at; i < at + length; i += 1) text += key.charCodeAt(i).toString(16).padStart(2, '0');
-  return text;
+  return toHex(toBytes(key.slice(at, at + length)));
 }
 
 export function readUtf8(key: string, at: number, end = key.length): string {

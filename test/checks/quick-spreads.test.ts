@@ -1,0 +1,31 @@
+// scripts/build/quick-spreads.mjs changes how V8 builds objects, and never what the program means.
+
+import { resolve } from 'node:path';
+import { runInThisContext } from 'node:vm';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+
+const { withQuickSpreads } = await import(resolve('scripts/build/quick-spreads.mjs'));
+
+test('an object that begins with a spread has the same fields afterwards, in the same order', async () => {
+  const code = `(a)=>({...a,c:{...a.b,e:3},a:4})`;
+  const quick = await withQuickSpreads(code);
+  assert.is(quick, `(a)=>({...void 0,...a,c:{...void 0,...a.b,e:3},a:4})`);
+  const given = JSON.parse('{"a":1,"b":{"d":2},"__proto__":{"f":5}}');
+  assert.is(
+    JSON.stringify(runInThisContext(quick)(given)),
+    '{"a":4,"b":{"d":2},"__proto__":{"f":5},"c":{"d":2,"e":3}}',
+  );
+});
+
+for (const [what, code] of [
+  ['a text', 'say("{...}")'],
+  ['a regular expression', 'match(/{...}/)'],
+  ['a pattern', 'const{...rest}=all;say(rest)'],
+]) {
+  test(`the build stops at ${what} that looks like a spread`, async () => {
+    assert.match(await withQuickSpreads(code).catch((error: Error) => error.message), 'where it is no spread');
+  });
+}
+
+test.run();
