@@ -533,6 +533,8 @@ export const limits = {
   passRestMsMax: 5 * minute,
   /** Ranges that a tracker remembers as empty. */
   emptyScansMax: 256,
+  /** Entries of the log of which a tracker remembers the lease holder that sent them; the oldest is forgotten first. */
+  holderEntriesMax: 1024,
   /** Chunks that a seeder asks about, deletes or reports at once. */
   collectPageMax: 1024,
   /** Reports of strays that wait for the one under way; more are refused with `overloaded` and come again. */

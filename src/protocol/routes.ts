@@ -40,7 +40,7 @@ export const routes = {
   undo: { roles: tracker, method: 'GET', pattern: '/v1/undo', about: 'What taking an operation back would do now: `index` or `operation`, else the last one of the user.' },
   manifests: { roles: tracker, method: 'GET', pattern: '/v1/manifests', about: 'First manifest pages of many files at once, for whoever looks through a tree: `inos`; with `inline=too` the bytes of files that have no chunks as well.' },
   contents: { roles: tracker, method: 'GET', pattern: '/v1/contents', about: 'Files whose content id begins with `prefix` (at least 5 hex digits).' },
-  watch: { roles: tracker, method: 'GET', pattern: '/v1/watch', about: 'Changes at `path` after the index `after`, or a while later that there are none; `scope=itself|below`. `pruned` names the oldest index to go on from.' },
+  watch: { roles: tracker, method: 'GET', pattern: '/v1/watch', about: 'Changes at `path` after the index `after`, or a while later that there are none; `scope=itself|below`. `pruned` names the oldest index to go on from. With `whose=others` a holder of leases may be spared its own changes.' },
   usage: { roles: tracker, method: 'GET', pattern: '/v1/usage', about: 'Bytes and inodes below `path`, from counters.' },
   retentions: { roles: tracker, method: 'GET', pattern: '/v1/retentions', about: 'What is kept of the past, and the directories that say so for themselves; with `path` those at and above it.' },
   quotas: { roles: tracker, method: 'GET', pattern: '/v1/quotas', about: 'Trees with a quota and what they use; with `path` those that bound what is there.' },

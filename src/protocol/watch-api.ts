@@ -11,6 +11,8 @@ export const watchQuery = v.object({
   /** `itself`: the node, and the entries of a directory. `below`: everything in the tree. */
   scope: v.optional(v.picklist(['itself', 'below']), 'below'),
   after: v.optional(queryIndex),
+  /** `others`: the tracker may leave out what the client in the header `offshore-holder` changed under its leases. */
+  whose: v.optional(v.picklist(['all', 'others']), 'all'),
 });
 export type WatchScope = v.InferOutput<typeof watchQuery>['scope'];
 

@@ -187,7 +187,7 @@ export class HeldFiles implements MountFiles {
 
   /** What others changed. */
   async *watch(path: string, options: WatchOptions): AsyncGenerator<WatchAnswer, void, undefined> {
-    for await (const { index, changes } of this.#deps.remote.watch(path, options)) {
+    for await (const { index, changes } of this.#deps.remote.watch(path, { ...options, whose: 'others' })) {
       // A change of this mount may be heard of before the trackers answered it.
       for (const tree of this.#trees.all) {
         if (changes.some(({ paths }) => paths.some((each) => isWithin(each, tree.path)))) await tree.answered;

@@ -22,6 +22,7 @@ import { clockFact, foundedFact } from './core/records-facts.ts';
 import { type TreeLease, treeLeasesFact } from './core/records-leases.ts';
 import { progressTable } from './core/records-local.ts';
 import { EmptyScans } from './empty-scans.ts';
+import { HolderEntries } from './holder-entries.ts';
 import { MetaQueries } from './queries.ts';
 import { pinnedView } from './pinned-view.ts';
 import { RowCache } from './row-cache.ts';
@@ -61,6 +62,7 @@ const prefetchRounds = 8;
 export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   readonly queries: MetaQueries;
   readonly changeCounts = new ChangeCounts();
+  readonly holderEntries = new HolderEntries();
   readonly #options: MachineOptions;
   readonly #deps: MachineDeps;
   readonly #cache: RowCache;
@@ -145,6 +147,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       results.push(entry === undefined ? [] : await this.#applyOne(draft, committed.index, entry, turns));
     }
     await this.#commit(draft, progress);
+    for (const [i, { index }] of group.entries()) this.holderEntries.note(index, entries[i]?.commands ?? []);
     return results;
   }
 

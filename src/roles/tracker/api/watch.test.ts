@@ -9,6 +9,7 @@ import { limits } from '../../../base/limits.ts';
 import { decodeUtf8 } from '../../../base/utf8.ts';
 import { silentLog } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
+import { LeaseHolder, mkdir, told } from '../../../../test/meta/lease-holder.ts';
 import { clusterId } from '../../../../test/meta/state-world.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
@@ -28,8 +29,8 @@ async function deskOf() {
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => clusterId, onBug: (error) => { throw error; } });
   mountWatchApi(app, world);
   network.connect('http://t1', app);
-  const ask = async (query: string): Promise<{ readonly status: number; readonly value: News }> => {
-    const answer = await network.send({ to: 'http://t1', method: 'GET', path: `/v1/watch?${query}`, headers: {}, body: [] }, never);
+  const ask = async (query: string, headers = {}): Promise<{ readonly status: number; readonly value: News }> => {
+    const answer = await network.send({ to: 'http://t1', method: 'GET', path: `/v1/watch?${query}`, headers, body: [] }, never);
     return { status: answer.status, value: JSON.parse(decodeUtf8(concatBytes(answer.body)) ?? '') as News };
   };
   return { world, ask };
@@ -80,6 +81,31 @@ test('a watch that is far behind catches up without rests', async () => {
   for (let i = 0; i < limits.listPageMax; i += 1) await world.state.put('/f', 'x');
   const { value } = await ask(`after=${start}`);
   assert.is(value.changes.length, limits.listPageMax);
+});
+
+test('the holder of a lease is spared its own changes when it asks for that, and misses none of another client', async () => {
+  const { world, ask } = await deskOf();
+  await world.state.mkdir('/own');
+  const [ann, bob] = [await LeaseHolder.of(world.state, 'a'), await LeaseHolder.of(world.state, 'b')];
+  const ino = await ann.take('/own');
+  const start = world.state.index;
+  const heard = async (query: string, { holder }: LeaseHolder) => {
+    const waiting = ask(`after=${start}&${query}`, { 'offshore-holder': holder });
+    await settle();
+    await world.clock.advance(limits.watchCollectMs);
+    const { index, changes } = (await waiting).value;
+    assert.is(index, world.state.index);
+    return changes.flatMap(({ paths }) => paths);
+  };
+  await ann.must(told(world.state, [[mkdir('/own/1'), ino]]));
+  await ann.must(told(world.state, [[mkdir('/own/2'), ino + 1]]));
+  assert.equal(await heard('whose=others', ann), []);
+  // The trackers did this one, so the mount's memory does not have it.
+  await ann.must(mkdir('/asked'));
+  await bob.must(mkdir('/theirs'));
+  assert.equal(await heard('whose=others', ann), ['/asked', '/theirs']);
+  assert.equal(await heard('', ann), ['/own/1', '/own/2', '/asked', '/theirs']);
+  assert.equal(await heard('whose=others', bob), ['/own/1', '/own/2', '/asked', '/theirs']);
 });
 
 test('a tracker that was cut off does not say that there is nothing new', async () => {

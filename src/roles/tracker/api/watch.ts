@@ -12,19 +12,22 @@ import { type WatchAnswer, watchQuery } from '../../../protocol/watch-api.ts';
 import type { ChangesPage } from '../../../storage/meta/query-types.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { isAppliedBefore } from '../applied-before.ts';
-import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
+import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
+import { holderOf } from './holder.ts';
 
 export interface WatchApiDeps {
   readonly raft: TrackerRaft;
   readonly clock: Clock;
 }
 
-type Watch = InferOutput<typeof watchQuery>;
+/** `leftOut`: the holder of leases that need not hear of its own changes. */
+type Watch = InferOutput<typeof watchQuery> & { readonly leftOut: string | undefined };
 
 export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
   let watchers = 0;
   mount(app, 'watch', async (c: Context, signal): Promise<Response> => {
-    const asked = readQuery(c, watchQuery);
+    const query = readQuery(c, watchQuery);
+    const asked = { ...query, leftOut: query.whose === 'others' ? holderOf(c) : undefined };
     if (watchers >= limits.watchersMax) throw new OffshoreError('overloaded', { watchers });
     watchers += 1;
     try {
@@ -36,7 +39,7 @@ export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
 }
 
 /** Without `after` the present index, at once: where a watch begins. */
-async function news({ path, scope, after }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
+async function news({ path, scope, after, leftOut }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
   if (after === undefined) return { index: (await readState(raft, signal, (queries) => queries.index())).index, changes: [] };
   const look = (from: LogIndex): Promise<ChangesPage> => readLocal(raft, (queries) => queries.watched({ after: from, path, scope }));
   let from = after;
@@ -47,8 +50,10 @@ async function news({ path, scope, after }: Watch, { raft, clock }: WatchApiDeps
     // A watch that is far behind has a full page to read anyway.
     if (raft.status().applied - from < limits.listPageMax) await sleep(Math.max(0, lookedMs + limits.watchCollectMs - clock.monotonicMs()), clock, signal);
     lookedMs = clock.monotonicMs();
-    const page = await look(from);
-    if (page.changes.length > 0) return toAnswer(page);
+    const behindOwn = leftOut === undefined ? from : metaMachine(raft).holderEntries.lastInRow(leftOut, from);
+    const page = await look(behindOwn);
+    // The holder may be waiting to hear that nothing came between its own changes.
+    if (page.changes.length > 0 || behindOwn > from) return toAnswer(page);
     from = page.index;
   }
   // A tracker that was cut off hears of nothing: only a majority knows that there is nothing new.
