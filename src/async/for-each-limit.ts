@@ -16,17 +16,22 @@ export async function forEachLimit<T>(
   const controller = new AbortController();
   const off = onAbort(signal, () => controller.abort(toAbortError(signal)));
   const running = new Set<Promise<void>>();
+  // Not Promise.race: it adds a listener to every running task, for each item again.
+  let onEnd = (): void => undefined;
   const start = (item: T): void => {
     const task = work(item, controller.signal)
       .catch((error: unknown) => controller.abort(error))
-      .finally(() => running.delete(task));
+      .finally(() => {
+        running.delete(task);
+        onEnd();
+      });
     running.add(task);
   };
   try {
     for await (const item of items) {
       if (controller.signal.aborted) break;
       start(item);
-      if (running.size >= limit) await Promise.race(running);
+      if (running.size >= limit) await new Promise<void>((resolve) => (onEnd = resolve));
       if (controller.signal.aborted) break;
     }
   } catch (error) {

@@ -1,8 +1,9 @@
 // The local disk as the shell uses it; beside it only transfer/ imports node:fs, for files that are on their way. Owns: names as strict UTF-8,
 // errors as codes of our table, sources that notice a file changing under an upload.
 
-import { constants, type Stats } from 'node:fs';
+import { accessSync, closeSync, constants, fstatSync, lstatSync, open, read, type Stats, statSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
+import { promisify } from 'node:util';
 import { isOffshoreError, messageOf, OffshoreError } from '../base/errors.ts';
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import { concatBytes } from '../base/bytes.ts';
@@ -15,6 +16,9 @@ import { parentOf } from './core/remote-path.ts';
 import { bufferBytes, localFullHint, toBytes, type Sink } from './sink.ts';
 
 const accountsBytesMax = 16 * MiB;
+/** A descriptor costs less than a FileHandle. */
+const openDescriptor = promisify(open);
+const readDescriptor = promisify(read);
 
 export interface LocalNode {
   /** `other`: a device, a socket or a pipe. */
@@ -45,6 +49,20 @@ export async function findLocal(path: string, follow: 'final-symlink' | 'never')
   } catch (error) {
     if (isOffshoreError(error, 'not-found') || isOffshoreError(error, 'not-a-directory')) return undefined;
     throw error;
+  }
+}
+
+/**
+ * As findLocal without following a link, for a name in a directory that was read a moment ago. The kernel answers from
+ * memory then, ten times as fast as a thread of Node.js takes the call and makes an exception of "nothing".
+ */
+export function findLocalNow(path: string): LocalNode | undefined {
+  try {
+    const stats = lstatSync(checked(path), { throwIfNoEntry: false });
+    return stats === undefined ? undefined : toNode(stats);
+  } catch (error) {
+    if (errnoOf(error) === 'ENOTDIR') return undefined;
+    throw toLocalError(path, error);
   }
 }
 
@@ -104,29 +122,36 @@ export async function makeLocalDirectory(path: string): Promise<'made' | 'was-th
   });
 }
 
-/** A file to upload. Each read opens it anew, so that a tree of a million files holds no descriptors. */
+/**
+ * A file to upload. Each read opens it anew, so that a tree of a million files holds no descriptors. The caller has looked
+ * at the file, so only opening and reading may wait for the disk; the other calls need no thread.
+ */
 export async function openLocalSource(path: string): Promise<FileSource> {
-  const first = await guarded(path, () => fs.stat(checked(path)));
+  const first = await guarded(path, async () => statSync(checked(path)));
   if (!first.isFile()) throw new OffshoreError(first.isDirectory() ? 'is-a-directory' : 'not-a-file', { path });
-  await guarded(path, () => fs.access(path, constants.R_OK));
+  await guarded(path, async () => accessSync(path, constants.R_OK));
   return {
     kind: 'file', bytes: first.size,
     read: (offset, length, into) => guarded(path, async () => {
-      const handle = await fs.open(path, 'r');
+      const descriptor = await openDescriptor(path, 'r');
       try {
-        const now = await handle.stat();
+        const now = fstatSync(descriptor);
         // Half of one version and half of the next must never become a file: chunks are read at different times.
         if (now.ino !== first.ino || now.size !== first.size || now.mtimeMs !== first.mtimeMs) throw new OffshoreError('changed', { path });
-        return await readFully(handle, offset, length, into);
+        return await readFully({ read: (...place) => readDescriptor(descriptor, ...place) }, offset, length, into);
       } finally {
-        await handle.close();
+        closeSync(descriptor);
       }
     }),
   };
 }
 
+interface Readable {
+  read(buffer: Uint8Array, at: number, length: number, position: number): Promise<{ readonly bytesRead: number }>;
+}
+
 /** Exactly so many bytes, in the memory that is given or in their own; a file that ends earlier has changed. */
-export async function readFully(handle: fs.FileHandle, offset: number, length: number, into?: Uint8Array): Promise<Uint8Array> {
+export async function readFully(handle: Readable, offset: number, length: number, into?: Uint8Array): Promise<Uint8Array> {
   const buffer = into?.subarray(0, length) ?? new Uint8Array(length);
   let filled = 0;
   while (filled < length) {
@@ -286,12 +311,17 @@ export async function guarded<T>(path: string, call: () => Promise<T>): Promise<
   try {
     return await call();
   } catch (error) {
-    const errno = errnoOf(error);
-    if (errno === undefined) throw error;
-    const code = codes[errno];
-    const details = code === 'disk-full' ? { path, errno, hint: localFullHint } : { path, errno };
-    throw new OffshoreError(code ?? 'local-io', details, { cause: error, ...(code === undefined ? { message: messageOf(error) } : {}) });
+    throw toLocalError(path, error);
   }
+}
+
+/** An error that is not the system's stays as it is. */
+function toLocalError(path: string, error: unknown): unknown {
+  const errno = errnoOf(error);
+  if (errno === undefined) return error;
+  const code = codes[errno];
+  const details = code === 'disk-full' ? { path, errno, hint: localFullHint } : { path, errno };
+  return new OffshoreError(code ?? 'local-io', details, { cause: error, ...(code === undefined ? { message: messageOf(error) } : {}) });
 }
 
 export function errnoOf(error: unknown): string | undefined {

@@ -22,6 +22,7 @@ test('hundreds of small files take few packs and few batches', async () => {
   assert.is(outcomes.filter((outcome) => outcome.ok).length, limits.treeGroupFilesMax);
   assert.is(cluster.count(pack), 1);
   assert.is(cluster.count('POST /v1/chunks/touch'), 3);
+  assert.is(cluster.count('GET /v1/node'), 1, 'one question for the storage class of the directory');
   assert.is(cluster.tracker.batches, batches + 1);
 });
 

@@ -1,6 +1,7 @@
 // Which storage class a new file gets: what the tracker says of its directory, policies inherited. Believed for a few seconds,
 // so that a tree of files asks once per directory. Directories that are still to be made inherit from the nearest one there is.
 
+import { Coalesce } from '../../async/coalesce.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -17,6 +18,7 @@ export class NewFileClass {
   readonly #trackers: TrackerClient;
   readonly #clock: Clock;
   readonly #believed = new Map<string, Believed>();
+  readonly #asking = new Coalesce<string, string>();
 
   constructor(deps: { readonly trackers: TrackerClient; readonly clock: Clock }) {
     this.#trackers = deps.trackers;
@@ -31,7 +33,7 @@ export class NewFileClass {
   async #inside(directory: string, signal: AbortSignal): Promise<string> {
     const known = this.#believed.get(directory);
     if (known !== undefined && known.untilMs > this.#clock.monotonicMs()) return known.storageClass;
-    const storageClass = await this.#ask(directory, signal);
+    const storageClass = await this.#asking.run(directory, signal, (inner) => this.#ask(directory, inner));
     if (this.#believed.size >= limits.newFileClassesKept) this.#believed.clear();
     this.#believed.set(directory, { storageClass, untilMs: this.#clock.monotonicMs() + limits.newFileClassMs });
     return storageClass;

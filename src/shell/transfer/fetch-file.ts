@@ -5,7 +5,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { RemoteFiles, TransferProgress } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { findLocal, openLocalSource } from '../local-files.ts';
+import { findLocalNow, openLocalSource } from '../local-files.ts';
 import type { LeftPartials } from './left-partials.ts';
 import { dressPath } from './local-attributes.ts';
 import { PartialFile } from './partial-file.ts';
@@ -46,7 +46,7 @@ export async function fetchFile(job: FetchJob, deps: FetchDeps): Promise<Fetched
   const { path, to, existing } = job;
   const { signal, rng } = deps;
   // Before anything comes: what cannot be placed need not travel.
-  if (existing !== 'number') await mustBeReplaceable(to);
+  if (existing !== 'number') mustBeReplaceable(to);
   const partial = await PartialFile.open(to, { earlier: await deps.left.take(to), rng });
   let unplaced: 'leave' | 'remove' = 'leave';
   try {
@@ -104,7 +104,7 @@ export async function keepFile(job: FetchJob, deps: Pick<FetchDeps, 'files' | 's
 }
 
 async function hasItsBytes(to: string, { path, node }: FetchJob, { files, signal }: Pick<FetchDeps, 'files' | 'signal'>): Promise<'yes' | 'no' | 'nothing'> {
-  const there = await findLocal(to, 'never');
+  const there = findLocalNow(to);
   if (there === undefined) return 'nothing';
   if (there.kind !== 'file' || there.bytes !== node.bytes) return 'no';
   return (await hasContentOf(await openLocalSource(to), { path, node }, files, signal)) ? 'yes' : 'no';

@@ -94,7 +94,7 @@ export class LocalMaker implements Maker {
             await fs.link(from, path);
           } catch (error) {
             if (errnoOf(error) !== 'EEXIST') throw error;
-            await mustBeReplaceable(path);
+            mustBeReplaceable(path);
             const beside = partialPath(path, this.#deps.rng);
             await fs.link(from, beside);
             // Two names of one file already: rename leaves both then.

@@ -51,7 +51,7 @@ export class PartialFile {
     return guarded(target, async () => {
       const from = options.earlier === undefined ? 'nothing' : await taken(options.earlier, path);
       const handle = await fs.open(path, from === 'nothing' ? 'wx+' : 'r+', 0o600);
-      return new PartialFile(target, path, handle, (await handle.stat()).size);
+      return new PartialFile(target, path, handle, from === 'nothing' ? 0 : (await handle.stat()).size);
     });
   }
 

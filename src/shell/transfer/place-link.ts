@@ -12,7 +12,7 @@ export async function placeLink(path: string, target: string, rng: Rng): Promise
       await fs.symlink(checked(target), checked(path));
     } catch (error) {
       if (errnoOf(error) !== 'EEXIST') throw error;
-      await mustBeReplaceable(path);
+      mustBeReplaceable(path);
       const beside = partialPath(path, rng);
       await fs.symlink(target, beside);
       await fs.rename(beside, path).catch(async (reason: unknown) => {

@@ -5,7 +5,8 @@ import { OffshoreError } from '../../base/errors.ts';
 import { baseName } from '../../base/fs-path.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
-import { errnoOf, findLocal } from '../local-files.ts';
+import { errnoOf, findLocal, findLocalNow } from '../local-files.ts';
+import { FolderSyncs } from './folder-syncs.ts';
 
 /**
  * `replace` writes over a file as cp does; `number` goes to `name(1).ext` when something has the name. `new`: nothing had it when the tree here was looked
@@ -13,29 +14,31 @@ import { errnoOf, findLocal } from '../local-files.ts';
  */
 export type Existing = 'replace' | 'number' | 'new';
 
+const folderSyncs = new FolderSyncs(syncLocal);
+
 /** Returns the path that the file got. */
 export async function placeLocal(file: string, path: string, existing: Existing): Promise<string> {
-  if (existing === 'new') await mustBeFree(path);
+  if (existing === 'new') mustBeFree(path);
   const placed = await (existing === 'number' ? placeNumbered(file, path) : replaceByRename(file, path));
-  await syncLocal(parentOf(path));
+  await folderSyncs.sync(parentOf(path));
   return placed;
 }
 
 async function replaceByRename(file: string, path: string): Promise<string> {
-  await mustBeReplaceable(path);
+  mustBeReplaceable(path);
   await fs.rename(file, path);
   return path;
 }
 
-async function mustBeFree(path: string): Promise<void> {
-  if ((await findLocal(path, 'never')) === undefined) return;
+function mustBeFree(path: string): void {
+  if (findLocalNow(path) === undefined) return;
   const message = `${quoteName(path)} appeared during the download: another program made it, or this disk does not tell A from a`;
   throw new OffshoreError('exists', { path }, { message });
 }
 
 /** A file or a link, or nothing yet. To rename over /dev/null would break the machine. */
-export async function mustBeReplaceable(path: string): Promise<void> {
-  const there = await findLocal(path, 'never');
+export function mustBeReplaceable(path: string): void {
+  const there = findLocalNow(path);
   if (there?.kind === 'directory') throw new OffshoreError('is-a-directory', { path }, { message: `${quoteName(path)} is a directory on this machine` });
   if (there?.kind === 'other') throw new OffshoreError('not-a-file', { path }, { message: `${quoteName(path)} is a device or a pipe on this machine: use cat PATH > …` });
 }

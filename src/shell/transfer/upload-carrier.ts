@@ -2,8 +2,9 @@
 // own first, and takes the place when it is whole.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
-import type { FileSource, Receipt, RemoteFiles, TreeFile, TreeOutcome, UploadOptions } from '../../client/remote-files.ts';
+import type { FileSource, Receipt, RemoteFiles, TransferProgress, TreeFile, TreeOutcome, UploadOptions } from '../../client/remote-files.ts';
 import { isAbort } from '../failure.ts';
 import type { ProgressView } from '../ui/progress.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
@@ -39,7 +40,11 @@ export class UploadCarrier implements Carrier {
     const { view, from, journals } = this.#deps;
     const underWay = new Map<string, Planned>();
     this.labels = (await this.#takesLabels()) ? 'carried' : 'left';
-    const options = { ...this.#options, onProgress: view.update };
+    // A small file has no progress but its end, and hundreds end at once: the view would copy its list for each of them.
+    const onProgress = (progress: TransferProgress): void => {
+      if (progress.bytesTotal === undefined || progress.bytesTotal > limits.smallFileBytes) view.update(progress);
+    };
+    const options = { ...this.#options, onProgress };
     for await (const outcome of this.#deps.files.uploadTree(this.#sources(files, underWay, tell), options)) {
       const file = underWay.get(outcome.path);
       underWay.delete(outcome.path);
