@@ -36,6 +36,8 @@ type System = MountedReference & { sync?(): Promise<void> };
 interface Other {
   /** As the results call it. */
   readonly reference: string;
+  /** How many times as quick the upload of the smallest files should be; as quick, where nothing is said. */
+  readonly smallestPutAim?: number;
   start(bench: Bench, options: ReferenceOptions): Promise<System>;
 }
 
@@ -44,7 +46,8 @@ export const moosefs: Row = {
   about:
     'a large file and trees of small ones up and down; reference: cp on a mounted MooseFS 3 with three copies, synced',
   packages: moosefsPackages,
-  run: (bench) => raceSystem(bench, { reference: 'MooseFS, cp', start: (...how) => Moosefs.start(...how) }),
+  run: (bench) =>
+    raceSystem(bench, { reference: 'MooseFS, cp', smallestPutAim: 5, start: (...how) => Moosefs.start(...how) }),
 };
 
 export const glusterfs: Row = {
@@ -55,11 +58,11 @@ export const glusterfs: Row = {
     raceSystem(bench, { reference: 'GlusterFS, cp, sync -f', start: (...how) => Glusterfs.start(...how) }),
 };
 
-async function raceSystem(bench: Bench, { reference, start }: Other): Promise<readonly Result[]> {
+async function raceSystem(bench: Bench, { reference, smallestPutAim = aim, start }: Other): Promise<readonly Result[]> {
   const { mib, files } = bench.sizes;
   const sets = [
     largeFile(bench, { reference, bytes: mib * 1024 * 1024 }),
-    ...smallKiB.map((kib) => smallTree(bench, { reference, files, kib })),
+    ...smallKiB.map((kib, at) => smallTree(bench, { reference, files, kib, putAim: at === 0 ? smallestPutAim : aim })),
   ];
   let round = 0;
   for (const rounds of bench.stints((storedTimes * mib) / 1024)) {
@@ -138,16 +141,20 @@ function largeFile(
   return { put: race('put'), get: race('get'), write: (path) => writeRandomFile(path, bytes) };
 }
 
-function smallTree(
-  bench: Bench,
-  { reference, files, kib }: { readonly reference: string; readonly files: number; readonly kib: number },
-): DataSet {
+interface SmallTree {
+  readonly reference: string;
+  readonly files: number;
+  readonly kib: number;
+  readonly putAim: number;
+}
+
+function smallTree(bench: Bench, { reference, files, kib, putAim }: SmallTree): DataSet {
   const bytes = kib * 1024;
-  const race = (verb: string): Race =>
+  const race = (verb: 'put' | 'get'): Race =>
     new Race(
       {
         reference,
-        aim,
+        aim: verb === 'put' ? putAim : aim,
         name: `${verb} ${files} files of ${kib} KiB`,
         unit: 'files/s',
         amount: files,
