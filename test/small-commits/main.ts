@@ -1,11 +1,12 @@
-// `npm run small-commits`: a program commits 100 bytes again and again to a database of 5 MB on a mounted cluster, the way SQLite does: journal, sync, two
-// pages in place, sync, journal removed. Prints what that takes of each disk, and what is left of it once versions are thinned.
+// `npm run small-commits`: SQLite commits 100 bytes again and again to a database of 5 MB on a mounted cluster.
+// Prints what that takes of each disk, and what is left of it once versions are thinned.
 // Exit 0: an hour of a commit each second stays below 1 GB, and thinning gives nearly all of it back; 1: it does not; 2: wrong use, or no mount here.
 
-import { randomBytes } from 'node:crypto';
-import { open, rm, writeFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { installPackages } from '../../bench/harness/packages.ts';
 import { GiB, MiB } from '../../src/base/limits.ts';
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
@@ -16,7 +17,8 @@ import { unlessTold } from '../support/told-to-stop.ts';
 const { commits, capacity, seconds } = toldOptions(
   {
     name: 'small-commits',
-    about: 'Commits 100 bytes at a time to a database on a mounted cluster, and measures what each disk gives for it.',
+    about:
+      'Commits 100 bytes at a time to an SQLite database on a mounted cluster, and measures what each disk gives for it.',
   },
   {
     commits: whole(200, 'commits', 10),
@@ -24,8 +26,8 @@ const { commits, capacity, seconds } = toldOptions(
     seconds: whole(180, 'seconds for the space to come back'),
   },
 );
-const pageBytes = 4096;
-const databaseBytes = 5_000_000;
+const firstRows = 50_000;
+const commit = 'insert into rows values (randomblob(100))';
 
 const obstacle = whyNoMount();
 if (obstacle !== undefined) {
@@ -40,38 +42,34 @@ async function takenOf(cluster: LiveCluster): Promise<number> {
   return Math.max(...seeders.map(({ chunkBytes = 0, upkeep }) => chunkBytes + (upkeep?.quarantinedBytes ?? 0)));
 }
 
-async function commit(database: string, number: number): Promise<void> {
-  const pages = [0, Math.floor(databaseBytes / pageBytes) - 1 - (number % 3)];
-  const journal = await open(`${database}-journal`, 'w');
-  await journal.write(randomBytes(pageBytes * pages.length + 512));
-  await journal.sync();
-  await journal.close();
-  const file = await open(database, 'r+');
-  for (const page of pages) await file.write(randomBytes(100), 0, 100, page * pageBytes + 24);
-  await file.sync();
-  await file.close();
-  await rm(`${database}-journal`);
+/** Each statement is a transaction of its own: a journal, and several syncs. */
+async function sqlite(database: string, statements: readonly string[]): Promise<string> {
+  const running = promisify(execFile)('sqlite3', ['-bail', database]);
+  running.child.stdin?.end(statements.join(';\n'));
+  return (await running).stdout.trim();
 }
 
 const say = (what: string, bytes: number): void =>
   void process.stdout.write(`${what}: ${(bytes / 1e6).toFixed(1)} MB of each disk\n`);
 const wrong: string[] = [];
+installPackages(['sqlite3'], (line) => process.stdout.write(`${line}\n`));
 const mounted = await MountedCluster.up({ trackers: 1, seeders: 3, capacity });
 const { cluster } = mounted;
+const df = async (): Promise<void> => void process.stdout.write((await cluster.must(['df'])).stdout);
 await unlessTold(
   () =>
     mounted.whileMounted([], async (mnt) => {
       const database = join(mnt, 'app.db');
-      await writeFile(database, randomBytes(databaseBytes));
-      // The first commit cuts the file for changes in place.
-      await commit(database, 0);
+      await sqlite(database, [`create table rows as select randomblob(100) from generate_series(1, ${firstRows})`]);
       const before = await takenOf(cluster);
       say('before', before);
+      await df();
 
       const startMs = performance.now();
-      for (let number = 1; number <= commits; number += 1) await commit(database, number);
+      await sqlite(database, Array(commits).fill(commit));
       const after = await takenOf(cluster);
       say(`after ${commits} commits in ${Math.round((performance.now() - startMs) / 1000)} s`, after);
+      await df();
       const hourBytes = ((after - before) / commits) * 3600;
       say('one commit each second for an hour, before anything is thinned', hourBytes);
       if (hourBytes >= GiB) wrong.push('an hour of commits takes more than 1 GB');
@@ -93,7 +91,10 @@ await unlessTold(
         left = await takenOf(cluster);
       }
       say('after thinning', left);
+      await df();
       if (left > allowed) wrong.push('thinning did not give the space back');
+      const found = await sqlite(database, ['pragma integrity_check', 'select count(*) from rows']);
+      if (found !== `ok\n${firstRows + commits}`) wrong.push(`SQLite says of the database: ${found}`);
     }),
   () => mounted.down(),
 );
