@@ -3,7 +3,6 @@
 
 import { accessSync, closeSync, constants, fstatSync, lstatSync, open, read, type Stats, statSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { isOffshoreError, messageOf, OffshoreError } from '../base/errors.ts';
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import { concatBytes } from '../base/bytes.ts';
@@ -16,9 +15,6 @@ import { parentOf } from './core/remote-path.ts';
 import { bufferBytes, localFullHint, toBytes, type Sink } from './sink.ts';
 
 const accountsBytesMax = 16 * MiB;
-/** A descriptor costs less than a FileHandle. */
-const openDescriptor = promisify(open);
-const readDescriptor = promisify(read);
 
 export interface LocalNode {
   /** `other`: a device, a socket or a pipe. */
@@ -133,12 +129,12 @@ export async function openLocalSource(path: string): Promise<FileSource> {
   return {
     kind: 'file', bytes: first.size,
     read: (offset, length, into) => guarded(path, async () => {
-      const descriptor = await openDescriptor(path, 'r');
+      const descriptor = await openDescriptor(path);
       try {
         const now = fstatSync(descriptor);
         // Half of one version and half of the next must never become a file: chunks are read at different times.
         if (now.ino !== first.ino || now.size !== first.size || now.mtimeMs !== first.mtimeMs) throw new OffshoreError('changed', { path });
-        return await readFully({ read: (...place) => readDescriptor(descriptor, ...place) }, offset, length, into);
+        return await readFully(readerOf(descriptor), offset, length, into);
       } finally {
         closeSync(descriptor);
       }
@@ -148,6 +144,17 @@ export async function openLocalSource(path: string): Promise<FileSource> {
 
 interface Readable {
   read(buffer: Uint8Array, at: number, length: number, position: number): Promise<{ readonly bytesRead: number }>;
+}
+
+/** To read. A bare descriptor costs less than a FileHandle. */
+function openDescriptor(path: string): Promise<number> {
+  return new Promise((resolve, reject) => open(path, 'r', (error, descriptor) => (error === null ? resolve(descriptor) : reject(error))));
+}
+
+function readerOf(descriptor: number): Readable {
+  return {
+    read: (...place) => new Promise((resolve, reject) => read(descriptor, ...place, (error, bytesRead) => (error === null ? resolve({ bytesRead }) : reject(error)))),
+  };
 }
 
 /** Exactly so many bytes, in the memory that is given or in their own; a file that ends earlier has changed. */

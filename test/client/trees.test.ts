@@ -150,6 +150,8 @@ test('a group is told once, also when answers are lost and trackers are silent f
   assert.is(ranTogether(world), 1);
   for (const name of trackers) world.cluster.hang(name);
   const telling = tree.tell([makeDirectory('/t/b')], [{ wallMs: 1 as WallMillis }], signal);
+  // A failure meanwhile fails this test below, and does not end the whole file.
+  telling.catch(() => undefined);
   await later(world, 4000);
   for (const name of trackers) world.cluster.revive(name);
   world.cluster.elect('tracker-2');
