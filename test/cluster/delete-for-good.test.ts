@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTempFolder } from '../support/temp-folder.ts';
-import { type LiveCluster, withCluster } from './live-cluster.ts';
+import { type LiveCluster, pause, withCluster } from './live-cluster.ts';
 
 const files = 200;
 
@@ -19,11 +19,13 @@ test('a small file that is deleted for good leaves no byte in any segment, and i
       await cluster.must(['put', '-r', join(folder, 'tree'), '/tree']);
       const gone = bodies[7] ?? Buffer.alloc(0);
       const kept = bodies[8] ?? Buffer.alloc(0);
-      assert.equal([await holdersOf(gone, cluster), await holdersOf(kept, cluster)], [3, 3]);
+      // An upload is acknowledged with two copies; the third follows.
+      await untilAllHold(gone, cluster);
       await cluster.must(['rm', '/tree/7']);
       await cluster.must(['trash', 'empty', '--yes']);
       await cluster.must(['gc', 'run', '--now']);
-      assert.equal([await holdersOf(gone, cluster), await holdersOf(kept, cluster)], [0, 3]);
+      assert.is(await holdersOf(gone, cluster), 0);
+      await untilAllHold(kept, cluster);
       await cluster.must(['get', '-r', '/tree', join(folder, 'back')]);
       const back = await Promise.all(
         bodies.map((_, i) => readFile(join(folder, 'back', String(i))).catch(() => undefined)),
@@ -33,6 +35,13 @@ test('a small file that is deleted for good leaves no byte in any segment, and i
   });
 });
 
+async function untilAllHold(body: Buffer, cluster: LiveCluster): Promise<void> {
+  for (let looks = 0; (await holdersOf(body, cluster)) < 3; looks += 1) {
+    assert.ok(looks < 600, 'every seeder comes to hold the file');
+    await pause(200);
+  }
+}
+
 /** Seeders with these bytes anywhere on their disks, as they lie there. */
 async function holdersOf(body: Buffer, cluster: LiveCluster): Promise<number> {
   const middle = body.subarray(1000, 1064);
@@ -40,10 +49,15 @@ async function holdersOf(body: Buffer, cluster: LiveCluster): Promise<number> {
   for (const seeder of ['seeder-1', 'seeder-2', 'seeder-3']) {
     const all = await readdir(join(cluster.dir, seeder), { recursive: true, withFileTypes: true });
     const paths = all.filter((each) => each.isFile()).map((each) => join(each.parentPath, each.name));
-    const found = await Promise.all(paths.map(async (path) => (await readFile(path)).includes(middle)));
+    const found = await Promise.all(paths.map(async (path) => (await bytesOf(path)).includes(middle)));
     if (found.includes(true)) holders += 1;
   }
   return holders;
+}
+
+/** A running seeder may remove a file between the listing and the read. */
+function bytesOf(path: string): Promise<Buffer> {
+  return readFile(path).catch((error) => (error.code === 'ENOENT' ? Buffer.alloc(0) : Promise.reject(error)));
 }
 
 test.run();
