@@ -173,10 +173,11 @@ if (why === undefined) {
   test('a program that writes while too few seeders are up waits for their restart', async () => {
     await mounted.whileMounted(['-o', 'sync'], async (mnt) => {
       const { cluster } = mounted;
-      await cluster.cluster('kill', 'seeder-1', 'seeder-2');
-      const writing = writeFile(`${mnt}/patient`, Buffer.alloc(5000, 1)).catch(() => undefined);
+      const killed = await cluster.cluster('kill', 'seeder-1', 'seeder-2');
+      assert.is(killed.code, 0, killed.stderr);
+      const writing = writeFile(`${mnt}/patient`, Buffer.alloc(5000, 1)).then(() => 'written', String);
       // Commands of the shell have given up by then.
-      const early = await Promise.race([writing.then(() => 'answered'), pause(7000).then(() => 'waits')]);
+      const early = await Promise.race([writing, pause(7000).then(() => 'waits')]);
       await cluster.cluster('start', 'seeder-1', 'seeder-2');
       await writing;
       assert.is(early, 'waits');

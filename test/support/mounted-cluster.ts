@@ -72,7 +72,7 @@ export class MountedCluster {
     } catch (error) {
       // Files that the test has open must not keep it.
       child.kill('SIGTERM');
-      await done;
+      process.stderr.write((await done).stderr);
       throw error;
     }
     await this.cluster.must(['umount', this.mnt]);
