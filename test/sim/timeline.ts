@@ -21,13 +21,21 @@ const rememberedMax = 12;
 
 export class Timeline {
   readonly #spans: Span[] = [];
+  /** The newest span, unless the tree has changed since at an index that the client never heard. */
+  #present: Span | undefined;
 
   /** `index`: of the very change (`exact`), or one that came soon after it. */
   add(moment: Moment, index: 'exact' | 'later'): void {
-    const before = this.#spans.at(-1);
+    const before = this.#present;
     if (before?.directory === moment.directory && index === 'exact') before.last = moment.index - 1 as LogIndex;
-    this.#spans.push({ ...moment, last: moment.index });
+    this.#present = { ...moment, last: moment.index };
+    this.#spans.push(this.#present);
     if (this.#spans.length > rememberedMax) this.#spans.shift();
+  }
+
+  /** The tree has changed, and the question for the index may get no answer. */
+  endPresent(): void {
+    this.#present = undefined;
   }
 
   /** The beginning or the end of a time in which nothing changed. */

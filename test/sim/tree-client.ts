@@ -108,6 +108,7 @@ export class TreeClient extends SimUser {
       assert(!isOver, `quotas: ${what} in ${directory} leaves more there than ${JSON.stringify(next.quota)}`);
       this.#tree = next;
       this.#last = { operation, before, sinceMs: askedMs, ...(removes === undefined ? {} : { removes }) };
+      if (told === undefined) this.#timeline.endPresent();
       const index = told ?? await this.client.files.history.indexOf({ kind: 'now' }, new AbortController().signal);
       this.#timeline.add({ index, directory, tree: next, sinceMs: askedMs }, told === undefined ? 'later' : 'exact');
     });
