@@ -55,14 +55,16 @@ x-seeder: &seeder
   command: ["--role=seeder", "--listen=0.0.0.0:7000", "--data=/disk"]
 
 services:
-  # Bind mounts arrive owned by root; the nodes run as uid 1000. This runs once, before them.
+  # Runs once, before the nodes. It gives a new cluster its secret and invitations, and the shell root's key; disks that have data and no secret stay open.
+  # Bind mounts arrive owned by root: the nodes run as uid 1000, and the shell as the owner of the project's folder.
   disks:
     <<: *image
     user: "0:0"
-    cap_add: [CHOWN, DAC_READ_SEARCH]
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     network_mode: none
-    entrypoint: ["chown", "-R", "1000:1000"]
-    command: [/disks/tracker-1, /disks/tracker-2, /disks/tracker-3, /disks/seeder-1, /disks/seeder-2, /disks/seeder-3]
+    entrypoint: ["/bin/sh", "-c"]
+    command: ["offshore prepare-disks /disks && chown -R 1000:1000 /disks/* && chown -R --reference=/project /shell"]
+    environment: { <<: *tracker-environment, XDG_CONFIG_HOME: /shell }
     volumes:
       - ./.disks/tracker-1:/disks/tracker-1
       - ./.disks/tracker-2:/disks/tracker-2
@@ -70,6 +72,9 @@ services:
       - ./.disks/seeder-1:/disks/seeder-1
       - ./.disks/seeder-2:/disks/seeder-2
       - ./.disks/seeder-3:/disks/seeder-3
+      - ./.disks/gateway-1:/disks/gateway-1
+      - ./.disks/shell:/shell
+      - ./:/project:ro
 
   tracker-1:
     <<: *tracker
@@ -110,12 +115,13 @@ services:
     volumes: ["./.disks/seeder-3:/disk"]
     networks: { offshore: { ipv4_address: 11.56.1.43 } }
 
-  # Serves the links of share, and keeps nothing. Port 7200 is free beside the cluster of ./scripts/start. For people at other machines: publish
+  # Serves the links of share, and keeps only its key. Port 7200 is free beside the cluster of ./scripts/start. For people at other machines: publish
   # "7200:7000", and say where links lead: docker-compose run --rm shell config set gateway http://NAME-OF-THIS-MACHINE:7200
   gateway-1:
     <<: *node
     hostname: gateway-1
-    command: ["--role=gateway", "--listen=0.0.0.0:7000"]
+    command: ["--role=gateway", "--listen=0.0.0.0:7000", "--data=/disk"]
+    volumes: ["./.disks/gateway-1:/disk"]
     environment: { <<: *seeder-environment, OFFSHORE_ID: gateway-1, OFFSHORE_ADVERTISE: "http://127.0.0.1:7200" }
     ports: ["127.0.0.1:7200:7000"]
     networks: { offshore: { ipv4_address: 11.56.1.61 } }
@@ -128,7 +134,7 @@ services:
     cap_add: [SETUID, SETGID]
     entrypoint: ["/bin/sh", "-c", "exec setpriv --reuid=$$(stat -c %u .) --regid=$$(stat -c %g .) --clear-groups offshore \"$$@\"", "offshore"]
     command: ["shell"]
-    environment: { OFFSHORE_TRACKER: *trackers, HOME: /tmp, XDG_STATE_HOME: /host/.disks/shell }
+    environment: { OFFSHORE_TRACKER: *trackers, HOME: /tmp, XDG_STATE_HOME: /host/.disks/shell, XDG_CONFIG_HOME: /host/.disks/shell }
     stdin_open: true
     tty: true
     tmpfs: ["/tmp"]

@@ -23,7 +23,7 @@ const again = {
 /** The whole page. */
 export async function httpApi() {
   const { routes, errorCodes, markdownTable, ...schemas } = await compiled();
-  const requestsTo = (nodes) => Object.values(routes).filter(({ roles }) => roles.join() === nodes).map(({ method, pattern, about }) => [`\`${method} ${pattern}\``, about]);
+  const requestsTo = (nodes) => Object.values(routes).filter(({ roles }) => roles.join() === nodes).map(({ method, pattern, who, always, about }) => [`\`${method} ${pattern}\``, `${who.join(', ')}${always ? '; always' : ''}`, about]);
   const errors = Object.entries(errorCodes).map(([code, { status, retry, text, hint = '' }]) => [`\`${code}\``, String(status), text, again[retry], hint]);
   return `# HTTP between the parts
 
@@ -32,10 +32,13 @@ Made from the tables of the program by \`npm run http-api\`; write there, not he
 Bodies are JSON, and bytes where a chunk travels; their fields are below, \`formats.md\` has those that are not JSON. A request may name the cluster (\`offshore-cluster\`) and the version of the protocol
 (\`offshore-protocol\`) that it means, and is refused by any other. A tracker that does not lead names the one that does (\`not-leader\`).
 
+*Who* may call a route counts in a closed cluster ([security](security.md)); with *always*, in an open one too. Root counts as an operator, and an operator as a user. Users show trackers their key over TLS (\`authorization: Bearer ID.SECRET\`),
+and seeders a ticket; nodes show their certificates. An open cluster answers plain HTTP:
+
 \`\`\`
 curl -s 'http://127.0.0.1:7001/v1/list?path=/&limit=10'
 \`\`\`
-${groups.map(({ title, roles }) => `\n## ${title}\n\n${markdownTable(['request', ''], requestsTo(roles))}`).join('')}
+${groups.map(({ title, roles }) => `\n## ${title}\n\n${markdownTable(['request', 'who', ''], requestsTo(roles))}`).join('')}
 ## Fields
 
 What each request takes, as JSON or in its query, and what it is answered with. \`?\` marks what may be absent; a field without a type is a number. \`src/protocol/\` says what each means, and its bounds.

@@ -16,7 +16,7 @@ export const layers = {
   observe: { imports: ground, node: [] },
   protocol: { imports: ground, node: [] },
   config: { imports: [...ground, 'core'], node: [] },
-  security: { imports: [...ground, 'observe', 'core'], node: ['crypto', 'fs', 'tls'] },
+  security: { imports: ground, node: ['crypto'] },
   storage: { imports: [...ground, 'async', 'observe', 'core', 'erasure'], node: ['crypto', 'zlib'] },
   raft: {
     imports: [...ground, 'core', 'protocol', 'async', 'observe', 'src/storage/kv/', 'src/storage/file-io.ts', 'src/storage/state-machine.ts'],
@@ -30,11 +30,11 @@ export const layers = {
   shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
   platform: {
-    imports: [...ground, 'async', 'protocol', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/stream.ts', 'src/mount/device.ts', 'src/client/read/block-cache.ts'],
+    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/stream.ts', 'src/mount/device.ts', 'src/client/read/block-cache.ts'],
     node: 'all',
   },
   // Trackers and seeders serve clients; they are none.
-  nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
+  nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
   roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'gateway', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },

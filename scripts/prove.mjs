@@ -37,6 +37,8 @@ const proofs = {
   fixture: { folder: 'compat', on: 'executable' },
   upgrade: { folder: 'upgrade', on: 'executable' },
   posix: { folder: 'posix', on: 'executable' },
+  permissions: { folder: 'permissions', on: 'executable' },
+  'other-machines': { folder: 'other-machines', on: 'executable' },
   'three-pcs': { folder: 'three-pcs' },
   'planted-bugs': { folder: 'planted' },
   bench: { folder: '../bench', on: 'executable' },
@@ -60,6 +62,6 @@ await esbuild.build({
   bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'inline', logLevel: 'warning', plugins: [compiledWat],
 });
 
-const run = spawn(process.execPath, ['--enable-source-maps', join(outdir, 'main.mjs'), ...args], { stdio: 'inherit' });
+const run = spawn(process.execPath, ['--enable-source-maps', join(outdir, 'main.mjs'), ...args], { stdio: 'inherit', env: { ...process.env, XDG_CONFIG_HOME: join(outdir, 'config') } });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => run.kill(signal));
 run.once('exit', (code) => process.exit(code ?? 1));

@@ -7,10 +7,11 @@ import { fileURLToPath } from 'node:url';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const offshore = join(root, 'dist/offshore');
-const help = `usage: ./scripts/start [--disks DIR] [--base-port N] [--gateways N] [arguments of "offshore shell"]
+const help = `usage: ./scripts/start [--disks DIR] [--base-port N] [--gateways N] [--address IP] [arguments of "offshore shell"]
 
 Starts 3 trackers, 3 seeders and a gateway with data in DIR (default: .disks of the project), opens the shell, and stops them on exit.
 The gateway serves the links of "share"; --gateways 0 leaves it out.
+A new cluster is closed, and the shell is root's. With --address it is founded at that address of this machine, so that other machines reach it.
 Commands on standard input, or by -c, are run instead of a prompt; the exit status is the last one's.
 `;
 
@@ -79,7 +80,7 @@ function readArguments(argv) {
       process.stdout.write(help);
       process.exit(0);
     }
-    if (!['--disks', '--base-port', '--gateways'].includes(flag)) {
+    if (!['--disks', '--base-port', '--gateways', '--address'].includes(flag)) {
       read.shellArgs.push(argv[i]);
       continue;
     }

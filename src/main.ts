@@ -2,7 +2,7 @@
 // Nothing else may read process.argv or end the process in the ordinary way.
 
 import { setMaxListeners } from 'node:events';
-import { clusterHelp, generalHelp, roleHelp } from './config/core/help.ts';
+import { clusterHelp, generalHelp, joinHelp, roleHelp } from './config/core/help.ts';
 import type { OptionProblem } from './config/core/parse.ts';
 import { readRoleOptions, roleNames } from './config/core/role-options.ts';
 import { versionLine } from './model/program-version.ts';
@@ -24,6 +24,8 @@ async function main(argv: readonly string[]): Promise<number> {
   if (isRole(argv)) return asksHelp ? showRoleHelp(argv) : runRoles(argv);
   if (first === undefined) return showUsage(generalHelp);
   if (first === 'cluster') return argv.length === 1 ? showUsage(clusterHelp) : asksHelp ? show(clusterHelp) : (await import('./roles/local-cluster/run-cluster.ts')).runCluster(argv.slice(1));
+  if (first === 'join' || first === 'service') return asksHelp ? show(joinHelp) : (await import('./roles/join/run-join.ts')).runJoin(argv);
+  if (first === 'prepare-disks') return (await import('./roles/local-cluster/prepare-disks.ts')).prepareDisks(argv.slice(1));
   if (first === 'health') return (await import('./roles/health-probe/health-probe.ts')).runHealthProbe(argv.slice(1));
   if (first === 'version' || first === '--version') return showVersion(argv.includes('--json'));
   if (first === 'licences') return show((await import('./roles/licences.ts')).licences(argv.includes('--texts') ? 'texts' : 'list'));

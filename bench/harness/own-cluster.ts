@@ -53,7 +53,7 @@ export class OwnCluster {
   }
 
   #program(...args: readonly string[]): Pick<ClientCommand, 'program' | 'args' | 'env'> {
-    const env = { OFFSHORE_TRACKER: this.live.trackerUrls.join(','), HOME: this.live.path('home'), XDG_CACHE_HOME: this.live.path('cache'), XDG_STATE_HOME: this.live.path('state'), XDG_CONFIG_HOME: this.live.path('config') };
+    const env = { OFFSHORE_TRACKER: this.live.trackerUrls.join(','), HOME: this.live.path('home'), XDG_CACHE_HOME: this.live.path('cache'), XDG_STATE_HOME: this.live.path('state'), XDG_CONFIG_HOME: this.live.path('config'), OFFSHORE_DISKS: this.live.dir };
     return { program: process.execPath, args: [resolve('dist/offshore'), ...args], env };
   }
 

@@ -14,5 +14,6 @@ import { repair } from './repair.ts';
 import type { Row } from './row.ts';
 import { scale } from './scale.ts';
 import { seed } from './seed.ts';
+import { tls } from './tls.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, putSmall, getSmall, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, seed, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, putSmall, getSmall, tls, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, seed, scale];

@@ -72,6 +72,7 @@ import { TrackerClient } from '../rpc/tracker-client.ts';
 import { upload } from './write/upload.ts';
 import { watchPath, type WatchOptions } from './watch.ts';
 import { weighTree } from './history/tree-weight.ts';
+import { type AccessAdmin, ClusterAccess } from './admin/access-admin.ts';
 
 export interface OffshoreClientOptions {
   /** Base URLs, `http://127.0.0.1:7001`; at least one. Others are learnt from hints. */
@@ -86,6 +87,8 @@ export interface OffshoreClientOptions {
   readonly chunkBytes?: number;
   /** Everything is read as it was right after this entry, and nothing can be changed. */
   readonly at?: LogIndex;
+  /** `send` shows a user's key to the trackers. */
+  readonly hasKey?: boolean;
 }
 
 export interface OffshoreClientDeps {
@@ -113,6 +116,7 @@ class OffshoreClient implements RemoteFiles {
   readonly trees: ClusterTrees;
   readonly contents: ContentStore;
   readonly shares: Shares;
+  readonly access: AccessAdmin;
   readonly history: FileHistory;
   readonly nodes: NodeSurvey;
   readonly #options: OffshoreClientOptions;
@@ -152,6 +156,7 @@ class OffshoreClient implements RemoteFiles {
     this.jobs = new ClusterJobs({ trackers: this.#trackers, clock });
     this.settings = new ClusterSettings({ trackers: this.#trackers });
     this.shares = new ClusterShares({ trackers: this.#trackers });
+    this.access = new ClusterAccess({ hasKey: options.hasKey === true }, { trackers: this.#trackers });
     this.collection = new ClusterCollection({ trackers: this.#trackers, clock });
     this.#layouts = new LayoutCache({ timeoutMs }, { trackers: this.#trackers, identity, clock, rng });
     const level = new ClusterLevel({ layouts: this.#layouts, clock });

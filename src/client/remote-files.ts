@@ -26,6 +26,7 @@ import type { Shares } from './shares.ts';
 import type { TrackerAdmin } from './admin/tracker-admin.ts';
 import type { BlockCache } from './read/block-cache.ts';
 import type { WatchOptions } from './watch.ts';
+import type { AccessAdmin } from './admin/access-admin.ts';
 
 /** What is remembered of a file between two tries of its upload, so that the second reads and sends only what the first did not store. */
 export interface ChunkMemory {
@@ -254,6 +255,8 @@ export interface RemoteFiles {
   readonly contents: ContentStore;
   /** Links for people without this program. */
   readonly shares: Shares;
+  /** Users, keys, invitations and the secret. */
+  readonly access: AccessAdmin;
   /** Who changed what, and how to take it back. */
   readonly history: FileHistory;
   /** Every node by itself. */

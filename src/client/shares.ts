@@ -9,6 +9,8 @@ import type { TrackerClient } from '../rpc/tracker-client.ts';
 export interface SharedLink {
   /** What gateways take (`shareUrl` makes a URL of it). Whoever has it may do what it allows. */
   readonly token: string;
+  /** By which it is listed and ended; absent in an open cluster. */
+  readonly id?: string;
   readonly endsMs: WallMillis;
   /** Base URL of a gateway; absent when the cluster knows none. */
   readonly gateway?: string;

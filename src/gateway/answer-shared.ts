@@ -15,8 +15,8 @@ import { type UploadShare, writeShared } from './shared-uploads.ts';
 /** The URL is a secret: no page that it leads to may tell it to others, and no cache may give out what the link allowed once. */
 const guards = { 'referrer-policy': 'no-referrer', 'cache-control': 'private, no-cache', 'x-content-type-options': 'nosniff' };
 
-export async function answerShared(request: SharedRequest, deps: FormDeps, signal: AbortSignal): Promise<Reply> {
-  const share = await deps.files.shares.open(request.token, signal);
+/** `share`: what the trackers say that the token allows. */
+export async function answerShared(request: SharedRequest, share: Share, deps: FormDeps, signal: AbortSignal): Promise<Reply> {
   const reply = share.kind === 'read' ? await read(request, share, deps, signal) : await write(request, share, deps, signal);
   return { ...reply, headers: { ...guards, ...reply.headers } };
 }

@@ -10,6 +10,8 @@ export interface Change {
   readonly position: number;
   readonly operation: OperationId;
   readonly user: string;
+  /** The key or link that the user asked with; absent in an open cluster. */
+  readonly key?: string;
   readonly wallMs: WallMillis;
   readonly what: OperationKind;
   readonly ino: Ino;

@@ -12,7 +12,7 @@ import type { KernelNode } from './core/node-table.ts';
 import { factsAfter, storedFacts, withFacts } from './core/posix-facts.ts';
 import { xattrFlags } from './core/protocol.ts';
 import type { AttributeWish } from './core/request.ts';
-import { withoutSetIds } from './core/set-ids.ts';
+import { withoutSetIds } from '../model/permission.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
 

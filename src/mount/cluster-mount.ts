@@ -8,11 +8,11 @@ import { limits } from '../base/limits.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import { AttributeCalls, isUsersAttribute } from './attribute-calls.ts';
 import { followChanges } from './change-follower.ts';
-import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, sightAnswer, spaceAnswer } from './core/answer.ts';
+import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
 import { type Errno, errnoOfCode } from './core/errno.ts';
 import { type KernelNode, NodeTable } from './core/node-table.ts';
 import { allocateKeepsSize, version } from './core/protocol.ts';
-import { parseRequest, type KernelCall, type KernelRequest } from './core/request.ts';
+import { type AttributeWish, parseRequest, type KernelCall, type KernelRequest } from './core/request.ts';
 import type { KernelMessage } from './device.ts';
 import { FileCalls } from './file-calls.ts';
 import { LockCalls } from './lock-calls.ts';
@@ -20,6 +20,9 @@ import { MountContext, type MountDeps, type MountOptions } from './mount-context
 import { NameCalls } from './name-calls.ts';
 import { ReadBlocks } from './read-blocks.ts';
 import { Refused } from './refused.ts';
+import { mayChange, owns, permits } from '../model/permission.ts';
+import { wishedOfCluster } from './core/own-ids.ts';
+import type { WallMillis } from '../base/ids.ts';
 
 type Parts = readonly Uint8Array[];
 
@@ -177,26 +180,26 @@ export class ClusterMount {
         return [];
       case 'sync-directory': await this.#context.held?.sync(this.#node(request.node).ino); return [];
       case 'release-directory': await names.closeDirectory(call.handle); return [];
-      default: return await this.#callNode(this.#node(request.node), call, request, signal);
+      default: return await this.#callNode(this.#node(request.node), call, this.#asUser(request), signal);
     }
   }
 
   async #callNode(node: KernelNode, call: NodeCall, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
     const names = this.#names;
     switch (call.kind) {
-      case 'lookup': return [sightAnswer(await names.lookup(node, call.name, signal))];
-      case 'get-attributes': return [attributesAnswer(await names.attributes(node, signal))];
-      case 'set-attributes': return [attributesAnswer(await this.#attributes.set(node, call.change, caller))];
+      case 'lookup': return [this.#sightAnswer(await names.lookup(node, call.name, signal))];
+      case 'get-attributes': return [this.#attributesAnswer(await names.attributes(node, signal))];
+      case 'set-attributes': return [this.#attributesAnswer(await this.#attributes.set(node, this.#allowed(node, call.change), caller))];
       case 'read-link': return [names.readLink(node)];
-      case 'make-symlink': return [sightAnswer(await names.makeSymlink(node, call, caller))];
-      case 'make-directory': return [sightAnswer(await names.makeDirectory(node, call, caller))];
+      case 'make-symlink': return [this.#sightAnswer(await names.makeSymlink(node, call, caller))];
+      case 'make-directory': return [this.#sightAnswer(await names.makeDirectory(node, call, caller))];
       case 'make-node': {
         const special = specialFileOf(call.mode, call.device);
-        return [sightAnswer(await names.makeFile(node, { ...call, ...(special === undefined ? {} : { special }) }, caller))];
+        return [this.#sightAnswer(await names.makeFile(node, { ...call, ...(special === undefined ? {} : { special }) }, caller))];
       }
       case 'remove': await names.remove({ parent: node, name: call.name }, call.what, caller); return [];
       case 'rename': await names.rename({ parent: node, name: call.name }, { parent: this.#node(call.newParent), name: call.newName }, call.flags, caller); return [];
-      case 'link': return [sightAnswer(await names.link(this.#node(call.target), { parent: node, name: call.name }))];
+      case 'link': return [this.#sightAnswer(await names.link(this.#node(call.target), { parent: node, name: call.name }))];
       case 'open': return [await this.#open(node, call, signal)];
       case 'create': return this.#create(node, call, caller, signal);
       case 'open-directory': return [openAnswer({ handle: names.openDirectory(node), flags: 0 })];
@@ -228,20 +231,48 @@ export class ClusterMount {
   async #create(parent: KernelNode, call: Extract<KernelCall, { kind: 'create' }>, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
     try {
       const sight = await this.#names.makeFile(parent, call, caller);
-      return [sightAnswer(sight), openAnswer(await this.#files.openNew(this.#node(sight.node), call.open))];
+      return [this.#sightAnswer(sight), openAnswer(await this.#files.openNew(this.#node(sight.node), call.open))];
     } catch (error) {
       if (!isOffshoreError(error, 'exists') || call.open.existing === 'refused') throw error;
       const sight = await this.#names.lookup(parent, call.name, signal);
       // Only files are opened here: the kernel looks again, and does what belongs to the others.
       if (programKindOf(sight.info) !== 'file') throw new Refused('ESTALE');
-      return [sightAnswer(sight), await this.#open(this.#node(sight.node), call, signal)];
+      return [this.#sightAnswer(sight), await this.#open(this.#node(sight.node), call, signal)];
     }
   }
 
   async #open(node: KernelNode, { open, privileges }: Pick<Extract<KernelCall, { kind: 'open' }>, 'open' | 'privileges'>, signal: AbortSignal): Promise<Uint8Array> {
+    const user = this.#context.own?.user;
+    if (user !== undefined && open.access === 'write' && !permits(user, this.#attributes.infoOf(node), 'w')) throw new Refused('EACCES');
     const opened = await this.#files.open(node, open, signal);
     if (privileges === 'killed') await this.#files.of(node)?.killPrivileges();
     return openAnswer(opened);
+  }
+
+  #sightAnswer(sight: Sight): Uint8Array {
+    return sightAnswer(this.#context.shown(sight));
+  }
+
+  #attributesAnswer(sight: Pick<Sight, 'info' | 'attributesMs'>): Uint8Array {
+    return attributesAnswer(this.#context.shown(sight));
+  }
+
+  #asUser(request: KernelRequest): KernelRequest {
+    const user = this.#context.own?.user;
+    return user === undefined ? request : { ...request, uid: user.uid, gid: user.gid };
+  }
+
+  /** The kernel lets the root of this machine do anything, and changes of an open file reach the trackers only later. */
+  #allowed(node: KernelNode, asked: AttributeWish): AttributeWish {
+    const { own, nowMs } = this.#context;
+    if (own === undefined) return asked;
+    const wish = wishedOfCluster(asked, own);
+    const info = this.#attributes.infoOf(node);
+    if (wish.bytes !== undefined && !owns(own.user, info) && !permits(own.user, info, 'w')) throw new Refused('EACCES');
+    const { mode, uid, gid, mtime } = wish;
+    const change = { ...(mode === undefined ? {} : { mode }), ...(uid === undefined ? {} : { uid }), ...(gid === undefined ? {} : { gid }), ...(typeof mtime === 'object' ? { mtimeMs: mtime.ms as WallMillis } : {}) };
+    if (!mayChange(own.user, info, change, nowMs)) throw new Refused('EPERM');
+    return wish;
   }
 
   #node(id: number): KernelNode {

@@ -13,6 +13,7 @@ import type { FileCalls } from './file-calls.ts';
 import { LockSight } from './lock-sight.ts';
 import type { MountContext } from './mount-context.ts';
 import { Refused } from './refused.ts';
+import { mountLockFolder } from '../model/lock.ts';
 
 type SetLock = Pick<Extract<KernelCall, { kind: 'set-lock' }>, 'lock' | 'conflict'>;
 
@@ -39,9 +40,6 @@ interface Wait {
   /** Something was unlocked: look again. */
   readonly wake: () => void;
 }
-
-/** Names of these locks in the cluster; `offshore lock` lists them too. */
-const lockFolder = '/.mount-locks';
 
 /** Calls that change the bytes of a file, or promise that they are kept. */
 const writing: ReadonlySet<KernelCall['kind']> = new Set(['write', 'sync', 'flush', 'allocate']);
@@ -190,7 +188,7 @@ export class LockCalls {
     // What was refused lately was kept for the next try.
     for (const other of this.#files.values()) this.#settle(other);
     const lease = new ClusterLease(
-      `${lockFolder}/${ino}`,
+      `${mountLockFolder}/${ino}`,
       {
         needed: () => file.locks.mode,
         begin: (signal) => this.#sight.catchUp(file.nodes, signal),

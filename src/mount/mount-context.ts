@@ -14,6 +14,8 @@ import type { KernelDevice } from './device.ts';
 import { HeldFiles, type MountFiles } from './held/held-files.ts';
 import type { ToldChange } from './held/leased-tree.ts';
 import { ProgramRuns } from './program-runs.ts';
+import { type MountUser, shownToKernel } from './core/own-ids.ts';
+import type { NodeInfo } from '../model/node-info.ts';
 
 export interface MountOptions {
   /** How long the kernel may believe names and attributes at most; 0: it asks every time. */
@@ -25,6 +27,10 @@ export interface MountOptions {
    * change is durable when it is answered.
    */
   readonly writes?: 'synced' | 'behind';
+  /** Of a mount with the key of a user other than root. */
+  readonly own?: MountUser | undefined;
+  /** `by-cluster`: the trackers give new nodes their owner, and take none from the mount. */
+  readonly owners?: 'named' | 'by-cluster';
 }
 
 export interface MountDeps {
@@ -75,6 +81,19 @@ export class MountContext {
 
   get locks(): 'here' | 'cluster' {
     return this.#options.locks ?? 'here';
+  }
+
+  get own(): MountUser | undefined {
+    return this.#options.own;
+  }
+
+  get namesOwners(): boolean {
+    return this.#options.owners !== 'by-cluster';
+  }
+
+  /** With the ids that the kernel is told. */
+  shown<Seen extends { readonly info: NodeInfo }>(seen: Seen): Seen {
+    return this.own === undefined ? seen : { ...seen, info: shownToKernel(seen.info, this.own) };
   }
 
   get cacheMs(): number {
@@ -147,7 +166,7 @@ export class MountContext {
       const node = this.table.ofIno(ino);
       return node === undefined ? undefined : this.table.pathOf(node);
     };
-    return new HeldFiles({ remote, leases, contents, clock, warn, pathOf, told: (changes, index) => this.#told(changes, index), lost: (paths, inos) => this.#lose(paths, inos) });
+    return new HeldFiles({ user: this.own?.user, remote, leases, contents, clock, warn, pathOf, told: (changes, index) => this.#told(changes, index), lost: (paths, inos) => this.#lose(paths, inos) });
   }
 
   #told(changes: readonly ToldChange[], index: LogIndex): void {

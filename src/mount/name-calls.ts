@@ -199,7 +199,7 @@ export class NameCalls {
         if (!add(listed(entry, unseen))) break;
       } else {
         if (listed(entry, 'unseen').length > room) break;
-        add(listed(entry, this.#seen({ parent: node, name }, info)));
+        add(listed(entry, this.#context.shown(this.#seen({ parent: node, name }, info))));
       }
     }
     return concatBytes(parts);
@@ -236,7 +236,7 @@ export class NameCalls {
 
   async #made(place: Place, kind: NodeInfo['kind'], facts: MadeFacts, operation: Operation & { readonly path: string }): Promise<Sight> {
     const { uid, gid } = facts;
-    const owner: Operation[] = uid === 0 && gid === 0 ? [] : [{ kind: 'set-attributes', path: operation.path, change: { uid, gid }, follow: 'never' }];
+    const owner: Operation[] = (uid === 0 && gid === 0) || !this.#context.namesOwners ? [] : [{ kind: 'set-attributes', path: operation.path, change: { uid, gid }, follow: 'never' }];
     return this.#fresh(place, kind, facts, await this.#context.run(operation, ...owner));
   }
 

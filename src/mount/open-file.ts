@@ -10,7 +10,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange } from '../model/operation.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { storedFacts } from './core/posix-facts.ts';
-import { withoutSetIds } from './core/set-ids.ts';
+import { withoutSetIds } from '../model/permission.ts';
 import type { MountDraft } from './held/held-files.ts';
 import type { MountContext } from './mount-context.ts';
 import type { ReadBlocks } from './read-blocks.ts';

@@ -13,6 +13,13 @@ interface EventRow {
 const failure = ['error', 'code', 'stack'] as const;
 
 export const events = {
+  // access
+  'access.refused': { fields: ['route', 'address', 'user', 'code'], about: 'A request was refused for its credential or its rights. At most ten a second are written.' },
+  'access.login': { fields: ['user', 'key', 'address'], about: 'An invitation became a key.', concerns: 'cluster' },
+  'access.joined': { fields: ['role', 'name', 'address'], about: 'A node came onto the list of nodes.', concerns: 'cluster' },
+  'access.open': { fields: ['hint'], about: 'This tracker has no secret, so every machine that reaches it may do anything.' },
+  'access.not-saved': { fields: [...failure], about: 'A node could not write its list of nodes, its certificate or a secret; it goes on with them in memory.' },
+  'gateway.certificate-unread': { fields: [...failure], about: 'The files of --certificate changed and cannot be used; the gateway keeps the certificate that it has.' },
   // process
   'process.started': { fields: ['roles', 'version', 'revision', 'pid'], about: 'The process has read its options.', concerns: 'cluster' },
   'process.stopping': { fields: ['signal', 'reason'], about: 'A signal or a failed role asked it to stop.', concerns: 'cluster' },

@@ -20,6 +20,8 @@ export interface FuseOptions {
    * can store both, so nothing is usual.
    */
   readonly powers?: readonly ('suid' | 'dev')[];
+  /** The one local user that it is for, unless it is for all; absent: root. */
+  readonly owner?: { readonly uid: number; readonly gid: number };
 }
 
 /** Smaller answers are joined and written as one piece, which is quicker than naming their parts. */
@@ -33,7 +35,7 @@ export async function mountFuse(directory: string, options: FuseOptions): Promis
   const device = new FuseDevice(file, directory);
   try {
     await mountDevice(file, directory, [
-      'default_permissions', `max_read=${limits.mountRequestBytesMax}`, ...(options.access === 'read' ? ['ro'] : []), ...(options.users === 'all' ? ['allow_other'] : []),
+      `user_id=${options.owner?.uid ?? 0}`, `group_id=${options.owner?.gid ?? 0}`, 'default_permissions', `max_read=${limits.mountRequestBytesMax}`, ...(options.access === 'read' ? ['ro'] : []), ...(options.users === 'all' ? ['allow_other'] : []),
       ...(['suid', 'dev'] as const).map((power) => (options.powers?.includes(power) === true ? power : `no${power}`)),
     ]);
   } catch (error) {
@@ -138,6 +140,7 @@ async function makeReady(directory: string): Promise<void> {
   } catch (error) {
     switch (errnoCodeOf(error)) {
       case 'ENOENT': throw new OffshoreError('not-found', { hint: `Make it first: mkdir -p ${shellWord(directory)}` });
+      case 'EACCES': throw new OffshoreError('busy', { hint: `End it with: offshore umount ${shellWord(directory)}` }, { message: 'It is mounted for another user' });
       case 'ENOTDIR': throw new OffshoreError('not-a-directory');
       case 'ENOTCONN':
         await unmount(directory, 'detach');

@@ -7,14 +7,28 @@ import type { Clock } from '../base/clock.ts';
 import { messageOf, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { headerNames } from '../protocol/headers.ts';
-import type { Answer, Message } from '../protocol/send.ts';
+import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { AnswerReader, type WholeAnswer } from './http-answer.ts';
+import type { PeerCertificate } from '../security/peers.ts';
+import type { Dial } from './tls/dial.ts';
 
 export interface HttpNode {
   /** As the messages name it. */
   readonly url: string;
   readonly host: string;
   readonly port: number;
+}
+
+/** For connections over TLS. */
+export interface Secured {
+  readonly dial: Dial;
+  /** Asked before each message is written. Answers the headers that this peer may get, or throws. */
+  readonly admit: (peer: PeerCertificate | undefined, message: Message) => Headers | Promise<Headers>;
+}
+
+export interface ConnectionDeps {
+  readonly clock: Clock;
+  readonly secured?: Secured | undefined;
 }
 
 interface Pending {
@@ -26,17 +40,23 @@ export class HttpConnection {
   readonly #node: HttpNode;
   readonly #socket: Socket;
   readonly #reader = new AnswerReader();
+  readonly #admit: ((message: Message) => Promise<Headers>) | undefined;
   #pending: Pending | undefined;
   /** Parts of messages that the kernel has not taken yet. */
   #unsent = 0;
+  /** The pending message was written. Before that, bytes of the peer are no answer to it: the peer is not judged yet. */
+  #isAsked = false;
 
   /** `onClose` is called once, whoever closed it. */
-  constructor(node: HttpNode, { clock, onClose }: { readonly clock: Clock; readonly onClose: () => void }) {
+  constructor(node: HttpNode, { clock, secured, onClose }: ConnectionDeps & { readonly onClose: () => void }) {
     this.#node = node;
-    this.#socket = connect({
+    const options = {
       host: node.host, port: node.port, noDelay: true, keepAlive: true, keepAliveInitialDelay: limits.keepAliveProbeMs,
-      onread: { buffer: () => this.#reader.room, callback: (length) => this.#take(length) },
-    });
+      onread: { buffer: () => this.#reader.room, callback: (length: number) => this.#take(length) },
+    };
+    const dialled = secured?.dial(options);
+    this.#socket = dialled?.socket ?? connect(options);
+    this.#admit = secured && (async (message) => secured.admit(await dialled?.peer, message));
     const cancel = clock.schedule(limits.connectTimeoutMs, () => this.#fail('unreachable', `no connection within ${limits.connectTimeoutMs} ms`));
     this.#socket.once('connect', cancel);
     this.#socket.on('error', (error) => this.#fail('unreachable', reasonOf(error), error));
@@ -59,12 +79,22 @@ export class HttpConnection {
   exchange(message: Message): Promise<Answer> {
     return new Promise((resolve, reject) => {
       this.#pending = { resolve, reject };
-      const head = headOf(message, this.#node);
-      if (head === undefined) return this.#fail('bad-request', 'HTTP cannot carry this path or header');
-      this.#reader.expect(message.method);
       this.#socket.ref();
-      this.#write([head, ...message.body.filter((part) => part.length > 0)]);
+      if (this.#admit === undefined) return this.#send(message);
+      this.#admit(message).then((headers) => this.#send({ ...message, headers: { ...message.headers, ...headers } }), (error: unknown) => {
+        reject(error);
+        this.close();
+      });
     });
+  }
+
+  #send(message: Message): void {
+    const head = headOf(message, this.#node);
+    if (head === undefined) return this.#fail('bad-request', 'HTTP cannot carry this path or header');
+    if (this.#socket.destroyed) return;
+    this.#reader.expect(message.method);
+    this.#isAsked = true;
+    this.#write([head, ...message.body.filter((part) => part.length > 0)]);
   }
 
   close(): void {
@@ -81,7 +111,7 @@ export class HttpConnection {
 
   #take(length: number): boolean {
     // Bytes that nobody asked for end it as well.
-    const progress = this.#pending === undefined ? { kind: 'wrong', reason: 'unasked' } as const : this.#reader.take(length);
+    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unasked' } as const : this.#reader.take(length);
     if (progress.kind === 'wrong') this.#fail('bad-answer', progress.reason);
     else if (progress.kind === 'answer') this.#answer(progress);
     return true;
@@ -90,6 +120,7 @@ export class HttpConnection {
   #answer({ answer, connection }: WholeAnswer): void {
     const pending = this.#pending;
     this.#pending = undefined;
+    this.#isAsked = false;
     // An answer that came before the whole message had left refuses it: the rest would be taken for the next one.
     if (connection === 'ends' || this.#unsent > 0) this.#socket.destroy();
     // What is kept for later must not keep the process.
@@ -98,7 +129,7 @@ export class HttpConnection {
   }
 
   #end(): void {
-    const progress = this.#pending === undefined ? undefined : this.#reader.end();
+    const progress = this.#isAsked ? this.#reader.end() : undefined;
     if (progress?.kind === 'answer') this.#answer(progress);
     this.#socket.destroy();
   }
@@ -106,6 +137,7 @@ export class HttpConnection {
   #fail(code: 'unreachable' | 'bad-answer' | 'bad-request', reason: string, cause?: unknown): void {
     const pending = this.#pending;
     this.#pending = undefined;
+    this.#isAsked = false;
     this.#socket.destroy();
     pending?.reject(new OffshoreError(code, { node: this.#node.url, reason }, { cause }));
   }

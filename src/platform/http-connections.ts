@@ -3,7 +3,7 @@
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { Answer, Message } from '../protocol/send.ts';
-import { HttpConnection, type HttpNode } from './http-connection.ts';
+import { type ConnectionDeps, HttpConnection, type HttpNode } from './http-connection.ts';
 
 interface Turn {
   readonly message: Message;
@@ -14,13 +14,15 @@ interface Turn {
 export class HttpConnections {
   readonly #node: HttpNode;
   readonly #clock: Clock;
+  readonly #secured: ConnectionDeps['secured'];
   readonly #open = new Set<HttpConnection>();
   /** Since when; the last one was used last. */
   readonly #idle = new Map<HttpConnection, number>();
   readonly #waiting = new Set<Turn>();
 
-  constructor(node: HttpNode, deps: { readonly clock: Clock }) {
+  constructor(node: HttpNode, deps: ConnectionDeps) {
     this.#node = node;
+    this.#secured = deps.secured;
     this.#clock = deps.clock;
   }
 
@@ -61,7 +63,7 @@ export class HttpConnections {
       connection.close();
     }
     if (this.#open.size >= limits.sendSocketsPerNodeMax) return undefined;
-    const connection: HttpConnection = new HttpConnection(this.#node, { clock: this.#clock, onClose: () => this.#forget(connection) });
+    const connection: HttpConnection = new HttpConnection(this.#node, { clock: this.#clock, secured: this.#secured, onClose: () => this.#forget(connection) });
     this.#open.add(connection);
     return connection;
   }

@@ -1,11 +1,10 @@
 // The Send port over sockets: connections that are kept, bodies as whole buffers, never web streams. It maps what sockets do to codes of the
 // table. It must never send a message twice: whether that is safe is for async/retry to judge.
 
-import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Answer, Message, Send } from '../protocol/send.ts';
-import type { HttpNode } from './http-connection.ts';
+import type { ConnectionDeps, HttpNode } from './http-connection.ts';
 import { HttpConnections } from './http-connections.ts';
 
 const portMax = 65_535;
@@ -20,7 +19,7 @@ export interface HttpSend extends Send {
   close(): void;
 }
 
-export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOptions, deps: { readonly clock: Clock }): HttpSend {
+export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOptions, deps: ConnectionDeps): HttpSend {
   const nodes = new Map<string, HttpConnections>();
   const connectionsTo = (url: string): HttpConnections => {
     const known = nodes.get(url);

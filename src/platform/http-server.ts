@@ -10,6 +10,7 @@ import { OffshoreError } from '../base/errors.ts';
 import { limits, second } from '../base/limits.ts';
 import { answerUnparsable, type Exchanges } from './http-unparsable.ts';
 import { UpgradableMessage } from './http-upgrades.ts';
+import { type ServerTls, serveBothProtocols } from './tls/both-protocols.ts';
 
 /** What a handler finds in `c.env` when the request came over a socket. */
 export interface SocketBindings {
@@ -27,6 +28,8 @@ export interface HttpServerOptions {
   readonly bodies?: 'endless';
   /** Takes over the socket of a request for a stream between nodes. Whatever else a request offers by `Upgrade`, it is answered like any other. */
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, head: Buffer) => void;
+  /** With it the port speaks TLS as well. */
+  readonly tls?: ServerTls | undefined;
 }
 
 export interface HttpServer {
@@ -67,6 +70,7 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
   server.setTimeout(limits.socketIdleMsMax);
   server.on('clientError', (error, stream) => answerUnparsable(error, stream as Socket, traffic.on(stream as Socket)));
   if (options.onUpgrade !== undefined) handUpgrades(server, traffic, options.onUpgrade);
+  const endEarly = options.tls === undefined ? undefined : serveBothProtocols(server, options.tls, deps);
   await listen(server, options);
   const address = server.address() as AddressInfo;
   const host = address.family === 'IPv6' ? `[${address.address}]` : address.address;
@@ -74,7 +78,10 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
     host: options.host,
     port: address.port,
     url: `http://${host}:${address.port}`,
-    close: () => closeServer(server, traffic, deps.clock),
+    close: () => {
+      endEarly?.();
+      return closeServer(server, traffic, deps.clock);
+    },
   };
 }
 

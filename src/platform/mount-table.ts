@@ -20,7 +20,7 @@ export function mountedAt(directory: string): string | undefined {
 
 /** Mounts with an open /dev/fuse; `options` as mount(8) takes them. */
 export async function mountDevice(device: number, directory: string, options: readonly string[]): Promise<void> {
-  const all = ['fd=3', 'rootmode=40000', 'user_id=0', 'group_id=0', ...options];
+  const all = ['fd=3', 'rootmode=40000', ...options];
   await runTool('mount', ['-i', '-t', mountType, '-o', all.join(','), 'offshore', directory], device);
 }
 

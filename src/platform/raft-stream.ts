@@ -8,10 +8,10 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { totalBytes } from '../base/bytes.ts';
 import type { Clock } from '../base/clock.ts';
-import { errorCodes } from '../base/error-codes.ts';
+import { type ErrorCodeName, errorCodes } from '../base/error-codes.ts';
 import type { ClusterId, Incarnation, NodeId, NodeName } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, Rejection, StreamLoss } from '../raft/driver/stream.ts';
+import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, StreamLoss } from '../raft/driver/stream.ts';
 import { rejections } from '../raft/driver/stream.ts';
 import { streamPulse } from './stream-pulse.ts';
 
@@ -20,11 +20,32 @@ const streamPath = '/raft/v1/stream';
 const codeHeader = 'x-offshore-code';
 const aliveByte = new Uint8Array([1]);
 
-/** The dialling side. `headers` may add what an outer layer asks of every request between parts. */
-export function nodeRaftDial(deps: { readonly clock: Clock; readonly headers?: () => Readonly<Record<string, string>> }): RaftDial {
-  return ({ url, hello }, signal) => new Promise<DialResult>((resolve) => {
-    const request = makeRequest({ url, headers: { ...deps.headers?.(), ...toHeaders(hello) } }, signal);
-    if (request === undefined) return resolve({ kind: 'failed', loss: { kind: 'broken' } });
+export interface RaftDialDeps {
+  readonly clock: Clock;
+  /** May add what an outer layer asks of every request between parts. */
+  readonly headers?: () => Readonly<Record<string, string>>;
+  /** A connection over TLS to a tracker that was judged already; undefined where trackers speak HTTP. Rejects with the reason of the socket. */
+  readonly secured?: ((url: string, signal: AbortSignal) => Promise<Socket> | undefined) | undefined;
+}
+
+/** The dialling side. */
+export function nodeRaftDial(deps: RaftDialDeps): RaftDial {
+  return async (target, signal) => {
+    try {
+      return await shakeHands({ ...target, socket: await deps.secured?.(target.url, signal) }, deps, signal);
+    } catch (error) {
+      return { kind: 'failed', loss: { kind: error instanceof Error && isRefusal(error) ? 'refused' : 'broken' } };
+    }
+  };
+}
+
+function shakeHands({ url, hello, socket: secured }: { readonly url: string; readonly hello: Hello; readonly socket: Socket | undefined }, deps: RaftDialDeps, signal: AbortSignal): Promise<DialResult> {
+  return new Promise<DialResult>((resolve) => {
+    const request = makeRequest({ url, socket: secured, headers: { ...deps.headers?.(), ...toHeaders(hello) } }, signal);
+    if (request === undefined) {
+      secured?.destroy();
+      return resolve({ kind: 'failed', loss: { kind: 'broken' } });
+    }
     const fail = (loss: StreamLoss): void => {
       request.destroy();
       resolve({ kind: 'failed', loss });
@@ -48,14 +69,18 @@ export class RaftStreamServer implements AsyncDisposable {
     this.#clock = deps.clock;
   }
 
-  /** True when the request was Raft's; otherwise the caller must deal with the socket. */
-  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Uint8Array): boolean {
+  /** True when the request was Raft's; otherwise the caller must deal with the socket. `isOwn`: whether the peer may say this hello. */
+  handleUpgrade(request: IncomingMessage, socket: Duplex, head: Uint8Array, isOwn: (hello: Hello) => boolean = () => true): boolean {
     if (request.headers.upgrade !== upgradeToken || request.url !== streamPath) return false;
     socket.on('error', () => socket.destroy());
     const hello = parseHello(request.headers);
+    if (hello !== undefined && !isOwn(hello)) {
+      refuseUpgrade(socket, 'permission-denied');
+      return true;
+    }
     const verdict = hello === undefined ? { kind: 'reject' as const, code: 'version-unsupported' as const } : this.#owner.judge(hello);
     if (hello === undefined || verdict.kind === 'reject') {
-      reject(socket, verdict.kind === 'reject' ? verdict.code : 'version-unsupported');
+      refuseUpgrade(socket, verdict.kind === 'reject' ? verdict.code : 'version-unsupported');
       return true;
     }
     socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${upgradeToken}\r\n\r\n`);
@@ -121,12 +146,13 @@ class OutgoingStream implements RaftStream {
 }
 
 /** Undefined for an address or a header that no request can have: what a peer gave may be anything. */
-function makeRequest(to: { readonly url: string; readonly headers: Record<string, string> }, signal: AbortSignal): ClientRequest | undefined {
+function makeRequest(to: { readonly url: string; readonly socket: Socket | undefined; readonly headers: Record<string, string> }, signal: AbortSignal): ClientRequest | undefined {
   try {
     const target = new URL(streamPath, to.url);
     const send = target.protocol === 'https:' ? httpsRequest : httpRequest;
     const headers = { ...to.headers, connection: 'Upgrade', upgrade: upgradeToken };
-    return send(target, { method: 'GET', agent: false, timeout: limits.connectTimeoutMs, headers, signal });
+    const { socket } = to;
+    return send(target, { method: 'GET', ...(socket === undefined ? { agent: false } : { createConnection: () => socket }), timeout: limits.connectTimeoutMs, headers, signal });
   } catch {
     // Also for any protocol but http and https.
     return undefined;
@@ -141,7 +167,7 @@ function tune(socket: Duplex): void {
 }
 
 /** Closes the whole socket once the answer left: the caller need not close its end, and nobody else would. */
-function reject(socket: Duplex, code: Rejection): void {
+export function refuseUpgrade(socket: Duplex, code: ErrorCodeName): void {
   socket.once('finish', () => socket.destroy());
   socket.end(`HTTP/1.1 ${errorCodes[code].status} ${errorCodes[code].text}\r\nConnection: close\r\n${codeHeader}: ${code}\r\nContent-Length: 0\r\n\r\n`);
 }

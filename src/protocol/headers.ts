@@ -23,6 +23,16 @@ export const headerNames = {
   shard: 'offshore-shard',
   /** 32 hex digits that a client draws when it takes its first lease on a tree; on its requests to trackers from then on, so that its own leases are not in its way. */
   holder: 'offshore-holder',
+  /** `Bearer ID.SECRET`: a user's key. Sent over TLS, and to trackers only; a key for metrics to any node. */
+  key: 'authorization',
+  /** The uid that root's key asks for. */
+  as: 'offshore-as',
+  /** The token of the link that a gateway asks for. */
+  link: 'offshore-link',
+  /** `TICKET.PROOF`, for seeders and gateways. */
+  ticket: 'offshore-ticket',
+  /** On answers of trackers: the entry that last changed the list of nodes. A node or client with an older list fetches it. */
+  trust: 'offshore-trust',
   /** On answers: how long the node worked on the request, in ms; behind a semicolon how much of that the log took, from the proposal to its effects. */
   took: 'offshore-took',
   /** Where to go on reading; absent at the end. */

@@ -15,6 +15,7 @@ export const changeFields = {
   index: logIndex,
   position: whole,
   user: v.string(),
+  key: v.exactOptional(v.string()),
   wallMs,
   /** Newer nodes know more kinds of operations. */
   what: meaning<OperationKind>(v.string()),

@@ -20,6 +20,8 @@ export const changeRequest = v.object({
   mode: v.picklist(['run', 'plan']),
   /** `accept`: also when no further loss of a tracker would be survived. A majority is never given up. */
   thinner: v.picklist(['refuse', 'accept']),
+  /** The disk of the tracker that goes is erased, so the secret need not be rotated. */
+  disk: v.exactOptional(v.literal('erased')),
 });
 export type ChangeRequest = TypeOf<typeof changeRequest>;
 export type TrackerChange = ChangeRequest['change'];
@@ -97,6 +99,8 @@ export const trackerSelfAnswer = v.object({
   receiving: v.exactOptional(receivingState),
   /** Newest format level that its program applies; one that does not say applies only the first. */
   level: v.exactOptional(whole),
+  /** Key of the authority that its secret makes; absent when it has none. */
+  authority: v.exactOptional(v.string()),
   marks: stateMarks,
 });
 export type TrackerSelf = TypeOf<typeof trackerSelfAnswer>;

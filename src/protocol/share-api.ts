@@ -20,6 +20,8 @@ export type MakeShareRequest = TypeOf<typeof makeShareRequest>;
 
 export const makeShareAnswer = v.object({
   token: v.string(),
+  /** Of its row, in a closed cluster. */
+  id: v.exactOptional(v.string()),
   /** When it ends, by the leader's clock. */
   endsMs: wallMs,
   /** Base URL of a gateway; absent when the cluster knows none. */

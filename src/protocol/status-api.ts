@@ -94,6 +94,10 @@ export const clusterStatus = v.object({
   seeders: v.array(seederStatus),
   classes: v.array(classHealth),
   repair: repairQueue,
+  /** Absent from trackers that know no users. */
+  access: v.exactOptional(v.picklist(['open', 'closed'])),
+  /** The number of the secret, and whether its owner has shown a copy of it. */
+  secret: v.exactOptional(v.object({ number: whole, copy: v.picklist(['saved', 'unsaved']) })),
   /** The whole tree, the root excluded. */
   bytes: whole,
   inodes: whole,

@@ -115,6 +115,11 @@ export class TrackerClient {
     }
   }
 
+  /** A request to the leader that does no harm when it arrives twice, also from a client of the past. */
+  ask<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal): Promise<TypeOf<Of>> {
+    return this.#run({ purpose: 'lead', route, query: {}, body: [encodeJson(body)], schema, tried: new Set(), unsure: false }, signal);
+  }
+
   async #run<Of extends Schema>(ask: Ask<Of>, signal: AbortSignal): Promise<TypeOf<Of>> {
     const options = { attemptsMax: limits.trackerAttemptsMax, deadlineMs: this.#timeoutMs, backoff, ways };
     try {
@@ -207,7 +212,7 @@ function isSilence(error: OffshoreError): boolean {
 
 /** There was no connection to send it by. */
 function wasNeverSent({ code, details }: OffshoreError): boolean {
-  return code === 'unreachable' && /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH)$/.test(String(details['reason']));
+  return code === 'unreachable' && /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|ENOTTRUSTED)$/.test(String(details['reason']));
 }
 
 function withoutSlash(url: string): string {

@@ -75,6 +75,12 @@ import { Put } from './commands/transfer/put.ts';
 import { ShareCommand } from './commands/transfer/share.ts';
 import { Sync } from './commands/transfer/sync.ts';
 import { Registry } from './registry.ts';
+import { Invite, Node } from './commands/access/invite.ts';
+import { Key } from './commands/access/key.ts';
+import { Login, Logout, Whoami } from './commands/access/login.ts';
+import { Secret } from './commands/access/secret.ts';
+import { Secure } from './commands/access/secure.ts';
+import { User } from './commands/access/user.ts';
 
 export function allCommands(): Registry {
   const classes: readonly ShellCommandClass[] = [
@@ -82,6 +88,7 @@ export function allCommands(): Registry {
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Locate, Doctor, Metrics, Logs, Events, Trace,
+    Login, Logout, Whoami, User, Key, Invite, Node, Secret, Secure,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

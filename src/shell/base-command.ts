@@ -23,7 +23,7 @@ import { localTree, remoteTree } from './trees.ts';
 
 export { Option };
 
-export type Category = 'Session' | 'Look' | 'Change' | 'Transfer' | 'Cluster';
+export type Category = 'Session' | 'Look' | 'Change' | 'Transfer' | 'Cluster' | 'Access';
 
 export interface CommandUsage {
   readonly category: Category;

@@ -50,7 +50,7 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
     await stderr.flush();
   } });
   const session = new ShellSession({
-    trackers: () => findTrackers({ flag: options.tracker, profile: configuration.options.get('tracker') }, io), configuration, env: { ...io.env, ...options.variables },
+    trackers: () => findTrackers({ flag: options.tracker, profile: deps.keyTrackers?.()?.join(',') ?? configuration.options.get('tracker') }, io), configuration, env: { ...io.env, ...options.variables },
     localCwd: io.cwd, cwd: configuration.firstDirectory(io.env), stdin, stdout, stderr,
     colour: options.colour, debug: options.debug, failFast: options.failFast, localShell: options.localShell, mode: isInteractive ? 'interactive' : options.mode.kind === 'shell' ? 'script' : 'one-shot',
   }, deps);

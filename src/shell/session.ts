@@ -13,6 +13,8 @@ import type { Configuration } from './configuration.ts';
 import type { Input } from './input.ts';
 import type { ShellDeps } from './shell-io.ts';
 import type { Sink } from './sink.ts';
+import { type Accounts, withClusterNames } from './core/accounts.ts';
+import { readAccounts } from './local-files.ts';
 
 export interface SessionOptions {
   /** Asked once, when the first command needs them. */
@@ -58,6 +60,7 @@ export class ShellSession {
   lendTerminal: <T>(call: () => Promise<T>) => Promise<T> = (call) => call();
   readonly trouble: ClusterTrouble;
   readonly #contact: TrackerContact;
+  #trackers: readonly string[] | undefined;
   /** One client for each number of retries that was asked for. */
   readonly #remotes = new Map<number | undefined, Promise<RemoteFiles>>();
 
@@ -87,10 +90,26 @@ export class ShellSession {
     profile: (name) => this.options.configuration.options.get(name),
   };
 
+  async trackers(): Promise<readonly string[]> {
+    return this.#trackers ?? this.options.trackers();
+  }
+
+  /** After a login. */
+  async useTrackers(trackers: readonly string[]): Promise<void> {
+    this.#trackers = trackers;
+    await this.close();
+  }
+
+  /** Names of owners: the cluster's own, and for other numbers those of this machine. */
+  async accounts(signal: AbortSignal): Promise<Accounts> {
+    const [local, cluster] = await Promise.all([readAccounts(), this.remote().then(({ access }) => access.users(signal))]);
+    return withClusterNames(local, cluster);
+  }
+
   remote(retries?: number): Promise<RemoteFiles> {
     const known = this.#remotes.get(retries);
     if (known !== undefined) return known;
-    const connecting = this.options.trackers().then((trackers) => this.deps.connect(trackers, { ...(retries === undefined ? {} : { retries }), exchanges: () => this.exchanges, contact: this.#contact }));
+    const connecting = this.trackers().then((trackers) => this.deps.connect(trackers, { ...(retries === undefined ? {} : { retries }), exchanges: () => this.exchanges, contact: this.#contact }));
     // A failed connection is tried again by the next command.
     connecting.catch(() => this.#remotes.delete(retries));
     this.#remotes.set(retries, connecting);

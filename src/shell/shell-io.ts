@@ -8,6 +8,7 @@ import type { ProgramVersion } from '../model/program-version.ts';
 import type { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
 import type { ZoneOffset } from './core/format.ts';
+import type { Logins } from './logins.ts';
 
 export interface TerminalInput extends NodeJS.ReadableStream {
   readonly isTTY?: boolean;
@@ -62,13 +63,15 @@ export interface MountWish {
   readonly locks?: 'cluster' | 'here';
   /** `synced`: the cluster has each change before the program that made it goes on. */
   readonly writes?: 'synced' | 'behind';
+  /** `caller`: root's key asks for the user of each program. */
+  readonly as?: 'caller';
   /** A folder of this machine that keeps what was read, up to so many bytes. */
   readonly kept?: { readonly folder: string; readonly bytesMax: number };
 }
 
 export interface LocalMounts {
   /** Serves the directory until it is unmounted, or until `signal` says so. */
-  serve(wish: MountWish, remote: RemoteFiles, events: { mounted(): void; warn(text: string): void }, signal: AbortSignal): Promise<void>;
+  serve(wish: MountWish, remote: RemoteFiles, events: { mounted(): void; warn(text: string): void; connectAs?: ((uid: number) => RemoteFiles) | undefined }, signal: AbortSignal): Promise<void>;
   /** Has this program run a command that serves the directory, by itself. Resolves once that works; throws with what it said. */
   detach(words: readonly string[], files: { readonly directory: string; readonly log: string }, signal: AbortSignal): Promise<{ readonly pid: number }>;
   /** `idle`: throws `busy` while somebody uses it. */
@@ -85,11 +88,16 @@ export interface ShellDeps extends ProgramVersion {
   md5(): StreamingHash;
   /** Called at the first command that needs the cluster, and again for another number of retries. `exchanges`: where requests are noted, if anywhere now. `contact`: what watches them. */
   connect(trackers: readonly string[], options: { readonly retries?: number; readonly timeoutMs?: number; readonly exchanges?: () => Exchange[] | undefined; readonly contact?: TrackerContact }): RemoteFiles | Promise<RemoteFiles>;
+  /** Makes clients for which root's key asks as another user; undefined without a key. */
+  connectAs?(trackers: readonly string[], options: { readonly retries?: number; readonly timeoutMs?: number }): Promise<((uid: number) => RemoteFiles) | undefined>;
+  /** The trackers that the key of the environment names. */
+  keyTrackers?(): readonly string[] | undefined;
   /** Resolves with the program's exit status. */
   runLocal(program: LocalProgram, signal: AbortSignal): Promise<number>;
   /** Undefined, or an error, where this program cannot make them. */
   diskAttributes(): Promise<DiskAttributes | undefined>;
   readonly mounts: LocalMounts;
+  readonly logins: Logins;
   /** Calls `onInterrupt` at every SIGINT until the returned function is called. */
   interrupts(onInterrupt: () => void): () => void;
   /** Stops the process as Ctrl-Z does elsewhere; resolves when it goes on. */

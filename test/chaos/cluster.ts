@@ -16,6 +16,7 @@ import { HelperProcess } from './helper-process.ts';
 import type { Network } from './network-orders.ts';
 import { Patience } from './patience.ts';
 import { TrackerProcess } from './tracker-process.ts';
+import type { ClusterSecret } from '../../src/security/cluster-secret.ts';
 
 /** A machine that is busy with other things is no fault of the cluster. */
 const answerMs = 3000;
@@ -34,12 +35,16 @@ export class ChaosCluster implements AsyncDisposable {
   readonly #send: Send;
   #spare: TrackerProcess;
 
-  static async start(options: { readonly trackers: number; readonly dir: string }, deps: ChaosClusterDeps): Promise<ChaosCluster> {
+  /** With a secret it is closed. */
+  static async start(options: { readonly trackers: number; readonly dir: string; readonly secret?: ClusterSecret | undefined }, deps: ChaosClusterDeps): Promise<ChaosCluster> {
     // Whoever builds the program meanwhile must not change what a tracker is when it comes back.
     await cp('dist', join(options.dir, 'program'), { recursive: true });
     const cluster = new ChaosCluster({ dir: options.dir, places: options.trackers + 1, port: await freePorts(2 * options.trackers + 2) }, deps);
     for (const { place: { name, gatePort, trackerPort } } of cluster.#places) await cluster.network.ask({ kind: 'gate', name, port: gatePort, trackerPort });
-    for (const tracker of cluster.trackers) tracker.start();
+    for (const tracker of cluster.trackers) {
+      if (options.secret !== undefined) tracker.give('secrets/1', options.secret.reveal());
+      tracker.start();
+    }
     return cluster;
   }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import { httpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
-import { processClient, type ProcessClient } from '../support/process-client.ts';
+import { processClient, processSend, type ProcessClient } from '../support/process-client.ts';
 import { ChaosCluster } from './cluster.ts';
 import type { Figures } from './figures.ts';
 import { Group } from './group.ts';
@@ -18,6 +18,9 @@ import { drawSchedule } from './schedule.ts';
 import { SeatChanges } from './seat-changes.ts';
 import { Storm } from './storm.ts';
 import { Watch } from './watch.ts';
+import type { Send } from '../../src/protocol/send.ts';
+import { ClusterSecret } from '../../src/security/cluster-secret.ts';
+import { keepRootKey } from './root-key.ts';
 
 const groupsAtOnce = 2;
 const clientsPerGroup = 5;
@@ -34,14 +37,17 @@ export interface ChaosRunDeps {
 export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promise<void> {
   const { dir, figures, say, wrong } = deps;
   const onFailure = (error: Error): void => wrong(`a process of the test failed: ${error.stack ?? error.message}`);
-  const send = httpSend({}, { clock: nodeClock });
+  const secret = options.open ? undefined : ClusterSecret.draw(1);
+  let sockets = httpSend({}, { clock: nodeClock });
+  const send: Send = (message, signal) => sockets(message, signal);
   using judge = new Judge({ onFailure });
-  await using cluster = await ChaosCluster.start({ trackers: options.trackers, dir }, { send, wrong, onFailure });
+  await using cluster = await ChaosCluster.start({ trackers: options.trackers, dir, secret }, { send, wrong, onFailure });
+  if (secret !== undefined) sockets = processSend(await keepRootKey(cluster, secret));
 
   const watch = new Watch({ send });
   const [writer, administrator] = [processClient(cluster.urls), processClient(cluster.urls)];
   const ledger = new Ledger({ files: writer.files, wrong });
-  const seats = new SeatChanges({ cluster, admin: administrator.files.trackers, wrong });
+  const seats = new SeatChanges({ cluster, admin: administrator.files.trackers, access: secret && administrator.files.access, wrong });
   const storm = new Storm({
     cluster, seats, wrong, written: { cluster: watch.acknowledged, client: ledger.acknowledged },
     struck: (fault) => {
@@ -73,7 +79,7 @@ export async function runChaos(options: ChaosOptions, deps: ChaosRunDeps): Promi
   figures.acknowledged = ledger.size;
   figures.comparedAt = compared.index;
   for (const client of [writer, administrator]) await client.close();
-  send.close();
+  sockets.close();
 }
 
 interface GroupsDeps extends ChaosRunDeps {

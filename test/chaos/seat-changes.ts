@@ -6,6 +6,7 @@ import type { TrackerAdmin } from '../../src/client/admin/tracker-admin.ts';
 import type { TrackerChange } from '../../src/protocol/membership-api.ts';
 import type { ChaosCluster } from './cluster.ts';
 import type { TrackerProcess } from './tracker-process.ts';
+import type { AccessAdmin } from '../../src/client/admin/access-admin.ts';
 
 /** By the clock, and so much more than it takes. */
 const changeMsMax = 600_000;
@@ -16,6 +17,8 @@ const retireMsMax = 300_000;
 export interface SeatChangesDeps {
   readonly cluster: ChaosCluster;
   readonly admin: TrackerAdmin;
+  /** Of a closed cluster. */
+  readonly access?: AccessAdmin | undefined;
   readonly wrong: (what: string) => void;
 }
 
@@ -66,6 +69,9 @@ export class SeatChanges {
   /** An empty tracker that waits to be let in. */
   async #begin(tracker: TrackerProcess): Promise<void> {
     await tracker.wipe();
+    const { access } = this.#deps;
+    const request = { role: 'tracker', name: tracker.name, lastsMs: changeMsMax } as const;
+    if (access !== undefined) await this.#try('an invitation', async (signal) => tracker.give('invitation', (await access.invite(request, signal)).invitation));
     tracker.start();
     await this.#deps.cluster.untilReached(tracker);
   }

@@ -6,6 +6,7 @@ import { closeSync, openSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Network } from './network-orders.ts';
+import { writePrivate } from '../../src/platform/private-files.ts';
 
 export interface TrackerPlace {
   readonly name: string;
@@ -56,6 +57,11 @@ export class TrackerProcess {
 
   get logFile(): string {
     return join(this.#dir, `${this.name}.log`);
+  }
+
+  /** A file in its data folder, before it starts. */
+  give(name: string, line: string): void {
+    writePrivate(join(this.#folder, name), `${line}\n`);
   }
 
   start(): void {

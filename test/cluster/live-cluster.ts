@@ -7,6 +7,7 @@ import { createReadStream, existsSync, readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { freeBasePort } from '../support/free-ports.ts';
+import { textAt } from '../support/process-client.ts';
 import { makeTempFolder, removeTempFolder } from '../support/temp-folder.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 
@@ -58,6 +59,8 @@ export interface ClusterOptions {
   readonly folder?: string;
   /** Default: one that is free. */
   readonly basePort?: number;
+  /** Default: closed, as `cluster up` founds it. */
+  readonly access?: 'open' | 'closed';
   /** Runs before the first start, with the folder of the disks. */
   readonly prepare?: (dir: string) => Promise<void>;
 }
@@ -80,6 +83,7 @@ export class LiveCluster {
     const up = await startOffshore([
       'cluster', 'up', '--detach', '--dir', cluster.dir, '--base-port', String(cluster.#basePort),
       '--trackers', String(options.trackers ?? 3), '--seeders', String(options.seeders ?? 3), '--gateways', String(options.gateways ?? 0), ...(options.capacity === undefined ? [] : ['--capacity', options.capacity]),
+      ...(options.access === 'open' ? ['--open'] : []),
       // What is there already may be large: every tracker checks all of it first.
       ...(options.folder === undefined ? [] : ['--timeout', '600s']),
     ], { timeoutMs: options.folder === undefined ? 120_000 : 620_000 }).done;
@@ -122,6 +126,11 @@ export class LiveCluster {
 
   pid(node: string): number | undefined {
     return this.pids.get(node);
+  }
+
+  /** What a node answers to root. */
+  get(node: string, path: string, signal?: AbortSignal): Promise<string> {
+    return textAt(this.trackerUrls, this.url(node), path, signal);
   }
 
   start(args: readonly string[], options: RunOptions = {}): ReturnType<typeof startOffshore> {

@@ -17,7 +17,7 @@ let mounted: MountedCluster;
 async function sentBytes(): Promise<number> {
   let sum = 0;
   for (const seeder of ['seeder-1', 'seeder-2']) {
-    const metrics = await (await fetch(`${mounted.cluster.url(seeder)}/metrics`)).text();
+    const metrics = await mounted.cluster.get(seeder, '/metrics');
     for (const line of metrics.split('\n')) {
       if (/^offshore_body_bytes_total\{.*"out"/.test(line)) sum += Number(line.split(' ').at(-1));
     }

@@ -5,7 +5,6 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Layout } from '../../src/model/layout.ts';
-import { parseJson } from '../../src/protocol/problem.ts';
 import type { LayoutAnswer } from '../../src/protocol/layout-api.ts';
 import { isWhole, statusOf, until } from './cluster-status.ts';
 import { hashFile, startOffshore, withCluster, writeRandomFile, type LiveCluster } from './live-cluster.ts';
@@ -13,9 +12,7 @@ import { hashFile, startOffshore, withCluster, writeRandomFile, type LiveCluster
 const KiB = 1024;
 
 async function layoutOf(cluster: LiveCluster): Promise<Layout> {
-  const response = await fetch(`${cluster.trackerUrls[0]}/v1/layout`);
-  const body = new Uint8Array(await response.arrayBuffer());
-  const { layout } = parseJson({ status: response.status, headers: {}, body: [body] }) as LayoutAnswer;
+  const { layout } = JSON.parse(await cluster.get('tracker-1', '/v1/layout')) as LayoutAnswer;
   if (layout === undefined) throw new Error('no layout');
   return layout;
 }

@@ -6,12 +6,13 @@ import type { Ino, LogIndex, WallMillis } from '../../src/base/ids.ts';
 import { randomId } from '../../src/base/random-id.ts';
 import { ClientSession } from '../../src/client/wire/session.ts';
 import type { Operation, OperationId, Outcome } from '../../src/model/operation.ts';
-import { httpSend } from '../../src/platform/http-send.ts';
+import type { HttpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { nodeRng } from '../../src/platform/node-rng.ts';
 import { nodeAnswer } from '../../src/protocol/namespace-api.ts';
 import { ClusterIdentity } from '../../src/rpc/cluster-identity.ts';
 import { TrackerClient } from '../../src/rpc/tracker-client.ts';
+import { processSend } from '../support/process-client.ts';
 
 const { signal } = new AbortController();
 
@@ -26,11 +27,12 @@ export interface StoredLease {
 
 export class LastingHolder {
   readonly #rng = nodeRng();
-  readonly #send = httpSend({}, { clock: nodeClock });
+  readonly #send: HttpSend;
   readonly #trackers: TrackerClient;
   readonly #session: ClientSession;
 
   constructor(urls: readonly string[]) {
+    this.#send = processSend(urls);
     const deps = { identity: new ClusterIdentity(), send: this.#send, clock: nodeClock, rng: this.#rng };
     this.#trackers = new TrackerClient({ trackers: urls, timeoutMs: 30_000 }, deps);
     this.#trackers.holdAs('5ea5'.repeat(8));

@@ -79,7 +79,7 @@ async function replace(files: RemoteFiles, { id, name, url }: TrackerStatus, say
 
 async function untilFetched(cluster: LiveCluster, name: string, rows: number): Promise<number> {
   for (;;) {
-    const seen = await fetch(cluster.url(name) + pathTo('trackerSelf')).then(async (answer) => (answer.ok ? (await answer.json()) as TrackerSelf : undefined), () => undefined);
+    const seen = await cluster.get(name, pathTo('trackerSelf')).then((text) => JSON.parse(text) as TrackerSelf, () => undefined);
     if ((seen?.receiving?.entries ?? 0) >= rows) return seen?.receiving?.entries ?? 0;
     if ((seen?.applied ?? 0) > 0) throw new Error(`${name} had the whole state before it could be killed`);
     await pause(5);

@@ -68,6 +68,7 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
     runLocal: options.runLocal ?? refuse,
     diskAttributes: options.diskAttributes ?? (async () => undefined),
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
+    logins: { drawKey: refuse, drawSecret: refuse, openSecret: refuse, firstKeyIn: refuse, accept: refuse, check: refuse, keep: refuse, forget: refuse, machine: 'test' },
     suspend: options.suspend ?? (async () => undefined),
     interrupts: options.interrupts ?? (() => () => undefined),
     exitNow: () => { throw new Error('exitNow in a test'); },
@@ -75,7 +76,7 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
 }
 
 async function refuse(): Promise<never> {
-  throw new Error('a test runs no programs of this machine, and mounts nothing');
+  throw new Error('a test runs no programs of this machine, mounts nothing and keeps no keys');
 }
 
 function streamingHash(algorithm: string): StreamingHash {

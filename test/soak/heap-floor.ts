@@ -32,7 +32,7 @@ export class HeapFloor {
   }
 
   async #look(node: string): Promise<void> {
-    const metrics = await fetch(`${this.#cluster.url(node)}/metrics`, { signal: AbortSignal.timeout(lookMs) }).then((answer) => answer.text(), () => '');
+    const metrics = await this.#cluster.get(node, '/metrics', AbortSignal.timeout(lookMs)).catch(() => '');
     const [heap, buffers] = [/^nodejs_heap_size_used_bytes (\S+)$/m, /^nodejs_external_memory_bytes (\S+)$/m].map((pattern) => Number(pattern.exec(metrics)?.[1]) / MiB);
     // A busy node answers the next time.
     if (heap !== undefined && buffers !== undefined && heap + buffers > 0) this.#leastMiB.set(node, Math.min(this.of(node) ?? Infinity, heap + buffers));

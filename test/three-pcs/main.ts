@@ -1,14 +1,12 @@
 // `npm run three-pcs`: docs/three-pcs.md as somebody follows it. Its own commands run, step by step, on three machines and a laptop in a network of their
 // own, and must print what the page says. A machine is switched off, one dies and is replaced, and a copy on a USB disk is damaged.
 
-import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { whyNoMount } from '../support/mounted-cluster.ts';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { text, toldOptions } from '../support/told-options.ts';
 import { masked as maskedExample } from '../tour/masks.ts';
-import { Machine, openNetwork } from './home-network.ts';
+import { Machine } from './home-network.ts';
+import { inOwnNetwork } from './own-network.ts';
 import { type PageBlock, readBlocks } from './page-blocks.ts';
 
 const page = 'docs/three-pcs.md';
@@ -18,7 +16,6 @@ type Name = keyof typeof addresses;
 const names = Object.keys(addresses) as Name[];
 /** For what the page calls "within a minute", on a machine that has to be all of them. */
 const soonMs = 3 * 60_000;
-const insideOf = 'OFFSHORE_HOME_NETWORK';
 
 const { program } = toldOptions(
   { name: 'three-pcs', about: `Follows ${page} on machines made of namespaces. Needs root.` },
@@ -201,39 +198,10 @@ function mustEqual(found: string, wanted: string, what: string): void {
   if (found !== wanted) throw new Error(`${what}: ${found}instead of ${wanted}`);
 }
 
-/** In namespaces of its own: everything that the proof makes ends with them. */
-async function enter(): Promise<number> {
-  const why = whyNoMount();
-  if (why !== undefined) {
-    process.stdout.write(`SKIPPED: ${why}\n`);
-    return 0;
-  }
-  if (!existsSync(program) && spawnSync('npm', ['run', 'build:binary'], { stdio: 'inherit' }).status !== 0) return 1;
-  const folder = mkdtempSync(join(tmpdir(), 'offshore-home-'));
-  const spaces = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  const run = spawn('unshare', [...spaces, process.execPath, ...process.execArgv, ...process.argv.slice(1)], {
-    stdio: 'inherit',
-    env: { ...process.env, [insideOf]: folder },
-  });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => run.kill('SIGKILL'));
-  const code = await new Promise<number>((settle) => run.once('close', (ended) => settle(ended ?? 1)));
-  rmSync(folder, { recursive: true, force: true });
-  return code;
-}
-
-const folder = process.env[insideOf];
-if (folder === undefined) {
-  process.exit(await enter());
-} else {
-  // Disks in memory: overlays cannot lie on what they cover.
-  spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', folder]);
-  openNetwork();
-  try {
+await inOwnNetwork(
+  async (folder) => {
     await prove(new Home(folder));
     say(`${page} does what it says`);
-    process.exit(0);
-  } catch (error) {
-    process.stdout.write(`${error instanceof Error ? error.message : String(error)}\n`);
-    process.exit(1);
-  }
-}
+  },
+  () => existsSync(program) || spawnSync('npm', ['run', 'build:binary'], { stdio: 'inherit' }).status === 0,
+);

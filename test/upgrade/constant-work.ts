@@ -8,13 +8,15 @@ const triesMax = 5;
 export class ConstantWork {
   readonly #name: string;
   readonly #offshore: Offshore;
+  readonly #triesMax: number;
   readonly #files = new Map<string, string>();
   #state: 'on' | 'over' = 'on';
   #rounds = 0;
   #retries = 0;
   #done: Promise<void> = Promise.resolve();
 
-  constructor(name: string, offshore: Offshore) {
+  constructor(name: string, offshore: Offshore, { tries = triesMax } = {}) {
+    this.#triesMax = tries;
     this.#name = name;
     this.#offshore = offshore;
   }
@@ -70,7 +72,7 @@ export class ConstantWork {
         return;
       } catch (error) {
         if (tries > 1 && again === 'may be done' && String(error).includes('No such file')) return;
-        if (tries >= triesMax) throw error;
+        if (tries >= this.#triesMax) throw error;
         this.#retries += 1;
       }
     }

@@ -1,6 +1,7 @@
 // `npm run upgrade -- --from PROGRAM`: a cluster of the released executable PROGRAM becomes one of the present build, a node at a time, as
 // docs/operations.md says, one of the older again, and the present one for good: then the format level rises. Meanwhile clients of both versions are at
-// work, and after each step they write, and read what either wrote. At the end everything is there, and all trackers have one state.
+// work, and after each step they write, and read what either wrote. Then the cluster is closed and opened again. At the end everything is there, and all
+// trackers have one state.
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -16,6 +17,7 @@ import { processClient } from '../support/process-client.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 import { text, toldOptions } from '../support/told-options.ts';
+import { closeAndOpen } from './closing.ts';
 import { ConstantWork } from './constant-work.ts';
 import { mustBeRefused, mustWork, prepare } from './level-2.ts';
 import { mustDoWithoutLeases, mustHoldTrees } from './level-3.ts';
@@ -111,6 +113,9 @@ await withTempFolder(async (folder) => {
     const reads = await small.join(library.files, both);
     await small.check(both, 'after');
     process.stdout.write(`small files of the older program share chunks, and were read ${reads} times meanwhile\n`);
+    const keyless = (args: readonly string[], stdin = ''): Promise<string> => run([...older, '--tracker', trackers.join(), ...args], { cwd: folder, stdin });
+    await closeAndOpen({ dir, offshore: (args, stdin) => must(newer, args, stdin), keyless, say: (line) => process.stdout.write(`${line}\n`) });
+    await writeAndRead('open-again');
     process.stdout.write(`${await equalStates()}\n`);
   }, async () => {
     await Promise.all(clients.map((client) => client.end().catch(() => undefined)));

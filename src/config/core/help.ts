@@ -12,6 +12,8 @@ Usage:
   offshore COMMAND …                 run one command of the shell: offshore ls /
   offshore help                      list these commands; help COMMAND explains one
   offshore cluster up|down|status …  run a cluster on this machine
+  offshore join                      run a node with an invitation of a cluster
+  offshore service add               the same as a service of systemd
   offshore --role=tracker …          run a tracker
   offshore --role=seeder …           run a seeder
   offshore --role=gateway …          run a gateway, which links of share need
@@ -26,6 +28,24 @@ Examples:
   offshore cluster up --detach
   offshore put -r photos /photos
   OFFSHORE_TRACKER=http://10.0.0.1:7001,http://10.0.0.2:7001 offshore ls /photos
+`;
+
+export const joinHelp = `offshore join: make this machine a node of a closed cluster
+
+Usage:
+  offshore join [OPTION…]          run the node in the foreground
+  offshore service add [OPTION…]   write its unit of systemd, and start that;
+                                   --dry-run only prints the unit
+
+Both ask for the string that "offshore invite seeder NAME" printed, or take it
+from OFFSHORE_INVITE or a pipe. It says role, name and trackers. Options are
+those of the role (offshore --role=seeder --help). Without them the node listens
+on the address by which this machine reaches the trackers, and keeps its data in
+/var/lib/offshore/NAME; for a user other than root in ~/.local/share/offshore.
+
+Examples:
+  offshore join --data /mnt/disk2/offshore
+  sudo offshore service add --data /srv/offshore/disk1 --zone attic
 `;
 
 export function roleHelp(role: RoleName): string {

@@ -53,6 +53,8 @@ const parseSwitch = parser((text) => ({ '': true, true: true, 1: true, yes: true
 const logLevelNames = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 const parseLogLevel = parser((text) => logLevelNames.find((level) => level === text), `is one of ${logLevelNames.join(', ')}`);
 
+const parseKeys = parser((text) => (['all', 'root'] as const).find((each) => each === text), 'is all or root');
+
 function parseCount(low: number, high: number): (text: string) => Parsed<number> {
   return parser((text) => {
     const count = Number(text);
@@ -103,6 +105,8 @@ export const trackerTable = {
   peers: { value: 'NAME=URL,…', about: 'all trackers that found the cluster, this one included; the same list on each. With --join: those to ask', parse: parsePeers, need: required },
   join: { value: '', about: 'with an empty folder: found nothing, wait until "offshore tracker add" or "replace" lets this tracker in', parse: parseSwitch, need: withDefault('false') },
   restore: { value: 'FILE', about: 'with empty folders on all founding trackers: begin with this backup of "offshore tracker backup", the same on each', parse: parsePath, need: optional },
+  keys: { value: 'WHICH', about: "with --restore: all keys of the backup count again, or only root's first one (all, root)", parse: parseKeys, need: withDefault('all') },
+  chunks: { value: 'HOW', about: 'for a new closed cluster: chunks travel by tls, or unencrypted where all nodes are on 127.0.0.1 (local)', parse: parser((text) => (['tls', 'local'] as const).find((each) => each === text), 'is tls or local'), need: withDefault('tls') },
   data: { value: 'DIR', about: 'folder of the Raft log and the state; empty on the first start', parse: parsePath, need: required },
 } as const satisfies OptionTable;
 
@@ -122,6 +126,10 @@ export const gatewayTable = {
   listen: { value: 'HOST:PORT', about: 'address to serve on', parse: parseAddress, need: required },
   advertise: { value: 'URL', about: 'base URL that links get unless "offshore config set gateway" says another (default: the address listened on)', parse: parseUrl, need: optional },
   trackers: { value: 'URL,…', about: 'base URLs of the trackers', parse: parseUrls, need: required },
+  data: { value: 'DIR', about: 'small folder for the key of this gateway; a closed cluster needs one', parse: parsePath, need: optional },
+  certificate: { value: 'FILE', about: 'certificate with its chain (PEM) for browsers; read again when it changes', parse: parsePath, need: optional },
+  'certificate-key': { value: 'FILE', about: 'private key of --certificate (PEM)', parse: parsePath, need: optional },
+  'access-log': { value: 'FILE', about: 'write a JSON line for each request by a link', parse: parsePath, need: optional },
 } as const satisfies OptionTable;
 
 export const clusterTable = {
@@ -134,6 +142,9 @@ export const clusterTable = {
   timeout: { value: 'TIME', about: 'how long to wait for nodes', parse: parser(parseMillis, 'is a duration such as 30s'), need: withDefault('60s') },
   detach: { value: '', about: 'up: return when all are ready instead of staying until Ctrl-C', parse: parseSwitch, need: withDefault('false') },
   restore: { value: 'FILE', about: 'up: begin all trackers with this backup; their old data is put aside, seeders keep theirs', parse: parsePath, need: optional },
+  keys: { value: 'WHICH', about: "up --restore: all keys of the backup count again, or only root's first one (all, root)", parse: parseKeys, need: withDefault('all') },
+  open: { value: '', about: 'up: found a cluster without keys, where every program that reaches its ports may do anything', parse: parseSwitch, need: withDefault('false') },
+  address: { value: 'IP', about: 'up: found the cluster at this address of the machine, so that other machines reach it (default: 127.0.0.1)', parse: parser((text) => (/^(?!0\.)\d{1,3}(?:\.\d{1,3}){3}$/.test(text) ? text : undefined), 'is an address of this machine, such as 192.168.1.5'), need: optional },
   join: { value: '', about: 'start: begin a node with an empty folder, to be let in by "offshore tracker add", "tracker replace" or "seeder replace"; old data is put aside', parse: parseSwitch, need: withDefault('false') },
   json: { value: '', about: 'one JSON object a line on standard output', parse: parseSwitch, need: withDefault('false') },
 } as const satisfies OptionTable;

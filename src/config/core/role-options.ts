@@ -5,8 +5,15 @@ import type { NodeName } from '../../base/ids.ts';
 import { isWildcard, parseBaseUrl, toBaseUrl, type HostPort } from './address.ts';
 import { envName, gatewayTable, processTable, seederTable, trackerTable, type Peer } from './option-table.ts';
 import { readTable, splitArguments, switchesOf, unknownFlags, type Arguments, type Env, type OptionProblem, type ValuesOf } from './parse.ts';
+import type { ChunkTransport } from '../../model/access.ts';
+import { type Invitation, invitationString } from '../../model/access-strings.ts';
 
-export interface TrackerOptions {
+/** From OFFSHORE_INVITE, never from an option: `ps` shows those. */
+interface Invited {
+  readonly invitation?: Invitation;
+}
+
+export interface TrackerOptions extends Invited {
   readonly id: NodeName;
   readonly listen: HostPort;
   /** Base URL that others use; the entry of `id` in `peers` unless given. */
@@ -17,10 +24,14 @@ export interface TrackerOptions {
   readonly start: 'found' | 'join';
   /** Backup to begin with instead of an empty state. */
   readonly restore?: string;
+  /** Absent: all keys of the backup count again. */
+  readonly restoredKeys?: 'root';
+  /** For a cluster that gets its first secret; absent: TLS. */
+  readonly chunks?: ChunkTransport;
   readonly data: string;
 }
 
-export interface SeederOptions {
+export interface SeederOptions extends Invited {
   readonly id: NodeName;
   readonly listen: HostPort;
   readonly advertise: string;
@@ -33,11 +44,14 @@ export interface SeederOptions {
   readonly capacityBytes?: number;
 }
 
-export interface GatewayOptions {
+export interface GatewayOptions extends Invited {
   readonly id: NodeName;
   readonly listen: HostPort;
   readonly advertise: string;
   readonly trackers: readonly string[];
+  readonly data?: string;
+  readonly certificate?: { readonly chain: string; readonly key: string };
+  readonly accessLog?: string;
 }
 
 export type RoleOptions =
@@ -62,7 +76,10 @@ const roleTables = { tracker: trackerTable, seeder: seederTable, gateway: gatewa
 export type ReadRoles = { readonly ok: true; readonly value: ProcessOptions } | { readonly ok: false; readonly problems: readonly OptionProblem[] };
 
 /** `argv` without program name; `--role` may also come from OFFSHORE_ROLE. */
-export function readRoleOptions(argv: readonly string[], env: Env): ReadRoles {
+export function readRoleOptions(argv: readonly string[], givenEnv: Env): ReadRoles {
+  const invitations = (givenEnv['OFFSHORE_INVITE'] ?? '').split(',').filter((text) => text.trim() !== '').map((text) => invitationString.parse(text));
+  if (invitations.includes(undefined)) return { ok: false, problems: [{ option: 'OFFSHORE_INVITE', problem: 'is no invitation: "offshore invite" prints one, which begins with OFSJ1.' }] };
+  const env = invitations.reduce(withInvitation, givenEnv);
   const given = splitArguments(argv, switchesOf([processTable, ...Object.values(roleTables)]));
   const { roles, problems: roleProblems } = parseRoles(given.flags.get('role') ?? env['OFFSHORE_ROLE'] ?? '');
   if (roleProblems.length > 0) return { ok: false, problems: roleProblems };
@@ -76,13 +93,31 @@ export function readRoleOptions(argv: readonly string[], env: Env): ReadRoles {
     ...common.problems,
     ...read.flatMap((each) => (each.ok ? [] : each.problems)),
   ];
-  const options = read.flatMap((each) => (each.ok ? [each.value] : []));
+  const options = read.flatMap((each) => (each.ok ? [invited(each.value, invitations)] : []));
+  const stray = invitations.find((each) => !roles.some((role) => role === each?.role));
+  if (stray !== undefined) problems.push({ option: 'OFFSHORE_INVITE', problem: `is for ${stray.role} ${stray.name}${stray.role === 'user' ? ': give it to "offshore login"' : ', and this process has no such role'}` });
   problems.push(...conflicts(options));
   const logLevel = common.values['log-level'];
   if (problems.length > 0 || logLevel === undefined) return { ok: false, problems };
   const hosts = common.values['allowed-hosts'];
   const mountPoint = common.values['mount-point'];
   return { ok: true, value: { logLevel, ...(hosts === undefined ? {} : { allowedHosts: hosts }), ...(mountPoint === undefined || mountPoint === 'none' ? {} : { mountPoint }), roles: options } };
+}
+
+/** An invitation says the name of its node and where the trackers are, unless options do. */
+function withInvitation(env: Env, invitation: Invitation | undefined): Env {
+  if (invitation === undefined) return env;
+  const { role, name, trackers } = invitation;
+  const said = role === 'tracker'
+    ? { peers: trackers.map((each) => `${each.name}=${each.url}`).join(','), join: 'true' }
+    : { trackers: trackers.map(({ url }) => url).join(',') };
+  const missing = Object.entries({ id: name, ...said }).filter(([option]) => (env[envName(option)] ?? '') === '');
+  return { ...Object.fromEntries(missing.map(([option, value]) => [envName(`${role}-${option}`), value])), ...env };
+}
+
+function invited(each: RoleOptions, invitations: readonly (Invitation | undefined)[]): RoleOptions {
+  const invitation = invitations.find((one) => one?.role === each.role);
+  return invitation === undefined ? each : ({ ...each, options: { ...each.options, invitation } } as RoleOptions);
 }
 
 function parseRoles(text: string): { readonly roles: readonly RoleName[]; readonly problems: readonly OptionProblem[] } {
@@ -147,11 +182,12 @@ function readTracker(asked: Asked): ReadRole {
   const advertise = self?.url ?? values.advertise ?? toBaseUrl(listen);
   if (self === undefined && values.advertise === undefined && (isWildcard(listen.host) || listen.port === 0)) return refuse('--advertise', `is needed: others cannot reach a tracker by ${advertise}`);
   if (start === 'join' && values.restore !== undefined) return refuse('--restore', 'is for trackers that found a cluster: one that joins gets everything from the others');
-  const restore = values.restore === undefined ? {} : { restore: values.restore };
+  const restore = values.restore === undefined ? {} : { restore: values.restore, ...(values.keys === 'root' ? { restoredKeys: values.keys } : {}) };
+  const chunks = values.chunks === 'local' ? { chunks: values.chunks } : {};
   const known = start === 'join' ? peers.filter((peer) => peer !== self) : peers;
   if (known.length === 0) return refuse('--peers', 'names nobody to ask: with --join it names trackers of the cluster');
   const sorted = [...known].sort((a, b) => (a.name < b.name ? -1 : 1)).map((peer) => ({ name: peer.name as NodeName, url: peer.url }));
-  return { ok: true, value: { role: 'tracker', options: { id: id as NodeName, listen, advertise, peers: sorted, start, ...restore, data: ownFolder('tracker', data, asked) } } };
+  return { ok: true, value: { role: 'tracker', options: { id: id as NodeName, listen, advertise, peers: sorted, start, ...restore, ...chunks, data: ownFolder('tracker', data, asked) } } };
 }
 
 function readSeeder(asked: Asked): ReadRole {
@@ -177,7 +213,16 @@ function readGateway(asked: Asked): ReadRole {
   const { id, trackers } = values;
   if (problems.length > 0 || id === undefined || values.listen === undefined || trackers === undefined) return { ok: false, problems };
   const place = ownPlace('gateway', { ...values, listen: values.listen }, asked);
-  return 'ok' in place ? place : { ok: true, value: { role: 'gateway', options: { id: id as NodeName, ...place, trackers } } };
+  if ('ok' in place) return place;
+  const { data, certificate: chain, 'certificate-key': key, 'access-log': accessLog } = values;
+  if ((chain === undefined) !== (key === undefined)) return refuse('--certificate', 'and --certificate-key are given together');
+  const options: GatewayOptions = {
+    id: id as NodeName, ...place, trackers,
+    ...(data === undefined ? {} : { data: ownFolder('gateway', data, asked) }),
+    ...(chain === undefined || key === undefined ? {} : { certificate: { chain, key } }),
+    ...(accessLog === undefined ? {} : { accessLog }),
+  };
+  return { ok: true, value: { role: 'gateway', options } };
 }
 
 interface Place {

@@ -222,3 +222,13 @@ class Fields {
     return { texts, end: start };
   }
 }
+
+/** The uid of the program behind a request; undefined for what the kernel asks on its own account, such as releasing a file or writing its pages. */
+export function callerOf(bytes: Uint8Array): number | undefined {
+  const head = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const [uid, thread] = [head.getUint32(24, true), head.getUint32(32, true)];
+  return uid === 0 && thread === 0 && kernelsOwn.has(head.getUint32(4, true)) ? undefined : uid;
+}
+
+/** FORGET, READ, WRITE, RELEASE, INIT, RELEASEDIR, INTERRUPT, DESTROY, BATCH_FORGET. A program in another namespace of processes has no thread number either. */
+const kernelsOwn: ReadonlySet<number> = new Set([2, 15, 16, 18, 26, 29, 36, 38, 42]);

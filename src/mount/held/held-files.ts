@@ -28,6 +28,7 @@ import { type LeasedTree, type ToldChange, toError } from './leased-tree.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
 import { OwnTrees } from './own-trees.ts';
 import { RecentFiles } from './recent-files.ts';
+import type { User } from '../../model/permission.ts';
 
 /** `doneMs`: when the program did what is published, which counts for the times of the file as far as the mount works alone there. */
 export interface MountDraft extends FileDraft {
@@ -47,6 +48,8 @@ export interface HeldFilesDeps {
   readonly contents: ContentStore;
   readonly clock: Clock;
   readonly warn: (text: string) => void;
+  /** Of the mount's key; absent for root, and in an open cluster. */
+  readonly user?: User | undefined;
   /** Where a file is now, as programs see it. */
   readonly pathOf: (ino: Ino) => string | undefined;
   /** These nodes are now as this entry of the log made them. */

@@ -23,6 +23,7 @@ import { perform } from './core/perform.ts';
 import type { Versions } from './core/versions.ts';
 import type { WholeStores } from './core/whole-stores.ts';
 import type { HeldContent } from './core/write-nodes.ts';
+import type { User } from '../../model/permission.ts';
 
 export interface LeasedTreeDeps {
   readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
@@ -30,6 +31,7 @@ export interface LeasedTreeDeps {
   readonly clock: Clock;
   readonly versions: Versions;
   readonly wholeStores: WholeStores;
+  readonly user?: User | undefined;
   /** These nodes are now as this entry of the log made them. */
   readonly told: (changes: readonly ToldChange[], index: LogIndex) => void;
   readonly refused: (change: GroupedChange, error: OffshoreError) => void;
@@ -71,7 +73,7 @@ export class LeasedTree {
     this.path = path;
     this.#lease = lease;
     this.#deps = deps;
-    this.#known = new KnownTree(path, top);
+    this.#known = new KnownTree(path, top, deps.user);
     this.#usedMs = deps.clock.monotonicMs();
     this.#beganMs = this.#nowMs;
     this.#lost = anySignal([lease.lost, this.#abandoned.signal]);

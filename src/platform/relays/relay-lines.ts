@@ -19,24 +19,27 @@ const tokenBytes = 16;
 
 export class RelayLines {
   readonly #clock: Clock;
+  readonly #isWanted: (url: string) => boolean;
   /** By address, as the layout has it: trackers that went back to a backup may give a seeder's id to another one. */
   readonly #lines = new Map<string, RelayLine>();
   readonly #invitations = new Map<string, Invitation>();
 
-  constructor(deps: { readonly clock: Clock }) {
+  /** `isWanted`: whether chunks may travel to this seeder unencrypted. */
+  constructor(deps: { readonly clock: Clock; readonly isWanted?: (url: string) => boolean }) {
+    this.#isWanted = deps.isWanted ?? (() => true);
     this.#clock = deps.clock;
   }
 
   /** Undefined for a seeder that has not opened one: it may not know how. */
   to(url: string): RelayLine | undefined {
-    return this.#lines.get(url);
+    return this.#isWanted(url) ? this.#lines.get(url) : undefined;
   }
 
   /** A token for a seeder without a connection; undefined while it has an earlier one. */
   invite(url: string): string | undefined {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#invitations.get(url);
-    if (this.#lines.has(url) || (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs))
+    if (!this.#isWanted(url) || this.#lines.has(url) || (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs))
       return undefined;
     const token = randomBytes(tokenBytes).toString('hex');
     this.#invitations.set(url, { token, madeMs: nowMs });

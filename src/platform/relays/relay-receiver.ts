@@ -24,6 +24,8 @@ export interface RelayReceiverOptions {
   readonly node: HttpNode;
   /** Token of the invitation. */
   readonly token: string;
+  /** This seeder's ticket, in a closed cluster. */
+  readonly ticket?: string | undefined;
 }
 
 export interface RelayReceiverDeps {
@@ -55,7 +57,7 @@ export class RelayReceiver {
   #stopWatching: () => void = () => undefined;
   #reason: string | undefined;
 
-  constructor({ node, token }: RelayReceiverOptions, deps: RelayReceiverDeps) {
+  constructor({ node, token, ticket }: RelayReceiverOptions, deps: RelayReceiverDeps) {
     this.#deps = deps;
     this.#borrower = node.url;
     this.#socket = connect({
@@ -73,6 +75,7 @@ export class RelayReceiver {
       'connection: Upgrade',
       `upgrade: ${relayProtocol}`,
       `${headerNames.relays}: ${token}`,
+      ...(ticket === undefined ? [] : [`${headerNames.ticket}: ${ticket}`]),
     ];
     this.#socket.write(`${lines.join('\r\n')}${greetingEnd}`);
     this.#socket.on('error', () => this.#socket.destroy());

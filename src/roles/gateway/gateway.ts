@@ -14,13 +14,23 @@ import type { Reply, SharedRequest } from '../../gateway/shared-request.ts';
 import { type Health, healthy, unhealthy } from '../../observe/health.ts';
 import { errorFields } from '../../observe/log.ts';
 import { createApi } from '../http/api.ts';
-import { mount } from '../http/exchange.ts';
+import { knockOf, mount } from '../http/exchange.ts';
 import { mountNodeRoutes } from '../http/node-routes.ts';
 import { answerStream, streamBody } from '../http/streams.ts';
 import type { RoleDeps } from '../role.ts';
+import { parseLinkToken } from '../../security/link-token.ts';
+import type { Gate } from '../http/gate.ts';
+import type { AccessLog } from './access-log.ts';
+import type { LinkClients } from './link-clients.ts';
+import { RefusalLog } from '../http/refusal-log.ts';
 
 export interface GatewayDeps extends RoleDeps {
+  /** Asks as the gateway itself. */
   readonly files: RemoteFiles;
+  /** These two are absent for a gateway without a key. */
+  readonly links?: Pick<LinkClients, 'use'> | undefined;
+  readonly gate?: Gate | undefined;
+  readonly accessLog?: Pick<AccessLog, 'write'> | undefined;
 }
 
 export class Gateway {
@@ -30,12 +40,14 @@ export class Gateway {
   readonly #options: Pick<GatewayOptions, 'id' | 'advertise' | 'trackers'>;
   readonly #deps: GatewayDeps;
   readonly #requests = new Semaphore({ permits: limits.gatewayRequestsMax, waitersMax: 0 });
+  readonly #refusals: RefusalLog;
   #contact: 'sought' | 'made' = 'sought';
   #fail: (error: Error) => void = () => undefined;
 
   constructor(options: Pick<GatewayOptions, 'id' | 'advertise' | 'trackers'>, deps: GatewayDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#refusals = new RefusalLog(deps);
     this.failed = new Promise((resolve) => {
       this.#fail = resolve;
     });
@@ -62,6 +74,7 @@ export class Gateway {
       } catch (error) {
         if (signal.aborted) return;
         if (!isOffshoreError(error)) return this.#fail(error instanceof Error ? error : new Error(String(error), { cause: error }));
+        if (error.code === 'permission-denied' && this.#deps.gate === undefined) return this.#fail(error);
         log.warn('tracker.unreachable', { url: this.#options.trackers.join(','), ...errorFields(error) });
         await sleep(limits.heartbeatMs, clock, signal).catch(() => undefined);
       }
@@ -70,14 +83,35 @@ export class Gateway {
 
   async #answer(c: Context, signal: AbortSignal): Promise<Response> {
     const { files, clock } = this.#deps;
-    const header = (name: string): string | undefined => c.req.header(name);
-    const send = (reply: Reply): Promise<Response> => answerStream(c, { ...reply, body: c.req.method === 'HEAD' ? [] : (reply.body ?? []) });
+    const { header, connection } = knockOf(c);
+    const beganMs = clock.monotonicMs();
+    let request: SharedRequest | undefined;
+    const send = async (reply: Reply): Promise<Response> => {
+      const response = await answerStream(c, { ...reply, body: c.req.method === 'HEAD' ? [] : (reply.body ?? []) });
+      this.#deps.accessLog?.write({
+        time: new Date(clock.wallMs()).toISOString(), address: connection.address, method: c.req.method, link: parseLinkToken(request?.token ?? '')?.id,
+        path: `/${request?.place.names.join('/') ?? ''}`, status: reply.status, ms: Math.round(clock.monotonicMs() - beganMs),
+      });
+      return response;
+    };
     try {
-      const request = toRequest(c, header, clock.wallMs());
-      return await this.#requests.run(signal, async () => send(await answerShared(request, { files, told: (error) => this.#told(error, signal) }, signal)));
+      const asked = toRequest(c, header, clock.wallMs());
+      request = asked;
+      return await this.#requests.run(signal, async () => {
+        const share = await files.shares.open(asked.token, signal);
+        connection.prove();
+        return this.#asLink(asked.token, async (own) => send(await answerShared(asked, share, { files: own, told: (error) => this.#told(error, signal) }, signal)));
+      });
     } catch (error) {
+      this.#refusals.note(error, { route: 'shared', address: connection.address });
       return send(refuseShared({ header }, this.#told(error, signal)));
     }
+  }
+
+  /** Signed links are from an open cluster, where the gateway may read everything. */
+  #asLink(token: string, work: (files: RemoteFiles) => Promise<Response>): Promise<Response> {
+    const { files, links } = this.#deps;
+    return links === undefined || parseLinkToken(token) === undefined ? work(files) : links.use(token, work);
   }
 
   /** The frame around requests would log what it does not know together with the URL, which is a secret. */

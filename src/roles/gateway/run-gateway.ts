@@ -1,32 +1,62 @@
 // The story of a gateway process: a client of the cluster, a server that strangers may talk to, and how it stops.
 
-import type { GatewayOptions } from '../../config/core/role-options.ts';
+import { OffshoreError } from '../../base/errors.ts';
 import { createOffshoreClient } from '../../client/offshore-client.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import type { GatewayOptions } from '../../config/core/role-options.ts';
 import { hashPool } from '../../platform/hash-pool.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
+import { headerNames } from '../../protocol/headers.ts';
+import type { Send } from '../../protocol/send.ts';
+import { clientSend } from '../access/client-send.ts';
+import { NodeAccess } from '../access/node-access.ts';
+import { NodeIdentity } from '../access/node-identity.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
+import { AccessLog } from './access-log.ts';
 import { Gateway } from './gateway.ts';
+import { LinkClients } from './link-clients.ts';
+import { OwnerCertificate } from './owner-certificate.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
-  const { clock, log, rng, send } = deps;
+  const { clock, log, rng } = deps;
+  const { trackers } = options;
   const lifecycle = new Lifecycle({ clock });
+  const identity = openIdentity(options, deps);
+  const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
-  const files = lifecycle.own('client', createOffshoreClient({ trackers: options.trackers }, { send, clock, rng, hasher, sha256: sha256Of, log }), (each) => each.close());
-  const gateway = new Gateway(options, { ...deps, files });
-  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app: gateway.app, bodies: 'endless' }, { clock }), (each) => each.close());
+  const clientOn = (send: Send): RemoteFiles => createOffshoreClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
+  const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
+  const links = identity && lifecycle.own('clients of links', new LinkClients({
+    make: (token) => {
+      const send = clientSend({ trackers, credential: { [headerNames.link]: token } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
+      const client = clientOn(send);
+      return { files: client, close: () => client.close().finally(() => send.close()) };
+    },
+  }), (each) => each.close());
+  const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
+  const gateway = new Gateway(options, { ...deps, files, links, gate: access, accessLog });
+  const tls = options.certificate === undefined ? identity?.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
+  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app: gateway.app, bodies: 'endless', tls }, { clock }), (each) => each.close());
   log.info('role.listening', { role: 'gateway', url: server.url });
   const startMs = clock.monotonicMs();
   const stopping = lifecycle.own('announcement', new AbortController(), (each) => each.abort());
-  const ready = gateway.begin(stopping.signal).then(() => {
+  const membership = access?.run({ incarnation: '', url: options.advertise });
+  const ready = Promise.resolve(membership?.entered).then(() => gateway.begin(stopping.signal)).then(() => {
     if (!stopping.signal.aborted) log.info('role.ready', { role: 'gateway', ms: Math.round(clock.monotonicMs() - startMs) });
-  });
+  }, () => undefined);
   return {
-    name: options.id, url: options.advertise, ready, failed: gateway.failed,
+    name: options.id, url: options.advertise, ready, failed: Promise.race([gateway.failed, ...(membership === undefined ? [] : [membership.failed])]),
     stop: async () => {
       const failures = await lifecycle.stop();
       for (const each of failures) log.error('process.stop-failed', { resource: each.resource, error: each.reason });
     },
   };
+}
+
+function openIdentity({ data, id, invitation }: GatewayOptions, deps: RoleDeps): NodeIdentity | undefined {
+  if (data !== undefined) return NodeIdentity.open({ folder: data, role: 'gateway', name: id, invitation }, deps);
+  if (invitation === undefined) return undefined;
+  throw new OffshoreError('bad-option', { option: '--data' }, { message: '--data is needed: a gateway with an invitation keeps its key in a folder' });
 }

@@ -12,8 +12,10 @@ import { headerNames, protocolVersion } from '../../protocol/headers.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
 import type { Headers } from '../../protocol/send.ts';
 import { BodyBudget, BodyPool } from './body-budget.ts';
-import { answer, frameKey, socketOf, type Frame } from './exchange.ts';
+import { answer, frameKey, knockOf, socketOf, type Frame } from './exchange.ts';
 import { refuseWebPages } from './web-pages.ts';
+import { type Gate, openGate, stranger } from './gate.ts';
+import { RefusalLog } from './refusal-log.ts';
 
 export interface ApiDeps {
   readonly log: Logger;
@@ -21,6 +23,8 @@ export interface ApiDeps {
   readonly metrics: Metrics;
   /** Undefined until this node knows its cluster; from then on requests that name another one are refused. */
   readonly cluster: () => ClusterId | undefined;
+  /** Absent for a node without a key. */
+  readonly gate?: Gate | undefined;
   /** A failed assertion: the process must end, non-zero. */
   readonly onBug: (error: AssertionError) => void;
 }
@@ -28,7 +32,7 @@ export interface ApiDeps {
 /** An app without routes; `mount` of exchange.ts adds them. */
 export function createApi(deps: ApiDeps): Hono {
   const app = new Hono();
-  app.use(frameRequests(deps, new BodyPool()));
+  app.use(frameRequests(deps, new BodyPool(deps)));
   app.notFound((c) => problemAnswer(c, unrouted(app, c), deps));
   app.onError((error, c) => problemAnswer(c, error, deps));
   return app;
@@ -36,13 +40,19 @@ export function createApi(deps: ApiDeps): Hono {
 
 function frameRequests(deps: ApiDeps, bodies: BodyPool): MiddlewareHandler {
   const unfounded: Headers = { [headerNames.protocol]: String(protocolVersion) };
+  const { gate = openGate } = deps;
+  const refusals = new RefusalLog(deps);
+  const wallMs = (): number => deps.clock.wallMs();
   let common = unfounded;
   return async (c, next) => {
     const startMs = deps.clock.monotonicMs();
     const cluster = deps.cluster();
     // A node learns its cluster once, and answers thousands of times.
-    if (common[headerNames.cluster] !== cluster) common = cluster === undefined ? unfounded : { ...unfounded, [headerNames.cluster]: cluster };
-    const frame: Frame = { common, budget: new BodyBudget(bodies), route: undefined, moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
+    const trust = gate.trustChanged?.()?.toString();
+    if (common[headerNames.cluster] !== cluster || common[headerNames.trust] !== trust) {
+      common = { ...unfounded, ...(cluster === undefined ? {} : { [headerNames.cluster]: cluster }), ...(trust === undefined ? {} : { [headerNames.trust]: trust }) };
+    }
+    const frame: Frame = { common, gate, caller: stranger, wallMs, budget: new BodyBudget(bodies), route: undefined, moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
     c.set(frameKey, frame);
     refuseWebPages({ method: c.req.method, path: c.req.path, header: (name) => c.req.header(name) });
     checkHeaders(c, cluster);
@@ -50,6 +60,7 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): MiddlewareHandler {
     await next();
     frame.budget.release();
     const route = frame.route ?? 'none';
+    if (c.error !== undefined) refusals.note(c.error, { route, address: knockOf(c).connection.address, user: frame.caller.user });
     deps.metrics.count('offshore_requests_total', { route, status: socketOf(c).outgoing?.statusCode ?? c.res.status });
     for (const direction of ['in', 'out'] as const) if (frame.moved[direction] > 0) deps.metrics.count('offshore_body_bytes_total', { direction }, frame.moved[direction]);
     deps.metrics.observe('offshore_request_seconds', { route }, (deps.clock.monotonicMs() - startMs) / 1000);

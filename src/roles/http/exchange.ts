@@ -13,6 +13,8 @@ import { decodeJson, encodeJson } from '../../protocol/json-body.ts';
 import { routes, type RouteName } from '../../protocol/routes.ts';
 import type { Headers as SentHeaders } from '../../protocol/send.ts';
 import type { BodyBudget } from './body-budget.ts';
+import { type Connection, connectionOf } from '../../platform/tls/both-protocols.ts';
+import { admit, type Caller, type Gate, type Knock } from './gate.ts';
 
 /** What `api.ts` puts into every request's context under `frameKey`. */
 export interface Frame {
@@ -22,6 +24,10 @@ export interface Frame {
   readonly budget: BodyBudget;
   /** The route that took the request; a label of metrics. */
   route: RouteName | undefined;
+  readonly gate: Gate;
+  /** Known once the route is. */
+  caller: Caller;
+  readonly wallMs: () => number;
   /** Bytes of the request's body, and of the answer's. */
   readonly moved: { in: number; out: number };
   /** Time since the request's head came. */
@@ -42,7 +48,10 @@ export function mount(app: Hono, route: RouteName, handler: Handler): void {
   const isMine = (actual: string): boolean => (method === 'HEAD' ? actual === 'HEAD' : !(withHead && actual === 'HEAD'));
   app.on(method === 'HEAD' ? 'GET' : method, pattern, async (c, next) => {
     if (!isMine(c.req.method)) return next();
-    frameOf(c).route = route;
+    const frame = frameOf(c);
+    frame.route = route;
+    frame.caller = await admit(frame.gate, route, knockOf(c));
+    frame.budget.countFor(frame.caller.user);
     return handler(c, c.req.raw.signal);
   });
 }
@@ -122,6 +131,12 @@ export async function answer(c: Context, parts: AnswerParts): Promise<Response> 
 /** The objects of the socket; empty when the request did not come over one. */
 export function socketOf(c: Context): Partial<SocketBindings> {
   return (c.env ?? {}) as Partial<SocketBindings>;
+}
+
+/** Without a socket, in tests and in the simulation, the environment of the request says what its connection is. */
+export function knockOf(c: Context): Knock {
+  const { incoming, connection } = (c.env ?? {}) as Partial<SocketBindings & { readonly connection: Connection }>;
+  return { connection: connection ?? connectionOf(incoming?.socket), header: (name) => c.req.header(name) };
 }
 
 /** Counts what `work` takes as time of the log. */

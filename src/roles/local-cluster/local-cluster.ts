@@ -14,6 +14,13 @@ import { probeNode, type Readiness } from './probe-node.ts';
 import { whyEnded } from './node-end.ts';
 import { argumentsOf, planLaterNode, planNodes, settleShape, urlsOf, type ClusterShape, type PlannedNode, type StartMode } from './plan.ts';
 import type { Send } from '../../protocol/send.ts';
+import { headerNames } from '../../protocol/headers.ts';
+import type { ClusterSecret } from '../../security/cluster-secret.ts';
+import { toBearer } from '../../security/key-pair.ts';
+import { clientSend } from '../access/client-send.ts';
+import type { KeptKeys } from '../access/kept-keys.ts';
+import { firstTrust, PeerList } from '../access/peer-list.ts';
+import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
 
 export interface LocalClusterDeps {
   readonly clock: Clock;
@@ -21,6 +28,8 @@ export interface LocalClusterDeps {
   readonly rng: Rng;
   /** node and the program's file. */
   readonly program: readonly string[];
+  /** Where the shell of this user finds its keys. */
+  readonly keys: KeptKeys;
   /** One line of progress for a person. */
   readonly say: (line: string) => void;
 }
@@ -53,20 +62,25 @@ export class LocalCluster {
   }
 
   /** Starts what does not run and waits until every node is ready. On failure or abort, what it started is stopped again. */
-  async up(asked: Partial<ClusterShape>, timeoutMs: number, signal: AbortSignal, how: StartMode = { kind: 'again' }): Promise<BroughtUp> {
+  async up(asked: Partial<ClusterShape>, timeoutMs: number, signal: AbortSignal, how: StartMode = { kind: 'again' }, access: 'closed' | 'open' = 'closed'): Promise<BroughtUp> {
     const started: NodeName[] = [];
     let leftOut: readonly string[] = [];
     try {
       const file = await this.#locked(signal, async () => {
         const existing = readClusterFile(this.#dir);
         const shape = await this.#withRoomForGateway(settleShape(existing, asked), asked, existing?.nodes ?? []);
-        const nodes = this.#nodesOf(this.#plan(shape, asked), existing?.nodes ?? [], how);
+        const planned = this.#plan(shape, asked);
+        // Before a restore puts the trackers' folders aside.
+        const known = secretOf(taking(existing?.nodes ?? planned));
+        if (access === 'open' && known !== undefined) throw new OffshoreError('bad-option', {}, { message: '--open is for a new cluster, and this one has a secret. To open it: offshore secure off' });
+        const secret = known ?? (access === 'closed' && how.kind === 'again' ? drawIfNew([...planned, ...existing?.nodes ?? []]) : undefined);
+        const nodes = this.#nodesOf(planned, existing?.nodes ?? [], how);
         leftOut = await this.#endSurplus(existing?.nodes ?? [], nodes, signal);
-        return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.map((node) => node.name), started, how);
+        return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.map((node) => node.name), started, how, secret);
       });
       await this.#waitUntilReady(taking(file.nodes), timeoutMs, signal);
       const to = file.nodes.find(({ role }) => role === 'gateway')?.url;
-      if (leftOut.length > 0) await moveLinks({ trackers: file.trackerUrls, from: leftOut, to }, this.#deps, signal);
+      if (leftOut.length > 0) await this.#moveLinks(file, { from: leftOut, to }, signal);
       return { file: this.#mustRead(), started };
     } catch (error) {
       if (started.length > 0) {
@@ -95,7 +109,11 @@ export class LocalCluster {
   }
 
   async #startNamed(names: readonly NodeName[], timeoutMs: number, signal: AbortSignal, prepare: () => Promise<ClusterFile>, how: StartMode = { kind: 'again' }): Promise<readonly NodeState[]> {
-    const file = await this.#locked(signal, async () => this.#startAll(await prepare(), names, [], how));
+    const file = await this.#locked(signal, async () => {
+      // Before a folder is put aside: it may be the only one that has the secret.
+      const secret = secretOf(taking(this.#mustRead().nodes));
+      return this.#startAll(await prepare(), names, [], how, secret);
+    });
     const deadline = this.#deps.clock.monotonicMs() + timeoutMs;
     await Promise.all(file.nodes.filter(({ name }) => names.includes(name)).map(async (node) => {
       let answeredMs: number | undefined;
@@ -144,7 +162,7 @@ export class LocalCluster {
     const planned = this.#plan(shape, asked).find(({ role }) => role === 'gateway');
     const gateway = present.find(({ name }) => name === planned?.name) ?? planned;
     if (asked.gateways !== undefined || shape.gateways !== 1 || gateway === undefined) return shape;
-    if (present.some((node) => node.name === gateway.name && processOf(node) !== undefined) || (await isPortFree(gateway.port))) return shape;
+    if (present.some((node) => node.name === gateway.name && processOf(node) !== undefined) || (await isPortFree(gateway.port, shape.address))) return shape;
     this.#deps.say(`no gateway is started, because another program has port ${gateway.port}; "share" needs one`);
     const { gateways: _, ...rest } = shape;
     return rest;
@@ -167,6 +185,25 @@ export class LocalCluster {
     for (const tracker of trackers) mustNotRun(tracker);
     for (const tracker of trackers) this.#putAside(tracker);
     return known.map((node) => (node.role === 'tracker' ? planned.find((each) => each.name === node.name) ?? node : node));
+  }
+
+  /** A backup may not know the key that the user has now. A home that cannot be written keeps no cluster from starting. */
+  #keepKey({ trackerUrls }: ClusterFile, secret: ClusterSecret | undefined, how: StartMode): void {
+    const { keys, say } = this.#deps;
+    try {
+      if (secret !== undefined) keepRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
+      else keys.release(trackerUrls);
+    } catch (error) {
+      if (!isOffshoreError(error)) throw error;
+      if (secret !== undefined) say(`root's key is not kept (${error.message}); commands find it with OFFSHORE_DISKS=${this.#dir}`);
+    }
+  }
+
+  async #moveLinks({ trackerUrls: trackers, nodes }: ClusterFile, move: { readonly from: readonly string[]; readonly to: string | undefined }, signal: AbortSignal): Promise<void> {
+    const secret = secretOf(taking(nodes));
+    const credential = secret && { [headerNames.key]: toBearer(secret.firstKey()) };
+    const send = secret && credential && clientSend({ trackers, credential }, { ...this.#deps, plain: this.#deps.send, list: new PeerList(firstTrust(secret.authority, 'closed')) });
+    await moveLinks({ trackers, ...move }, { ...this.#deps, send: send ?? this.#deps.send }, signal).finally(() => send?.close());
   }
 
   #putAside(node: ClusterNode): void {
@@ -194,17 +231,19 @@ export class LocalCluster {
   }
 
   /** Starts those of `names` that do not run, noting each in the file at once, so that no process is ever unknown. */
-  async #startAll(file: ClusterFile, names: readonly NodeName[], started: NodeName[], how: StartMode = { kind: 'again' }): Promise<ClusterFile> {
+  async #startAll(file: ClusterFile, names: readonly NodeName[], started: NodeName[], how: StartMode, secret: ClusterSecret | undefined): Promise<ClusterFile> {
     const wanted = taking(file.nodes).filter((node) => names.includes(node.name) && processOf(node) === undefined);
     for (const node of wanted) {
-      if (!(await isPortFree(node.port))) {
+      if (!(await isPortFree(node.port, file.address))) {
         throw new OffshoreError('bad-option', { node: node.name, port: node.port }, { message: `port ${node.port}, which ${node.name} needs, is taken by another program; stop it, or use another --base-port and --dir` });
       }
     }
     let current = file;
     writeClusterFile(current);
+    if (secret !== undefined) equip(how.kind === 'restore' ? taking(file.nodes) : wanted, { nodes: taking(file.nodes), secret }, how.kind === 'restore' ? 'all' : 'keyless');
+    this.#keepKey(file, secret, how);
     for (const node of wanted) {
-      const { pid, startTime } = await startProcess({ program: this.#deps.program, args: argumentsOf(node, file.nodes, how), log: node.log });
+      const { pid, startTime } = await startProcess({ program: this.#deps.program, args: argumentsOf(node, file.nodes, how, secret === undefined ? 'keyless' : 'with-keys'), log: node.log });
       started.push(node.name);
       current = { ...current, nodes: current.nodes.map((each) => (each.name === node.name ? { ...each, pid, startTime } : each)) };
       writeClusterFile(current);

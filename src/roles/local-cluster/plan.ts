@@ -4,6 +4,8 @@ import { OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
 
 export interface ClusterShape {
+  /** Absent: 127.0.0.1. */
+  readonly address?: string;
   readonly basePort: number;
   readonly trackers: number;
   readonly seeders: number;
@@ -41,6 +43,7 @@ export function settleShape(existing: ClusterShape | undefined, asked: Partial<C
   if (shape.basePort + portOffsets.gateway + gateways > 65_535) throw refuse('--base-port', 'leaves no room below 65536 for all nodes');
   if (existing === undefined) return shape;
   if (shape.basePort !== existing.basePort) throw refuse('--base-port', `is ${existing.basePort} for this cluster and cannot change; use another --dir`);
+  if ((shape.address ?? loopback) !== (existing.address ?? loopback)) throw refuse('--address', `is ${existing.address ?? loopback} for this cluster and cannot change; use another --dir`);
   if (shape.trackers !== existing.trackers) throw refuse('--trackers', `is ${existing.trackers} for this cluster and cannot change; use another --dir`);
   if (shape.seeders < existing.seeders) throw refuse('--seeders', `is ${existing.seeders} for this cluster; seeders can be added, not dropped`);
   return shape;
@@ -71,28 +74,29 @@ export function planLaterNode(name: string, shape: ClusterShape, dir: string): P
   return { ...planNode('tracker', Number(digits), shape, dir), fate: 'later' };
 }
 
-function planNode(role: PlannedNode['role'], number: number, { basePort, capacityBytes }: ClusterShape, dir: string, offset: number = portOffsets[role]): PlannedNode {
+function planNode(role: PlannedNode['role'], number: number, { basePort, capacityBytes, address = loopback }: ClusterShape, dir: string, offset: number = portOffsets[role]): PlannedNode {
   const name = `${role}-${number}` as NodeName;
   const port = basePort + offset + number;
   // The log is not in the data folder: a node knows by an empty folder that it is new.
   const capacity = role !== 'seeder' || capacityBytes === undefined ? {} : { capacityBytes };
-  return { name, role, port, url: `http://${loopback}:${port}`, data: `${dir}/${name}`, log: `${dir}/logs/${name}.log`, ...capacity };
+  return { name, role, port, url: `http://${address}:${port}`, data: `${dir}/${name}`, log: `${dir}/logs/${name}.log`, ...capacity };
 }
 
 /** `again`: with the data that is there, if any. `join`: empty, to be let in. `restore`: trackers begin with a backup. */
-export type StartMode = { readonly kind: 'again' | 'join' } | { readonly kind: 'restore'; readonly file: string };
+export type StartMode = { readonly kind: 'again' | 'join' } | { readonly kind: 'restore'; readonly file: string; readonly keys?: 'all' | 'root' };
 
 /** Arguments after the program's name. Every seeder says it is a machine of its own, so that copies are spread as in a real cluster. */
-export function argumentsOf(node: PlannedNode, all: readonly PlannedNode[], how: StartMode = { kind: 'again' }): string[] {
+export function argumentsOf(node: PlannedNode, all: readonly PlannedNode[], how: StartMode = { kind: 'again' }, keys: 'with-keys' | 'keyless' = 'keyless'): string[] {
   const trackers = all.filter((each) => each.role === 'tracker');
-  const address = [`--role=${node.role}`, `--id=${node.name}`, `--listen=${loopback}:${node.port}`];
-  if (node.role === 'gateway') return [...address, `--trackers=${urlsOf(trackers).join(',')}`];
+  const address = [`--role=${node.role}`, `--id=${node.name}`, `--listen=${node.url.slice('http://'.length)}`];
+  if (node.role === 'gateway') return [...address, `--trackers=${urlsOf(trackers).join(',')}`, ...(keys === 'keyless' ? [] : [`--data=${node.data}`])];
   const common = [...address, `--data=${node.data}`];
   if (node.role === 'seeder') return [...common, `--trackers=${urlsOf(trackers).join(',')}`, `--host=${node.name}`, ...(node.capacityBytes === undefined ? [] : [`--capacity=${node.capacityBytes}`])];
   const joins = how.kind === 'join' || node.fate === 'later';
   // Founders list each other for ever: what they list must be the same on all of them.
   const listed = joins ? trackers.filter((each) => each.fate !== 'gone' && each.name !== node.name) : trackers.filter((each) => each.fate !== 'later');
-  return [...common, `--peers=${listed.map((each) => `${each.name}=${each.url}`).join(',')}`, ...(joins ? ['--join'] : []), ...(how.kind === 'restore' ? [`--restore=${how.file}`] : [])];
+  return [...common, `--peers=${listed.map((each) => `${each.name}=${each.url}`).join(',')}`, ...(joins ? ['--join'] : []), ...(how.kind === 'restore' ? [`--restore=${how.file}`, ...(how.keys === 'root' ? ['--keys=root'] : [])] : []),
+    ...(keys === 'keyless' ? [] : ['--chunks=local'])];
 }
 
 /** Of the trackers that take part. */

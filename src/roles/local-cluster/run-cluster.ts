@@ -15,6 +15,7 @@ import { limits } from '../../base/limits.ts';
 import { LocalCluster, type BroughtUp, type NodeState } from './local-cluster.ts';
 import { ownProgram } from './node-process.ts';
 import type { ClusterShape } from './plan.ts';
+import { ownKeys } from '../shell/find-key.ts';
 
 const verbs = ['up', 'down', 'status', 'kill', 'stop', 'start'] as const;
 type Verb = (typeof verbs)[number];
@@ -35,7 +36,7 @@ export async function runCluster(argv: readonly string[]): Promise<number> {
   const off = onStopSignals({ first: () => interrupt.abort(), again: () => process.exit(exitInterrupted) });
   const send = httpSend({}, { clock: nodeClock });
   const cluster = new LocalCluster(resolve(read.values.dir), {
-    clock: nodeClock, send, rng: nodeRng(), program: ownProgram(), say: (line) => process.stderr.write(`${line}\n`),
+    clock: nodeClock, send, rng: nodeRng(), program: ownProgram(), keys: ownKeys(process.env), say: (line) => process.stderr.write(`${line}\n`),
   });
   try {
     return await runVerb(read, cluster, interrupt.signal);
@@ -92,13 +93,14 @@ async function runVerb({ verb, nodes, values }: Request, cluster: LocalCluster, 
 async function up(values: Values, cluster: LocalCluster, signal: AbortSignal): Promise<number> {
   const asked: Partial<ClusterShape> = {
     ...(values['base-port'] === undefined ? {} : { basePort: values['base-port'] }),
+    ...(values.address === undefined ? {} : { address: values.address }),
     ...(values.trackers === undefined ? {} : { trackers: values.trackers }),
     ...(values.seeders === undefined ? {} : { seeders: values.seeders }),
     ...(values.gateways === undefined ? {} : { gateways: values.gateways }),
     ...(values.capacity === undefined ? {} : { capacityBytes: values.capacity }),
   };
-  const how = values.restore === undefined ? { kind: 'again' as const } : { kind: 'restore' as const, file: resolve(values.restore) };
-  const brought = await cluster.up(asked, values.timeout, signal, how);
+  const how = values.restore === undefined ? { kind: 'again' as const } : { kind: 'restore' as const, file: resolve(values.restore), keys: values.keys };
+  const brought = await cluster.up(asked, values.timeout, signal, how, values.open ? 'open' : 'closed');
   printUp(brought, values);
   return values.detach ? 0 : stayUntilInterrupted(brought, cluster, signal);
 }

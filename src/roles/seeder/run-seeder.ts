@@ -13,24 +13,36 @@ import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { RelayIntake } from './relays/relay-intake.ts';
 import { Seeder } from './seeder.ts';
+import { NodeAccess } from '../access/node-access.ts';
+import { NodeIdentity } from '../access/node-identity.ts';
+import { openGate } from '../http/gate.ts';
+import { GuardedUpgrades } from '../http/guarded-upgrades.ts';
 
 export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log } = deps;
   const lifecycle = new Lifecycle({ clock });
   const files = nodeFileIo();
   const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
-  const relays = new RelayLines({ clock });
-  const intake = new RelayIntake({}, { ...deps, hasher, station: () => seeder.station() });
+  const identity = NodeIdentity.open({ folder: options.data, role: 'seeder', name: options.id, invitation: options.invitation }, deps);
+  const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
+  const dialer = access?.dialer;
+  // Frames save copies that TLS would make anyway, so they travel only where chunks travel without it.
+  const relays = new RelayLines({ clock, isWanted: (url) => dialer?.isPlainTo(url) ?? true });
+  const intake = new RelayIntake({}, { ...deps, hasher, dialer, station: () => seeder.station() });
   const seeder = await Seeder.open({ ...options, host: options.host ?? hostname() }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), hasher, sha256: sha256Of, drawIncarnation, relays, invited: (text) => intake.invited(text),
+    gate: access, send: dialer?.send ?? deps.send,
   });
 
-  const server = await startHttpServer({ ...options.listen, app: seeder.app, onUpgrade: (request, socket, head) => relays.accept(request, socket, head) }, { clock });
+  const upgrades = new GuardedUpgrades('relays', { ...deps, gate: access ?? openGate, accept: (request, socket, head) => relays.accept(request, socket, head) });
+  identity?.list.onChange(() => upgrades.judgeAgain());
+  const server = await startHttpServer({ ...options.listen, app: seeder.app, onUpgrade: upgrades.onUpgrade, tls: identity?.serverTls }, { clock });
   lifecycle.own('http', server, (each) => each.close());
   log.info('role.listening', { role: 'seeder', url: server.url });
 
   const startMs = clock.monotonicMs();
-  const ready = seeder.begin().then(
+  const membership = access?.run({ incarnation: seeder.incarnation, url: options.advertise });
+  const ready = Promise.resolve(membership?.entered).then(() => seeder.begin()).then(
     () => log.info('role.ready', { role: 'seeder', ms: Math.round(clock.monotonicMs() - startMs) }),
     // Stopped or failed before it was ready: `failed` tells which.
     () => undefined,
@@ -39,7 +51,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   lifecycle.own('relays', intake, (each) => each.close());
   lifecycle.own('membership', seeder, (each) => each.signOut());
   return {
-    name: options.id, url: options.advertise, ready, failed: Promise.race([seeder.failed, intake.failed]),
+    name: options.id, url: options.advertise, ready, failed: Promise.race([seeder.failed, intake.failed, ...(membership === undefined ? [] : [membership.failed])]),
     stop: async () => {
       const failures = await lifecycle.stop();
       for (const each of failures) log.error('process.stop-failed', { resource: each.resource, error: each.reason });

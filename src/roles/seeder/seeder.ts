@@ -28,6 +28,7 @@ import { SeederIdentity } from './identity.ts';
 import { register, signOut, type RegistrationDeps, type RegistrationOptions } from './registration.ts';
 import { Station, type StationOptions } from './station.ts';
 import { trackerCalls } from './tracker-calls.ts';
+import type { Gate } from '../http/gate.ts';
 
 /** What only a process or a simulated one can give. */
 export interface SeederPorts {
@@ -39,6 +40,8 @@ export interface SeederPorts {
   /** Where there are sockets: connections for relays, and what another seeder's invitation to open one is told to. */
   readonly relays?: RelayLines;
   readonly invited?: (text: string) => void;
+  /** Absent for a seeder without a key. */
+  readonly gate?: Gate | undefined;
   /** The simulation loses wake-ups of duties, to show that they only save time. */
   readonly losesWakeUp?: () => boolean;
 }
@@ -47,6 +50,7 @@ export type OpenSeederOptions = RegistrationOptions & Pick<StationOptions, 'size
 
 export class Seeder {
   readonly name: NodeName;
+  readonly incarnation: Incarnation;
   /** Serves every route of a seeder; says `starting` until the store is open. */
   readonly app: Hono;
   /** Resolves with the reason when the process must end. */
@@ -75,12 +79,13 @@ export class Seeder {
   private constructor(options: OpenSeederOptions, deps: RoleDeps & SeederPorts & RegistrationDeps) {
     const { identity, clock, log, metrics } = deps;
     this.name = identity.name;
+    this.incarnation = identity.incarnation;
     this.#options = options;
     this.#deps = deps;
     this.failed = new Promise((resolve) => {
       this.#fail = resolve;
     });
-    this.app = createApi({ log, clock, metrics, cluster: () => identity.cluster(), onBug: this.#fail });
+    this.app = createApi({ log, clock, metrics, cluster: () => identity.cluster(), gate: deps.gate, onBug: this.#fail });
     mountNodeRoutes(this.app, {
       name: identity.name, role: 'seeder', program: deps.program, metrics, logs: deps.logs, clock: deps.clock, measure: () => this.#station?.measure(),
       live: [{ name: 'store', check: () => storeHealth(this.#station) }], ready: [{ name: 'feed', check: () => feedHealth(this.#station, this.#refusal) }],

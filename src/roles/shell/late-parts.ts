@@ -3,6 +3,8 @@
 
 import type { HashPool } from '../../platform/hash-pool.ts';
 import type { DiskAttributes, LocalMounts, ShellDeps } from '../../shell/shell-io.ts';
+import { hostname } from 'node:os';
+import type { Logins } from '../../shell/logins.ts';
 
 export function lateHashPool(): HashPool {
   let loading: Promise<HashPool> | undefined;
@@ -34,3 +36,17 @@ export async function diskAttributes(): Promise<DiskAttributes | undefined> {
 }
 
 export const runLocal: ShellDeps['runLocal'] = async (...call) => (await import('./local-program.ts')).runLocal(...call);
+
+export function lateLogins(load: () => Promise<Omit<Logins, 'machine'>>): Logins {
+  return {
+    machine: hostname().slice(0, 64) || 'machine',
+    drawKey: async () => (await load()).drawKey(),
+    drawSecret: async () => (await load()).drawSecret(),
+    openSecret: async (...call) => (await load()).openSecret(...call),
+    firstKeyIn: async (...call) => (await load()).firstKeyIn(...call),
+    accept: async (...call) => (await load()).accept(...call),
+    check: async (...call) => (await load()).check(...call),
+    keep: async (...call) => (await load()).keep(...call),
+    forget: async (...call) => (await load()).forget(...call),
+  };
+}

@@ -16,24 +16,33 @@ import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import type { LocalMounts, MountWish } from '../../shell/shell-io.ts';
 import { isAlive, logTail, ownProgram, startProcess } from '../local-cluster/node-process.ts';
+import { errnoCodeOf } from '../../platform/errno-code.ts';
+import type { MountUser } from '../../mount/core/own-ids.ts';
+import type { MeAnswer } from '../../protocol/access-api.ts';
+import { CallerClients } from './caller-clients.ts';
 
 /** `onServe`: from now on this process has files to save before it ends. */
 export function localMounts({ onServe }: { readonly onServe: () => void }): LocalMounts {
   return {
-    serve: async (wish, remote, { mounted, warn }, signal) => {
+    serve: async (wish, remote, { mounted, warn, connectAs }, signal) => {
       // A cluster that does not answer is told before there is a directory that hangs.
       const root = await remote.stat('/', 'never', signal);
+      const me = await remote.access.me(signal);
+      const own = ownerOf(wish, me);
+      const callers = connectAs && new CallerClients(remote, connectAs);
       const directory = realPath(wish.directory);
       const cached = wish.kept === undefined ? {} : { cache: await openKept(wish.kept, directory) };
       onServe();
-      const device = await mountFuse(directory, wish);
-      const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: wish.writes ?? 'behind' }, { remote, ...cached, device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn });
+      const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
+      const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
+        { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn });
       const off = onAbort(signal, () => void end(mount, device).catch(warnOf(warn)));
       mounted();
       try {
         await mount.run();
       } finally {
         off();
+        await callers?.close();
       }
     },
     detach: startServing,
@@ -46,6 +55,15 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       });
     },
   };
+}
+
+/** Undefined where the mount shows owners as the cluster has them: with root's key, and without a key. */
+function ownerOf({ as, powers = [] }: MountWish, me: MeAnswer['user']): MountUser | undefined {
+  if (as !== undefined && (me?.uid !== 0 || me.scopes.length > 0)) throw new OffshoreError('permission-denied', {}, { message: '-o as=caller needs the key of root' });
+  if (me === undefined || me.uid === 0) return undefined;
+  if (powers.length > 0) throw new OffshoreError('permission-denied', {}, { message: `-o ${powers.join(',')} needs the key of root` });
+  const idOf = (name: string): number => (/^\d{1,10}$/.test(process.env[name] ?? '') ? Number(process.env[name]) : 0);
+  return { user: me, mounter: { uid: idOf('SUDO_UID'), gid: idOf('SUDO_GID') } };
 }
 
 /** A folder below the mounted directory would be read by asking this very mount. */
@@ -79,8 +97,9 @@ async function startServing(words: readonly string[], { directory, log }: { read
 function isServed(directory: string): boolean {
   try {
     return mountedAt(realPath(directory)) === mountType && readdirSync(directory).length >= 0;
-  } catch {
-    return false;
+  } catch (error) {
+    // It is mounted for the user behind sudo alone, or its key may not list the root.
+    return errnoCodeOf(error) === 'EACCES';
   }
 }
 

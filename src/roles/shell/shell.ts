@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { limits, second } from '../../base/limits.ts';
-import { createOffshoreClient } from '../../client/offshore-client.ts';
+import { createOffshoreClient, type OffshoreClientOptions } from '../../client/offshore-client.ts';
 import { tracedSend } from '../../client/wire/traced-send.ts';
 import { httpSend } from '../../platform/http-send.ts';
 import { machineTag } from '../../platform/machine-tag.ts';
@@ -14,7 +14,10 @@ import { exitStatus } from '../../shell/failure.ts';
 import { runShell } from '../../shell/run-shell.ts';
 import type { ShellDeps, ShellIo, StreamingHash } from '../../shell/shell-io.ts';
 import { program } from '../program.ts';
-import { diskAttributes, lateHashPool, lateMounts, runLocal } from './late-parts.ts';
+import { diskAttributes, lateHashPool, lateLogins, lateMounts, runLocal } from './late-parts.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import type { Send } from '../../protocol/send.ts';
+import { type FoundKey, findKey, givenKey } from './find-key.ts';
 
 /** Time for the system to stop the process before the terminal is taken back. */
 const suspendedMsMin = 50;
@@ -24,6 +27,26 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
   const io: ShellIo = { stdin: process.stdin, stdout: process.stdout, stderr: process.stderr, env: process.env, cwd: process.cwd() };
   const closers: (() => void | Promise<void>)[] = [];
   const signals = new Signals();
+  const plain = httpSend({}, { clock: nodeClock });
+  const hasher = lateHashPool();
+  closers.push(() => plain.close(), () => hasher.close());
+  const keyDeps = { plain, clock: nodeClock, rng: nodeRng() };
+  const keyedSends = async (key: FoundKey, trackers: readonly string[]): Promise<(as: number | undefined) => Send> => {
+    const { sendWithKey } = await import('./machine-logins.ts');
+    return (as) => {
+      const send = sendWithKey(key, { trackers, as }, keyDeps);
+      closers.push(() => send.close());
+      return send;
+    };
+  };
+  const clientOn = (send: Send, options: OffshoreClientOptions): RemoteFiles => createOffshoreClient(options, {
+    send, hasher, clock: nodeClock, rng: nodeRng(),
+    sha256: (parts) => {
+      const hash = createHash('sha256');
+      for (const part of parts) hash.update(part);
+      return hash.digest();
+    },
+  });
   const deps: ShellDeps = {
     clock: nodeClock, rng: nodeRng(), ...program,
     zone: (wallMs) => -new Date(wallMs).getTimezoneOffset(),
@@ -32,19 +55,18 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
     runLocal,
     diskAttributes,
     mounts: lateMounts({ onServe: () => signals.bePatient(limits.mountStopMsMax) }),
-    connect: (trackers, { exchanges, contact, ...options }) => {
-      const http = httpSend({}, { clock: nodeClock });
-      const send = contact?.through(trackers, http) ?? http;
-      const hasher = lateHashPool();
-      closers.push(() => http.close(), () => hasher.close());
-      return createOffshoreClient({ trackers, ...options }, {
-        send: exchanges === undefined ? send : tracedSend(send, nodeClock, exchanges), hasher, clock: nodeClock, rng: nodeRng(),
-        sha256: (parts) => {
-          const hash = createHash('sha256');
-          for (const part of parts) hash.update(part);
-          return hash.digest();
-        },
-      });
+    logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
+    keyTrackers: () => givenKey(io.env)?.trackers,
+    connect: async (trackers, { exchanges, contact, ...options }) => {
+      const key = await findKey(trackers, io.env, { send: plain, clock: nodeClock });
+      const own = key === undefined ? plain : (await keyedSends(key, trackers))(undefined);
+      const send = contact?.through(trackers, own) ?? own;
+      return clientOn(exchanges === undefined ? send : tracedSend(send, nodeClock, exchanges), { trackers, hasKey: key !== undefined, ...options });
+    },
+    connectAs: async (trackers, options) => {
+      const key = await findKey(trackers, io.env, { send: plain, clock: nodeClock });
+      const sendAs = key === undefined ? undefined : await keyedSends(key, trackers);
+      return sendAs && ((uid) => clientOn(sendAs(uid), { trackers, hasKey: true, ...options }));
     },
     interrupts: (onInterrupt) => signals.listen(onInterrupt),
     suspend: () => new Promise((resolve) => {

@@ -48,7 +48,7 @@ export async function recallBounded(
 }
 
 async function isFree(
-  { holder = '', operation, user }: BatchCommand,
+  { holder = '', operation, user, by }: BatchCommand,
   granted: number,
   { raft, proposer }: BoundedLeasesDeps,
   signal: AbortSignal,
@@ -57,7 +57,7 @@ async function isFree(
   const tops = leases.filter((lease) => lease.holder === holder && lease.granted === granted).map(({ top }) => top);
   if (tops.length > 0 && (await boundedOf(tops, raft)).length === 0) return true;
   const operations = tops.map((top) => ({ kind: 'drop-lease', top }) as const);
-  if (tops.length > 0) await proposer.one({ kind: 'batch', operation, user, holder, operations }, signal, 'frees');
+  if (tops.length > 0) await proposer.one({ kind: 'batch', operation, user, holder, operations, ...(by === undefined ? {} : { by }) }, signal, 'frees');
   return false;
 }
 

@@ -5,7 +5,7 @@ import type { Leadership } from '../../raft/driver/raft-status.ts';
 import type { TrackerRaft } from './tracker-raft.ts';
 
 /** Anyone else points to the leader. */
-export function mustLead(raft: TrackerRaft): Leadership {
+export function mustLead(raft: Pick<TrackerRaft, 'leadership' | 'status' | 'isLeader'>): Leadership {
   const leadership = raft.leadership();
   if (leadership !== undefined) return leadership;
   const leader = raft.status().leader;

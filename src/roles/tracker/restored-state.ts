@@ -2,7 +2,7 @@
 // a damaged one changes nothing, and once to load it.
 
 import { mustExist } from '../../base/assert.ts';
-import { compareBytes } from '../../base/bytes.ts';
+import { compareBytes, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { MiB } from '../../base/limits.ts';
@@ -14,15 +14,29 @@ import type { FileIo } from '../../storage/file-io.ts';
 import { encodeCommand, encodeEntry } from '../../storage/meta/core/command-codec.ts';
 import type { MetaFolders } from '../../storage/meta/folders.ts';
 import type { StateProgress } from '../../storage/state-machine.ts';
+import { accessFact } from '../../storage/meta/core/access/records.ts';
+import type { Command } from '../../storage/meta/core/command.ts';
+import { type TrackerIdentity, withoutSecret } from './access/tracker-identity.ts';
+import { encodeUtf8 } from '../../base/utf8.ts';
 
 export interface BackupFileDeps {
   readonly files: FileIo;
   readonly sha256: Sha256;
   readonly states: Pick<MetaFolders, 'open' | 'stage'>;
+  readonly identity?: TrackerIdentity | undefined;
+}
+
+/** `keys: 'root'` ends all keys of the backup but root's first one. */
+export interface Restore {
+  readonly path: string;
+  /** The tracker's folder. */
+  readonly data: string;
+  readonly keys: 'all' | 'root';
 }
 
 /** Checks the whole file. Throws `backup-damaged`, or `not-found`. */
-export async function openBackup(path: string, deps: BackupFileDeps): Promise<FoundingBackup> {
+export async function openBackup(restore: Restore, deps: BackupFileDeps): Promise<FoundingBackup> {
+  const { path } = restore;
   let header: BackupHeader | undefined;
   let digest = '';
   for await (const part of readBackup(chunksOf(path, deps.files), deps.sha256)) {
@@ -31,11 +45,12 @@ export async function openBackup(path: string, deps: BackupFileDeps): Promise<Fo
   }
   const found = mustExist(header, 'a whole backup has a header');
   const { founding, nextId, index, term } = found;
-  return { digest, founding, nextId, at: { index, term }, load: (folder, progress) => load({ path, digest, header: found, folder, progress }, deps) };
+  // Founders compare this, so all of them end the same keys.
+  const wish = restore.keys === 'all' ? digest : toHex(deps.sha256([encodeUtf8(`${digest} keys=root`)]));
+  return { digest: wish, founding, nextId, at: { index, term }, load: (folder, progress) => load({ ...restore, digest, header: found, folder, progress }, deps) };
 }
 
-interface Load {
-  readonly path: string;
+interface Load extends Restore {
   readonly digest: string;
   readonly header: BackupHeader;
   readonly folder: string;
@@ -43,7 +58,7 @@ interface Load {
 }
 
 /** The state as it was, then one entry that every founder applies alike: what came after the backup counts no more. */
-async function load({ path, digest, header, folder, progress }: Load, deps: BackupFileDeps): Promise<void> {
+async function load({ path, data, keys, digest, header, folder, progress }: Load, deps: BackupFileDeps): Promise<void> {
   const { index, term, config: confState, clusterAge, wallMs } = header;
   const staging = await deps.states.stage(folder, `backup-${digest}`);
   // What a crash left of an earlier attempt.
@@ -59,7 +74,12 @@ async function load({ path, digest, header, folder, progress }: Load, deps: Back
   }
   const machine = await deps.states.open(folder);
   try {
-    await machine.apply([{ ...progress, data: encodeEntry({ wallMs, clusterAge }, [encodeCommand({ kind: 'restored', from: index })]) }]);
+    const fact = machine.rows.get(accessFact, 'only');
+    const own = deps.identity?.secrets.newest?.authority;
+    const hasSecret = fact !== undefined && own !== undefined && (own.key === fact.authority.key || own.number > fact.authority.number);
+    if (fact !== undefined && !hasSecret && (fact.access === 'closed' || own !== undefined)) throw withoutSecret(data, fact.authority.number);
+    const commands: readonly Command[] = [{ kind: 'restored', from: index }, ...(hasSecret ? [{ kind: 'access', change: { kind: 'close-restored', keys } } as const] : [])];
+    await machine.apply([{ ...progress, data: encodeEntry({ wallMs, clusterAge }, commands.map(encodeCommand)) }]);
   } finally {
     await machine.close();
   }

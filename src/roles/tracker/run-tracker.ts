@@ -11,6 +11,11 @@ import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { openTracker } from './tracker.ts';
+import { Dialer } from '../access/dialer.ts';
+import { GuardedUpgrades } from '../http/guarded-upgrades.ts';
+import type { Caller } from '../http/gate.ts';
+import type { Hello } from '../../raft/driver/stream.ts';
+import { openTrackerIdentity } from './access/tracker-identity.ts';
 
 export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log } = deps;
@@ -19,19 +24,27 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
   const files = nodeFileIo();
   await files.makeFolder(options.data);
 
+  const identity = openTrackerIdentity(options, deps);
+  if (identity === undefined) log.warn('access.open', { hint: 'To close the cluster: offshore secure' });
+  const trackers = options.peers.map(({ url }) => url);
+  const dialer = identity && lifecycle.own('connections', new Dialer({ sender: 'tracker', trackers }, { list: identity.node.list, context: identity.node.context, passes: () => undefined, plain: deps.send, clock }), (each) => each.close());
+
   // 1. The seat: identity is drawn and durable before anybody can ask for it.
   const tracker = await openTracker({ ...options, whenWiped: options.start === 'join' ? 'wait' : 'refuse' }, {
-    ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock }),
+    ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
+    identity, send: dialer?.send ?? deps.send,
   });
 
   // 2. Trackers, seeders and clients all come to the same port.
   const streams = new RaftStreamServer(tracker.raft.streamOwner, { clock });
-  const server = await startHttpServer({
-    ...options.listen, app: tracker.app,
-    onUpgrade: (request, socket, head) => {
-      if (!streams.handleUpgrade(request, socket, head)) socket.destroy();
+  const upgrades = new GuardedUpgrades('stream', {
+    ...deps, gate: tracker.gate,
+    accept: (request, socket, head, caller) => {
+      if (!streams.handleUpgrade(request, socket, head, (hello) => isOwn(hello, caller))) socket.destroy();
     },
-  }, { clock });
+  });
+  identity?.node.list.onChange(() => upgrades.judgeAgain());
+  const server = await startHttpServer({ ...options.listen, app: tracker.app, onUpgrade: upgrades.onUpgrade, tls: identity?.node.serverTls }, { clock });
   lifecycle.own('http', server, (each) => each.close());
   log.info('role.listening', { role: 'tracker', url: server.url });
 
@@ -56,4 +69,9 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
       for (const each of failures) log.error('process.stop-failed', { resource: each.resource, error: each.reason });
     },
   };
+}
+
+/** A tracker speaks for itself alone. */
+function isOwn({ fromName, incarnation }: Hello, { peer }: Caller): boolean {
+  return peer === undefined || (peer.name === fromName && (peer.standing !== 'listed' || peer.incarnation === incarnation));
 }

@@ -9,7 +9,7 @@ import type { Layout, SeederInfo } from '../../model/layout.ts';
 import type { SeederChange, SeederChangeAnswer, SeederChangeRequest } from '../../protocol/seeder-admin-api.ts';
 import type { Command } from '../../storage/meta/core/command.ts';
 import { planLayout, type PlanOptions } from '../../storage/meta/core/place.ts';
-import { anyone } from './api/batch.ts';
+import { anyone } from '../../storage/meta/core/access/batch-user.ts';
 import { arrivals, movingMs, placesOf, riskWithout, withSeeder, type ClassMoves, type Risk } from './core/seeder-plan.ts';
 import type { LayoutMemo } from './layout-memo.ts';
 import { mustLead } from './must-lead.ts';
@@ -50,11 +50,12 @@ export class SeederChanges {
     this.#deps = deps;
   }
 
-  run(request: SeederChangeRequest, signal: AbortSignal): Promise<SeederChangeAnswer> {
-    return this.#alone.run(signal, () => this.#run(request, signal));
+  /** `user`: who a job is started for. */
+  run(request: SeederChangeRequest, signal: AbortSignal, user: string = anyone): Promise<SeederChangeAnswer> {
+    return this.#alone.run(signal, () => this.#run(request, user, signal));
   }
 
-  async #run({ change, mode, danger }: SeederChangeRequest, signal: AbortSignal): Promise<SeederChangeAnswer> {
+  async #run({ change, mode, danger }: SeederChangeRequest, user: string, signal: AbortSignal): Promise<SeederChangeAnswer> {
     this.#deps.roster.enter(mustLead(this.#deps.raft));
     const { value: facts } = await readState(this.#deps.raft, signal, (queries) => readSeederFacts(change.seeder, queries, this.#deps));
     const { command, moves, arriving, risk } = this.#plan(change, facts, danger);
@@ -63,7 +64,7 @@ export class SeederChanges {
     const answer = { moves, bytes, ms: movingMs(arriving, facts.restFactor), risk: risk.rows, pillars: risk.pillars.map((id) => nameOf(facts.layout, id)), ...known };
     if (command === undefined) return { ...answer, state: 'nothing-to-do' };
     if (mode === 'plan') return { ...answer, state: 'planned' };
-    const { results } = await this.#deps.proposer.one(command, signal, 'frees');
+    const { results } = await this.#deps.proposer.one(command.kind === 'start-job' ? { ...command, user } : command, signal, 'frees');
     return { ...answer, state: 'done', ...(results.kind === 'job' ? { job: results.job } : {}) };
   }
 

@@ -62,12 +62,17 @@ import { keepComparing } from './state-comparison.ts';
 import { StrayWatch } from './stray-watch.ts';
 import { metaMachine, type TrackerRaft } from './tracker-raft.ts';
 import { TreeRecalls } from './tree-recalls.ts';
+import { trackerAccess } from './access/tracker-access.ts';
+import type { TrackerIdentity } from './access/tracker-identity.ts';
+import type { Gate } from '../http/gate.ts';
 
 /** What only a process or a simulated one can give. */
 export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawIncarnation' | 'defer' | 'dial'> & {
   readonly sha256: Sha256;
   /** 64 hex digits that nobody can guess. */
   readonly drawSecret: () => string;
+  /** Absent for a tracker without a secret. */
+  readonly identity?: TrackerIdentity | undefined;
 };
 
 /** Where Raft's timing, or what a cluster begins with, differs from production's. */
@@ -82,6 +87,7 @@ export interface Tracker {
   readonly raft: TrackerRaft;
   /** Serves every route of a tracker. */
   readonly app: Hono;
+  readonly gate: Gate;
   /** Resolves with the reason when the process must end. */
   readonly failed: Promise<Error>;
   /** Takes the seat, then does the duties until `signal`. Failures go to `failed`. */
@@ -95,7 +101,7 @@ export interface RunningTracker {
   readonly ended: Promise<void>;
 }
 
-export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
+export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertise' | 'peers' | 'data' | 'restore' | 'restoredKeys' | 'chunks'> & TrackerTuning, deps: RoleDeps & TrackerPorts): Promise<Tracker> {
   const { clock, log, metrics } = deps;
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<Error>((resolve) => {
@@ -104,13 +110,14 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const failAs = (error: unknown): void => fail(withCure(toError(error), options));
 
   const states = new MetaFolders({ parent: `${options.data}/states`, group: 1, cacheBytes: limits.stateCacheBytes }, { open: deps.openKv, io: deps.files, sha256: deps.sha256, clock });
-  const backup = options.restore === undefined ? {} : { backup: await openBackup(options.restore, { ...deps, states }) };
+  const backup = options.restore === undefined ? {} : { backup: await openBackup({ path: options.restore, data: options.data, keys: options.restoredKeys ?? 'all' }, { ...deps, states }) };
   const observe = raftObserver(log, metrics);
   const wakeUps = new WakeUps({ clock, state: () => stateOf(raft), ...(options.losesWakeUp === undefined ? {} : { isMissed: options.losesWakeUp }) });
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
     observe: (event) => {
       observe(event);
+      if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') access.keeper.look();
       if (event.kind === 'group-applied' || event.kind === 'role-changed') wakeUps.look();
     },
   });
@@ -119,6 +126,8 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const roster = new Roster({ clock, tell: (news) => wakeUps.tell(news) });
   const proposer = new Proposer({ raft, clock });
   const recalls = new TreeRecalls({ raft, proposer, wakeUps, clock });
+  const access = trackerAccess(options, { ...deps, raft, proposer, recalls, identity: deps.identity, fail });
+  const { gate, keeper, custodian } = access;
   const layouts = new LayoutMemo();
   const strays = new StrayWatch({ proposer });
   const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout);
@@ -127,20 +136,21 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
-    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler,
+    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian,
   ];
 
-  const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, onBug: fail });
+  const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
   mountNodeRoutes(app, {
     name: options.id, role: 'tracker', program: deps.program, metrics, logs: deps.logs, clock, measure: () => measure(raft, deps),
-    live: [{ name: 'raft', check: () => raftHealth(raft) }], ready: [{ name: 'leader', check: () => leaderHealth(raft) }],
+    live: [{ name: 'raft', check: () => raftHealth(raft) }], ready: [{ name: 'leader', check: () => leaderHealth(raft) }, ...(deps.identity === undefined ? [] : [{ name: 'keys', check: () => keeper.health() }])],
   });
+  access.mount(app);
   mountRaftApi(app, { raft });
   mountNamespaceApi(app, { raft, recalls, bundled: new BundledBytes({ ...deps, raft, layouts }) });
   mountFindApi(app, { raft, recalls, clock });
   mountWatchApi(app, { raft, clock });
   mountHistoryApi(app, { raft, recalls });
-  mountBatchApi(app, { raft, proposer, recalls });
+  mountBatchApi(app, { raft, proposer, recalls, onKeyless: (address) => gate.noteKeyless(address) });
   mountLeaseApi(app, { raft, wakeUps, clock });
   mountLayoutApi(app, { raft, rebalancer, layouts });
   mountJobApi(app, { raft, proposer });
@@ -149,24 +159,27 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountDeletionApi(app, { raft, proposer, strays });
   mountCollectionApi(app, { raft, proposer, roster, bundler });
   mountSettingsApi(app, { raft, proposer, send: deps.send, clock });
-  mountShareApi(app, { raft, proposer, clock, drawSecret: deps.drawSecret });
+  mountShareApi(app, { raft, proposer, gate, clock, drawSecret: deps.drawSecret });
   mountSeederAdminApi(app, { raft, proposer, roster, layouts, clock });
   mountInventoryApi(app, { raft, roster, layouts });
   mountStatusApi(app, { raft, roster, layouts, health: new HealthMemo({ clock }), send: deps.send, clock });
-  mountTrackerApi(app, { raft, send: deps.send, clock });
+  mountTrackerApi(app, { raft, proposer, custodian, secrets: deps.identity?.secrets, send: deps.send, clock });
   const backups = new Backups({ raft, clock });
-  mountBackupApi(app, backups);
+  mountBackupApi(app, backups, (by, signal) => keeper.noteBackup(by, signal));
 
   return {
-    raft, app, failed,
+    raft, app, gate, failed,
     run: (signal) => {
+      // A newcomer needs its row before the cluster lets it in.
+      const kept = keeper.run(signal).catch(failAs);
       const started = raft.start(signal);
       started.catch((error: unknown) => {
         if (!signal.aborted) failAs(error);
       });
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
-        await Promise.all([...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
+        keeper.look();
+        await Promise.all([kept, ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
       }, () => undefined);
       ended.catch(failAs);
       // Whoever reads a held state would keep the store open.

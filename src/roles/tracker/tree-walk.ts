@@ -119,12 +119,12 @@ function belowOf(below: string, name: string): string {
   return below === '' ? name : `${below}/${name}`;
 }
 
-/** Undefined when it was removed or replaced meanwhile. */
+/** Undefined when it was removed or replaced meanwhile, and when it is closed to the user. */
 async function unlessGone<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked;
   } catch (error) {
-    if (isOffshoreError(error, 'not-found') || isOffshoreError(error, 'not-a-directory')) return undefined;
+    if (isOffshoreError(error, 'not-found') || isOffshoreError(error, 'not-a-directory') || isOffshoreError(error, 'permission-denied')) return undefined;
     throw error;
   }
 }

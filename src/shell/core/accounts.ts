@@ -19,6 +19,14 @@ export function parseAccounts(passwd: string, group: string): Accounts {
   return { users: namesIn(lines), groups: namesIn(fieldsOf(group)), ownGroups };
 }
 
+/** A name or number that the cluster has means what the cluster says. */
+export function withClusterNames(local: Accounts, cluster: { readonly users: readonly { readonly name: string; readonly uid: number }[]; readonly groups: readonly { readonly name: string; readonly gid: number }[] }): Accounts {
+  const users = cluster.users.map(({ name, uid }) => [name, uid] as const);
+  const over = ({ ids, names }: Names, own: readonly (readonly [string, number])[]): Names =>
+    ({ ids: new Map([...ids, ...own]), names: new Map([...names, ...own.map(([name, id]) => [id, name] as const)]) });
+  return { users: over(local.users, users), groups: over(local.groups, cluster.groups.map(({ name, gid }) => [name, gid] as const)), ownGroups: new Map([...local.ownGroups, ...users]) };
+}
+
 export function nameOf(names: Names, id: number): string {
   return names.names.get(id) ?? String(id);
 }

@@ -28,6 +28,7 @@ import { pinnedView } from './pinned-view.ts';
 import { RowCache } from './row-cache.ts';
 import { pinState } from './snapshot-stream.ts';
 import { StoredHash } from './stored-hash.ts';
+import type { Rows } from './core/tables.ts';
 
 export interface MachineOptions {
   /** Raft group whose state this is; 1 for a deployment with one namespace. */
@@ -122,6 +123,14 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   treeLeases(): readonly TreeLease[] {
     return this.#treeLeases;
   }
+
+  /** The newest rows, read at once and mostly from memory: for the gate, which looks at a key with every request. */
+  readonly rows: Rows = {
+    get: (table, name) => {
+      const bytes = this.#read(((this.#heads[table.number] as string) + table.key(name)) as Key);
+      return bytes === undefined ? undefined : table.decode(bytes);
+    },
+  };
 
   stats(): MachineStats {
     return this.#stats;

@@ -2,7 +2,7 @@
 // Nothing here writes. Conditions of the request are OffshoreErrors of the table: `not-found`, `not-a-directory`, `changed`, …
 
 import type { Clock } from '../../base/clock.ts';
-import type { ChunkId, ClusterAge, Ino, LogIndex, PageId, SeederId } from '../../base/ids.ts';
+import type { ChunkId, ClusterAge, Ino, LogIndex, PageId, SeederId, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import type { ChunkVerdict, FeedPage, LiveListing } from '../../model/feed.ts';
@@ -11,14 +11,14 @@ import type { Job } from '../../model/job.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
 import type { LockHolder } from '../../model/lock.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import type { Follow, OperationId } from '../../model/operation.ts';
+import type { Follow, OperationId, Outcome } from '../../model/operation.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
 import type { Retentions } from '../../model/retention.ts';
 import type { QuotaUse } from '../../model/tree-quota.ts';
 import type { UpkeepOrders } from '../../model/upkeep.ts';
 import type { When } from '../../model/when.ts';
 import type { Kv, KvPin } from '../kv/kv.ts';
-import type { KeptVersion, RemovedTree } from './core/command.ts';
+import type { BatchCommand, KeptVersion, RemovedTree } from './core/command.ts';
 import type { ClassPage } from './core/records-content.ts';
 import type { ContentNumber } from './core/records-names.ts';
 import type { ShareKey } from './core/shares.ts';
@@ -103,8 +103,13 @@ export class MetaQueries {
 
   /** What taking an operation back would do now; nothing is written. */
   planUndo(target: UndoTarget, user: string): Promise<UndoPlan> {
+    return this.pinned((view, tryOut) => planUndo(view, { target, user }, (operations) => tryOut({ user, operations }, 0 as WallMillis)));
+  }
+
+  /** For queries of other files. `tryOut` runs a batch on the same state and writes nothing. */
+  pinned<Answer>(query: (view: PinnedView, tryOut: (batch: Pick<BatchCommand, 'user' | 'by' | 'operations'>, wallMs: WallMillis) => Promise<readonly Outcome[]>) => Promise<Answer>): Promise<Answer> {
     const deps = { group: this.#options.group, sha256: this.#sha256, clock: this.#clock };
-    return this.#at((view, pin) => planUndo(view, { target, user }, (operations) => rehearse(pin, { kind: 'batch', operation: rehearsalId, user, operations }, deps)));
+    return this.#at((view, pin) => query(view, (batch, wallMs) => rehearse(pin, { batch: { kind: 'batch', operation: rehearsalId, ...batch }, wallMs }, deps)));
   }
 
   /** Removed files and trees that can come back, newest first. */

@@ -25,7 +25,7 @@ export interface LogQuery {
 }
 
 /** Of one path, one operation, or everything. A page may hold little, or nothing, when few changes are among many others: `next` goes on. */
-export async function log(view: PinnedView, query: LogQuery): Promise<LogPage> {
+export async function log(view: PinnedView, query: LogQuery, isSeen: (row: ChangeRow) => boolean = () => true): Promise<LogPage> {
   mustBeFounded(view);
   const operation = query.operation === undefined ? undefined : view.get(operationTable, query.operation);
   if (query.operation !== undefined && operation === undefined) return { changes: [] };
@@ -40,8 +40,8 @@ export async function log(view: PinnedView, query: LogQuery): Promise<LogPage> {
     for (const { body, row } of rows) {
       if (changes.length >= query.limit) return { changes, ...(to === undefined ? {} : { next: sinceIn(to) }) };
       to = body;
-      if (!isWanted(row) || seen.has(row.operation)) continue;
-      changes.push({ ...sinceIn(body), ...(query.each === 'change' ? toChange(row) : toOperation(view, row)) });
+      if (!isWanted(row) || seen.has(row.operation) || !isSeen(row)) continue;
+      changes.push({ ...sinceIn(body), ...(query.each === 'change' ? toChange(row) : toOperation(view, row, isSeen)) });
       if (query.each === 'operation') seen.add(row.operation);
     }
     if (rows.length < limits.listPageMax) return { changes };
@@ -67,15 +67,15 @@ function concerning(view: PinnedView, path: string): (row: ChangeRow) => boolean
 
 type Shown = Omit<LoggedChange, 'index' | 'position'>;
 
-function toChange({ operation, user, wallMs, what, ino, paths }: ChangeRow): Shown {
-  return { operation, user, wallMs, what, ino, paths };
+function toChange({ operation, user, key, wallMs, what, ino, paths }: ChangeRow): Shown {
+  return { operation, user, ...(key === undefined ? {} : { key }), wallMs, what, ino, paths };
 }
 
 /** Its first change says best what somebody wanted: the tree that was made before it was filled, the copy before its attributes. */
-function toOperation(view: PinnedView, row: ChangeRow): Shown {
+function toOperation(view: PinnedView, row: ChangeRow, isSeen: (row: ChangeRow) => boolean): Shown {
   const operation = view.get(operationTable, row.operation);
   const first = operation === undefined ? undefined : view.get(changeTable, operation.first);
-  return { ...toChange(first ?? row), wallMs: row.wallMs, changes: operation?.changes ?? 1 };
+  return { ...toChange(first !== undefined && isSeen(first) ? first : row), wallMs: row.wallMs, changes: operation?.changes ?? 1 };
 }
 
 function behind({ index, position }: Since): Since {

@@ -99,7 +99,7 @@ async function bodyOf(view: PinnedView, { ino, inode }: { readonly ino: Ino; rea
   };
 }
 
-export async function findContent(view: PinnedView, prefix: string, limit: number): Promise<readonly ContentMatch[]> {
+export async function findContent(view: PinnedView, prefix: string, limit: number, isSeen?: (match: ContentMatch) => boolean): Promise<readonly ContentMatch[]> {
   mustBeFounded(view);
   if (!/^[0-9a-f]{1,64}$/.test(prefix)) throw new OffshoreError('bad-request', { reason: 'hex digits', prefix });
   const even = prefix.length % 2 === 0;
@@ -113,7 +113,8 @@ export async function findContent(view: PinnedView, prefix: string, limit: numbe
       const ino = readU64(body, 32) as Ino;
       const path = pathOf(view, ino);
       if (path === undefined) continue;
-      matches.push({ contentId, node: describe(view, ino), path });
+      const match = { contentId, node: describe(view, ino), path };
+      if (isSeen?.(match) !== false) matches.push(match);
       if (matches.length >= limit) return matches;
     }
     const last = rows.at(-1);

@@ -23,6 +23,7 @@ import { bodyBehind, clockOf, mustBeFounded, type PinnedView, type ScannedRow, t
 import { treesOf } from './query-history.ts';
 import { pathOf } from './query-names.ts';
 import { above } from './query-quotas.ts';
+import { once } from './read-once.ts';
 
 /** All of them, by inode, at most a page; with a path those that may matter for what is there, the nearest first. */
 export async function retentions(view: PinnedView, path: string | undefined): Promise<Retentions> {
@@ -90,18 +91,6 @@ export async function outOfTurn(view: PinnedView, places: OutOfTurnPlaces, age: 
       return inode.kind === 'file' && isSurplus(rows, { ...version, inode }, judgement) && !isMarked(rows, version, inode, judgement) ? [version] : [];
     }),
     next: { ...named('changes', changes.next), ...named('trees', due.length === 0 ? trees.next : places.trees), ...named('versions', versions.next) },
-  };
-}
-
-/** Looks each row up once: facts, and the directories above, are asked for again and again. */
-function once(rows: Rows): Rows {
-  const known = new Map<string, unknown>();
-  return {
-    get: <K, V>(table: Table<K, V>, name: K) => {
-      const key = `${table.number} ${table.key(name)}`;
-      if (!known.has(key)) known.set(key, rows.get(table, name));
-      return known.get(key) as V | undefined;
-    },
   };
 }
 

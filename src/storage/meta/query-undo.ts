@@ -15,7 +15,14 @@ import { log } from './query-log.ts';
 /** Runs operations without writing anything. */
 export type Rehearse = (operations: readonly Operation[]) => Promise<readonly Outcome[]>;
 
-export async function planUndo(view: PinnedView, request: { readonly target: UndoTarget; readonly user: string }, rehearse: Rehearse): Promise<UndoPlan> {
+/** `key`: the last operation is that of this key, not of any key of the user. */
+export interface UndoRequest {
+  readonly target: UndoTarget;
+  readonly user: string;
+  readonly key?: string;
+}
+
+export async function planUndo(view: PinnedView, request: UndoRequest, rehearse: Rehearse): Promise<UndoPlan> {
   mustBeFounded(view);
   const operation = await operationOf(view, request);
   const row = view.get(operationTable, operation);
@@ -45,11 +52,11 @@ async function newestOf(view: PinnedView, operation: OperationId): Promise<reado
   return changes;
 }
 
-async function operationOf(view: PinnedView, { target, user }: { readonly target: UndoTarget; readonly user: string }): Promise<OperationId> {
+async function operationOf(view: PinnedView, { target, ...who }: UndoRequest): Promise<OperationId> {
   switch (target.kind) {
     case 'operation': return target.operation;
     case 'index': return at(view, target.index);
-    case 'last': return lastOf(view, user);
+    case 'last': return lastOf(view, who);
     default: return target satisfies never;
   }
 }
@@ -65,13 +72,13 @@ async function at(view: PinnedView, index: LogIndex): Promise<OperationId> {
 }
 
 /** The newest of a user that took nothing back and was not taken back: whoever asks twice goes back two steps. */
-async function lastOf(view: PinnedView, user: string): Promise<OperationId> {
+async function lastOf(view: PinnedView, { user, key }: Omit<UndoRequest, 'target'>): Promise<OperationId> {
   let to: string | undefined;
   for (let round = 0; round < limits.undoLookRoundsMax; round += 1) {
     const rows = await view.scan(changeTable, { ...(to === undefined ? {} : { to }), order: 'descending' }, limits.listPageMax);
     const seen = new Set<OperationId>();
     for (const { row } of rows) {
-      if (row.user !== user || seen.has(row.operation)) continue;
+      if (row.user !== user || row.key !== key || seen.has(row.operation)) continue;
       seen.add(row.operation);
       const operation = view.get(operationTable, row.operation);
       if (operation !== undefined && operation.undoes === undefined && operation.undoneBy === undefined) return row.operation;

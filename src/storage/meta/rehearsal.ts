@@ -14,12 +14,12 @@ import { toBytes } from './core/key.ts';
 import { treeLeasesFact } from './core/records-leases.ts';
 import { clockOf, pinnedView } from './pinned-view.ts';
 
-export async function rehearse(reader: KvReader, batch: BatchCommand, deps: { readonly group: number; readonly sha256: Sha256; readonly clock: Clock }): Promise<readonly Outcome[]> {
+export async function rehearse(reader: KvReader, { batch, wallMs }: { readonly batch: BatchCommand; readonly wallMs: WallMillis }, deps: { readonly group: number; readonly sha256: Sha256; readonly clock: Clock }): Promise<readonly Outcome[]> {
   const view = pinnedView(reader, deps.group);
   const draft = new Draft({ get: (key) => reader.get(toBytes(key)) }, deps.group);
   // What is only tried waits for nobody.
   draft.remove(treeLeasesFact, 'only');
-  const entry = { wallMs: 0 as WallMillis, clusterAge: clockOf(view), commands: [batch] };
+  const entry = { wallMs, clusterAge: clockOf(view), commands: [batch] };
   const steps = applyEntry(draft, { index: (view.index + 1) as LogIndex, entry }, deps.sha256);
   const turns = new Turns({ msMax: limits.applyBlockMsMax }, deps);
   let step = steps.next();

@@ -7,6 +7,7 @@ import type { Ino } from '../../../base/ids.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Outcome } from '../../../model/operation.ts';
 import { parentOf } from './paths.ts';
+import type { User } from '../../../model/permission.ts';
 
 export interface KnownNode {
   readonly ino: Ino;
@@ -59,11 +60,14 @@ export type Unknown =
 export class KnownTree {
   readonly top: KnownNode;
   readonly path: string;
+  readonly user: User | undefined;
   readonly #byIno = new Map<Ino, KnownNode>();
   #names = 0;
   #state = 1;
 
-  constructor(path: string, top: NodeInfo) {
+  /** `user`: of the mount's key; absent for root, and without a key. */
+  constructor(path: string, top: NodeInfo, user?: User) {
+    this.user = user;
     this.path = path;
     this.top = newNode(top, 'part');
     this.top.names = 1;

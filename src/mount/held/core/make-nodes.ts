@@ -23,7 +23,7 @@ export function makeDirectory(tree: KnownTree, operation: Of<'make-directory'>, 
   return makeNode(
     tree,
     spot,
-    { operation, info: { kind: 'directory', bytes: 0, mode, uid: 0, gid: groupIn(spot.directory) } },
+    { operation, info: { kind: 'directory', bytes: 0, mode, ...ownerIn(tree, spot.directory) } },
     turn,
   );
 }
@@ -35,7 +35,7 @@ export function makeSymlink(tree: KnownTree, operation: Of<'symlink'>, turn: Tur
   const spot = placeOf(tree, path);
   if (!isSpot(spot)) return spot;
   if (spot.node !== undefined) return refused('exists', path);
-  const info = { kind: 'symlink', bytes, target, mode: 0o777, uid: 0, gid: groupIn(spot.directory) } as const;
+  const info = { kind: 'symlink', bytes, target, mode: 0o777, ...ownerIn(tree, spot.directory) } as const;
   return makeNode(tree, spot, { operation, info }, turn);
 }
 
@@ -50,6 +50,6 @@ export function makeNode(tree: KnownTree, spot: Spot, { operation, info }: NewNo
 }
 
 /** What is made in a directory with the set-gid bit gets its group. */
-export function groupIn({ info }: KnownNode): number {
-  return (info.mode & setGidBit) === 0 ? 0 : info.gid;
+export function ownerIn({ user }: KnownTree, { info }: KnownNode): Pick<NodeInfo, 'uid' | 'gid'> {
+  return { uid: user?.uid ?? 0, gid: (info.mode & setGidBit) === 0 ? (user?.gid ?? 0) : info.gid };
 }

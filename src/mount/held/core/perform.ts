@@ -27,10 +27,12 @@ import {
 } from './known-tree.ts';
 import { makeDirectory, makeSymlink } from './make-nodes.ts';
 import { type HeldContent, publish, setAttributes, setExtended } from './write-nodes.ts';
+import { isPlainlyAllowed } from './plainly-allowed.ts';
 
 export function perform(tree: KnownTree, operation: Operation, turn: Turn, content?: HeldContent): Performed {
   // Operations that say how links are followed come from no mount.
   if ('follow' in operation && operation.follow !== 'never') return elsewhere;
+  if (tree.user !== undefined && !isPlainlyAllowed(tree, operation, tree.user)) return elsewhere;
   switch (operation.kind) {
     case 'make-directory':
       return makeDirectory(tree, operation, turn);

@@ -18,7 +18,7 @@ import {
   written,
 } from './judge.ts';
 import { isShared, type KnownTree, type Refused, refused } from './known-tree.ts';
-import { groupIn, makeNode } from './make-nodes.ts';
+import { makeNode, ownerIn } from './make-nodes.ts';
 
 /** Bytes that a program wrote. */
 export interface HeldContent {
@@ -65,7 +65,7 @@ export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, c
       ? makeNode(
           tree,
           spot,
-          { operation: told, info: { kind: 'file', mode: newMode, uid: 0, gid: groupIn(spot.directory), ...known } },
+          { operation: told, info: { kind: 'file', mode: newMode, ...ownerIn(tree, spot.directory), ...known } },
           turn,
         )
       : written(node, told, turn);

@@ -16,11 +16,12 @@ import { bytesType, formatCrcs, headerNames } from '../../../protocol/headers.ts
 import { decodePack, encodePack, type PackedChunk, readChunksRequest, type StoredChunk, type TouchAnswer, touchRequest } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkToStore } from '../../../storage/chunks/chunk-store.ts';
 import { sameCrcs } from '../../../storage/chunks/chunk-tasks.ts';
-import { answer, answerJson, mount, readBody, readJson } from '../../http/exchange.ts';
+import { answer, answerJson, frameOf, mount, readBody, readJson } from '../../http/exchange.ts';
 import type { WriteRequest } from '../coordinator.ts';
 import { shardIn } from '../layout-view.ts';
 import type { Station } from '../station.ts';
 import { bodyFor, mustBeBody } from '../stored-body.ts';
+import { UnnamedChunks } from '../unnamed-chunks.ts';
 
 export interface ChunkApiDeps {
   /** Throws `starting` until the store is open. */
@@ -36,7 +37,10 @@ export interface RelayedBody extends PackedChunk {
   readonly blockCrcs?: Uint32Array;
 }
 
-export function mountChunkApi(app: Hono, deps: ChunkApiDeps): void {
+type WriteDeps = ChunkApiDeps & { readonly unnamed: UnnamedChunks };
+
+export function mountChunkApi(app: Hono, given: ChunkApiDeps): void {
+  const deps = { ...given, unnamed: new UnnamedChunks() };
   mount(app, 'touch', (c, signal) => touchChunks(c, deps, signal));
   mount(app, 'pack', (c, signal) => storePack(c, deps, signal));
   mount(app, 'readChunks', (c, signal) => readChunks(c, deps, signal));
@@ -45,24 +49,48 @@ export function mountChunkApi(app: Hono, deps: ChunkApiDeps): void {
   mount(app, 'headChunk', (c) => headChunk(c, deps));
 }
 
-async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
+async function putChunk(c: Context, deps: WriteDeps, signal: AbortSignal): Promise<Response> {
+  mustMayWrite(c);
   const name = parseName(c);
   const to = { request: parseWriteRequest(c, name.classCode), shard: parseShard(c, name.classCode) };
   const bytes = await readBody(c, limits.chunkBytesMax, signal);
   if (bytes.length === 0) throw new OffshoreError('bad-request', { field: 'body', problem: 'a chunk has at least one byte' });
-  const [stored] = await write([{ chunk: name.chunk, bytes }], to, c, deps, signal);
+  const [stored] = await writeFor([{ chunk: name.chunk, bytes }], to, c, deps, signal);
   return answerJson(c, stored, 201);
 }
 
-async function storePack(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
+async function storePack(c: Context, deps: WriteDeps, signal: AbortSignal): Promise<Response> {
+  mustMayWrite(c);
   const to = { request: parseWriteRequest(c, parseClass(c.req.query('class'))), shard: undefined };
   const packed = parsePack(await readBody(c, limits.packBytesMax + limits.packChunksMax * 48, signal));
-  return answerJson(c, { stored: await write(packed, to, c, deps, signal) });
+  return answerJson(c, { stored: await writeFor(packed, to, c, deps, signal) });
 }
 
 interface WriteTo {
   readonly request: WriteRequest;
   readonly shard: number | undefined;
+}
+
+/** Only seeders relay: a seal proves that a shard is whole, not that it is of this chunk. */
+function mustMayWrite(c: Context): void {
+  const { caller: { chunks }, gate } = frameOf(c);
+  if (!gate.isClosed() || chunks === undefined) return;
+  if (chunks === 'read') throw new OffshoreError('permission-denied', { hint: 'This key may not write.' });
+  if (relayOf(c) === 'none') throw new OffshoreError('permission-denied', { hint: 'Only seeders relay chunks.' });
+}
+
+/** Counts what a user other than root sends. */
+async function writeFor(packed: readonly PackedChunk[], to: WriteTo, c: Context, deps: WriteDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
+  const { user, parties } = frameOf(c).caller;
+  if (user === undefined || parties.includes('root')) return write(packed, to, c, deps, signal);
+  const sent = packed.map(({ chunk, bytes }) => ({ classCode: to.request.classCode, chunk, bytes: bytes.length }));
+  await deps.unnamed.mustHaveRoom(user, sent, deps.station().store);
+  try {
+    return await write(packed, to, c, deps, signal);
+  } finally {
+    // A write that failed, or was given up, may have left its chunks here.
+    deps.unnamed.note(user, sent);
+  }
 }
 
 /** A client sends whole chunks, to be compared with their names, cut and relayed. */
@@ -178,6 +206,7 @@ async function headChunk(c: Context, deps: ChunkApiDeps): Promise<Response> {
 }
 
 async function touchChunks(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
+  mustMayWrite(c);
   const request = await readJson(c, touchRequest, limits.jsonBodyBytesMax, signal);
   const code = parseClass(request.storageClass);
   const known = parseIndex(c, headerNames.layout);

@@ -13,16 +13,19 @@ import { errorFields, type Logger } from '../../../observe/log.ts';
 import type { Metrics } from '../../../observe/metrics.ts';
 import { BufferPool, type BufferPoolOptions } from '../../../platform/relays/buffer-pool.ts';
 import { parseNodeUrl } from '../../../platform/http-send.ts';
-import { RelayReceiver } from '../../../platform/relays/relay-receiver.ts';
+import { RelayReceiver, type RelayReceiverOptions } from '../../../platform/relays/relay-receiver.ts';
 import { toProblemAnswer } from '../../../protocol/problem.ts';
 import type { RelayAnswer, RelayHead } from '../../../protocol/relay-frame.ts';
 import { storeRelayed } from '../api/chunks.ts';
 import type { Station } from '../station.ts';
+import type { Dialer } from '../../access/dialer.ts';
 
 export interface RelayIntakeDeps {
   /** Throws `starting` until the store is open. */
   readonly station: () => Pick<Station, 'isOpen' | 'pace' | 'store' | 'coordinator' | 'layout'>;
   readonly hasher: ChunkHasher;
+  /** Of a seeder that has a key. */
+  readonly dialer?: Pick<Dialer, 'isPlainTo' | 'ticketTo'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: Metrics;
@@ -55,16 +58,25 @@ export class RelayIntake {
     if (token === undefined || layout === undefined || this.#stopping.signal.aborted) return;
     const from = seederById(layout, Number(id) as SeederId);
     const node = from === undefined ? undefined : parseNodeUrl(from.url);
-    if (from === undefined || node === undefined || this.#receivers.size >= limits.relayConnectionsMax) return;
+    if (from === undefined || node === undefined) return;
+    const { dialer } = this.#deps;
+    if (dialer === undefined) return this.#dial(from.name, { node, token });
+    if (!dialer.isPlainTo(from.url)) return;
+    // Without a ticket the coordinator goes on relaying by HTTP.
+    dialer.ticketTo(from.url, this.#stopping.signal).then((ticket) => this.#dial(from.name, { node, token, ticket }), () => undefined);
+  }
+
+  #dial(seeder: string, to: RelayReceiverOptions): void {
+    if (this.#receivers.size >= limits.relayConnectionsMax || this.#stopping.signal.aborted) return;
     const receiver: RelayReceiver = new RelayReceiver(
-      { node, token },
+      to,
       {
         clock: this.#deps.clock,
         buffers: this.#buffers,
         store: (head, body) => this.#store(head, body),
         onClose: (reason) => {
           this.#receivers.delete(receiver);
-          if (reason !== undefined) this.#deps.log.warn('relay.broken', { seeder: from.name, reason });
+          if (reason !== undefined) this.#deps.log.warn('relay.broken', { seeder, reason });
         },
       },
     );

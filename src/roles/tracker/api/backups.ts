@@ -7,12 +7,15 @@ import { limits } from '../../../base/limits.ts';
 import { backupEndRequest, backupPageQuery } from '../../../protocol/backup-api.ts';
 import { bytesType, headerNames } from '../../../protocol/headers.ts';
 import { empty } from '../../../protocol/schema/values.ts';
-import { answer, answerJson, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { answer, answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import type { Backups } from '../backups.ts';
+import type { Asker } from '../../../model/access.ts';
 
-export function mountBackupApi(app: Hono, backups: Backups): void {
+export function mountBackupApi(app: Hono, backups: Backups, noteDeed: (by: Asker, signal: AbortSignal) => Promise<void>): void {
   mount(app, 'beginBackup', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
+    const { by } = frameOf(c).caller;
+    if (by !== undefined) await noteDeed(by, signal);
     return answerJson(c, await backups.begin(signal));
   });
   mount(app, 'endBackup', async (c, signal) => {

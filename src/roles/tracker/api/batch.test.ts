@@ -22,6 +22,12 @@ import { mountBatchApi } from './batch.ts';
 
 const leader = 'http://t1';
 
+function notAsked(): never {
+  throw new Error('only requests with a key ask who leads');
+}
+
+const unasked = { leadership: notAsked, status: notAsked, isLeader: notAsked };
+
 /** The routes over a state machine; what they propose is applied at once. */
 async function routesOver(world: StateWorld) {
   const proposer: Pick<Proposer, 'one' | 'propose'> = {
@@ -34,7 +40,7 @@ async function routesOver(world: StateWorld) {
   };
   const app = createApi({ log: silentLog, clock: new ManualClock(), metrics: noMetrics, cluster: () => 'c1' as ClusterId, onBug: (error) => { throw error; } });
   const recalls = { change: (...batch: Parameters<Proposer['one']>) => proposer.one(...batch) };
-  mountBatchApi(app, { proposer, recalls, raft: { machine: () => world.machine, useMachine: async (use) => use(world.machine) } });
+  mountBatchApi(app, { proposer, recalls, raft: { ...unasked, machine: () => world.machine, useMachine: async (use) => use(world.machine) } });
   const network = new InProcessNetwork();
   network.connect(leader, app);
   const post = async (route: RouteName, body: unknown): Promise<Answer> => mustSucceed(

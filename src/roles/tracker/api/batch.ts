@@ -11,34 +11,38 @@ import type { WireOperation, WireSingleOperation } from '../../../protocol/opera
 import { empty } from '../../../protocol/schema/values.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand, CommandResult } from '../../../storage/meta/core/command.ts';
-import { answerJson, inRaft, mount, readJson } from '../../http/exchange.ts';
+import { answerJson, frameOf, inRaft, knockOf, mount, readJson } from '../../http/exchange.ts';
 import { drawSecret } from '../../../platform/node-crypto.ts';
 import { recallBounded, refuseBounded } from '../bounded-leases.ts';
 import type { Proposer } from '../proposer.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
-
-/** Until accounts exist everybody is this user. */
-export const anyone = 'anyone';
+import { anyone, sessionOwner } from '../../../storage/meta/core/access/batch-user.ts';
+import { sessionTable } from '../../../storage/meta/core/records-cluster.ts';
+import type { Caller } from '../../http/gate.ts';
+import { seenBy } from '../access/desk.ts';
+import { mustLead } from '../must-lead.ts';
 
 export interface BatchApiDeps {
-  readonly raft: Pick<TrackerRaft, 'machine' | 'useMachine'>;
+  readonly raft: Pick<TrackerRaft, 'machine' | 'useMachine' | 'leadership' | 'status' | 'isLeader'>;
   readonly proposer: Pick<Proposer, 'one' | 'propose'>;
   readonly recalls: Pick<TreeRecalls, 'change'>;
   /** 64 hex digits that nobody can guess; those of the operating system if absent. */
   readonly drawSecret?: () => string;
+  /** Told of each client that changes files without a key. */
+  readonly onKeyless?: (address: string) => void;
 }
 
 export function mountBatchApi(app: Hono, deps: BatchApiDeps): void {
   mount(app, 'sessions', (c, signal) => registerSession(c, deps, signal));
-  mount(app, 'closeSession', (c, signal) => closeSession(c, deps.proposer, signal));
+  mount(app, 'closeSession', (c, signal) => closeSession(c, deps, signal));
   mount(app, 'batch', (c, signal) => runBatch(c, deps, signal));
 }
 
 async function registerSession(c: Context, deps: BatchApiDeps, signal: AbortSignal): Promise<Response> {
   await readJson(c, empty, limits.jsonBodyBytesMax, signal);
-  const result = await register(deps, signal);
+  const result = await register(sessionOwner(frameOf(c).caller.by), deps, signal);
   assert(result.kind === 'session', 'register-session answers with a session');
   return answerJson(c, { session: result.session, begin: firstSequence((deps.drawSecret ?? drawSecret)()) } satisfies SessionAnswer);
 }
@@ -51,10 +55,9 @@ function firstSequence(secret: string): number {
   return 2 ** 51 + Number.parseInt(secret.slice(0, 13), 16) % 2 ** 51;
 }
 
-const registration = { kind: 'register-session', user: anyone } as const;
-
 /** When there are too many sessions, the longest unused ones make room in the same entry; `apply` looks again at each. */
-async function register(deps: BatchApiDeps, signal: AbortSignal): Promise<CommandResult> {
+async function register(user: string, deps: BatchApiDeps, signal: AbortSignal): Promise<CommandResult> {
+  const registration = { kind: 'register-session', user } as const;
   try {
     return (await deps.proposer.one(registration, signal)).results;
   } catch (error) {
@@ -68,16 +71,31 @@ async function register(deps: BatchApiDeps, signal: AbortSignal): Promise<Comman
   }
 }
 
-async function closeSession(c: Context, proposer: BatchApiDeps['proposer'], signal: AbortSignal): Promise<Response> {
+async function closeSession(c: Context, { raft, proposer }: BatchApiDeps, signal: AbortSignal): Promise<Response> {
   const request = await readJson(c, closeSessionRequest, limits.jsonBodyBytesMax, signal);
+  // Numbers of sessions can be guessed, also before they are given out.
+  const owner = await readLocal(raft, (queries) => queries.pinned(async (view) => view.get(sessionTable, request.session)?.user));
+  const { by } = frameOf(c).caller;
+  if (owner === undefined && by !== undefined) {
+    mustLead(raft);
+    return answerJson(c, {});
+  }
+  if (owner !== undefined && owner !== sessionOwner(by)) throw new OffshoreError('permission-denied', { reason: 'the session belongs to another key' });
   await proposer.one({ kind: 'close-session', session: request.session }, signal, 'frees');
   return answerJson(c, {});
 }
 
 async function runBatch(c: Context, deps: BatchApiDeps, signal: AbortSignal): Promise<Response> {
   const request = await readJson(c, batchRequest, limits.jsonBodyBytesMax, signal);
-  const command = toCommand(request, holderOf(c));
+  const { caller } = frameOf(c);
+  if (caller.by === undefined) deps.onKeyless?.(knockOf(c).connection.address);
+  const command = toCommand(request, holderOf(c), caller);
   checkBatch(command);
+  for (const operation of caller.by === undefined ? [] : command.operations) {
+    if (operation.kind !== 'copy-node' || operation.source.until === undefined) continue;
+    mustLead(deps.raft);
+    await readLocal(deps.raft, (queries) => seenBy(c, queries).mustHaveBeenOpen(operation.source));
+  }
   const { index, results } = await inRaft(c, () => deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary'));
   assert(results.kind === 'batch', 'a batch answers with outcomes');
   const outcomes = await refuseBounded(command, results.outcomes, deps, signal);
@@ -85,9 +103,9 @@ async function runBatch(c: Context, deps: BatchApiDeps, signal: AbortSignal): Pr
   return answerJson(c, { index, outcomes } satisfies BatchAnswer);
 }
 
-function toCommand(request: BatchRequest, holder: string | undefined): BatchCommand {
+function toCommand(request: BatchRequest, holder: string | undefined, { by, user = anyone }: Caller): BatchCommand {
   const { session } = request;
-  return { kind: 'batch', operation: request.operationId, user: anyone, operations: request.operations.map(toOperation), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
+  return { kind: 'batch', operation: request.operationId, user, operations: request.operations.map(toOperation), ...(by === undefined ? {} : { by }), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
 }
 
 function toOperation(operation: WireOperation): Operation {

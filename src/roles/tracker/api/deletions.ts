@@ -27,7 +27,7 @@ export function mountDeletionApi(app: Hono, deps: DeletionApiDeps): void {
   mount(app, 'strays', async (c, signal) => {
     const request = await readJson(c, straysRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
-    await mustBeKnown(deps.raft, request.seeder, request.incarnation);
+    await mustBeKnown(c, deps.raft, request.seeder, request.incarnation);
     await reporting.run(signal, () => condemnStrays(request, deps, signal));
     return answerJson(c, {});
   });

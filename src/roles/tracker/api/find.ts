@@ -9,6 +9,7 @@ import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { searchTree } from '../tree-search.ts';
 import { holderOf } from './holder.ts';
+import { seenBy } from '../access/desk.ts';
 
 export interface FindApiDeps {
   readonly raft: TrackerRaft;
@@ -19,8 +20,10 @@ export interface FindApiDeps {
 export function mountFindApi(app: Hono, { raft, recalls, clock }: FindApiDeps): void {
   mount(app, 'find', async (c: Context, signal): Promise<Response> => {
     const { at, ...search } = readQuery(c, findQuery);
-    const query = (queries: MetaQueries): ReturnType<typeof searchTree> =>
-      searchTree(search, { stat: (path, follow) => queries.stat(path, follow, at), list: (path, page) => queries.list(path, page, at) }, clock);
+    const query = (queries: MetaQueries): ReturnType<typeof searchTree> => {
+      const seen = seenBy(c, queries);
+      return searchTree(search, { stat: (path, follow) => seen.stat(path, follow, at), list: (path, page) => seen.list(path, page, at) }, clock);
+    };
     const looks = [{ path: search.path, follow: 'never', extent: 'tree' } as const];
     const { index, value } = at === undefined ? await recalls.read({ holder: holderOf(c), reach: { looks } }, signal, query) : await readState(raft, signal, query);
     return answerJson(c, { index, ...value } satisfies FindAnswer);

@@ -9,10 +9,11 @@ import { limits } from '../../../base/limits.ts';
 import { isOver, type Job, type JobSpec } from '../../../model/job.ts';
 import type { SeederInfo } from '../../../model/layout.ts';
 import { type JobAnswer, type JobsAnswer, type JobStatus, startJobRequest, steerJobRequest } from '../../../protocol/job-api.ts';
-import { answerJson, mount, readJson } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import type { Proposer } from '../proposer.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
-import { anyone } from './batch.ts';
+import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
+import { noteDeed } from '../access/desk.ts';
 
 export interface JobApiDeps {
   readonly raft: TrackerRaft;
@@ -34,7 +35,8 @@ export function mountJobApi(app: Hono, deps: JobApiDeps): void {
 async function start(c: Context, spec: JobSpec, deps: JobApiDeps, signal: AbortSignal): Promise<Response> {
   const same = (await readJobs(deps, signal)).jobs.find((job) => !isOver(job.state) && isSame(job.spec, spec));
   if (same !== undefined) return answerJson(c, { job: same } satisfies JobAnswer);
-  const { results } = await deps.proposer.one({ kind: 'start-job', user: anyone, spec }, signal, 'frees');
+  await noteDeed(c, deps, `job: ${describe({ spec }, [])}`, signal);
+  const { results } = await deps.proposer.one({ kind: 'start-job', user: frameOf(c).caller.user ?? anyone, spec }, signal, 'frees');
   assert(results.kind === 'job', 'start-job answers with a job');
   return answerJob(c, results.job, deps, signal);
 }
@@ -44,6 +46,7 @@ async function steer(c: Context, deps: JobApiDeps, signal: AbortSignal): Promise
   const job = (await readJobs(deps, signal)).jobs.find((each) => each.id === id);
   if (job === undefined) throw new OffshoreError('not-found', { job: id }, { message: `There is no job ${id}` });
   if (isOver(job.state) && to === 'running') throw new OffshoreError('precondition-failed', { job: id, hint: 'Start it anew.' }, { message: `Job ${id} is ${job.state}` });
+  await noteDeed(c, deps, `job ${id}: ${to}`, signal);
   await deps.proposer.one({ kind: 'steer-job', job: id, to }, signal, 'frees');
   return answerJob(c, id, deps, signal);
 }
@@ -67,7 +70,7 @@ function isSame(left: JobSpec, right: JobSpec): boolean {
   }
 }
 
-function describe({ spec }: Job, seeders: readonly SeederInfo[]): string {
+function describe({ spec }: Pick<Job, 'spec'>, seeders: readonly SeederInfo[]): string {
   switch (spec.kind) {
     case 'drain': return `drain ${seeders.find((seeder) => seeder.id === spec.seeder)?.name ?? `#${spec.seeder}`}`;
     case 'convert': return `convert ${spec.path} to ${spec.storageClass}`;

@@ -17,6 +17,9 @@ import type { BundledBytes } from '../bundled-bytes.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
+import { mapLimit } from '../../../async/for-each-limit.ts';
+import type { SeenManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
+import { seenBy } from '../access/desk.ts';
 
 export interface NamespaceApiDeps {
   readonly raft: TrackerRaft;
@@ -37,16 +40,17 @@ export function mountNamespaceApi(app: Hono, deps: NamespaceApiDeps): void {
 }
 
 /** Of the present, or of the past, which no lease is about. */
-function readAt<T>(c: Context, { raft, recalls }: NamespaceApiDeps, look: Look & { readonly then: LogIndex | undefined }, signal: AbortSignal, query: (queries: MetaQueries) => Promise<T>): Promise<{ readonly index: LogIndex; readonly value: T }> {
+function readAt<T>(c: Context, { raft, recalls }: NamespaceApiDeps, look: Look & { readonly then: LogIndex | undefined }, signal: AbortSignal, ask: (seen: UserQueries, all: MetaQueries) => Promise<T>): Promise<{ readonly index: LogIndex; readonly value: T }> {
+  const query = (queries: MetaQueries): Promise<T> => ask(seenBy(c, queries), queries);
   if (look.then !== undefined) return readState(raft, signal, query);
   return recalls.read({ holder: holderOf(c), reach: { looks: [look] } }, signal, query);
 }
 
 async function node(c: Context, deps: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
   const { path, follow, at: then } = readQuery(c, nodeQuery);
-  const { index, value } = await readAt(c, deps, { path, follow, extent: 'itself', then }, signal, async (queries) => {
+  const { index, value } = await readAt(c, deps, { path, follow, extent: 'itself', then }, signal, async (queries, all) => {
     const found = await queries.stat(path, follow, then);
-    return found.kind === 'directory' && then === undefined ? { node: found, newFileClass: await queries.policy(path) } : { node: found };
+    return found.kind === 'directory' && then === undefined ? { node: found, newFileClass: await all.policy(path) } : { node: found };
   });
   return answerJson(c, { index, ...value } satisfies NodeAnswer);
 }
@@ -66,7 +70,7 @@ async function manifest(c: Context, deps: NamespaceApiDeps, signal: AbortSignal)
   };
   const { index, value } = await readAt(c, deps, { path, follow: followed.follow ?? 'final-symlink', extent: 'itself', then }, signal, (queries) => queries.manifest({ kind: 'path', path, ...followed }, range, then));
   const { node: info, body } = value;
-  const content = body.kind === 'bundled' && wants === undefined
+  const content = body.kind === 'bundled' && (wants === undefined || value.bundles === 'hidden')
     ? { kind: 'inline', base64: toBase64(await deps.bundled.read(value, body, signal)) } as const
     : toWire(value, range.fromPage);
   return answerJson(c, { index, node: info, content } satisfies ManifestAnswer);
@@ -81,36 +85,53 @@ function toWire({ node: info, body }: FileManifest, firstPage: number): Manifest
 }
 
 /** Ends when the answer is long enough: whoever looks through a tree asks again for the rest. */
-async function manifests(c: Context, { recalls }: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
+async function manifests(c: Context, { recalls, bundled }: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
   const { inos, inline } = readQuery(c, manifestsQuery);
   const nodes = inos.map((ino) => ino as Ino);
   const { index, value } = await recalls.read({ holder: holderOf(c), reach: { inos: nodes } }, signal, async (queries) => {
-    const files: ManifestsAnswer['files'][number][] = [];
+    const seen = seenBy(c, queries);
+    const found: SeenManifest[] = [];
     let done = 0;
-    for (let entries = 0; done < nodes.length && entries < limits.manifestsEntriesMax; done += 1) {
-      const file = await maybeManifest(queries, nodes[done] as Ino);
-      if (file === undefined || (file.inline !== undefined && inline === undefined)) continue;
-      files.push(file);
-      entries += Math.max(1, file.entries.length);
+    for (let entries = 0, bytes = 0; done < nodes.length && entries < limits.manifestsEntriesMax && bytes < limits.packBytesMax; done += 1) {
+      const file = await maybeManifest(seen, nodes[done] as Ino);
+      if (file === undefined || (hasBytesInline(file) && inline === undefined)) continue;
+      found.push(file);
+      entries += Math.max(1, file.body.kind === 'chunked' ? file.body.pages[0]?.length ?? 0 : 0);
+      bytes += hasBytesInline(file) ? file.node.bytes : 0;
     }
-    return { files, done };
+    return { found, done };
   });
-  return answerJson(c, { index, ...value } satisfies ManifestsAnswer);
+  const files = await mapLimit(value.found, limits.pingsInFlight, async (file, inner): Promise<readonly ListedManifest[]> => {
+    if (file.body.kind !== 'bundled' || file.bundles === 'named') return [toListed(file)];
+    // The client asks for such a file by itself, and hears then what is wrong.
+    const bytes = await bundled.read(file, file.body, inner).catch((error: unknown) => (isOffshoreError(error) ? undefined : Promise.reject(error)));
+    return bytes === undefined ? [] : [toListed({ ...file, body: { kind: 'inline', bytes } })];
+  }, signal);
+  return answerJson(c, { index, files: files.flat(), done: value.done } satisfies ManifestsAnswer);
 }
 
-async function maybeManifest(queries: MetaQueries, ino: Ino): Promise<ManifestsAnswer['files'][number] | undefined> {
+type ListedManifest = ManifestsAnswer['files'][number];
+
+function hasBytesInline({ body, bundles }: SeenManifest): boolean {
+  return body.kind === 'inline' || (body.kind === 'bundled' && bundles === 'hidden');
+}
+
+function toListed({ node: { ino, version, storageClass = '', contentId }, body }: FileManifest): ListedManifest {
+  if (body.kind === 'inline') return { ino, version, storageClass, pageCount: 0, entries: [], inline: toBase64(body.bytes) };
+  if (body.kind === 'bundled') {
+    const { bundle, offset, chunkBytes } = body;
+    const place = { offset, chunkBytes, contentId: mustExist(contentId, 'a file has a content id') };
+    return { ino, version, storageClass, pageCount: 1, entries: [{ kind: 'chunk', ...bundle }], bundled: place };
+  }
+  return { ino, version, storageClass, pageCount: body.pageCount, entries: body.pages[0] ?? [] };
+}
+
+async function maybeManifest(queries: UserQueries, ino: Ino): Promise<SeenManifest | undefined> {
   try {
-    const { node: { version, storageClass = '', contentId }, body } = await queries.manifest({ kind: 'ino', ino }, { fromPage: 0, pages: 1 });
-    if (body.kind === 'inline') return { ino, version, storageClass, pageCount: 0, entries: [], inline: toBase64(body.bytes) };
-    if (body.kind === 'bundled') {
-      const { bundle, offset, chunkBytes } = body;
-      const place = { offset, chunkBytes, contentId: mustExist(contentId, 'a file has a content id') };
-      return { ino, version, storageClass, pageCount: 1, entries: [{ kind: 'chunk', ...bundle }], bundled: place };
-    }
-    return { ino, version, storageClass, pageCount: body.pageCount, entries: body.pages[0] ?? [] };
+    return await queries.manifest({ kind: 'ino', ino }, { fromPage: 0, pages: 1 });
   } catch (error) {
-    // It went, or another kind of node took its name, since the directory was read.
-    if (isOffshoreError(error, 'not-found') || isOffshoreError(error, 'is-a-directory') || isOffshoreError(error, 'not-a-file')) return undefined;
+    // It went, or another kind of node took its name, since the directory was read; or the user may not read it.
+    if ((['not-found', 'is-a-directory', 'not-a-file', 'permission-denied'] as const).some((code) => isOffshoreError(error, code))) return undefined;
     throw error;
   }
 }
@@ -120,25 +141,25 @@ async function contents(c: Context, { recalls }: NamespaceApiDeps, signal: Abort
   if (prefix.length < limits.contentPrefixDigitsMin) {
     throw new OffshoreError('bad-request', { field: 'prefix', problem: `has at least ${limits.contentPrefixDigitsMin} hex digits` });
   }
-  const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => queries.findContent(prefix, limits.contentMatchesMax));
+  const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => seenBy(c, queries).findContent(prefix, limits.contentMatchesMax));
   return answerJson(c, { index, matches: value } satisfies ContentsAnswer);
 }
 
 async function quotas(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
-  const { index, value } = await readState(raft, signal, (queries) => queries.quotas(path));
+  const { index, value } = await readState(raft, signal, (queries) => seenBy(c, queries).quotas(path));
   return answerJson(c, { index, quotas: value } satisfies QuotasAnswer);
 }
 
 async function retentions(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
-  const { index, value } = await readState(raft, signal, (queries) => queries.retentions(path));
+  const { index, value } = await readState(raft, signal, (queries) => seenBy(c, queries).retentions(path));
   return answerJson(c, { index, retentions: value } satisfies RetentionsAnswer);
 }
 
 async function locks(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
   const { path } = readQuery(c, maybePathQuery);
-  const { index, value } = await readState(raft, signal, (queries) => queries.locks(path));
+  const { index, value } = await readState(raft, signal, (queries) => seenBy(c, queries).locks(path));
   return answerJson(c, { index, locks: value } satisfies LocksAnswer);
 }
 

@@ -5,12 +5,14 @@ import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Layout, type SeederInfo, zoneOf } from '../../../model/layout.ts';
 import { seederChangeRequest, type SeederRow, type SeedersAnswer } from '../../../protocol/seeder-admin-api.ts';
-import { answerJson, mount, readJson } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
 import { placesOf } from '../core/seeder-plan.ts';
 import { mustLead } from '../must-lead.ts';
 import type { Roster } from '../roster.ts';
 import { SeederChanges, type SeederChangesDeps } from '../seeder-changes.ts';
 import { readState } from '../tracker-raft.ts';
+import { mustBe } from '../../http/gate.ts';
+import { noteDeed } from '../access/desk.ts';
 
 export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { readonly clock: Clock }): void {
   const changes = new SeederChanges(deps);
@@ -22,7 +24,14 @@ export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { reado
   });
   mount(app, 'changeSeeder', async (c, signal) => {
     const request = await readJson(c, seederChangeRequest, limits.jsonBodyBytesMax, signal);
-    return answerJson(c, await changes.run(request, signal));
+    const { caller, gate } = frameOf(c);
+    const { kind, seeder, ...how } = request.change;
+    if (kind === 'remove') mustBe('root', caller, gate);
+    if (request.mode === 'run' && caller.by !== undefined) {
+      const { value: known } = await readState(deps.raft, signal, (queries) => queries.seeder(seeder));
+      await noteDeed(c, deps, ['seeder', kind, known?.name ?? `#${seeder}`, ...Object.values(how)].join(' '), signal);
+    }
+    return answerJson(c, await changes.run(request, signal, caller.user));
   });
 }
 

@@ -15,6 +15,7 @@ import type { Roster } from '../roster.ts';
 import { refuseEmptied, refuseSecond } from '../seeder-refusals.ts';
 import type { StrayWatch } from '../stray-watch.ts';
 import { readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
+import { mustSpeakFor } from '../access/desk.ts';
 
 export interface SeederApiDeps {
   readonly raft: TrackerRaft;
@@ -33,6 +34,7 @@ export function mountSeederApi(app: Hono, deps: SeederApiDeps): void {
 
 async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): Promise<Response> {
   const request = await readJson(c, registerRequest, limits.jsonBodyBytesMax, signal);
+  mustSpeakFor(c, request);
   deps.roster.enter(mustLead(deps.raft));
   const known = await readLocal(deps.raft, (queries) => queries.seeders());
   const namesake = known.find((seeder) => seeder.name === request.name && seeder.state !== 'removed');
@@ -50,7 +52,7 @@ async function register(c: Context, deps: SeederApiDeps, signal: AbortSignal): P
 async function heartbeat(c: Context, deps: SeederApiDeps, signal: AbortSignal): Promise<Response> {
   const beat = await readJson(c, heartbeatRequest, limits.jsonBodyBytesMax, signal);
   const leadership = mustLead(deps.raft);
-  const known = await mustBeKnown(deps.raft, beat.seeder, beat.incarnation);
+  const known = await mustBeKnown(c, deps.raft, beat.seeder, beat.incarnation);
   const resend = deps.roster.hear(leadership, beat);
   if (known.state === 'up' && isNewCapacity(known, beat.totalBytes)) await deps.proposer.one({ kind: 'register-seeder', ...known, capacityBytes: beat.totalBytes }, signal, 'frees');
   const doubts = deps.roster.takeDoubts(beat.seeder);
@@ -85,7 +87,7 @@ function isNewCapacity({ capacityBytes }: SeederInfo, bytes: number): boolean {
 async function signOut(c: Context, deps: SeederApiDeps, signal: AbortSignal): Promise<Response> {
   const request = await readJson(c, signOutRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
-  const seeder = await mustBeKnown(deps.raft, request.seeder, request.incarnation);
+  const seeder = await mustBeKnown(c, deps.raft, request.seeder, request.incarnation);
   // First, so that no duty takes the last heartbeat for a return.
   deps.roster.signOff(seeder.id);
   if (seeder.state === 'up') await deps.proposer.one({ kind: 'seeder-state', seeder: seeder.id, state: 'maintenance' }, signal, 'frees');
@@ -93,10 +95,11 @@ async function signOut(c: Context, deps: SeederApiDeps, signal: AbortSignal): Pr
 }
 
 /** The seeder as the state has it, if it is the one that has the id now. */
-export async function mustBeKnown(raft: TrackerRaft, id: SeederId, incarnation: string): Promise<SeederInfo> {
+export async function mustBeKnown(c: Context, raft: TrackerRaft, id: SeederId, incarnation: string): Promise<SeederInfo> {
   const known = await readLocal(raft, (queries) => queries.seeder(id));
   if (known === undefined) throw new OffshoreError('not-found', { seeder: id });
   if (known.incarnation !== incarnation) throw new OffshoreError('wiped-seeder', { name: known.name });
+  mustSpeakFor(c, known);
   if (known.state === 'removed') throw new OffshoreError('member-removed', { name: known.name });
   return known;
 }

@@ -15,6 +15,7 @@ import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { createApi } from '../../http/api.ts';
+import { TrackerGate } from '../access/tracker-gate.ts';
 import { mountShareApi } from './shares.ts';
 
 const share = { kind: 'read', path: '/f' } as const;
@@ -28,7 +29,8 @@ async function desk() {
     secrets.push(String(secrets.length + 1).repeat(64).slice(0, 64));
     return secrets.at(-1) ?? '';
   };
-  mountShareApi(app, { raft: world.raft, proposer: world.proposer, clock: world.clock, drawSecret });
+  const gate = new TrackerGate({ raft: world.raft, list: undefined, clock: world.clock, used: () => undefined });
+  mountShareApi(app, { gate, raft: world.raft, proposer: world.proposer, clock: world.clock, drawSecret });
   network.connect('http://t1', app);
   const texts: string[] = [];
   const post = async (path: string, body: object): Promise<unknown> => {

@@ -1,26 +1,31 @@
-// Routes about links to files: the leader signs them, says what one allows, and takes a new key when all are to end. Its clocks decide, never those of
-// whoever asks (docs/decisions/0088).
+// Routes about links to files. In an open cluster the leader signs a link, and ends all of them by taking a new key. In a closed one a link is a row,
+// which can be listed and ended by itself. The leader's clocks decide, never those of a caller (docs/decisions/0088).
 
 import type { Context, Hono } from 'hono';
 import { mustExist } from '../../../base/assert.ts';
-import type { Clock } from '../../../base/clock.ts';
-import { isOffshoreError } from '../../../base/errors.ts';
-import type { ClusterAge, WallMillis } from '../../../base/ids.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
+import { later, type Moment } from '../../../model/access.ts';
+import { isAlmighty } from '../../../model/permission.ts';
+import type { Share } from '../../../model/share.ts';
+import { type LinksAnswer, linksQuery, removeLinkRequest } from '../../../protocol/access-api.ts';
 import { type MakeShareAnswer, makeShareRequest, type OpenShareAnswer, openShareRequest } from '../../../protocol/share-api.ts';
+import { hashOfSecret } from '../../../security/key-pair.ts';
+import { drawLinkToken, parseLinkToken } from '../../../security/link-token.ts';
+import { linkPage } from '../../../storage/meta/access/lists.ts';
+import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import { noGateway } from '../../../storage/meta/core/settings.ts';
 import type { ShareKey } from '../../../storage/meta/core/shares.ts';
-import { answerJson, mount, readJson } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { change, type DeskDeps, nowOf, readRows } from '../access/desk.ts';
+import type { TrackerGate } from '../access/tracker-gate.ts';
 import { mustLead } from '../must-lead.ts';
-import type { Proposer } from '../proposer.ts';
 import { readSettings } from '../read-settings.ts';
-import { readToken, type ShareTime, toToken } from '../share-token.ts';
-import { readState, type TrackerRaft } from '../tracker-raft.ts';
+import { readToken, toToken } from '../share-token.ts';
+import { readState } from '../tracker-raft.ts';
 
-export interface ShareApiDeps {
-  readonly raft: TrackerRaft;
-  readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
-  readonly clock: Clock;
+export interface ShareApiDeps extends DeskDeps {
+  readonly gate: Pick<TrackerGate, 'isClosed' | 'fact' | 'mustLink'>;
   /** 64 hex digits that nobody can guess. */
   readonly drawSecret: () => string;
 }
@@ -28,11 +33,17 @@ export interface ShareApiDeps {
 export function mountShareApi(app: Hono, deps: ShareApiDeps): void {
   mount(app, 'makeShare', (c, signal) => make(c, deps, signal));
   mount(app, 'openShare', (c, signal) => open(c, deps, signal));
+  mount(app, 'links', (c, signal) => list(c, deps, signal));
+  mount(app, 'removeLink', async (c, signal) => {
+    await change(c, deps, { kind: 'remove-link', ...(await readJson(c, removeLinkRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    return answerJson(c, {});
+  });
   mount(app, 'revokeShares', async (c, signal) => {
     mustLead(deps.raft);
     const key = await readKey(deps, signal);
-    // Without a key there is no link.
+    // Without a key there is no signed link.
     if (key !== undefined) await renewKey(key.number, deps, signal);
+    if (deps.gate.fact() !== undefined) await change(c, deps, { kind: 'end-links' }, signal);
     return answerJson(c, {});
   });
 }
@@ -40,28 +51,56 @@ export function mountShareApi(app: Hono, deps: ShareApiDeps): void {
 async function make(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promise<Response> {
   const { share, lastsMs } = await readJson(c, makeShareRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
-  const key = await mustHaveKey(deps, signal);
-  const now = timeOf(deps);
-  const ends: ShareTime = { age: now.age + lastsMs as ClusterAge, wallMs: now.wallMs + lastsMs as WallMillis };
+  const ends = later(nowOf(deps), lastsMs);
+  const link = deps.gate.isClosed() ? await addRow(c, { share, ends }, deps, signal) : { token: toToken(share, ends, await mustHaveKey(deps, signal)) };
   const { settings: { gateway } } = await readSettings(deps.raft, signal);
-  return answerJson(c, { token: toToken(share, ends, key), endsMs: ends.wallMs, ...(gateway === noGateway ? {} : { gateway }) } satisfies MakeShareAnswer);
+  return answerJson(c, { ...link, endsMs: ends.wallMs, ...(gateway === noGateway ? {} : { gateway }) } satisfies MakeShareAnswer);
+}
+
+async function addRow(c: Context, link: { readonly share: Share; readonly ends: Moment }, deps: ShareApiDeps, signal: AbortSignal): Promise<{ readonly token: string; readonly id: string }> {
+  const token = drawLinkToken();
+  const { id, secret } = mustExist(parseLinkToken(token), 'a token that was drawn can be read');
+  await change(c, deps, { kind: 'add-link', id, hash: hashOfSecret(secret), ...link }, signal);
+  return { token, id };
 }
 
 async function open(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promise<Response> {
   const { token } = await readJson(c, openShareRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
+  const row = parseLinkToken(token);
+  if (row !== undefined) {
+    const share = await readRows(deps, signal, (view) => {
+      const link = deps.gate.mustLink(view, row, nowOf(deps));
+      mustActor(view, { kind: 'link', id: row.id }, nowOf(deps));
+      return link.share;
+    });
+    return answerJson(c, { share } satisfies OpenShareAnswer);
+  }
   const key = await readKey(deps, signal);
-  return answerJson(c, { share: readToken(token, timeOf(deps), key) } satisfies OpenShareAnswer);
+  return answerJson(c, { share: readToken(token, nowOf(deps), deps.gate.isClosed() ? undefined : key) } satisfies OpenShareAnswer);
+}
+
+/** A key with scopes sees only the links that it made. */
+async function list(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promise<Response> {
+  const { after } = readQuery(c, linksQuery);
+  const { actor, by } = frameOf(c).caller;
+  const { links, ...next } = await readRows(deps, signal, (view) => linkPage(view, after, nowOf(deps)));
+  const seen = links.filter(({ state, row }) => state === 'live' && (actor === undefined || isAlmighty(actor) || (row.user === actor.name && (actor.scopes.length === 0 || row.key === by?.id))));
+  const shown = seen.map(({ id, row: { user, share: { kind, path }, madeMs, ends, usedMs } }) => ({ id, user, kind, path, madeMs, endsMs: ends.wallMs, ...(usedMs === undefined ? {} : { usedMs }) }));
+  return answerJson(c, { links: shown, ...next } satisfies LinksAnswer);
 }
 
 async function mustHaveKey(deps: ShareApiDeps, signal: AbortSignal): Promise<ShareKey> {
   const key = await readKey(deps, signal);
   if (key !== undefined) return key;
   await renewKey(0, deps, signal);
-  return mustExist(await readKey(deps, signal), 'there is a key once one was proposed');
+  const drawn = await readKey(deps, signal);
+  // The cluster was closed meanwhile.
+  if (drawn === undefined) throw new OffshoreError('starting');
+  return drawn;
 }
 
-/** Somebody else may have been first: their key is as good. */
+/** Another request may have been first: its key is as good. */
 async function renewKey(replaces: number, deps: ShareApiDeps, signal: AbortSignal): Promise<void> {
   try {
     await deps.proposer.one({ kind: 'renew-share-key', replaces, secret: deps.drawSecret() }, signal);
@@ -72,8 +111,4 @@ async function renewKey(replaces: number, deps: ShareApiDeps, signal: AbortSigna
 
 async function readKey({ raft }: ShareApiDeps, signal: AbortSignal): Promise<ShareKey | undefined> {
   return (await readState(raft, signal, (queries) => queries.shareKey())).value;
-}
-
-function timeOf({ proposer, clock }: ShareApiDeps): ShareTime {
-  return { age: proposer.clusterAge(), wallMs: clock.wallMs() as WallMillis };
 }

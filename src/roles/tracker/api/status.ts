@@ -17,6 +17,7 @@ import { classHealth } from '../inventory-view.ts';
 import type { Roster } from '../roster.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import { seeTrackers, toTrackerStatuses } from '../tracker-view.ts';
+import { accessFact } from '../../../storage/meta/core/access/records.ts';
 
 export interface StatusDeps {
   readonly raft: TrackerRaft;
@@ -63,6 +64,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
   else deps.roster.enter(leadership);
   return readLocal(deps.raft, async (queries) => {
     const totals = await queries.totals();
+    const fact = await queries.pinned(async (view) => view.get(accessFact, 'only'));
     const layout = await deps.layouts.read(queries);
     const classes = await deps.health.read({ term: leadership?.term, layout: layout.version }, () => Promise.all(layout.classes.map((each) => classHealth(queries, deps.roster, each))));
     return {
@@ -73,6 +75,8 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => seederStatus(seeder, deps)),
       classes,
       repair: deps.roster.repairQueue(),
+      access: fact?.access ?? 'open',
+      ...(fact === undefined ? {} : { secret: { number: fact.authority.number, copy: fact.secret === 'saved' ? 'saved' : 'unsaved' } }),
       ...totals.tree,
     };
   });

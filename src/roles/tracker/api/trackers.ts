@@ -13,23 +13,48 @@ import type { Member } from '../../../raft/driver/members.ts';
 import { answerJson, mount, readJson } from '../../http/exchange.ts';
 import { TrackerChanges } from '../tracker-changes.ts';
 import { trackerSelf, type TrackerViewDeps } from '../tracker-view.ts';
+import type { ChangeAnswer, ChangeRequest } from '../../../protocol/membership-api.ts';
+import type { SecretFolder } from '../../access/secret-folder.ts';
+import type { Custodian } from '../access/custodian.ts';
+import { change, noteDeed } from '../access/desk.ts';
+import type { Proposer } from '../proposer.ts';
 
-export function mountTrackerApi(app: Hono, deps: TrackerViewDeps): void {
+export interface TrackerApiDeps extends TrackerViewDeps {
+  readonly proposer: Pick<Proposer, 'one'>;
+  readonly custodian: Pick<Custodian, 'tidy' | 'hasBegun'>;
+  readonly secrets: Pick<SecretFolder, 'newest'> | undefined;
+}
+
+export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   const changes = new TrackerChanges(deps);
-  mount(app, 'trackerSelf', (c) => answerJson(c, trackerSelf(deps.raft)));
+  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft), authority: deps.secrets?.newest?.authority.key }));
   mount(app, 'leader', (c) => {
     const { term, leader } = deps.raft.status();
     return answerJson(c, { term, ...(leader === undefined ? {} : { leader: leader.url }) } satisfies LeaderAnswer);
   });
   mount(app, 'changeTrackers', async (c, signal) => {
     const request = await readJson(c, changeRequest, limits.jsonBodyBytesMax, signal);
-    return answerJson(c, await changes.run(request, signal));
+    return answerJson(c, await (request.mode === 'run' && deps.custodian.hasBegun() ? changeWithKeys(c, { request, changes }, deps, signal) : changes.run(request, signal)));
   });
   mount(app, 'transferLeader', async (c, signal) => {
     const request = await readJson(c, transferRequest, limits.jsonBodyBytesMax, signal);
+    await noteDeed(c, deps, 'tracker transfer', signal);
     return answerJson(c, await changes.transfer(request, signal));
   });
   mount(app, 'compactLogs', (c, signal) => compact(c, deps, signal));
+}
+
+/** The key of a tracker that goes ends once it is no member any more: until then the group may need its vote. */
+async function changeWithKeys(c: Context, { request, changes }: { readonly request: ChangeRequest; readonly changes: TrackerChanges }, deps: TrackerApiDeps, signal: AbortSignal): Promise<ChangeAnswer> {
+  const wanted = request.change;
+  const goes = deps.raft.status().members.find(({ id }) => id === (wanted.kind === 'remove' ? wanted.id : wanted.kind === 'replace' ? wanted.old : undefined));
+  const name = wanted.kind === 'remove' ? goes?.name : wanted.name;
+  if (name !== undefined) await noteDeed(c, deps, `tracker ${wanted.kind} ${name}${request.disk === undefined ? '' : ' --erased'}`, signal);
+  if (goes !== undefined) await change(c, deps, { kind: 'mark-tracker', incarnation: goes.incarnation, state: request.disk ?? 'seated' }, signal);
+  const answer = await changes.run(request, signal);
+  // The leader's duty goes on where this fails.
+  await deps.custodian.tidy(signal).catch((error: unknown) => (isOffshoreError(error) ? undefined : Promise.reject(error)));
+  return answer;
 }
 
 async function compact(c: Context, deps: TrackerViewDeps, signal: AbortSignal): Promise<Response> {

@@ -14,6 +14,7 @@ import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { isAppliedBefore } from '../applied-before.ts';
 import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 import { holderOf } from './holder.ts';
+import { seenBy } from '../access/desk.ts';
 
 export interface WatchApiDeps {
   readonly raft: TrackerRaft;
@@ -31,7 +32,7 @@ export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
     if (watchers >= limits.watchersMax) throw new OffshoreError('overloaded', { watchers });
     watchers += 1;
     try {
-      return await answerJson(c, await news(asked, deps, signal));
+      return await answerJson(c, await news(c, asked, deps, signal));
     } finally {
       watchers -= 1;
     }
@@ -39,9 +40,9 @@ export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
 }
 
 /** Without `after` the present index, at once: where a watch begins. */
-async function news({ path, scope, after, leftOut }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
+async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, clock }: WatchApiDeps, signal: AbortSignal): Promise<WatchAnswer> {
   if (after === undefined) return { index: (await readState(raft, signal, (queries) => queries.index())).index, changes: [] };
-  const look = (from: LogIndex): Promise<ChangesPage> => readLocal(raft, (queries) => queries.watched({ after: from, path, scope }));
+  const look = (from: LogIndex): Promise<ChangesPage> => readLocal(raft, (queries) => seenBy(c, queries).watched({ after: from, path, scope }));
   let from = after;
   let lookedMs = clock.monotonicMs();
   const endMs = lookedMs + limits.watchMs;

@@ -17,7 +17,7 @@ export class Status extends ShellCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'Show the leader, all nodes, and how safe the data is',
-    details: `The first line names the worst problem.
+    details: `The first line names the worst problem; before it stands OPEN where the cluster asks for no keys.
 Exit 0: all is well. 1: a node is not up, or data has fewer copies than its storage class wants. 5: no leader. 9: data is lost.`,
     examples: [
       ['repeat it every two seconds', 'status --watch'],
@@ -44,13 +44,16 @@ Exit 0: all is well. 1: a node is not up, or data has fewer copies than its stor
 
   async #show(status: ClusterStatus): Promise<void> {
     if (this.quiet) return;
+    const isSecretUnsaved = status.secret?.copy === 'unsaved' && status.leader !== undefined && (await (await this.remote()).access.me(this.signal).catch(() => undefined))?.uid === 0;
     if (this.watch && this.run.stdout.isTerminal) await this.print('\x1b[H\x1b[2J');
     const { alarm, word, text } = headlineOf(status);
     const width = this.run.stdout.isTerminal ? this.run.stdout.columns : Number.POSITIVE_INFINITY;
     const tell = async (line: string): Promise<void> => { for (const part of wrapWords(line, { width })) await this.line(part); };
+    if (status.access === 'open') await tell('OPEN: every machine that reaches these addresses may do anything (offshore secure)');
     const [headline = '', ...more] = wrapWords(`${word}: ${text}`, { width });
     await this.line(`${this.paint(word, alarm === 'none' ? 'green' : alarm === 'look' ? 'yellow' : 'red')}${headline.slice(word.length)}`);
     for (const line of more) await this.line(line);
+    if (isSecretUnsaved) await tell('SECRET NOT SAVED: a backup cannot be restored without it (offshore secret --help)');
     const repair = repairLine(status.repair);
     if (repair !== undefined) await tell(repair);
     await this.line(`cluster ${status.cluster.slice(0, 12)}  leader ${status.leader ?? this.paint('none', 'red')}  index ${status.index}`);

@@ -28,6 +28,8 @@ export abstract class TrackerBackup extends ShellCommand {
     }
     if (this.json && !isStdout) await this.jsonLine({ type: 'backup', file, bytes: told.bytes, index: told.index, tracker: told.from });
     else await this.note(`${isStdout ? '' : `${file}: `}${formatSize(told.bytes, 'binary')}, everything up to index ${told.index}, from ${told.from}`);
+    const { secret } = await (await this.remote()).status(this.signal);
+    if (secret !== undefined && !this.json) await this.note(`Restoring it needs secret number ${secret.number}, or a later one. The backup holds none`);
     return exitStatus.ok;
   }
 

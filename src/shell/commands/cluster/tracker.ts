@@ -11,6 +11,7 @@ import { exitStatus, UsageProblem } from '../../failure.ts';
 import { parseTrackers } from '../../trackers.ts';
 import { TrackerBackup } from './tracker-backup.ts';
 import { byName, remarks } from '../../tracker-rows.ts';
+import { leaveFirstKey } from '../../first-key.ts';
 
 export class Tracker extends TrackerBackup {
   static override readonly names = ['tracker'];
@@ -39,6 +40,7 @@ A change that would stop the cluster is refused (exit 7), counted from the track
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
   force = Option.Boolean('--force', false, { description: 'Even if the cluster could then lose no further tracker' });
+  erased = Option.Boolean('--erased', false, { description: 'remove, replace: the old disk is erased, so the secret need not be rotated' });
   id = Option.String('--id', { description: 'Raft id, when two trackers have the name' });
 
   async execute(): Promise<number> {
@@ -118,12 +120,17 @@ A change that would stop the cluster is refused (exit 7), counted from the track
 
   /** Planned first, so that a refusal comes before the question. */
   async #change(change: TrackerChange, name: string): Promise<number> {
-    const { trackers } = await this.remote();
-    const request = { change, thinner: this.force ? 'accept' : 'refuse' } as const;
+    let { trackers } = await this.remote();
+    const request = { change, thinner: this.force ? 'accept' : 'refuse', ...(this.erased ? { disk: 'erased' as const } : {}) } as const;
     if (this.dryRun || change.kind !== 'add') {
       const planned = await trackers.change({ ...request, mode: 'plan' }, { signal: this.signal });
       if (this.dryRun || planned.state === 'nothing-to-do') return this.#report(change, name, planned);
       if (!(await this.#isAgreed(change, name, planned))) return exitStatus.failed;
+    }
+    const rotates = change.kind !== 'add' && !this.erased && (await (await this.remote()).access.me(this.signal)) !== undefined;
+    if (rotates) {
+      await leaveFirstKey(this.session, this.signal);
+      ({ trackers } = await this.remote());
     }
     let shown = '';
     const done = await trackers.change({ ...request, mode: 'run' }, { signal: this.signal, onProgress: async ({ id, match, last, receiving }) => {
@@ -135,7 +142,9 @@ A change that would stop the cluster is refused (exit 7), counted from the track
       if (this.signal.aborted && change.kind !== 'remove') await this.note(`${name} may be left as a learner, which does no harm. Repeat the command, or remove it`);
       throw error;
     });
-    return this.#report(change, name, done);
+    const status = await this.#report(change, name, done);
+    if (rotates && !this.json) await this.note(`The old disk of ${name} has the secret, so the cluster takes a new one. Save it: secret show`);
+    return status;
   }
 
   async #isAgreed(change: TrackerChange, name: string, planned: ChangeAnswer): Promise<boolean> {

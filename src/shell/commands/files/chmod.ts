@@ -8,7 +8,6 @@ import { mustOk, Option, ShellCommand, type Operand } from '../../base-command.t
 import { parseOwner } from '../../core/accounts.ts';
 import { parseMode } from '../../core/mode.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { readAccounts } from '../../local-files.ts';
 import { mustBeAsTyped } from '../../remote-typed.ts';
 import { walkRemote } from '../../remote-walk.ts';
 
@@ -99,7 +98,7 @@ export class Chown extends AttributeCommand {
   async execute(): Promise<number> {
     const [owner = '', ...paths] = this.words;
     const typed = this.literal(owner);
-    const parsed = parseOwner(this.run.name === 'chgrp' ? `:${typed}` : typed, await readAccounts());
+    const parsed = parseOwner(this.run.name === 'chgrp' ? `:${typed}` : typed, await this.session.accounts(this.signal));
     if (parsed === undefined) throw new UsageProblem(`invalid ${this.run.name === 'chgrp' ? 'group' : 'owner'}: '${typed}'`);
     this.#owner = parsed;
     await this.apply(await this.remoteOperands(paths), 'cannot change owner of');

@@ -9,7 +9,6 @@ import { nameOf, parseAccounts } from '../../core/accounts.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { formatSize, timeStyles, toColumns, toTable, type SizeStyle, type TimeStyle } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { readAccounts } from '../../local-files.ts';
 import { LookCommand } from '../../look-command.ts';
 import { mustBeAsTyped } from '../../remote-typed.ts';
 import { kindMark, modeText, nodeJson, shortId } from '../../node-view.ts';
@@ -65,7 +64,7 @@ The digits name the file too: \`get 3fa9c\`, \`preview 3fa9c\`.`,
 
   async execute(): Promise<number> {
     this.#readOptions();
-    if (this.long && !this.numeric) this.#accounts = await readAccounts();
+    if (this.long && !this.numeric) this.#accounts = await this.session.accounts(this.signal);
     const given = this.operands.length === 0 ? ['.'] : this.operands;
     const operands = await this.remoteOperands(given);
     const remote = await this.remote();

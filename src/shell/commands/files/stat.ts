@@ -4,7 +4,6 @@ import { usersAttributes } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { Option } from '../../base-command.ts';
 import { nameOf, parseAccounts } from '../../core/accounts.ts';
-import { readAccounts } from '../../local-files.ts';
 import { LookCommand } from '../../look-command.ts';
 import { mustBeAsTyped } from '../../remote-typed.ts';
 import { modeText, nodeJson } from '../../node-view.ts';
@@ -31,7 +30,7 @@ export class Stat extends LookCommand {
 
   async execute(): Promise<number> {
     const remote = await this.remote();
-    this.#accounts = await readAccounts();
+    this.#accounts = await this.session.accounts(this.signal);
     const status = await this.each(await this.remoteOperands(this.operands), 'cannot stat', async (operand) => {
       await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
       const node = await remote.stat(operand.path, this.dereference ? 'final-symlink' : 'never', this.signal);

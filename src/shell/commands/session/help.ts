@@ -8,7 +8,7 @@ import { wrapRows, wrapText } from '../../core/wrap-text.ts';
 import { suggest } from '../../core/suggest.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
 
-const categories: readonly Category[] = ['Look', 'Transfer', 'Change', 'Cluster', 'Session'];
+const categories: readonly Category[] = ['Look', 'Transfer', 'Change', 'Cluster', 'Access', 'Session'];
 
 const topics: Readonly<Record<string, string>> = {
   'quoting': `Spaces separate words. 'Single quotes' keep everything as it is; "double quotes" keep everything but $ and \\; a backslash keeps the next character. # begins a comment.
@@ -82,7 +82,7 @@ export function helpClass(classes: () => readonly ShellCommandClass[]): ShellCom
     async execute(): Promise<number> {
       if (this.topicOperand === undefined) return this.#overview(categories);
       const name = this.literal(this.topicOperand);
-      if (name === adminTopic) return this.#overview(['Cluster']);
+      if (name === adminTopic) return this.#overview(['Cluster', 'Access']);
       const topic = topicText(name, this.#width);
       const found = classes().find((each) => each.names.includes(name));
       // A name may be both.

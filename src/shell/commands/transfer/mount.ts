@@ -22,8 +22,10 @@ cache=TIME  how long names and attributes are used without asking the cluster (3
 suid, dev  set-id programs run as their owners, device nodes work; only where you trust every machine that reaches the cluster
 locks=here  file locks hold among the programs of this machine only, not between mounts
 sync  a program waits until the cluster has each of its changes; otherwise that is so within a second, and after fsync
+as=caller  with root's key: the cluster judges each program as the user with its uid, and root as nobody
 cache-dir=DIR  keep what was read in a folder of this machine, also for later mounts
 cache-size=SIZE  how much that folder takes at most (10G)
+With the key of another user, programs act as that user, whose files are shown as the mounter's own.
 With --timeout a program that needs the cluster gets an error after that time (30s).`,
     examples: [
       ['in the background', 'mount --detach /mnt/cluster'],
@@ -48,16 +50,18 @@ With --timeout a program that needs the cluster gets an error after that time (3
 
   async execute(): Promise<number> {
     const wish = { ...toWish(this.#words, (folder) => this.localPath(folder)), directory: this.localPath(this.literal(this.directoryOperand)) };
-    const trackers = await this.session.options.trackers();
+    const trackers = await this.session.trackers();
     return this.each([{ typed: this.directoryOperand, path: wish.directory }], 'cannot mount', () => (this.detach ? this.#detach(wish, trackers) : this.#serve(wish, trackers)));
   }
 
   async #serve(wish: MountWish, trackers: readonly string[]): Promise<void> {
     const { connect, mounts } = this.session.deps;
-    const remote = await connect(trackers, { retries: limits.mountRetries, ...(this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') }) });
+    const options = { retries: limits.mountRetries, ...(this.timeout === undefined ? {} : { timeoutMs: mustDuration(this.timeout, '--timeout') }) };
+    const remote = await connect(trackers, options);
+    const connectAs = wish.as === undefined ? undefined : await this.session.deps.connectAs?.(trackers, options);
     const tell = (text: string): void => void this.note(text).catch(() => undefined);
     try {
-      await mounts.serve(wish, remote, { mounted: () => tell(`The cluster is mounted at ${wish.directory}`), warn: tell }, this.signal);
+      await mounts.serve(wish, remote, { mounted: () => tell(`The cluster is mounted at ${wish.directory}`), warn: tell, connectAs }, this.signal);
     } finally {
       await remote.close();
     }
@@ -102,13 +106,14 @@ function toWish(given: readonly string[], localPath: (typed: string) => string):
     else if (option === 'rw') wish = { ...wish, access: 'write' };
     else if (option === 'allow_other') wish = { ...wish, users: 'all' };
     else if (option === 'locks=here' || option === 'locks=cluster') wish = { ...wish, locks: option === 'locks=here' ? 'here' : 'cluster' };
+    else if (option === 'as=caller') wish = { ...wish, as: 'caller', users: 'all' };
     else if (option === 'sync' || option === 'async') wish = { ...wish, writes: option === 'sync' ? 'synced' : 'behind' };
     else if (option === 'suid' || option === 'dev') wish = { ...wish, powers: [...(wish.powers ?? []), option] };
     else if (option === 'nosuid' || option === 'nodev') wish = { ...wish, powers: (wish.powers ?? []).filter((power) => `no${power}` !== option) };
     else if (name === 'cache' && value !== undefined) wish = { ...wish, cacheMs: value === '0' ? 0 : mustDuration(value, '-o cache') };
     else if (name === 'cache-dir' && value !== undefined && value !== '') folder = localPath(value);
     else if (name === 'cache-size' && value !== undefined) bytesMax = mustCacheSize(value);
-    else throw new UsageProblem(`-o takes ro, rw, allow_other, suid, dev, cache=TIME, locks=here, sync, cache-dir=DIR and cache-size=SIZE, not ${quoteName(option)}`);
+    else throw new UsageProblem(`-o takes ro, rw, allow_other, suid, dev, cache=TIME, locks=here, sync, as=caller, cache-dir=DIR and cache-size=SIZE, not ${quoteName(option)}`);
   }
   if (folder !== undefined) return { ...wish, kept: { folder, bytesMax: bytesMax ?? limits.diskCacheBytesDefault } };
   if (bytesMax !== undefined) throw new UsageProblem('-o cache-size needs cache-dir=DIR');

@@ -8,7 +8,7 @@ import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Share } from '../../../model/share.ts';
 import { shareUrl } from '../../../protocol/share-api.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
-import { isBareNumber, parseDuration } from '../../core/format.ts';
+import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 
@@ -25,6 +25,7 @@ Links need a gateway (offshore --role=gateway).`,
       ['a directory, for a week', 'share /photos --expires 7d'],
       ['let a friend send a file', 'share --method PUT /inbox/x.zip'],
       ['only this version', 'share --pin /release.tar'],
+      ['end one link', 'share --revoke 6c0e42a1b37d9f58'],
       ['end all links', 'share --revoke-all'],
     ],
   } as const;
@@ -34,10 +35,15 @@ Links need a gateway (offshore --role=gateway).`,
   method = Option.String('--method', 'GET', { description: 'GET for downloads, PUT for uploads' });
   pin = Option.Boolean('--pin', false, { description: 'GET: the link ends when the file changes' });
   revokeAll = Option.Boolean('--revoke-all', false, { description: 'End all links, also those of other users' });
+  list = Option.Boolean('--list', false, { description: 'List your links, with their end and last use; root sees all' });
+  revoke = Option.String('--revoke', { description: 'End the link with this id' });
   yes = Option.Boolean('-y,--yes', false, { description: 'revoke-all: do not ask; scripts need it' });
 
   async execute(): Promise<number> {
     if (this.revokeAll) return this.#revokeAll();
+    if ((this.list || this.revoke !== undefined) && this.operands.length > 0) throw new UsageProblem('--list and --revoke take no path');
+    if (this.list) return this.#list();
+    if (this.revoke !== undefined) return this.#revoke(this.revoke);
     if (this.operands.length === 0) throw new UsageProblem('share needs a path, or --revoke-all');
     const lastsMs = this.expires === undefined ? limits.shareMsDefault : parseDuration(this.expires);
     // Days are meant as often as hours: a link that ends after seven seconds serves nobody.
@@ -49,10 +55,10 @@ Links need a gateway (offshore --role=gateway).`,
     return this.each(await this.remoteOperands(this.operands), 'cannot share', async ({ path }) => {
       const { shares } = await this.remote();
       const { share, name } = method === 'GET' ? await this.#toRead(path) : await this.#toWrite(path);
-      const { gateway, token, endsMs } = await shares.make(share, lastsMs, this.signal);
+      const { gateway, token, id, endsMs } = await shares.make(share, lastsMs, this.signal);
       if (gateway === undefined) throw new OffshoreError('no-gateway');
       const url = shareUrl({ gateway, token }, name);
-      if (this.json) await this.jsonLine({ type: 'share', path, method, url, ends: new Date(endsMs).toISOString() });
+      if (this.json) await this.jsonLine({ type: 'share', path, method, url, id, ends: new Date(endsMs).toISOString() });
       else await this.line(url);
       // Beside the link, which is the output alone.
       if (!this.json) await this.note(`The link works until ${this.timeText(endsMs)}`);
@@ -73,6 +79,26 @@ Links need a gateway (offshore --role=gateway).`,
     // Better said now than to whoever sends the file.
     if (node === undefined && (await remote.stat(parentOf(path), 'final-symlink', this.signal)).kind !== 'directory') throw new OffshoreError('not-a-directory', { path: parentOf(path) });
     return { share: { kind: 'write', path, ...(node === undefined ? {} : { replaces: node.version }) }, name: baseName(path) };
+  }
+
+  async #list(): Promise<number> {
+    const rows = [['ID', 'USER', 'METHOD', 'ENDS', 'LAST USED', 'PATH']];
+    for await (const link of (await this.remote()).access.links(this.signal)) {
+      const { id, user, kind, endsMs, usedMs, path } = link;
+      if (this.json) await this.jsonLine({ type: 'link', ...link });
+      else rows.push([id, user, kind === 'read' ? 'GET' : 'PUT', this.timeText(endsMs), usedMs === undefined ? '-' : this.timeText(usedMs), path]);
+    }
+    if (rows.length > 1) for (const line of toTable(rows, ['left', 'left', 'left', 'left', 'left', 'left'])) await this.line(this.safe(line));
+    else if (!this.json) await this.note('There are no links. An open cluster does not list its links');
+    return exitStatus.ok;
+  }
+
+  async #revoke(id: string): Promise<number> {
+    if (!/^[0-9a-f]{16}$/.test(id)) throw new UsageProblem('--revoke takes the id of a link: see share --list');
+    await (await this.remote()).access.removeLink(id, this.signal);
+    if (this.json) await this.jsonLine({ type: 'share-revoked', id });
+    else await this.note('The link has ended');
+    return exitStatus.ok;
   }
 
   async #revokeAll(): Promise<number> {

@@ -34,6 +34,7 @@ import { thin } from './thin.ts';
 import { expireLeases, recallLeases } from './tree-leases.ts';
 import { expireUploads } from './uploads.ts';
 import { applyBatch } from './whole-batch.ts';
+import { applyAccess } from './access/apply.ts';
 
 /** Ends with one result a command. Throws `version-unsupported` for what this program must not skip; the tracker then exits. */
 export function* applyEntry(draft: Draft, input: { readonly index: LogIndex; readonly entry: Entry }, sha256: Sha256): Steps<readonly CommandResult[]> {
@@ -41,7 +42,7 @@ export function* applyEntry(draft: Draft, input: { readonly index: LogIndex; rea
   const age = advanceClock(draft, { age: entry.clusterAge, index });
   let context = refreshed({
     draft, sha256, index, enteredMs: entry.wallMs, wallMs: entry.wallMs, age, level: firstLevel, salt: emptyBytes, settings: defaultSettings, horizon: horizonIndex(draft, age),
-    position: 0, feedEvents: 0, touched: new Map(), weighed: new Map(), leased: new Set(), given: undefined,
+    position: 0, feedEvents: 0, touched: new Map(), weighed: new Map(), leased: new Set(), given: undefined, actor: undefined,
   });
   const results: CommandResult[] = [];
   for (const [ordinal, command] of entry.commands.entries()) {
@@ -125,6 +126,7 @@ function applySystem(context: Context, command: Exclude<SystemCommand, { kind: '
     case 'recall-leases': return recallLeases(context, command.tops);
     case 'expire-leases': return expireLeases(context, command.tops);
     case 'renew-share-key': return renewShareKey(context, command);
+    case 'access': return applyAccess(context, command);
     case 'set-config': return setConfig(context, command.setting);
     case 'raise-level': return raiseLevel(context, command.level);
     case 'restored': return restored(context, command.from);

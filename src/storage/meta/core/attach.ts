@@ -12,11 +12,12 @@ import { contentIndexTable, detachedTable, direntTable, historyTable, type Inode
 import { attachNode, detachNode } from './remove.ts';
 import { resolve, rootIno } from './resolve.ts';
 import { checkDepth, standingOf, tallyOf, topOf, touchDirectory } from './tree.ts';
+import { asCopiedBy } from './access/batch-user.ts';
 
 /** Shares the bytes of the version that is copied. */
 export function copyNode(context: Context, { source, into, times }: Extract<Operation, { kind: 'copy-node' }>): Outcome {
   const version = mustVersion(context, source);
-  const inode = { ...version, links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs };
+  const inode = { ...asCopiedBy(context.actor, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs };
   const ino = into === undefined ? createTop(context, inode) : createBelow(context, inode, into);
   // Nobody can see it yet, so there is no change to tell, to prune or to take back: `attach` is that.
   context.touched = new Map();

@@ -26,6 +26,9 @@ import { takeBack } from './take-back.ts';
 import { beginTelling, checkTold, endTelling, prepareTold, type Telling } from './telling.ts';
 import { checkUnleased, dropLease, renewLease, takeLease } from './tree-leases.ts';
 import { closeUpload, openUpload, stage } from './uploads.ts';
+import { isAlmighty } from '../../../model/permission.ts';
+import { judge } from './access/judge.ts';
+import { May } from './access/may.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
 export function* runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
@@ -126,7 +129,7 @@ function* performAll(context: Context, batch: BatchCommand, { operations, done }
 
 function performTold(context: Context, batch: BatchCommand, operation: GroupedOperation, told: { readonly telling: Telling; readonly done: DoneBefore }): Outcome {
   prepareTold(context, told.telling, operation, told.done);
-  const outcome = performNoted(context, batch, operation);
+  const outcome = performNoted(context, batch, judged(context, operation, 'unhindered'));
   checkTold(context);
   return outcome;
 }
@@ -142,7 +145,13 @@ function tryOne(work: () => Outcome): Outcome {
 
 function performOne(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
   checkUnleased(context, operation);
-  return performNoted(context, batch, operation);
+  return performNoted(context, batch, judged(context, operation, 'by-mode'));
+}
+
+/** Throws `permission-denied`. */
+function judged(context: Context, operation: SingleOperation, owners: 'by-mode' | 'unhindered'): SingleOperation {
+  const { draft, actor } = context;
+  return actor === undefined || isAlmighty(actor) ? operation : judge(context, new May(draft, actor, owners), operation);
 }
 
 /** With its row in the table of changes. */

@@ -15,6 +15,8 @@ import { named, readJobProgress, readJobSpec, readMaybe, writeJobProgress, write
 import { readRecordName, writeRecordName } from './records-change.ts';
 import { isConfigName } from './settings.ts';
 import type { BriefFile } from './thinning.ts';
+import { maybe } from '../../../base/shape.ts';
+import { accessChangeShape, askerShape } from './access/change.ts';
 
 const entryFormat = 1;
 
@@ -23,8 +25,10 @@ const commandKinds = [
   'batch', 'found', 'register-session', 'close-session', 'expire-sessions', 'register-seeder', 'seeder-state', 'set-layout', 'settle', 'condemn',
   'forget-condemned', 'expire-uploads', 'trim-feed', 'set-config', 'raise-level', 'restored', 'remove-seeder', 'label-seeder', 'prune', 'reap', 'collect-now',
   'start-job', 'steer-job', 'note-job', 'convert', 'split', 'forget-kept',
-  'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder',
-] as const satisfies readonly (Command['kind'] | 'batch-of-holder')[];
+  'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder', 'access', 'batch-of-user',
+] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user')[];
+
+const maybeAsker = maybe(askerShape);
 
 const graces = ['kept', 'skipped'] as const;
 const losses = ['moved', 'lost'] as const;
@@ -57,7 +61,10 @@ export function decodeEntry(bytes: Uint8Array): Entry {
 
 export function encodeCommand(command: Command): Uint8Array {
   const isHolders = command.kind === 'batch' && command.holder !== undefined;
-  const writer = new ByteWriter(160).u8(commandKinds.indexOf(isHolders ? 'batch-of-holder' : command.kind));
+  const writer = new ByteWriter(160);
+  // The batch follows, with a tag of its own.
+  if (command.kind === 'batch' && command.by !== undefined) askerShape.write(writer.u8(commandKinds.indexOf('batch-of-user')), command.by);
+  writer.u8(commandKinds.indexOf(isHolders ? 'batch-of-holder' : command.kind));
   if (command.kind === 'batch') {
     if (command.holder !== undefined) writeHex(writer, command.holder);
     writer.u8(command.session === undefined ? 0 : 1);
@@ -81,6 +88,12 @@ export function decodeCommand(bytes: Uint8Array): Command {
 }
 
 function readCommand(reader: ByteReader, kind: (typeof commandKinds)[number]): Command {
+  if (kind === 'batch-of-user') {
+    const by = askerShape.read(reader);
+    const inner = commandKinds[reader.u8()];
+    if (inner !== 'batch' && inner !== 'batch-of-holder') throw new DecodeError('a user is named before a batch only');
+    return { by, ...(readCommand(reader, inner) as BatchCommand) };
+  }
   if (kind === 'batch-of-holder') return { holder: readHexField(reader, 16), ...readBatch(reader) };
   return kind === 'batch' ? readBatch(reader) : readSystem(reader, kind);
 }
@@ -152,6 +165,10 @@ function writeSystem(writer: ByteWriter, command: SystemCommand): void {
     case 'expire-leases': writeEach(writer, command.tops, (top) => writer.varint(top)); return;
     case 'expire-locks': writeEach(writer, command.paths, (path) => writer.text(path)); return;
     case 'renew-share-key': writeHex(writer.varint(command.replaces), command.secret); return;
+    case 'access':
+      maybeAsker.write(writer, command.by);
+      accessChangeShape.write(writer, command.change);
+      return;
     case 'set-config': writeSetting(writer, command.setting); return;
     case 'raise-level': writer.varint(command.level); return;
     case 'restored': writer.varint(command.from); return;
@@ -212,6 +229,10 @@ function readSystem(reader: ByteReader, kind: SystemCommand['kind']): SystemComm
     case 'expire-leases': return { kind, tops: reader.list(1, () => reader.varint() as Ino) };
     case 'expire-locks': return { kind, paths: reader.list(1, () => reader.text()) };
     case 'renew-share-key': return { kind, replaces: reader.varint(), secret: readHexField(reader, 32) };
+    case 'access': {
+      const by = maybeAsker.read(reader);
+      return { kind, ...(by === undefined ? {} : { by }), change: accessChangeShape.read(reader) };
+    }
     case 'set-config': return { kind, setting: readSetting(reader) };
     case 'raise-level': return { kind, level: reader.varint() };
     case 'restored': return { kind, from: reader.varint() as LogIndex };

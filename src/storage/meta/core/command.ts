@@ -13,6 +13,8 @@ import type { ContentNumber, DirentName, HistoryName } from './records-names.ts'
 import type { ReplacedFile } from './retention.ts';
 import type { BriefFile } from './thinning.ts';
 import type { ConfigName } from './settings.ts';
+import type { Asker } from '../../../model/access.ts';
+import type { AccessChange } from './access/change.ts';
 
 /** Where a batch stands in its session: operation i has sequence `firstSequence + i`; outcomes below `firstUnacked` may be forgotten. */
 export interface SessionMark {
@@ -31,6 +33,8 @@ export interface BatchCommand {
   readonly user: string;
   /** The client, if it holds leases on trees or may do so: its own are not in its way. 32 hex digits. Level 3. */
   readonly holder?: string;
+  /** The key or link whose secret the client knew. A closed cluster refuses a batch without one. Level 4. */
+  readonly by?: Asker;
   readonly operations: readonly Operation[];
 }
 
@@ -150,6 +154,8 @@ export type SystemCommand =
   | { readonly kind: 'expire-leases'; readonly tops: readonly Ino[] }
   /** Another key for links to gateways in place of the one with this number; 0 where there was none. `secret`: 64 hex digits. */
   | { readonly kind: 'renew-share-key'; readonly replaces: number; readonly secret: string }
+  /** Users, keys, nodes, links, the secret. `by`: absent for the cluster's own changes. Level 4. */
+  | { readonly kind: 'access'; readonly by?: Asker; readonly change: AccessChange }
   | { readonly kind: 'set-config'; readonly setting: ConfigSetting }
   | { readonly kind: 'raise-level'; readonly level: number }
   /** Never proposed: trackers that begin with a backup apply it to the state as of `from`, before their log begins. */

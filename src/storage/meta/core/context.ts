@@ -10,6 +10,7 @@ import type { Since } from './record-parts.ts';
 import type { ClassChunk } from './records-content.ts';
 import type { RecordName } from './records-names.ts';
 import type { Settings } from './settings.ts';
+import type { Actor } from '../../../model/access.ts';
 
 export interface Context {
   readonly draft: Draft;
@@ -31,6 +32,8 @@ export interface Context {
   leased: ReadonlySet<Ino>;
   /** The number that the holder of a lease gave to the node that the running operation makes; `used` once it is made. */
   given: Ino | 'used' | undefined;
+  /** The user of the running batch; undefined in an open cluster, for a batch without a key. */
+  actor: Actor | undefined;
   /** Ordinal of the running operation within the entry. */
   position: number;
   /** Feed events of the entry so far. */

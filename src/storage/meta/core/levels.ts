@@ -9,7 +9,7 @@ import { levelOfSetting } from './settings.ts';
 export const firstLevel = 1;
 
 /** Newest level this program can apply. */
-export const supportedLevel = 3;
+export const supportedLevel = 4;
 
 /** The level that a state must have before its log may hold the command: at a lower one there may be trackers that stop at it. */
 export function levelOf(command: Command): number {
@@ -17,7 +17,7 @@ export function levelOf(command: Command): number {
     case 'batch':
       return command.operations.reduce(
         (highest, operation) => Math.max(highest, levelOfOperation(operation)),
-        command.holder === undefined ? firstLevel : 3,
+        command.by !== undefined ? 4 : command.holder === undefined ? firstLevel : 3,
       );
     case 'set-config':
       return levelOfSetting(command.setting.name);
@@ -27,6 +27,8 @@ export function levelOf(command: Command): number {
     case 'recall-leases':
     case 'expire-leases':
       return 3;
+    case 'access':
+      return 4;
     default:
       return firstLevel;
   }

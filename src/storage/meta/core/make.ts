@@ -10,6 +10,7 @@ import { checkName, checkTarget } from './path.ts';
 import { standingTable } from './records-names.ts';
 import { resolve, resolveThrough, type Vacant } from './resolve.ts';
 import { checkDepth, growTree } from './tree.ts';
+import { asMadeBy } from './access/batch-user.ts';
 
 /** Permission bits of directories made on the way (`mkdir -p`). */
 const parentMode = 0o755;
@@ -84,7 +85,8 @@ function placeNode(context: Context, { parent, name }: NodePlace, node: NewNode 
   const { path, content, children, inodes } = node;
   checkName(name, path);
   const { draft } = context;
-  const inode = node.group === 'own' ? node.inode : withGroupOf(context, parent, node.inode);
+  const own = asMadeBy(context.actor, node.inode, node.group === 'own' ? 'named' : 'own');
+  const inode = node.group === 'own' ? own : withGroupOf(context, parent, own);
   const ino = takeIno(context);
   putDirent(context, { parent, name }, { ino, kind: inode.kind });
   insertInode(context, ino, inode, content);

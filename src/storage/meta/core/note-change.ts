@@ -6,6 +6,7 @@ import type { BatchCommand } from './command.ts';
 import { type Context, now } from './context.ts';
 import type { Draft } from './draft.ts';
 import { type ChangeRow, changeTable, type OperationRow, operationTable } from './records-change.ts';
+import { askerName } from '../../../model/access.ts';
 
 export function noteChange(context: Context, done: { readonly batch: BatchCommand; readonly operation: SingleOperation; readonly outcome: Outcome & { readonly ok: true } }): void {
   const { draft } = context;
@@ -15,6 +16,7 @@ export function noteChange(context: Context, done: { readonly batch: BatchComman
   const change: ChangeRow = {
     operation: batch.operation, user: batch.user, wallMs: context.enteredMs, age: context.age, what: operation.kind,
     ino: mustExist(outcome.ino, 'a change of the namespace names its node'), paths: undone?.paths ?? pathsOf(operation), records: [...context.touched.values()],
+    ...(batch.by === undefined ? {} : { key: askerName(batch.by) }),
     ...(operation.kind === 'rename' && operation.replace === 'exchange' ? { exchanged: true } : {}),
   };
   draft.insert(changeTable, place, operation.kind === 'take-back' ? { ...change, undoes: operation.change } : change);

@@ -14,16 +14,20 @@ import { growNames } from './names.ts';
 import type { FileInode, Inode } from './records-names.ts';
 import { detachNode } from './remove.ts';
 import { type Found, mustResolve, resolve, resolveThrough } from './resolve.ts';
+import { asCopiedBy, isTakenOver, modeAfterWrite } from './access/batch-user.ts';
 
 const newFile = { mode: 0o644, uid: 0, gid: 0 } as const;
 
 export function publish(context: Context, operation: Extract<Operation, { kind: 'publish' }>): Outcome {
   const { path, attributes } = operation;
   const found = resolveThrough(context.draft, path, operation);
-  const place = vacancy(context, found, { path, parents: operation.parents });
-  const old = found.kind === 'entry' ? mustFile(context, found.dirent.ino, path) : undefined;
+  const vacant = vacancy(context, found, { path, parents: operation.parents });
+  const there = found.kind === 'entry' ? mustFile(context, found.dirent.ino, path) : undefined;
   if (found.kind === 'root') throw refusal('is-a-directory', { path });
-  checkExpect(context, operation.expect, { ino: old?.ino, path });
+  checkExpect(context, operation.expect, { ino: there?.ino, path });
+  const takesOver = found.kind === 'entry' && there !== undefined && isTakenOver(context.actor, there.inode);
+  if (takesOver) detachNode(context, found);
+  const [old, place] = takesOver ? [undefined, found] : [there, vacant];
   const content = prepareContent(context, operation.content);
   const { mode, uid, gid } = old?.inode ?? newFile;
   const inode = fileInode(context, content, { attributes: attributesOf(attributes, { mode, uid, gid, mtimeMs: context.wallMs }), extended: extendedAfter(context, old?.inode.extended, operation) });
@@ -48,15 +52,15 @@ export function copy(context: Context, operation: Extract<Operation, { kind: 'co
 
 function copyTo(context: Context, copied: { readonly inode: Inode; readonly found: Exclude<Found, { kind: 'root' }>; readonly to: string }): Ino {
   const { inode, found, to } = copied;
-  const fresh = { ...inode, mtimeMs: context.wallMs, ctimeMs: context.wallMs, links: 1 };
+  const fresh = { ...asCopiedBy(context.actor, inode), mtimeMs: context.wallMs, ctimeMs: context.wallMs, links: 1 };
   if (found.kind === 'vacant') {
     const place = mustExist(vacancy(context, found, { path: to, parents: 'must-exist' }), 'vacant');
     return createNode(context, place, { path: to, inode: fresh, content: 'shared' });
   }
-  if (inode.kind === 'file' && found.dirent.kind === 'file') {
+  if (inode.kind === 'file' && found.dirent.kind === 'file' && !isTakenOver(context.actor, mustInode(context, found.dirent.ino))) {
     const old = mustFile(context, found.dirent.ino, to);
     const { mode, uid, gid } = old.inode;
-    return replaceContent(context, old, { ...fresh, mode, uid, gid, kind: 'file', bytes: inode.bytes, contentId: inode.contentId, body: inode.body }, 'shared');
+    return replaceContent(context, old, { ...fresh, mode: modeAfterWrite(context.actor, mode), uid, gid, kind: 'file', bytes: inode.bytes, contentId: inode.contentId, body: inode.body }, 'shared');
   }
   detachNode(context, found);
   return createNode(context, found, { path: to, inode: fresh, content: 'shared' });

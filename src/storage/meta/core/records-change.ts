@@ -23,6 +23,8 @@ export interface ChangeRow {
   readonly records: readonly RecordName[];
   /** The change that this one took back. */
   readonly undoes?: Since;
+  /** The key or link that asked for it. Level 4. */
+  readonly key?: string;
 }
 
 export const changeTable: Table<Since, ChangeRow> = {
@@ -79,8 +81,9 @@ function encodeChange(row: ChangeRow): Uint8Array | undefined {
   for (const path of row.paths) writer.text(path);
   writer.varint(row.records.length);
   for (const each of row.records) writeRecordName(writer, each);
-  writer.u8(row.undoes === undefined ? 0 : 1);
+  writer.u8((row.undoes === undefined ? 0 : 1) + (row.key === undefined ? 0 : 2));
   if (row.undoes !== undefined) writeSince(writer, row.undoes);
+  if (row.key !== undefined) writer.text(row.key);
   return writer.finishIfSound();
 }
 
@@ -92,9 +95,12 @@ function decodeChange(bytes: Uint8Array): ChangeRow {
   };
   const paths = reader.list(1, () => reader.text());
   const records = reader.list(2, () => readRecordName(reader));
-  const undoes = readVariant(reader, ['nothing', 'change'] as const) === 'nothing' ? {} : { undoes: readSince(reader) };
+  const parts = reader.u8();
+  if (parts > 3) throw new DecodeError('unknown part of a change');
+  const undoes = (parts & 1) === 0 ? {} : { undoes: readSince(reader) };
+  const key = (parts & 2) === 0 ? {} : { key: reader.text() };
   reader.end();
-  return { ...head, paths, records, ...undoes };
+  return { ...head, paths, records, ...undoes, ...key };
 }
 
 function readWhat(reader: ByteReader): Pick<ChangeRow, 'what' | 'exchanged'> {

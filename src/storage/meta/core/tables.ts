@@ -45,6 +45,10 @@ export const tableNumbers = {
   names: 43,
   bundle: 44,
   gap: 45,
+  user: 46,
+  key: 47,
+  link: 48,
+  deed: 49,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

@@ -5,13 +5,26 @@ import type { Ino } from '../../../base/ids.ts';
 import { singlesOf } from '../../../model/operation.ts';
 import { runBatch } from './batch.ts';
 import type { BatchCommand, CommandResult } from './command.ts';
-import type { Context, Steps } from './context.ts';
+import { type Context, Refusal, type Steps } from './context.ts';
 import { leasesOf, TreesLeased } from './tree-leases.ts';
 import { treesChanged } from './tree-reach.ts';
+import { actorOfBatch } from './access/batch-user.ts';
 
 const noTrees: ReadonlySet<Ino> = new Set();
 
 export function* applyBatch(context: Context, batch: BatchCommand): Steps<CommandResult> {
+  try {
+    context.actor = context.level < 4 ? undefined : actorOfBatch(context, batch);
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    return { kind: 'refused', code: error.code, details: error.details };
+  }
+  const result = yield* applyWhole(context, batch);
+  context.actor = undefined;
+  return result;
+}
+
+function* applyWhole(context: Context, batch: BatchCommand): Steps<CommandResult> {
   const { draft, feedEvents, position } = context;
   const leased = context.level < 3 ? noTrees : leasedToOthers(context, batch);
   if (leased.size === 0) return { kind: 'batch', outcomes: yield* runBatch(context, batch) };

@@ -1,0 +1,88 @@
+// Binary forms that are declared once and serve both directions, so that a writer and its reader cannot drift apart.
+// Fields are stored in the order of their declaration, kinds by their place in it: append, never reorder (docs/formats.md, "Shapes").
+
+import { fromHex, toHex } from './bytes.ts';
+import { type ByteReader, type ByteWriter, DecodeError } from './codec.ts';
+
+export interface Shape<Value> {
+  readonly write: (writer: ByteWriter, value: Value) => unknown;
+  /** Throws DecodeError. */
+  readonly read: (reader: ByteReader) => Value;
+}
+
+type Fields<Model> = { readonly [Key in keyof Model]-?: Shape<Model[Key]> };
+
+/** A whole number from 0. */
+export function count<Value extends number = number>(): Shape<Value> {
+  return { write: (writer, value) => writer.varint(value), read: (reader) => reader.varint() as Value };
+}
+
+export const text: Shape<string> = { write: (writer, value) => writer.text(value), read: (reader) => reader.text() };
+
+/** Hex digits for exactly so many bytes. */
+export function hexOf(bytes: number): Shape<string> {
+  return { write: (writer, value) => writer.raw(fromHex(value)), read: (reader) => toHex(reader.raw(bytes)) };
+}
+
+export function oneOf<const Word extends string>(words: readonly Word[]): Shape<Word> {
+  return {
+    write: (writer, value) => writer.u8(words.indexOf(value)),
+    read: (reader) => {
+      const word = words[reader.u8()];
+      if (word === undefined) throw new DecodeError('unknown variant');
+      return word;
+    },
+  };
+}
+
+export function listOf<Item>(item: Shape<Item>): Shape<readonly Item[]> {
+  return {
+    write: (writer, items) => {
+      writer.varint(items.length);
+      for (const each of items) item.write(writer, each);
+    },
+    read: (reader) => reader.list(1, () => item.read(reader)),
+  };
+}
+
+export function maybe<Value>(shape: Shape<Value>): Shape<Value | undefined> {
+  return {
+    write: (writer, value) => (value === undefined ? writer.u8(0) : shape.write(writer.u8(1), value)),
+    read: (reader) => (reader.flag() ? shape.read(reader) : undefined),
+  };
+}
+
+export function struct<Model extends object>(fields: Fields<Model>): Shape<Model> {
+  const entries = Object.entries(fields) as [keyof Model, Shape<unknown>][];
+  return {
+    write: (writer, value) => {
+      for (const [name, shape] of entries) shape.write(writer, value[name]);
+    },
+    read: (reader) => {
+      const value: Partial<Record<keyof Model, unknown>> = {};
+      for (const [name, shape] of entries) {
+        const field = shape.read(reader);
+        if (field !== undefined) value[name] = field;
+      }
+      return value as Model;
+    },
+  };
+}
+
+/** A union whose members are told apart by `kind`. */
+export function kinds<Model extends { readonly kind: string }>(members: {
+  readonly [Kind in Model['kind']]: Fields<Omit<Extract<Model, { readonly kind: Kind }>, 'kind'>>;
+}): Shape<Model> {
+  const tag = oneOf(Object.keys(members));
+  const shapes = new Map(Object.entries<object>(members).map(([kind, fields]) => [kind, struct<object>(fields)]));
+  return {
+    write: (writer, value) => {
+      tag.write(writer, value.kind);
+      shapes.get(value.kind)?.write(writer, value);
+    },
+    read: (reader) => {
+      const kind = tag.read(reader);
+      return { kind, ...shapes.get(kind)?.read(reader) } as Model;
+    },
+  };
+}

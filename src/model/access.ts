@@ -1,0 +1,99 @@
+// The words of access: users, keys, their scopes, and the nodes that a cluster trusts (docs/security.md).
+// Data only. No type here holds a secret.
+
+import type { ClusterAge, Ino, LogIndex, WallMillis } from '../base/ids.ts';
+
+/** A closed cluster asks for keys, an open one does not. */
+export type Access = 'open' | 'closed';
+
+/** How chunks travel: by TLS, or by HTTP on 127.0.0.1 with a ticket. */
+export type ChunkTransport = 'tls' | 'local';
+
+export const nodeRoles = ['tracker', 'seeder', 'gateway'] as const;
+export type NodeRole = (typeof nodeRoles)[number];
+
+export const rights = ['read', 'list', 'write', 'remove'] as const;
+export type Right = (typeof rights)[number];
+
+/** A part of the tree that a key may use: a directory with everything below it, or one name in that directory. */
+export interface Scope {
+  readonly ino: Ino;
+  readonly name?: string;
+  readonly rights: readonly Right[];
+}
+
+/** The credential of a request, as the log names it. `as`: root's key asks for the user with this uid. */
+export type Asker = { readonly kind: 'key'; readonly id: string; readonly as?: number } | { readonly kind: 'link'; readonly id: string };
+
+/** The user that a request acts for, and what narrows that user's rights. */
+export interface Actor {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+  /** All groups, `gid` among them. */
+  readonly groups: readonly number[];
+  /** Empty: the key narrows nothing. */
+  readonly scopes: readonly Scope[];
+  /** A link narrows further. */
+  readonly link?: Scope;
+}
+
+/** A moment by both clocks of a leader. Something ends as soon as either clock has reached its end. */
+export interface Moment {
+  readonly age: ClusterAge;
+  readonly wallMs: WallMillis;
+}
+
+export function hasEnded(ends: Moment | undefined, now: Moment): boolean {
+  return ends !== undefined && (now.age >= ends.age || now.wallMs >= ends.wallMs);
+}
+
+export function later(now: Moment, ms: number): Moment {
+  return { age: (now.age + ms) as ClusterAge, wallMs: (now.wallMs + ms) as WallMillis };
+}
+
+/** The certificate authority that secret number `number` makes. `key`: its compressed P-256 public key, 66 hex digits. */
+export interface Authority {
+  readonly number: number;
+  readonly key: string;
+}
+
+export interface TrustedNode {
+  /** SHA-256 of its public key. */
+  readonly key: string;
+  readonly role: NodeRole;
+  readonly name: string;
+  /** Of its data folder; empty for a gateway. */
+  readonly incarnation: string;
+  /** Empty when another node has taken its address. */
+  readonly url: string;
+  /** `seated`: a tracker that is a member. `erased`: a member whose disk will be erased when it is removed. */
+  readonly state: 'joined' | 'seated' | 'erased' | 'removed';
+}
+
+/** What nodes and clients judge their peers by. Of two, the one with the larger `changed` counts. */
+export interface Trust {
+  readonly changed: LogIndex;
+  readonly access: Access;
+  readonly chunks: ChunkTransport;
+  readonly authority: Authority;
+  readonly nodes: readonly TrustedNode[];
+}
+
+export const rootUser = { name: 'root', uid: 0 } as const;
+export const nobody = { name: 'nobody', uid: 65_534 } as const;
+/** Members may restart and drain nodes, run jobs and change settings. */
+export const operators = { name: 'operators', gid: 19_999 } as const;
+/** Above the numbers that Linux gives out, so that no new user owns files that were stored with a local uid. */
+export const firstUid = 20_000;
+
+export const userNameForm = /^[a-z_][a-z0-9_-]{0,31}$/;
+
+export function isLoopbackUrl(url: string): boolean {
+  return /^http:\/\/127\.\d{1,3}\.\d{1,3}\.\d{1,3}:\d+$/.test(url);
+}
+
+/** Names a credential in sessions and changes. */
+export function askerName(asker: Asker): string {
+  return asker.kind === 'key' ? asker.id : `link-${asker.id}`;
+}

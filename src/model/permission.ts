@@ -1,0 +1,75 @@
+// What owner, group and mode allow a user, as POSIX says (path_resolution(7), inode(7)). Trackers judge every change and read by these functions, and a
+// mount that answers from its own memory asks them too. Scopes and paths are the trackers' matter (`storage/meta/core/access/may.ts`).
+
+import { limits } from '../base/limits.ts';
+import { type Actor, operators } from './access.ts';
+import type { NodeKind } from './node-info.ts';
+import type { AttributeChange } from './operation.ts';
+
+export interface Owned {
+  readonly kind: NodeKind;
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+export type User = Pick<Actor, 'uid' | 'gid' | 'groups'>;
+
+const needs = { r: 4, w: 2, x: 1, rw: 6, rx: 5, wx: 3, rwx: 7 } as const;
+export type Need = keyof typeof needs;
+
+const setUidBit = 0o4000;
+const setGidBit = 0o2000;
+const stickyBit = 0o1000;
+const groupRunBit = 0o010;
+
+/** Root may do anything. For other users exactly one class of the mode counts: owner, else group, else others. */
+export function permits(user: User, node: Owned, need: Need): boolean {
+  if (user.uid === 0) return true;
+  const shift = node.uid === user.uid ? 6 : user.groups.includes(node.gid) ? 3 : 0;
+  return ((node.mode >> shift) & needs[need]) === needs[need];
+}
+
+export function owns(user: User, node: Pick<Owned, 'uid'>): boolean {
+  return user.uid === 0 || node.uid === user.uid;
+}
+
+/** In a directory with the sticky bit only the owner of a node, or of the directory, takes the node's name away. */
+export function passesSticky(user: User, directory: Owned, node: Owned): boolean {
+  return (directory.mode & stickyBit) === 0 || owns(user, directory) || owns(user, node);
+}
+
+/** chmod(2), chown(2) and utimensat(2). A user who may write may also set the time to now, and take set-id bits away as a write does. */
+export function mayChange(user: User, node: Owned, change: AttributeChange, nowMs: number): boolean {
+  if (user.uid === 0) return true;
+  const { mode, uid = node.uid, gid = node.gid, mtimeMs = nowMs } = change;
+  if (uid !== node.uid) return false;
+  if (owns(user, node)) return gid === node.gid || user.groups.includes(gid);
+  const isNow = Math.abs(mtimeMs - nowMs) <= limits.touchSkewMsMax;
+  const keepsMode = mode === undefined || (mode !== node.mode && mode === withoutSetIds(node.mode));
+  return change.uid === undefined && change.gid === undefined && keepsMode && isNow && permits(user, node, 'w');
+}
+
+/** Like Linux with `fs.protected_hardlinks`: a user pins no file that this user cannot use. */
+export function mayLink(user: User, node: Owned): boolean {
+  return owns(user, node) || (node.kind === 'file' && node.mode === withoutSetIds(node.mode) && permits(user, node, 'rw'));
+}
+
+/** After a change by a user who may not keep them. Without the right to run, the set-gid bit of a file stands for something else, and stays. */
+export function withoutSetIds(mode: number): number {
+  return mode & ~setUidBit & ((mode & groupRunBit) === 0 ? ~0 : ~setGidBit);
+}
+
+/** A user cannot make a program run as a group that this user is not in. */
+export function modeGiven(user: User, mode: number, gid: number): number {
+  return user.uid === 0 || user.groups.includes(gid) ? mode : mode & ~setGidBit;
+}
+
+/** Root, with a key that narrows nothing. */
+export function isAlmighty({ uid, scopes, link }: Actor): boolean {
+  return uid === 0 && scopes.length === 0 && link === undefined;
+}
+
+export function isOperator({ uid, groups, scopes, link }: Actor): boolean {
+  return (uid === 0 || groups.includes(operators.gid)) && scopes.length === 0 && link === undefined;
+}

@@ -1,0 +1,79 @@
+// Files that hold secrets: mode 0600 in a folder of mode 0700, replaced whole and durably. They are small, and read when a process starts.
+
+import { chmodSync, closeSync, fstatSync, fsyncSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { OffshoreError } from '../base/errors.ts';
+import { shellWord } from '../base/shell-word.ts';
+import { errnoCodeOf } from './errno-code.ts';
+
+/** Undefined when there is no such file. `owner-only` refuses a file that other users may read. */
+export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any'): string | undefined {
+  return orLocalError(path, () => {
+    const file = openSync(path, 'r');
+    try {
+      if (readers === 'any' || (fstatSync(file).mode & 0o077) === 0) return readFileSync(file, 'utf8');
+    } finally {
+      closeSync(file);
+    }
+    throw new OffshoreError('permission-denied', { hint: `Run: chmod 600 ${shellWord(path)}` }, { message: `Other users may read ${path}, which holds a key` });
+  });
+}
+
+export function listPrivate(folder: string): readonly string[] {
+  return orLocalError(folder, () => readdirSync(folder)) ?? [];
+}
+
+export function writePrivate(path: string, content: string): void {
+  const folder = dirname(path);
+  const temporary = `${path}.${process.pid}.tmp`;
+  try {
+    mkdirSync(dirname(folder), { recursive: true });
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    rmSync(temporary, { force: true });
+    writeFileSync(temporary, content, { mode: 0o600, flag: 'wx', flush: true });
+    renameSync(temporary, path);
+    syncFolder(folder);
+    syncFolder(dirname(folder));
+  } catch (cause) {
+    throw localError(path, cause);
+  }
+}
+
+/** For a file that a person wrote. Throws when other users may read it and this process cannot change that. */
+export function makePrivate(path: string): void {
+  orLocalError(path, () => {
+    if ((statSync(path).mode & 0o077) === 0) return;
+    chmodSync(path, 0o600);
+    chmodSync(dirname(path), 0o700);
+  });
+}
+
+export function removePrivate(path: string): void {
+  orLocalError(path, () => {
+    rmSync(path);
+    syncFolder(dirname(path));
+  });
+}
+
+function syncFolder(folder: string): void {
+  const file = openSync(folder, 'r');
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function orLocalError<Value>(path: string, use: () => Value): Value | undefined {
+  try {
+    return use();
+  } catch (error) {
+    if (error instanceof OffshoreError) throw error;
+    if (errnoCodeOf(error) === 'ENOENT' || errnoCodeOf(error) === 'ENOTDIR') return undefined;
+    throw localError(path, error);
+  }
+}
+
+function localError(path: string, cause: unknown): OffshoreError {
+  return new OffshoreError('local-io', { path }, { cause, message: `${path}: ${errnoCodeOf(cause) ?? 'cannot be used'}` });
+}

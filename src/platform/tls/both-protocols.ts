@@ -1,0 +1,84 @@
+// One port for TLS and HTTP: a connection whose first byte is 22 is TLS. So addresses stay as they are, and a cluster can be closed while it runs.
+// The HTTP server goes on listening itself, so that its time limits and its bound on connections hold for both.
+
+import type { Server } from 'node:http';
+import type { Socket } from 'node:net';
+import { createServer, type Server as TlsServer, type TlsOptions, type TLSSocket } from 'node:tls';
+import type { Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import type { PeerCertificate } from '../../security/peers.ts';
+import { peerOf } from './settings.ts';
+import { Strangers } from './strangers.ts';
+
+export interface ServerTls {
+  /** Another object whenever the certificate has changed. */
+  options(): TlsOptions;
+  /** Whether connections must prove themselves. */
+  isClosed(): boolean;
+}
+
+/** What a server knows of one connection. */
+export interface Connection {
+  readonly protocol: 'tls' | 'http';
+  readonly certificate: PeerCertificate | undefined;
+  readonly address: string;
+  /** The other end has shown a credential: no stranger pushes this connection out any more. */
+  prove(): void;
+}
+
+const handshakeRecord = 22;
+const connections = new WeakMap<Socket, Connection>();
+
+export function connectionOf(socket: Socket | undefined): Connection {
+  return (socket && connections.get(socket)) ?? { protocol: 'http', certificate: undefined, address: socket?.remoteAddress ?? '', prove: () => undefined };
+}
+
+/** Answers a function that ends the connections which have not begun HTTP yet. */
+export function serveBothProtocols(server: Server, tls: ServerTls, deps: { readonly clock: Clock }): () => void {
+  const serveHttp = server.listeners('connection') as unknown as readonly ((this: Server, socket: Socket) => void)[];
+  const strangers = new Strangers(deps);
+  /** By address and port. */
+  const early = new Map<string, Socket>();
+  const serve = (socket: Socket, protocol: Connection['protocol'], certificate?: PeerCertificate): void => {
+    early.delete(endOf(socket));
+    connections.set(socket, { protocol, certificate, address: socket.remoteAddress ?? '', prove: () => strangers.prove(socket) });
+    for (const listener of serveHttp) listener.call(server, socket);
+  };
+  let current: { readonly options: TlsOptions; readonly server: TlsServer } | undefined;
+  const tlsServer = (): TlsServer => {
+    const options = tls.options();
+    if (current?.options !== options) {
+      const made = createServer({ ...options, rejectUnauthorized: false, handshakeTimeout: limits.handshakeMsMax, highWaterMark: limits.socketBufferBytes });
+      made.on('secureConnection', (socket: TLSSocket) => serve(socket, 'tls', peerOf(socket)));
+      made.on('tlsClientError', (_error, socket) => socket.destroy());
+      current = { options, server: made };
+    }
+    return current.server;
+  };
+  server.removeAllListeners('connection');
+  server.on('connection', (socket: Socket) => {
+    const end = endOf(socket);
+    early.set(end, socket);
+    if (tls.isClosed()) strangers.add(socket);
+    // However slowly it sends, a handshake has this long.
+    const cancel = deps.clock.schedule(limits.handshakeMsMax, () => early.get(end) === socket && socket.destroy());
+    const giveUp = (): void => void socket.destroy();
+    socket.on('error', giveUp).once('end', giveUp).once('close', () => {
+      cancel();
+      if (early.get(end) === socket) early.delete(end);
+    });
+    socket.once('data', (first: Buffer) => {
+      socket.off('end', giveUp).pause().unshift(first);
+      if (first[0] === handshakeRecord) return void tlsServer().emit('connection', socket);
+      serve(socket, 'http');
+      socket.resume();
+    });
+  });
+  return () => {
+    for (const socket of early.values()) socket.destroy();
+  };
+}
+
+function endOf({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort}`;
+}

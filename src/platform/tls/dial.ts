@@ -1,0 +1,23 @@
+// The dialling end of TLS. Nothing is written to a connection before its owner has judged the other end.
+
+import type { Socket, TcpNetConnectOpts } from 'node:net';
+import { connect, type SecureContext } from 'node:tls';
+import { serverName } from '../../security/certificate.ts';
+import type { PeerCertificate } from '../../security/peers.ts';
+import { peerOf } from './settings.ts';
+
+export interface Dialled {
+  readonly socket: Socket;
+  /** Resolves after the handshake; stays pending when the socket closes before. */
+  readonly peer: Promise<PeerCertificate | undefined>;
+}
+
+export type Dial = (options: TcpNetConnectOpts) => Dialled;
+
+export function tlsDial(context: () => SecureContext): Dial {
+  return (options) => {
+    const socket = connect({ ...options, secureContext: context(), servername: serverName, rejectUnauthorized: false });
+    socket.setNoDelay(true).setKeepAlive(true, options.keepAliveInitialDelay);
+    return { socket, peer: new Promise((resolve) => socket.once('secureConnect', () => resolve(peerOf(socket)))) };
+  };
+}

@@ -1,0 +1,33 @@
+// TLS as all parts speak it: version 1.3, X25519, no resumed sessions, and no judgement by OpenSSL. `security/peers.ts` judges the other end.
+
+import { constants } from 'node:crypto';
+import { createSecureContext, type DetailedPeerCertificate, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
+import { limits } from '../../base/limits.ts';
+import type { PeerCertificate } from '../../security/peers.ts';
+
+/** Both as PEM; `cert` is the own certificate and those of its issuers. */
+export interface OwnCertificate {
+  readonly key: string;
+  readonly cert: string;
+}
+
+export function contextOptions(own: OwnCertificate | undefined): SecureContextOptions {
+  // An empty list of roots spares reading the 140 that Node.js brings along.
+  return { ...own, ca: [], minVersion: 'TLSv1.3', ecdhCurve: 'X25519:P-256', secureOptions: constants.SSL_OP_NO_TICKET };
+}
+
+export function tlsContext(own: OwnCertificate | undefined): SecureContext {
+  return createSecureContext(contextOptions(own));
+}
+
+/** Undefined when the other end showed none. */
+export function peerOf(socket: TLSSocket): PeerCertificate | undefined {
+  const own: Partial<DetailedPeerCertificate> | null = socket.getPeerCertificate(true);
+  if (own?.pubkey === undefined) return undefined;
+  const chain: Uint8Array[] = [];
+  // A certificate that signs itself is its own issuer.
+  for (let each: typeof own | undefined = own; each?.raw !== undefined && chain.length <= limits.endorsementsMax; each = each.issuerCertificate === each ? undefined : each.issuerCertificate) {
+    chain.push(each.raw);
+  }
+  return { point: own.pubkey, chain };
+}

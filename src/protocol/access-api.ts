@@ -1,0 +1,183 @@
+// The routes about users, keys, invitations, nodes, tickets and the secret. A client draws the secret of a new key itself and sends only its hash,
+// so a request whose answer was lost can be sent again.
+
+import * as v from 'valibot';
+import { limits } from '../base/limits.ts';
+import { type Authority, nodeRoles, rights, type Trust, type TrustedNode, userNameForm } from '../model/access.ts';
+import { guestRoles, keyIdForm } from '../model/access-strings.ts';
+import { queryNumber } from './schema/query.ts';
+import { objectOf, type TypeOf } from './schema/typed.ts';
+import { baseUrl, clusterAge, flag, hex, logIndex, newName, path, text, wallMs, whole } from './schema/values.ts';
+
+const userName = v.pipe(v.string(), v.regex(userNameForm, 'is 1 to 32 of a-z, 0-9, "_" and "-", and begins with a letter'));
+const groupNames = v.pipe(v.array(userName), v.maxLength(limits.groupsPerUserMax));
+const keyId = v.pipe(v.string(), v.regex(keyIdForm, 'is 20 capital letters and digits'));
+const keyLabel = v.pipe(text, v.regex(/^[^\p{C}]{1,64}$/u, 'is 1 to 64 visible characters'));
+const hashedKey = v.object({ id: keyId, hash: hex(64) });
+const lasting = (msMax: number) => v.pipe(whole, v.minValue(1), v.maxValue(msMax));
+const accessState = v.picklist(['open', 'closed']);
+const chunkTransport = v.picklist(['tls', 'local']);
+const nodeRole = v.picklist(nodeRoles);
+const guestRole = v.picklist(guestRoles);
+const rightsGiven = v.pipe(v.array(v.picklist(rights)), v.minLength(1), v.maxLength(rights.length));
+const linkId = hex(16);
+
+export const authority = objectOf<Authority>({ number: whole, key: hex(66) });
+
+export const trustedNode = objectOf<TrustedNode>({
+  key: hex(64), role: nodeRole, name: v.string(), incarnation: v.string(), url: v.string(), state: v.picklist(['joined', 'seated', 'erased', 'removed']),
+});
+
+export const trust = objectOf<Trust>({ changed: logIndex, access: accessState, chunks: chunkTransport, authority, nodes: v.array(trustedNode) });
+
+/** Both are absent while the trackers have no secret. `certificate`: PEM, for programs such as Prometheus; the host name in the nodes' certificates is `offshore`. */
+export const authorityAnswer = v.object({ authority: v.exactOptional(authority), certificate: v.exactOptional(v.string()) });
+export type AuthorityAnswer = TypeOf<typeof authorityAnswer>;
+
+const shownScope = v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) });
+
+/** `user` is absent for a client without a key in an open cluster. */
+export const meAnswer = v.object({
+  user: v.exactOptional(v.object({
+    name: v.string(), uid: whole, gid: whole, groups: v.array(whole), key: v.string(), scopes: v.array(shownScope),
+    /** The secret makes this key, so it ends when the secret is rotated. */
+    isFirstKey: flag,
+  })),
+});
+export type MeAnswer = TypeOf<typeof meAnswer>;
+
+export const usersAnswer = v.object({
+  users: v.array(v.object({ name: v.string(), uid: whole, groups: v.array(v.string()), state: v.picklist(['on', 'off']), keys: whole })),
+  groups: v.array(v.object({ name: v.string(), gid: whole })),
+});
+export type UsersAnswer = TypeOf<typeof usersAnswer>;
+
+/** Answered with `{}`. `add` also makes `/home/NAME`, unless that is there. */
+export const userChangeRequest = v.variant('kind', [
+  v.object({ kind: v.literal('add'), name: userName, uid: v.exactOptional(v.pipe(whole, v.minValue(1), v.maxValue(0xffff_fffe))), groups: groupNames }),
+  v.object({ kind: v.literal('state'), name: userName, state: v.picklist(['on', 'off']) }),
+  v.object({ kind: v.literal('groups'), name: userName, groups: groupNames }),
+]);
+export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
+
+/** Without `user`: the caller's own. */
+export const keysQuery = v.object({ user: v.optional(userName) });
+
+const keyInfo = v.object({
+  id: v.string(), user: v.string(), name: v.string(), use: v.picklist(['files', 'metrics']), scopes: v.array(shownScope),
+  madeMs: wallMs, endsMs: v.exactOptional(wallMs), usedMs: v.exactOptional(wallMs),
+});
+export type KeyInfo = TypeOf<typeof keyInfo>;
+
+export const keysAnswer = v.object({ keys: v.array(keyInfo) });
+export type KeysAnswer = TypeOf<typeof keysAnswer>;
+
+export const addKeyRequest = v.object({
+  key: hashedKey, user: v.exactOptional(userName), name: keyLabel, use: v.picklist(['files', 'metrics']),
+  scopes: v.pipe(v.array(v.object({ path, rights: rightsGiven })), v.maxLength(limits.scopesPerKeyMax)),
+  lastsMs: v.exactOptional(lasting(limits.keyMsMax)),
+});
+export type AddKeyRequest = TypeOf<typeof addKeyRequest>;
+
+/** What a client needs besides its key. */
+export const addKeyAnswer = v.object({ user: v.string(), authority, trackers: v.array(v.string()), endsMs: v.exactOptional(wallMs) });
+export type AddKeyAnswer = TypeOf<typeof addKeyAnswer>;
+
+export const removeKeyRequest = v.object({ id: keyId });
+
+export const noteUseRequest = v.variant('kind', [v.object({ kind: v.literal('key'), id: keyId }), v.object({ kind: v.literal('link'), id: linkId }), v.object({ kind: v.literal('backup'), id: keyId })]);
+
+export const inviteRequest = v.object({ role: guestRole, name: newName, lastsMs: lasting(limits.invitationMsMax) });
+export type InviteRequest = { readonly role: TypeOf<typeof guestRole>; readonly name: string; readonly lastsMs: number };
+
+export const inviteAnswer = v.object({ invitation: v.string(), endsMs: wallMs });
+export type InviteAnswer = TypeOf<typeof inviteAnswer>;
+
+export const invitationsAnswer = v.object({ invitations: v.array(v.object({ role: guestRole, name: v.string(), endsMs: wallMs })) });
+export type InvitationsAnswer = TypeOf<typeof invitationsAnswer>;
+
+export const withdrawRequest = v.object({ name: newName });
+
+/** Answered like a new key. */
+export const loginRequest = v.object({ user: userName, token: hex(64), key: hashedKey, name: keyLabel });
+export type LoginRequest = TypeOf<typeof loginRequest>;
+
+/** The node's key is that of its TLS connection. A tracker that holds the secret needs no token. */
+export const joinRequest = v.object({
+  role: nodeRole, name: newName, incarnation: v.pipe(v.string(), v.regex(/^(?:[0-9a-f]{32})?$/)), url: baseUrl, token: v.exactOptional(hex(64)),
+});
+export type JoinRequest = TypeOf<typeof joinRequest>;
+
+export const joinAnswer = v.object({ trust });
+export type JoinAnswer = TypeOf<typeof joinAnswer>;
+
+export const nodesAnswer = v.object({ nodes: v.array(trustedNode) });
+export type NodesAnswer = TypeOf<typeof nodesAnswer>;
+
+export const removeNodeRequest = v.object({ name: newName, role: v.exactOptional(nodeRole) });
+
+/** `known`: of the list that the caller has. `certified`: the number of the secret that its certificate is from. */
+export const passRequest = v.object({ known: logIndex, certified: v.exactOptional(whole) });
+export type PassRequest = TypeOf<typeof passRequest>;
+
+export const passAnswer = v.object({
+  /** Absent when the caller's is the newest. */
+  trust: v.exactOptional(trust),
+  ticket: v.string(),
+  /** For each node that the caller may show the ticket to, by the node's key. */
+  proofs: v.array(v.object({ node: v.string(), proof: v.string() })),
+  /** For seeders and gateways: what they check tickets and keys for metrics with, and a new certificate when the secret was rotated. */
+  own: v.exactOptional(v.object({
+    age: clusterAge,
+    ticketKeys: v.array(v.object({ day: whole, key: hex(64) })),
+    metricsKeys: v.array(v.object({ id: v.string(), hash: hex(64) })),
+    certificate: v.exactOptional(v.object({ number: whole, pem: v.string() })),
+  })),
+});
+export type PassAnswer = TypeOf<typeof passAnswer>;
+
+export const accessAnswer = v.object({
+  access: accessState,
+  /** Absent until all trackers have the secret. */
+  secret: v.exactOptional(whole),
+  /** `keyless`: a node without a key keeps the cluster from closing. */
+  nodes: v.array(v.object({ role: nodeRole, name: v.string(), identity: v.picklist(['listed', 'has-secret', 'keyless']) })),
+  /** Addresses from which this tracker heard clients without a key within the last hour. */
+  keylessClients: whole,
+});
+export type AccessAnswer = TypeOf<typeof accessAnswer>;
+
+export const setAccessRequest = v.object({ access: accessState });
+
+const numberedSecret = v.object({ number: whole, secret: v.string() });
+
+export const secretAnswer = numberedSecret;
+export type SecretAnswer = TypeOf<typeof secretAnswer>;
+
+/** The key of the authority that the owner's copy makes: the secret itself does not travel. */
+export const checkSecretRequest = v.object({ key: hex(66) });
+
+/** `replaces`: the number of the secret that the caller knows of, so that a request which is sent again rotates once. */
+export const rotateRequest = v.object({ replaces: whole, why: v.picklist(['planned', 'stolen']) });
+export type RotateRequest = TypeOf<typeof rotateRequest>;
+
+export const secretsAnswer = v.object({ secrets: v.pipe(v.array(numberedSecret), v.maxLength(limits.endorsementsMax)) });
+export type SecretsAnswer = TypeOf<typeof secretsAnswer>;
+
+export const deedsQuery = v.object({ before: v.optional(queryNumber) });
+
+/** Newest first; ask for older ones `before` the last number. */
+export const deedsAnswer = v.object({ deeds: v.array(v.object({ number: whole, wallMs, user: v.string(), key: v.string(), what: v.string() })) });
+export type DeedsAnswer = TypeOf<typeof deedsAnswer>;
+
+export const linksQuery = v.object({ after: v.optional(linkId) });
+
+const linkInfo = v.object({
+  id: v.string(), user: v.string(), kind: v.picklist(['read', 'write', 'add']), path: v.string(), madeMs: wallMs, endsMs: wallMs, usedMs: v.exactOptional(wallMs),
+});
+export type LinkInfo = TypeOf<typeof linkInfo>;
+
+export const linksAnswer = v.object({ links: v.array(linkInfo), next: v.exactOptional(v.string()) });
+export type LinksAnswer = TypeOf<typeof linksAnswer>;
+
+export const removeLinkRequest = v.object({ id: linkId });

@@ -1,0 +1,56 @@
+// The Send port of a client that has a key, or of a gateway for one link: TLS to trackers with the credential, and tickets for seeders.
+
+import type { SecureContext } from 'node:tls';
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import type { Rng } from '../../base/rng.ts';
+import type { HttpSend } from '../../platform/http-send.ts';
+import { tlsContext } from '../../platform/tls/settings.ts';
+import type { Headers, Send } from '../../protocol/send.ts';
+import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
+import { TrackerClient } from '../../rpc/tracker-client.ts';
+import { Dialer, notTrusted } from './dialer.ts';
+import { Passes } from './passes.ts';
+import type { PeerList } from './peer-list.ts';
+
+export interface ClientSendDeps {
+  readonly list: PeerList;
+  readonly plain: Send;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  /** A gateway shows its certificate too. */
+  readonly context?: () => SecureContext;
+}
+
+export function clientSend({ trackers, credential }: { readonly trackers: readonly string[]; readonly credential: Headers }, deps: ClientSendDeps): HttpSend {
+  const { list, plain, clock } = deps;
+  let anonymous: SecureContext | undefined;
+  const context = deps.context ?? (() => (anonymous ??= tlsContext(undefined)));
+  const dialer = new Dialer({ sender: 'client', trackers, credential }, { list, context, passes: () => passes, plain, clock });
+  const send = tellingWrongCluster(trackers, dialer.send);
+  const passes: Passes = new Passes({ trackers: new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send, identity: new ClusterIdentity() }), list, clock });
+  const close = (): void => {
+    passes.close();
+    dialer.close();
+  };
+  return Object.assign(send, { close });
+}
+
+/** When no tracker ever was the right one, the key is for another cluster: more tries would only hide that. */
+function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
+  let unproved: Set<string> | undefined = new Set(trackers);
+  return async (message, signal) => {
+    try {
+      const answer = await send(message, signal);
+      unproved = undefined;
+      return answer;
+    } catch (error) {
+      const reason = isOffshoreError(error, 'unreachable') ? String(error.details['reason']) : '';
+      if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) unproved?.delete(message.to);
+      if (unproved?.size !== 0) throw error;
+      const hint = 'Log in with a new invitation: `offshore login`. If the cluster there is open, forget the key: `offshore logout`.';
+      throw new OffshoreError('wrong-cluster', { node: message.to, hint }, { cause: error, message: 'The key is for another cluster than the one at these addresses' });
+    }
+  };
+}

@@ -1,0 +1,182 @@
+// The Send port for a sender that has a credential. It picks TLS or HTTP by the list of nodes, judges the node at the other end before it writes a byte,
+// and gives each node only what is meant for it: a key goes to trackers, a proof to the one node that it was made for.
+// It never falls back to HTTP because TLS failed.
+
+import type { Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
+import { onAbort, toAbortError } from '../../async/abort.ts';
+import { within } from '../../async/deadline.ts';
+import type { Clock } from '../../base/clock.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { isLoopbackUrl } from '../../model/access.ts';
+import { type HttpSend, httpSend, parseNodeUrl } from '../../platform/http-send.ts';
+import { type Dial, tlsDial } from '../../platform/tls/dial.ts';
+import { headerNames } from '../../protocol/headers.ts';
+import { type Route, routes } from '../../protocol/routes.ts';
+import type { Answer, Headers, Message, Send } from '../../protocol/send.ts';
+import type { Peer, PeerCertificate } from '../../security/peers.ts';
+import type { Passes } from './passes.ts';
+import type { PeerList } from './peer-list.ts';
+
+export interface DialerOptions {
+  /** A client shows tickets to seeders; nodes show their certificates. Trackers have the list in their state, and need no pass. */
+  readonly sender: 'client' | 'seeder' | 'tracker';
+  /** Addresses that are known to be trackers'. */
+  readonly trackers: readonly string[];
+  /** A client's key or link. */
+  readonly credential?: Headers;
+}
+
+export interface DialerDeps {
+  readonly list: PeerList;
+  readonly context: () => SecureContext;
+  readonly passes: () => Passes | undefined;
+  readonly plain: Send;
+  readonly clock: Clock;
+}
+
+/** In the details of `unreachable`: the message was never sent. */
+export const notTrusted = 'ENOTTRUSTED';
+
+const allRoutes: readonly Route[] = Object.values(routes);
+const seederPaths = '/v1/chunks';
+const pathsOfAllRoles: ReadonlySet<string> = new Set(allRoutes.filter(({ roles }) => roles.length > 1).map(({ pattern }) => pattern));
+/** Also in an open cluster these go by TLS. */
+const guardedPaths: ReadonlySet<string> = new Set([routes.joinNode, ...allRoutes.filter(({ always }) => always)].map(({ pattern }) => pattern));
+
+export class Dialer {
+  readonly #options: DialerOptions;
+  readonly #deps: DialerDeps;
+  readonly #dial: Dial;
+  readonly #tls: HttpSend;
+
+  constructor(options: DialerOptions, deps: DialerDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#dial = tlsDial(deps.context);
+    this.#tls = httpSend({}, { clock: deps.clock, secured: { dial: this.#dial, admit: (peer, message) => this.#admit(peer, message) } });
+  }
+
+  readonly send: Send = async (message, signal) => {
+    const answer = await (this.#expectedAt(message) === 'tracker' ? this.#toTracker(message, signal) : this.#toOther(message, signal));
+    const passes = this.#deps.passes();
+    if (passes?.held !== undefined && Number(answer.headers[headerNames.trust] ?? 0) > this.#deps.list.trust.changed) passes.renewSoon();
+    return answer;
+  };
+
+  /** A connection for a Raft stream; undefined where trackers speak HTTP. */
+  readonly stream = (url: string, signal: AbortSignal): Promise<Socket> | undefined => {
+    const node = parseNodeUrl(url);
+    if (node === undefined || this.#isUnlistedInOpen(url)) return undefined;
+    return within(signal, limits.handshakeMsMax, this.#deps.clock, (inner) => {
+      const { socket, peer } = this.#dial({ host: node.host, port: node.port });
+      const cancel = this.#deps.clock.schedule(limits.connectTimeoutMs, () => socket.connecting && socket.destroy());
+      const off = onAbort(inner, () => socket.destroy(toAbortError(inner)));
+      return new Promise<Socket>((resolve, reject) => {
+        socket.on('error', reject).once('close', () => reject(distrust(url)));
+        void peer.then((certificate) => (isTracker(this.#judge(certificate)) ? resolve(socket) : socket.destroy()));
+      }).finally(() => {
+        cancel();
+        off();
+      });
+    });
+  };
+
+  /** Whether chunks go to this seeder without TLS. */
+  isPlainTo(url: string): boolean {
+    const { peers, trust } = this.#deps.list;
+    return this.#isUnlistedInOpen(url) || (trust.chunks === 'local' && this.#options.sender !== 'tracker' && isLoopbackUrl(url) && peers.at(url)?.role === 'seeder');
+  }
+
+  /** The ticket for a message by HTTP; undefined for a seeder that asks for none. */
+  async ticketTo(url: string, signal: AbortSignal): Promise<string | undefined> {
+    const node = this.#deps.list.peers.at(url);
+    const passes = this.#deps.passes();
+    if (node === undefined || passes === undefined) return undefined;
+    return (await passes.current(signal)).ticketFor(node.key) ?? (await passes.renew(signal)).ticketFor(node.key);
+  }
+
+  close(): void {
+    this.#tls.close();
+  }
+
+  #toTracker(message: Message, signal: AbortSignal): Promise<Answer> {
+    const isPlain = this.#options.sender !== 'client' && this.#isUnlistedInOpen(message.to) && !guardedPaths.has(pathOf(message));
+    return isPlain ? this.#deps.plain(message, signal) : this.#tls(message, signal);
+  }
+
+  /** A node refuses a ticket before it does anything, so the message can go again with a new one. */
+  async #toOther(message: Message, signal: AbortSignal): Promise<Answer> {
+    const passes = this.#deps.passes();
+    if (this.#options.sender === 'client') await passes?.current(signal);
+    const wasBare = this.#isUnlistedInOpen(message.to);
+    const answer = await this.#tryOther(message, signal);
+    if (passes === undefined || !(answer.status === 401 || (wasBare && answer.status === 403))) return answer;
+    await passes.renew(signal);
+    return this.#tryOther(message, signal);
+  }
+
+  async #tryOther(message: Message, signal: AbortSignal): Promise<Answer> {
+    const isPlain = this.#isUnlistedInOpen(message.to) || (message.path.startsWith(seederPaths) && this.isPlainTo(message.to));
+    if (!isPlain) return this.#tls(message, signal);
+    const ticket = await this.ticketTo(message.to, signal);
+    return this.#deps.plain(ticket === undefined ? message : { ...message, headers: { ...message.headers, [headerNames.ticket]: ticket } }, signal);
+  }
+
+  async #admit(certificate: PeerCertificate | undefined, message: Message): Promise<Headers> {
+    const expected = this.#expectedAt(message);
+    const peer = this.#judge(certificate);
+    if (expected !== 'seeder' && isTracker(peer)) return this.#options.credential ?? {};
+    const passes = this.#deps.passes();
+    if (expected === 'tracker') throw distrust(message.to);
+    // The node may have joined or moved since the list was fetched.
+    const known = this.#headersFor(peer, message.to);
+    if (known === undefined && passes !== undefined) await within(new AbortController().signal, limits.connectTimeoutMs, this.#deps.clock, (inner) => passes.renew(inner)).catch(() => undefined);
+    const headers = known ?? this.#headersFor(this.#judge(certificate), message.to);
+    if (headers === undefined) throw distrust(message.to);
+    return headers;
+  }
+
+  /** Undefined unless the peer is the seeder or gateway that has this address. */
+  #headersFor(peer: Peer | undefined, url: string): Headers | undefined {
+    const there = this.#deps.list.peers.at(url);
+    if (peer?.standing !== 'listed' || peer.role === 'tracker' || there?.name !== peer.name || there.role !== peer.role) return undefined;
+    if (this.#options.sender !== 'client') return {};
+    const ticket = this.#deps.passes()?.held?.ticketFor(peer.key);
+    return ticket === undefined ? undefined : { [headerNames.ticket]: ticket };
+  }
+
+  #judge(certificate: PeerCertificate | undefined): Peer | undefined {
+    const { list } = this.#deps;
+    const peer = certificate === undefined ? undefined : list.peers.judge(certificate);
+    if (peer?.standing === 'vouched' && this.#options.sender === 'client') list.follow(peer.authority);
+    return peer;
+  }
+
+  #expectedAt(message: Message): 'tracker' | 'seeder' | 'any' {
+    if (message.path.startsWith(seederPaths)) return 'seeder';
+    const isTrackers = this.#options.trackers.includes(message.to) || this.#deps.list.peers.at(message.to)?.role === 'tracker';
+    if (isTrackers || !pathsOfAllRoles.has(pathOf(message))) return 'tracker';
+    // Without a list a client cannot tell, and it must not need a leader to ask a tracker how it is.
+    return this.#deps.list.trust.changed === 0 && pathOf(message) === routes.status.pattern ? 'tracker' : 'any';
+  }
+
+  #isUnlistedInOpen(url: string): boolean {
+    const { peers, trust } = this.#deps.list;
+    return trust.access === 'open' && peers.at(url) === undefined;
+  }
+}
+
+function pathOf({ path }: Message): string {
+  const end = path.indexOf('?');
+  return end < 0 ? path : path.slice(0, end);
+}
+
+function isTracker(peer: Peer | undefined): boolean {
+  return peer?.standing === 'vouched' || (peer?.standing === 'listed' && peer.role === 'tracker');
+}
+
+function distrust(url: string): OffshoreError {
+  return new OffshoreError('unreachable', { node: url, reason: notTrusted }, { message: 'The machine at this address is not the node of this cluster that should be there' });
+}

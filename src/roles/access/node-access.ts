@@ -1,0 +1,166 @@
+// A seeder or gateway in a cluster that has a secret: it joins by its invitation, keeps its pass fresh, and judges its callers by certificates and tickets.
+// It holds only the keys that check its own tickets.
+
+import { within } from '../../async/deadline.ts';
+import { sleep } from '../../async/sleep.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import type { NodeName } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import { errorFields } from '../../observe/log.ts';
+import { type JoinRequest, joinAnswer } from '../../protocol/access-api.ts';
+import { headerNames } from '../../protocol/headers.ts';
+import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
+import { TrackerClient } from '../../rpc/tracker-client.ts';
+import { isSecretOf, parseBearer } from '../../security/key-pair.ts';
+import { readTicket, type Ticket } from '../../security/ticket.ts';
+import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../http/gate.ts';
+import type { RoleDeps } from '../role.ts';
+import { Dialer } from './dialer.ts';
+import type { NodeIdentity } from './node-identity.ts';
+import { Passes } from './passes.ts';
+
+export class NodeAccess implements Gate {
+  readonly identity: NodeIdentity;
+  readonly dialer: Dialer;
+  readonly #deps: RoleDeps;
+  readonly #trackers: TrackerClient;
+  readonly #passes: Passes;
+  readonly #closing = new AbortController();
+
+  constructor(identity: NodeIdentity, { trackers }: { readonly trackers: readonly string[] }, deps: RoleDeps) {
+    const { clock } = deps;
+    const { list, context } = identity;
+    this.identity = identity;
+    this.#deps = deps;
+    this.dialer = new Dialer({ sender: 'seeder', trackers }, { list, context, passes: () => this.#passes, plain: deps.send, clock });
+    this.#trackers = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: this.dialer.send, identity: new ClusterIdentity() });
+    this.#passes = new Passes({
+      trackers: this.#trackers, list, clock, certified: () => identity.certified,
+      onPass: ({ own }) => own?.certificate !== undefined && identity.certify(own.certificate),
+    });
+  }
+
+  /** `entered` resolves when the node is on the list, and rejects when it never will be. `failed` resolves with the reason when the process must end. */
+  run(node: Pick<JoinRequest, 'incarnation' | 'url'>): { readonly entered: Promise<void>; readonly failed: Promise<Error> } {
+    const entered = this.#enter(node);
+    const failed = new Promise<Error>((resolve) => {
+      entered.then(() => this.#stay(node)).catch((error: unknown) => {
+        if (!this.#closing.signal.aborted) resolve(error instanceof Error ? error : new Error(String(error)));
+      });
+    });
+    return { entered, failed };
+  }
+
+  close(): void {
+    this.#closing.abort(new OffshoreError('stopping'));
+    this.#passes.close();
+    this.dialer.close();
+  }
+
+  isClosed(): boolean {
+    return this.identity.isClosed;
+  }
+
+  async identify(knock: Knock): Promise<Caller> {
+    const known = this.#callerOf(knock);
+    if (!(known instanceof OffshoreError)) return known;
+    if (!this.isClosed()) return stranger;
+    // The caller may know of a newer list, or of a newer secret.
+    await within(this.#closing.signal, limits.connectTimeoutMs, this.#deps.clock, (inner) => this.#passes.renew(inner)).catch(() => undefined);
+    const caller = this.#callerOf(knock);
+    if (caller instanceof OffshoreError) throw this.#passes.held === undefined ? new OffshoreError('starting') : caller;
+    return caller;
+  }
+
+  async #enter(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
+    const { signal } = this.#closing;
+    while (!this.identity.isListed) {
+      if (this.identity.invitation() === undefined) throw this.#notListed();
+      await this.#untilHeard(() => this.#join(node, signal));
+    }
+  }
+
+  /** Keeps the pass fresh until the node stops. Rejects when the node's key was removed. */
+  async #stay(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      try {
+        await this.#passes.renew(signal);
+        if (this.identity.invitation() !== undefined) this.identity.forgetInvitation();
+        await sleep(limits.passRenewMs, this.#deps.clock, signal);
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!isOffshoreError(error) || error.code === 'member-removed') throw error;
+        // Trackers that went back to a backup may not know this node.
+        if (error.code === 'permission-denied') await this.#join(node, signal).catch(() => undefined);
+        await sleep(limits.heartbeatMs, this.#deps.clock, signal).catch(() => undefined);
+      }
+    }
+  }
+
+  #callerOf({ connection, header }: Knock): Caller | OffshoreError {
+    const { peers, trust } = this.identity.list;
+    const shown = header(headerNames.ticket);
+    if (shown !== undefined) {
+      const isWayAllowed = connection.protocol === 'tls' || (trust.chunks === 'local' && /^(?:::ffff:)?127\./.test(connection.address));
+      const ticket = isWayAllowed ? this.#read(shown) : undefined;
+      return (ticket && this.#holderOf(ticket)) ?? new OffshoreError('ticket-refused');
+    }
+    if (connection.protocol !== 'tls') return stranger;
+    const bearer = header(headerNames.key);
+    if (bearer !== undefined) {
+      const key = parseBearer(bearer);
+      const row = this.#passes.held?.own?.metricsKeys.find(({ id }) => id === key?.id);
+      return key !== undefined && row !== undefined && isSecretOf(row.hash, key.secret) ? { parties: ['metrics'] } : new OffshoreError('key-refused');
+    }
+    const peer = connection.certificate === undefined ? undefined : peers.judge(connection.certificate);
+    if (peer === undefined) return stranger;
+    if (peer.standing === 'listed' || peer.standing === 'vouched') return { parties: [peer.role], peer };
+    return new OffshoreError('permission-denied', { hint: 'The key of this certificate is not on the list of nodes.' });
+  }
+
+  #read(header: string): Ticket | undefined {
+    const pass = this.#passes.held;
+    const own = pass?.own;
+    if (pass === undefined || own === undefined) return undefined;
+    const ticket = readTicket(header, (day) => {
+      const key = own.ticketKeys.find((each) => each.day === day)?.key;
+      return key === undefined ? undefined : Buffer.from(key, 'hex');
+    });
+    const age = own.age + Math.min(limits.ageGuessedMsMax, this.#deps.clock.monotonicMs() - pass.askedMs);
+    return ticket !== undefined && age < ticket.ends ? ticket : undefined;
+  }
+
+  #holderOf({ party, name, key, chunks }: Ticket): Caller | undefined {
+    if (party !== 'seeder') return { parties: party === 'link' ? ['link'] : partiesOf[party], user: name, chunks };
+    const peer = this.identity.list.peers.withKey(key);
+    return peer.standing === 'listed' ? { parties: ['seeder'], peer } : undefined;
+  }
+
+  async #join({ incarnation, url }: Pick<JoinRequest, 'incarnation' | 'url'>, signal: AbortSignal): Promise<void> {
+    const { identity } = this;
+    const invitation = identity.invitation();
+    if (invitation === undefined) return;
+    identity.list.follow(invitation.authority);
+    const request: JoinRequest = { role: identity.role, name: identity.name as NodeName, incarnation, url, token: invitation.token };
+    identity.list.learn((await this.#trackers.ask('joinNode', request, joinAnswer, signal)).trust);
+    identity.forgetInvitation();
+  }
+
+  async #untilHeard(ask: () => Promise<void>): Promise<void> {
+    const { signal } = this.#closing;
+    try {
+      await ask();
+    } catch (error) {
+      if (signal.aborted || !isOffshoreError(error) || (error.row.retry === 'never' && error.code !== 'no-tracker' && error.code !== 'no-secret')) throw error;
+      this.#deps.log.warn('tracker.unreachable', { url: this.#trackers.trackers.join(','), ...errorFields(error) });
+      await sleep(limits.heartbeatMs, this.#deps.clock, signal);
+    }
+  }
+
+  #notListed(): OffshoreError {
+    const { role, name, key, list } = this.identity;
+    if (list.peers.withKey(key).standing === 'removed') return new OffshoreError('member-removed', { name });
+    return new OffshoreError('invitation-refused', { hint: `Ask root for one: offshore invite ${role} ${name}` }, { message: 'This node has not joined yet, and has no invitation' });
+  }
+}

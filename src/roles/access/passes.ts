@@ -1,0 +1,80 @@
+// The pass of a client, seeder or gateway: its ticket with a proof for each node, and the list of nodes. The leader gives it out.
+// A pass that cannot be renewed is used on, because the time of tickets stands still while no tracker leads.
+
+import { Coalesce } from '../../async/coalesce.ts';
+import { sleep } from '../../async/sleep.ts';
+import type { Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import { type PassAnswer, type PassRequest, passAnswer } from '../../protocol/access-api.ts';
+import type { TrackerClient } from '../../rpc/tracker-client.ts';
+import type { PeerList } from './peer-list.ts';
+
+export interface Pass {
+  readonly own: PassAnswer['own'];
+  /** When the client asked for it. */
+  readonly askedMs: number;
+  /** The header for the node with this key. */
+  ticketFor(node: string): string | undefined;
+}
+
+export interface PassesDeps {
+  readonly trackers: Pick<TrackerClient, 'ask'>;
+  readonly list: PeerList;
+  readonly clock: Clock;
+  /** Of a node. */
+  readonly certified?: () => number;
+  readonly onPass?: (pass: Pass) => void;
+}
+
+export class Passes {
+  readonly #deps: PassesDeps;
+  readonly #renewing = new Coalesce<'pass', Pass>();
+  readonly #closing = new AbortController();
+  #pass: Pass | undefined;
+  #askedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(deps: PassesDeps) {
+    this.#deps = deps;
+  }
+
+  get held(): Pass | undefined {
+    return this.#pass;
+  }
+
+  /** Waits only for the first one. */
+  async current(signal: AbortSignal): Promise<Pass> {
+    const pass = this.#pass;
+    if (pass === undefined) return this.renew(signal);
+    if (this.#deps.clock.monotonicMs() - pass.askedMs > limits.ticketRenewMs) this.renewSoon();
+    return pass;
+  }
+
+  renew(signal: AbortSignal): Promise<Pass> {
+    return this.#renewing.run('pass', signal, (inner) => this.#fetch(inner));
+  }
+
+  /** A failure shows when the pass is needed. */
+  renewSoon(): void {
+    if (this.#renewing.size === 0) this.renew(this.#closing.signal).catch(() => undefined);
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async #fetch(signal: AbortSignal): Promise<Pass> {
+    const { trackers, list, clock, certified, onPass } = this.#deps;
+    const restMs = this.#askedMs + limits.passRestMs - clock.monotonicMs();
+    if (restMs > 0) await sleep(restMs, clock, signal);
+    const askedMs = clock.monotonicMs();
+    this.#askedMs = askedMs;
+    const request: PassRequest = { known: list.trust.changed, ...(certified === undefined ? {} : { certified: certified() }) };
+    const { trust, ticket, proofs, own } = await trackers.ask('pass', request, passAnswer, signal);
+    const headers = new Map(proofs.map(({ node, proof }) => [node, `${ticket}.${proof}`]));
+    const pass: Pass = { own, askedMs, ticketFor: (node) => headers.get(node) };
+    this.#pass = pass;
+    if (trust !== undefined) list.learn(trust);
+    onPass?.(pass);
+    return pass;
+  }
+}

@@ -1,0 +1,66 @@
+// The secrets in a tracker's data folder: `secrets/N` is secret number N, and `secrets/N.ID` one that a leader has drawn and the log has not named yet.
+// Only the newest secret stays.
+
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import type { Authority } from '../../model/access.ts';
+import { listPrivate, makePrivate, readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
+import { ClusterSecret } from '../../security/cluster-secret.ts';
+
+export class SecretFolder {
+  readonly #folder: string;
+  /** By the names of their files. */
+  readonly #secrets = new Map<string, ClusterSecret>();
+
+  /** Throws `bad-option` for a file that holds no secret. */
+  constructor(data: string) {
+    this.#folder = `${data}/secrets`;
+    for (const name of listPrivate(this.#folder)) {
+      const [, digits] = /^([1-9]\d{0,8})(?:\.[0-9a-f]{16})?$/.exec(name) ?? [];
+      if (digits === undefined) continue;
+      const path = `${this.#folder}/${name}`;
+      const secret = ClusterSecret.parse(Number(digits), readPrivate(path) ?? '');
+      // `secret make > FILE` leaves it readable for all.
+      makePrivate(path);
+      if (secret === undefined) throw new OffshoreError('bad-option', { hint: 'It is one line that begins with OFS1.' }, { message: `${path} holds no secret` });
+      this.#secrets.set(name, secret);
+    }
+  }
+
+  /** Of those that count. */
+  get newest(): ClusterSecret | undefined {
+    const named = [...this.#secrets].flatMap(([name, secret]) => (name.includes('.') ? [] : [secret]));
+    return named.sort((left, right) => left.authority.number - right.authority.number).at(-1);
+  }
+
+  /** Newest first. */
+  get all(): readonly ClusterSecret[] {
+    return [...this.#secrets.values()].reverse().slice(0, limits.endorsementsMax);
+  }
+
+  of({ number, key }: Authority): ClusterSecret | undefined {
+    return [...this.#secrets.values()].find(({ authority }) => authority.key === key && authority.number === number);
+  }
+
+  /** Durably, and without saying that it counts. */
+  keep(secret: ClusterSecret): void {
+    const { number, key } = secret.authority;
+    if (this.of(secret.authority) === undefined) this.#write(`${number}.${key.slice(2, 18)}`, secret);
+  }
+
+  /** The secret counts from now on; older ones go, and so do rivals of the same number. */
+  settle(secret: ClusterSecret): void {
+    const name = String(secret.authority.number);
+    if (this.#secrets.get(name)?.authority.key !== secret.authority.key) this.#write(name, secret);
+    for (const [other, { authority }] of this.#secrets) {
+      if (other === name || authority.number > secret.authority.number) continue;
+      removePrivate(`${this.#folder}/${other}`);
+      this.#secrets.delete(other);
+    }
+  }
+
+  #write(name: string, secret: ClusterSecret): void {
+    writePrivate(`${this.#folder}/${name}`, `${secret.reveal()}\n`);
+    this.#secrets.set(name, secret);
+  }
+}

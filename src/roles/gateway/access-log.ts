@@ -1,0 +1,41 @@
+// `--access-log FILE` of a gateway: one JSON line for each request by a link. A line has neither the link's secret nor a query.
+
+import { createWriteStream, openSync, type WriteStream } from 'node:fs';
+import { messageOf, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+
+export interface AccessLine {
+  readonly time: string;
+  readonly address: string;
+  readonly method: string;
+  /** The id that `share --list` shows; absent for a signed link, and for a wrong one. */
+  readonly link?: string | undefined;
+  /** Below the link. */
+  readonly path: string;
+  readonly status: number;
+  readonly ms: number;
+}
+
+export class AccessLog {
+  readonly #stream: WriteStream;
+
+  /** Throws `bad-option` when the file cannot be opened. */
+  constructor(path: string) {
+    try {
+      this.#stream = createWriteStream(path, { fd: openSync(path, 'a', 0o640) });
+    } catch (cause) {
+      throw new OffshoreError('bad-option', { option: '--access-log' }, { cause, message: `--access-log: ${messageOf(cause)}` });
+    }
+    // A full disk ends no gateway.
+    this.#stream.on('error', () => undefined);
+  }
+
+  /** Lines are dropped while the disk does not take them. */
+  write(line: AccessLine): void {
+    if (this.#stream.writable && this.#stream.writableLength < limits.streamBufferBytesMax) this.#stream.write(`${JSON.stringify(line)}\n`);
+  }
+
+  close(): Promise<void> {
+    return new Promise((resolve) => this.#stream.close(() => resolve()));
+  }
+}

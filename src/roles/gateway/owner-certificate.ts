@@ -1,0 +1,65 @@
+// The certificate that a gateway shows to browsers: one of the owner's, read again when its files change. Our own programs ask for the host name `offshore`,
+// and get the certificate of the node.
+
+import { readFileSync, statSync } from 'node:fs';
+import { createSecureContext, type TlsOptions } from 'node:tls';
+import type { Clock } from '../../base/clock.ts';
+import { messageOf, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { errorFields, type Logger } from '../../observe/log.ts';
+import type { ServerTls } from '../../platform/tls/both-protocols.ts';
+import { serverName } from '../../security/certificate.ts';
+import type { NodeIdentity } from '../access/node-identity.ts';
+
+export interface CertificateFiles {
+  readonly chain: string;
+  readonly key: string;
+}
+
+export class OwnerCertificate implements ServerTls {
+  readonly #files: CertificateFiles;
+  readonly #deps: { readonly identity: NodeIdentity | undefined; readonly clock: Clock; readonly log: Logger };
+  #read: { readonly version: string; readonly options: TlsOptions };
+  #lookedMs: number;
+
+  /** Throws `bad-option` for files that cannot be used. */
+  constructor(files: CertificateFiles, deps: { readonly identity: NodeIdentity | undefined; readonly clock: Clock; readonly log: Logger }) {
+    this.#files = files;
+    this.#deps = deps;
+    this.#lookedMs = deps.clock.monotonicMs();
+    try {
+      this.#read = this.#readFiles(this.#version());
+    } catch (cause) {
+      throw new OffshoreError('bad-option', { option: '--certificate' }, { cause, message: `--certificate and --certificate-key cannot be used: ${messageOf(cause)}` });
+    }
+  }
+
+  isClosed(): boolean {
+    return this.#deps.identity?.isClosed === true;
+  }
+
+  options(): TlsOptions {
+    const nowMs = this.#deps.clock.monotonicMs();
+    if (nowMs - this.#lookedMs < limits.certificateLookMs) return this.#read.options;
+    this.#lookedMs = nowMs;
+    try {
+      const version = this.#version();
+      if (version !== this.#read.version) this.#read = this.#readFiles(version);
+    } catch (error) {
+      this.#deps.log.warn('gateway.certificate-unread', errorFields(error));
+    }
+    return this.#read.options;
+  }
+
+  #version(): string {
+    return [this.#files.chain, this.#files.key].map((path) => statSync(path)).map(({ ino, mtimeMs, size }) => `${ino} ${mtimeMs} ${size}`).join();
+  }
+
+  #readFiles(version: string): { readonly version: string; readonly options: TlsOptions } {
+    const own = { cert: readFileSync(this.#files.chain), key: readFileSync(this.#files.key), ca: [], minVersion: 'TLSv1.2' as const };
+    // Throws when the two do not belong together, as in the middle of a renewal.
+    createSecureContext(own);
+    const SNICallback: TlsOptions['SNICallback'] = (name, done) => done(null, name === serverName ? this.#deps.identity?.context() : undefined);
+    return { version, options: { ...own, SNICallback } };
+  }
+}

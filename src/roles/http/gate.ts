@@ -1,0 +1,73 @@
+// Who may call a route. Each role has a gate that tells who a caller is; whether that is enough stands in the table of routes, and is decided here for
+// requests and upgraded connections alike.
+
+import { OffshoreError } from '../../base/errors.ts';
+import type { Actor, Asker } from '../../model/access.ts';
+import type { Connection } from '../../platform/tls/both-protocols.ts';
+import { type Party, type Route, type RouteName, routes } from '../../protocol/routes.ts';
+import type { Peer } from '../../security/peers.ts';
+
+/** What a request shows of its sender. */
+export interface Knock {
+  readonly connection: Connection;
+  readonly header: (name: string) => string | undefined;
+}
+
+export interface Caller {
+  /** Empty for a caller that proved nothing. */
+  readonly parties: readonly Party[];
+  /** Of a user, also one who made the link that is used: limits count by it. */
+  readonly user?: string;
+  /** At trackers. */
+  readonly by?: Asker;
+  readonly actor?: Actor;
+  /** Of a node. */
+  readonly peer?: Exclude<Peer, { readonly standing: 'unknown' }>;
+  /** At seeders: what the ticket allows. */
+  readonly chunks?: 'read' | 'write';
+}
+
+export interface Gate {
+  isClosed(): boolean;
+  /** Throws for a credential that is wrong or has ended. */
+  identify(knock: Knock): Caller | Promise<Caller>;
+  /** For the header `offshore-trust`. */
+  trustChanged?(): number | undefined;
+}
+
+export const stranger: Caller = { parties: [] };
+
+/** Of a node without a key, in a cluster that is open. */
+export const openGate: Gate = { isClosed: () => false, identify: () => stranger };
+
+/** Root may do what operators may, and they what users may. */
+export const partiesOf = { user: ['user'], operator: ['user', 'operator'], root: ['user', 'operator', 'root'] } as const satisfies Record<string, readonly Party[]>;
+
+/** Throws `permission-denied`, and what the gate throws. */
+export async function admit(gate: Gate, name: RouteName, knock: Knock): Promise<Caller> {
+  const route: Route = routes[name];
+  if (route.who.includes('anyone')) return stranger;
+  const caller = await gate.identify(knock);
+  if (caller.parties.length > 0) knock.connection.prove();
+  if (caller.parties.some((party) => route.who.includes(party)) || (route.always === undefined && !gate.isClosed())) return caller;
+  throw caller.parties.length === 0 ? needsKey(gate) : notAllowed(route.who);
+}
+
+/** For what a route allows to fewer callers than the route itself. An open cluster allows it to all. */
+export function mustBe(party: Party, caller: Caller, gate: Gate): void {
+  if (gate.isClosed() && !caller.parties.includes(party)) throw notAllowed([party]);
+}
+
+function needsKey(gate: Gate): OffshoreError {
+  const message = gate.isClosed() ? 'Permission denied: this cluster is closed, and the request has no key' : 'Permission denied: this needs a key, also in an open cluster';
+  const hint = gate.isClosed()
+    ? 'People get in with an invitation from root: `offshore login`. A node needs one too: `offshore invite seeder NAME`.'
+    : 'To see how a cluster gets its first key: `offshore secure`.';
+  return new OffshoreError('permission-denied', { hint }, { message });
+}
+
+function notAllowed(who: readonly Party[]): OffshoreError {
+  if (who.includes('user')) return new OffshoreError('permission-denied', { hint: 'This needs the key of a user.' });
+  if (who.includes('operator')) return new OffshoreError('permission-denied', { hint: 'Only root and the group operators may do this, with a key that has no --path.' });
+  return new OffshoreError('permission-denied', { hint: who.includes('root') ? 'Only root may do this, with a key that has no --path.' : 'Only nodes of the cluster may do this.' });
+}

@@ -1,0 +1,53 @@
+// Connections that leave HTTP, Raft's streams and relays, pass the same gate as requests. They last, so the gate is asked again whenever the list of nodes
+// changes: a stream ends when its key is removed, and one without a key when the cluster closes.
+
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError } from '../../base/errors.ts';
+import type { Logger } from '../../observe/log.ts';
+import { refuseUpgrade } from '../../platform/raft-stream.ts';
+import { connectionOf } from '../../platform/tls/both-protocols.ts';
+import { admit, type Caller, type Gate, type Knock } from './gate.ts';
+import { RefusalLog } from './refusal-log.ts';
+
+export interface GuardedUpgradesDeps {
+  readonly gate: Gate;
+  readonly log: Logger;
+  readonly clock: Clock;
+  readonly accept: (request: IncomingMessage, socket: Socket, head: Buffer, caller: Caller) => void;
+}
+
+export class GuardedUpgrades {
+  readonly #route: 'stream' | 'relays';
+  readonly #deps: GuardedUpgradesDeps;
+  readonly #refusals: RefusalLog;
+  readonly #open = new Map<Socket, Knock>();
+
+  constructor(route: 'stream' | 'relays', deps: GuardedUpgradesDeps) {
+    this.#route = route;
+    this.#deps = deps;
+    this.#refusals = new RefusalLog(deps);
+  }
+
+  readonly onUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
+    socket.on('error', () => socket.destroy());
+    const knock: Knock = { connection: connectionOf(socket), header: (name) => request.headers[name]?.toString() };
+    void admit(this.#deps.gate, this.#route, knock).then(
+      (caller) => {
+        if (socket.destroyed) return;
+        this.#open.set(socket, knock);
+        socket.once('close', () => this.#open.delete(socket));
+        this.#deps.accept(request, socket, head, caller);
+      },
+      (error: unknown) => {
+        this.#refusals.note(error, { route: this.#route, address: knock.connection.address });
+        refuseUpgrade(socket, isOffshoreError(error) ? error.code : 'internal');
+      },
+    );
+  };
+
+  judgeAgain(): void {
+    for (const [socket, knock] of this.#open) admit(this.#deps.gate, this.#route, knock).catch(() => socket.destroy());
+  }
+}

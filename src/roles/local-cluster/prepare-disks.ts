@@ -1,0 +1,28 @@
+// `offshore prepare-disks DIR`: for the containers of one machine. It closes a new cluster whose nodes have their folders in DIR, as `cluster up` does,
+// and gives the user of this process root's key. OFFSHORE_PEERS names the trackers.
+
+import { trackerTable } from '../../config/core/option-table.ts';
+import { nodeRoles } from '../../model/access.ts';
+import { listPrivate } from '../../platform/private-files.ts';
+import { ownKeys } from '../shell/find-key.ts';
+import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
+
+const usage = 'usage: OFFSHORE_PEERS=NAME=URL,… offshore prepare-disks DIR\nDIR has a folder for each node: tracker-1, seeder-1, gateway-1, …\n';
+
+export function prepareDisks([dir, ...more]: readonly string[]): number {
+  const peers = trackerTable.peers.parse(process.env['OFFSHORE_PEERS'] ?? '');
+  if (dir === undefined || dir.startsWith('-') || more.length > 0 || !peers.ok) {
+    process.stderr.write(usage);
+    return 2;
+  }
+  const nodes = listPrivate(dir).flatMap((name) => {
+    const role = nodeRoles.find((each) => name.startsWith(`${each}-`));
+    const url = peers.value.find((peer) => peer.name === name)?.url;
+    return role === undefined || (role === 'tracker' && url === undefined) ? [] : [{ role, name, url: url ?? '', data: `${dir}/${name}` }];
+  });
+  const secret = secretOf(nodes) ?? drawIfNew(nodes);
+  if (secret === undefined) return 0;
+  equip(nodes, { nodes, secret }, 'keyless');
+  keepRootKey(ownKeys(process.env), secret, peers.value.map(({ url }) => url), 'stay');
+  return 0;
+}

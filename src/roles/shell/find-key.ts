@@ -1,0 +1,87 @@
+// Which key a command uses for its trackers: that of the environment, one that the user keeps, that of the user behind sudo, or root's first key of the local
+// cluster. A command without a key speaks HTTP, and loads no code for TLS.
+
+import { homedir } from 'node:os';
+import { within } from '../../async/deadline.ts';
+import type { Clock } from '../../base/clock.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { type Credential, keyString } from '../../model/access-strings.ts';
+import { readPrivate } from '../../platform/private-files.ts';
+import { parseJson } from '../../protocol/problem.ts';
+import { pathTo } from '../../protocol/routes.ts';
+import type { Send } from '../../protocol/send.ts';
+import { ownPath } from '../../shell/core/own-folders.ts';
+import { KeptKeys } from '../access/kept-keys.ts';
+
+type Env = Readonly<Record<string, string | undefined>>;
+
+export interface FoundKey {
+  readonly credential: Credential;
+  /** Where a later authority is to be noted; absent for a key that this user does not keep. */
+  readonly path?: string;
+}
+
+export function ownKeys(env: Env): KeptKeys {
+  return new KeptKeys(ownPath(env, 'config', 'clusters') ?? `${homeOrNothing()}/.config/offshore/clusters`);
+}
+
+export async function findKey(trackers: readonly string[], env: Env, deps: { readonly send: Send; readonly clock: Clock }): Promise<FoundKey | undefined> {
+  const given = givenKey(env);
+  if (given !== undefined) return { credential: given };
+  const own = ownKeys(env);
+  const kept = own.forTrackers(trackers);
+  if (kept !== undefined) return kept;
+  const borrowed = sudoKeys(env)?.forTrackers(trackers)?.credential ?? (await localFirstKey(trackers, env));
+  if (borrowed !== undefined) return { credential: borrowed };
+  const all = own.all();
+  // The cluster may be known under another name.
+  const authority = all.length === 0 ? undefined : await askAuthority(trackers, deps);
+  const found = all.find(({ credential }) => credential.authority.key === authority);
+  if (found !== undefined) readPrivate(found.path, 'owner-only');
+  return found;
+}
+
+/** Of OFFSHORE_KEY or OFFSHORE_KEY_FILE. No message repeats what they hold. */
+export function givenKey(env: Env): Credential | undefined {
+  const file = env['OFFSHORE_KEY_FILE'] ?? '';
+  const [name, text] = (env['OFFSHORE_KEY'] ?? '') !== '' ? ['OFFSHORE_KEY', env['OFFSHORE_KEY']] : file === '' ? [] : ['OFFSHORE_KEY_FILE', readPrivate(file, 'owner-only')];
+  if (name === undefined) return undefined;
+  const credential = keyString.parse(text ?? '');
+  if (credential !== undefined) return credential;
+  throw new OffshoreError('bad-option', { hint: 'A key begins with OFSK1. To make one: `key add`.' }, { message: text === undefined ? `OFFSHORE_KEY_FILE names no file` : `${name} holds no key` });
+}
+
+/** Only root may mount, and sudo gives it another home. */
+function sudoKeys(env: Env): KeptKeys | undefined {
+  const user = process.getuid?.() === 0 ? env['SUDO_USER'] : undefined;
+  const home = user === undefined ? undefined : readPrivate('/etc/passwd')?.split('\n').map((line) => line.split(':')).find(([name]) => name === user)?.[5];
+  return home === undefined ? undefined : new KeptKeys(`${home}/.config/offshore/clusters`);
+}
+
+async function localFirstKey(trackers: readonly string[], env: Env): Promise<Credential | undefined> {
+  const dir = env['OFFSHORE_DISKS'] ?? '.disks';
+  try {
+    if (readPrivate(`${dir}/cluster.json`) === undefined) return undefined;
+    return (await import('../local-cluster/node-keys.ts')).firstKeyOfLocal(dir, trackers);
+  } catch {
+    // Another user's cluster: its secret is not for this one.
+    return undefined;
+  }
+}
+
+/** The answer proves nothing: TLS does that afterwards. */
+async function askAuthority(trackers: readonly string[], { send, clock }: { readonly send: Send; readonly clock: Clock }): Promise<unknown> {
+  const done = new AbortController();
+  const ask = async (to: string, signal: AbortSignal): Promise<unknown> =>
+    (parseJson(await send({ to, method: 'GET', path: pathTo('authority'), headers: {}, body: [] }, signal)) as { authority?: { key?: unknown } } | undefined)?.authority?.key;
+  return within(done.signal, limits.connectTimeoutMs, clock, (signal) => Promise.any(trackers.map((url) => ask(url, signal)))).catch(() => undefined).finally(() => done.abort());
+}
+
+function homeOrNothing(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/nonexistent';
+  }
+}

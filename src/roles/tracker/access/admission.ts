@@ -1,0 +1,45 @@
+// The leader's first look at a guest's token. Strangers may call the routes for guests, so a wrong token must cost no entry of the log.
+
+import type { Context } from 'hono';
+import { OffshoreError } from '../../../base/errors.ts';
+import type { GuestRole } from '../../../model/access-strings.ts';
+import type { Logger } from '../../../observe/log.ts';
+import type { Connection } from '../../../platform/tls/both-protocols.ts';
+import { hashOfSecret } from '../../../security/key-pair.ts';
+import type { Admission } from '../../../storage/meta/core/access/change.ts';
+import { invitationsFact } from '../../../storage/meta/core/access/records.ts';
+import { knockOf } from '../../http/exchange.ts';
+import { mustLead } from '../must-lead.ts';
+import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
+import type { Custodian } from './custodian.ts';
+
+export interface GuestDeps {
+  readonly raft: TrackerRaft;
+  readonly custodian: Pick<Custodian, 'mustSecret'>;
+  readonly log: Logger;
+}
+
+export interface Guest {
+  readonly role: GuestRole;
+  readonly name: string;
+  readonly token: string;
+  /** The guest has its row already, and lost the answer. */
+  readonly isRepeated: boolean;
+}
+
+export function mustBeTls(c: Context): Connection {
+  const { connection } = knockOf(c);
+  if (connection.protocol !== 'tls') throw new OffshoreError('permission-denied', { hint: 'An invitation travels by TLS only.' });
+  return connection;
+}
+
+/** Throws `invitation-refused`. Apply looks at the admission again, and uses it up. */
+export function admissionOf({ role, name, token, isRepeated }: Guest, { raft, custodian }: GuestDeps): Admission {
+  mustLead(raft);
+  const secret = custodian.mustSecret();
+  const hash = hashOfSecret(token);
+  const { open = [], spent = [] } = metaMachine(raft).rows.get(invitationsFact, 'only') ?? {};
+  if (isRepeated || open.some((each) => each.hash === hash && each.role === role && each.name === name)) return { kind: 'invitation', hash };
+  if (!spent.includes(hash) && secret.hasInvited({ role, name }, token)) return { kind: 'made-from-secret', hash, number: secret.authority.number };
+  throw new OffshoreError('invitation-refused');
+}

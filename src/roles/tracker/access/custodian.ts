@@ -1,0 +1,170 @@
+// Duty of the leader: gives the state its first secret once every tracker has it, ends the keys of trackers that have left, rotates a secret that such a tracker
+// has, and forgets links that have ended. A new secret is on a majority of the trackers' disks before the log names it.
+
+import { Mutex } from '../../../async/mutex.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { OffshoreError } from '../../../base/errors.ts';
+import type { WallMillis } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import { type Asker, type ChunkTransport, isLoopbackUrl } from '../../../model/access.ts';
+import type { Member } from '../../../raft/driver/members.ts';
+import { pathTo } from '../../../protocol/routes.ts';
+import { sendWithin } from '../../../rpc/send-within.ts';
+import { ClusterSecret } from '../../../security/cluster-secret.ts';
+import { hashOfSecret } from '../../../security/key-pair.ts';
+import { endedLinks } from '../../../storage/meta/access/lists.ts';
+import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
+import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
+import { foundedFact } from '../../../storage/meta/core/records-facts.ts';
+import type { Duty } from '../duties/duty.ts';
+import type { Proposer } from '../proposer.ts';
+import { metaMachine, readLocal } from '../tracker-raft.ts';
+import { levelOf, seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
+import type { TrackerIdentity } from './tracker-identity.ts';
+
+export interface CustodianDeps extends TrackerViewDeps {
+  readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
+  readonly identity: TrackerIdentity | undefined;
+  readonly clock: Clock;
+}
+
+const accessLevel = 4;
+
+export class Custodian implements Duty {
+  readonly name = 'keys';
+  readonly restMs = limits.foundRestMs;
+  readonly wokenBy = [foundedFact, accessFact, nodesFact];
+  readonly #chunks: ChunkTransport;
+  readonly #deps: CustodianDeps;
+  readonly #alone = new Mutex({ waitersMax: limits.changeWaitersMax });
+  /** Where the search for links that have ended goes on, and when. */
+  #sweep: { readonly after?: string; readonly atMs: number } = { atMs: 0 };
+
+  /** `chunks`: for a cluster that gets its first secret. */
+  constructor({ chunks }: { readonly chunks: ChunkTransport }, deps: CustodianDeps) {
+    this.#chunks = chunks;
+    this.#deps = deps;
+  }
+
+  async round(_: unknown, signal: AbortSignal): Promise<number | undefined> {
+    const secret = this.#deps.identity?.secrets.newest;
+    if (secret === undefined || this.#rows().get(foundedFact, 'only') === undefined) return undefined;
+    if (this.#fact() === undefined) return (await this.#begin(secret, signal)) ? this.restMs : limits.heartbeatMs;
+    await this.tidy(signal);
+    return this.#forgetLinks(signal);
+  }
+
+  hasBegun(): boolean {
+    return this.#fact() !== undefined;
+  }
+
+  /** Brings the list of nodes and the secret in line with who the trackers are. */
+  tidy(signal: AbortSignal): Promise<void> {
+    return this.#alone.run(signal, async () => {
+      const { raft, identity } = this.#deps;
+      const members = new Set<string>(raft.status().members.map(({ incarnation }) => incarnation));
+      for (const { role, state, incarnation } of this.#rows().get(nodesFact, 'only') ?? []) {
+        if (role !== 'tracker' || state === 'removed' || (state === 'joined') !== members.has(incarnation)) continue;
+        await this.#propose({ kind: 'mark-tracker', incarnation, state: state === 'joined' ? 'seated' : 'removed' }, signal);
+      }
+      const fact = this.#fact();
+      const newest = identity?.secrets.newest;
+      if (fact === undefined || newest === undefined) return;
+      // Trackers that began with a backup may have a later secret than the backup knows of.
+      if (newest.authority.number > fact.authority.number) await this.#name(newest, { fact, why: 'planned' }, signal);
+      else if (fact.secret === 'exposed') await this.#rotate({ fact, why: 'planned' }, signal);
+    });
+  }
+
+  /** Answers the secret that counts afterwards. When `replaces` is not the present one any more, an earlier request has done it. */
+  rotate({ replaces, why, by }: { readonly replaces: number; readonly why: 'planned' | 'stolen'; readonly by: Asker | undefined }, signal: AbortSignal): Promise<ClusterSecret> {
+    return this.#alone.run(signal, async () => {
+      const fact = this.#fact();
+      if (fact === undefined) throw new OffshoreError('no-secret');
+      // After a theft another rotation is not enough: it ended no key.
+      return fact.authority.number === replaces || why === 'stolen' ? this.#rotate({ fact, why, by }, signal) : this.mustSecret();
+    });
+  }
+
+  /** Throws `starting` while this tracker is fetching it. */
+  mustSecret(): ClusterSecret {
+    const fact = this.#fact();
+    if (fact === undefined) throw new OffshoreError(this.#deps.identity?.node.isClosed === true ? 'starting' : 'no-secret');
+    const secret = this.#deps.identity?.secrets.of(fact.authority);
+    if (secret === undefined) throw new OffshoreError('starting', { reason: 'the leader lacks the secret' });
+    return secret;
+  }
+
+  /** False while a tracker lacks the secret, or runs an older program. */
+  async #begin(secret: ClusterSecret, signal: AbortSignal): Promise<boolean> {
+    const { raft, proposer, identity } = this.#deps;
+    const { authority } = secret;
+    const access = identity?.node.isClosed === true ? 'closed' : 'open';
+    const seen = await seeTrackers(this.#deps, signal);
+    // Founders of a closed cluster have shown each other the secret already.
+    const isReady = access === 'closed' || seen.every((each) => (each.member.id === raft.status().id || each.self?.authority === authority.key) && (levelOf(each) ?? 0) >= accessLevel);
+    if (!isReady) return false;
+    if (metaMachine(raft).level() < accessLevel) await proposer.one({ kind: 'raise-level', level: accessLevel }, signal, 'frees');
+    const chunks = seen.every(({ member }) => isLoopbackUrl(member.url)) ? this.#chunks : 'tls';
+    await this.#propose({ kind: 'begin', access, chunks, authority, firstKey: firstKeyOf(secret) }, signal);
+    return true;
+  }
+
+  async #rotate(wish: Rotation, signal: AbortSignal): Promise<ClusterSecret> {
+    const { raft, identity } = this.#deps;
+    const old = this.mustSecret();
+    const number = old.authority.number + 1;
+    // The secret of a try that failed is used again, unless a thief may have it.
+    const tried = wish.why === 'planned' && wish.fact.secret !== 'exposed' ? identity?.secrets.all.find(({ authority }) => authority.number === number) : undefined;
+    const next = tried ?? ClusterSecret.draw(number);
+    identity?.secrets.keep(next);
+    const { members, voters, id } = raft.status();
+    const have = await Promise.all(members.map(async (member) => (member.id === id || (await this.#hand(member, signal))) && voters.includes(member.id)));
+    if (have.filter(Boolean).length <= voters.length / 2) throw new OffshoreError('no-leader', {}, { message: 'Too few trackers took the new secret' });
+    await this.#name(next, { ...wish, ...(wish.why === 'planned' ? { endorsement: old.endorse(next).toString('base64') } : {}) }, signal);
+    return next;
+  }
+
+  #name(next: ClusterSecret, { fact, by, ...rest }: Rotation & { readonly endorsement?: string }, signal: AbortSignal): Promise<void> {
+    return this.#propose({ kind: 'rotate', replaces: fact.authority.number, authority: next.authority, firstKey: firstKeyOf(next), ...rest }, signal, by);
+  }
+
+  /** The tracker fetches the secret itself, so that only a key on the list gets it. */
+  async #hand({ url }: Member, signal: AbortSignal): Promise<boolean> {
+    const message = { to: url, method: 'POST', path: pathTo('fetchSecrets'), headers: {}, body: [] } as const;
+    return sendWithin(message, limits.trackerReadMs, this.#deps, signal).then(({ status }) => status === 200, () => false);
+  }
+
+  async #forgetLinks(signal: AbortSignal): Promise<number | undefined> {
+    const { raft, proposer, clock } = this.#deps;
+    if (clock.monotonicMs() < this.#sweep.atMs) return undefined;
+    const now = { age: proposer.clusterAge(), wallMs: clock.wallMs() as WallMillis };
+    const { ids, next } = await readLocal(raft, (queries) => queries.pinned((view) => endedLinks(view, this.#sweep.after, now)));
+    if (ids.length > 0) await this.#propose({ kind: 'forget-links', ids }, signal);
+    this.#sweep = next === undefined ? { atMs: clock.monotonicMs() + limits.linkSweepMs } : { after: next, atMs: 0 };
+    return next === undefined ? undefined : limits.heartbeatMs;
+  }
+
+  async #propose(change: AccessChange, signal: AbortSignal, by?: Asker): Promise<void> {
+    await this.#deps.proposer.one({ kind: 'access', change, ...(by === undefined ? {} : { by }) }, signal, 'frees');
+  }
+
+  #fact(): AccessFact | undefined {
+    return this.#rows().get(accessFact, 'only');
+  }
+
+  #rows(): ReturnType<typeof metaMachine>['rows'] {
+    return metaMachine(this.#deps.raft).rows;
+  }
+}
+
+interface Rotation {
+  readonly fact: AccessFact;
+  readonly why: 'planned' | 'stolen';
+  readonly by?: Asker | undefined;
+}
+
+function firstKeyOf(secret: ClusterSecret): HashedKey {
+  const { id, secret: text } = secret.firstKey();
+  return { id, hash: hashOfSecret(text) };
+}

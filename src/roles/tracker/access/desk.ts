@@ -1,0 +1,62 @@
+// What the routes about access share: proposing a change for the caller, reading rows, and the leader's two clocks.
+
+import type { Context } from 'hono';
+import type { Clock } from '../../../base/clock.ts';
+import { OffshoreError } from '../../../base/errors.ts';
+import type { WallMillis } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { Actor, Moment } from '../../../model/access.ts';
+import { UserQueries } from '../../../storage/meta/access/user-queries.ts';
+import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
+import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
+import type { MetaQueries } from '../../../storage/meta/queries.ts';
+import { frameOf } from '../../http/exchange.ts';
+import type { Proposer } from '../proposer.ts';
+import { metaMachine, readState, type TrackerRaft } from '../tracker-raft.ts';
+
+export interface DeskDeps {
+  readonly raft: TrackerRaft;
+  readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
+  readonly clock: Clock;
+}
+
+/** Access can be taken away on a full disk too. */
+export async function change(c: Context, { proposer }: { readonly proposer: Pick<Proposer, 'one'> }, wanted: AccessChange, signal: AbortSignal): Promise<void> {
+  const { by } = frameOf(c).caller;
+  await proposer.one({ kind: 'access', ...(by === undefined ? {} : { by }), change: wanted }, signal, wanted.kind === 'add-link' ? 'ordinary' : 'frees');
+}
+
+/** Before a command of an administrator runs, so that none runs unrecorded. Callers without a key leave no deed. */
+export async function noteDeed(c: Context, deps: { readonly proposer: Pick<Proposer, 'one'> }, what: string, signal: AbortSignal): Promise<void> {
+  if (frameOf(c).caller.by !== undefined) await change(c, deps, { kind: 'deed', what: [...what].slice(0, limits.deedTextMax).join('') }, signal);
+}
+
+export async function readRows<Value>({ raft }: Pick<DeskDeps, 'raft'>, signal: AbortSignal, read: (view: PinnedView) => Value | Promise<Value>): Promise<Value> {
+  return (await readState(raft, signal, (queries) => queries.pinned(async (view) => read(view)))).value;
+}
+
+/** The namespace as the caller may see it. */
+export function seenBy(c: Context, queries: MetaQueries): UserQueries {
+  const { caller, wallMs } = frameOf(c);
+  return new UserQueries(queries, { by: caller.by, wallMs: wallMs() as WallMillis });
+}
+
+/** A follower knows the age of the newest entry only. */
+export function nowOf({ raft, proposer, clock }: DeskDeps): Moment {
+  const age = raft.leadership() === undefined ? metaMachine(raft).clusterAge() : proposer.clusterAge();
+  return { age, wallMs: Math.max(0, Math.floor(clock.wallMs())) as WallMillis };
+}
+
+export function mustActorOf(c: Context): Actor {
+  const { actor } = frameOf(c).caller;
+  if (actor === undefined) throw new OffshoreError('permission-denied', { hint: 'This needs the key of a user.' });
+  return actor;
+}
+
+/** A seeder speaks for itself alone. */
+export function mustSpeakFor(c: Context, seeder: { readonly name: string; readonly incarnation: string }): void {
+  const { peer } = frameOf(c).caller;
+  if (peer === undefined || (peer.standing === 'listed' && peer.name === seeder.name && peer.incarnation === seeder.incarnation)) return;
+  const hint = `The key in this data folder was made for ${peer.name} with other data. Start the node with an empty folder and a new invitation.`;
+  throw new OffshoreError('permission-denied', { name: seeder.name, hint });
+}

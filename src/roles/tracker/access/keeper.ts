@@ -1,0 +1,158 @@
+// What every tracker does for its own access, leader or not: it takes the list of nodes from its state, gets a row for its key, fetches a secret that it
+// lacks, renews its certificate, and tells the leader which keys and links were used.
+
+import { Rests } from '../../../async/rests.ts';
+import { sleep } from '../../../async/sleep.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { isOffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import type { TrackerOptions } from '../../../config/core/role-options.ts';
+import { type Asker, askerName } from '../../../model/access.ts';
+import { healthy, type Health, unhealthy } from '../../../observe/health.ts';
+import { errorFields, type Logger } from '../../../observe/log.ts';
+import { type JoinRequest, joinAnswer, secretsAnswer } from '../../../protocol/access-api.ts';
+import { empty } from '../../../protocol/schema/values.ts';
+import type { TrackerClient } from '../../../rpc/tracker-client.ts';
+import { ClusterSecret } from '../../../security/cluster-secret.ts';
+import { trustOf } from '../../../storage/meta/access/lists.ts';
+import type { AccessFact } from '../../../storage/meta/core/access/records.ts';
+import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
+import { certify, type TrackerIdentity, withoutSecret } from './tracker-identity.ts';
+
+export interface KeeperDeps {
+  readonly raft: TrackerRaft;
+  readonly identity: TrackerIdentity | undefined;
+  readonly fact: () => AccessFact | undefined;
+  /** A client for the trackers that are known now. */
+  readonly trackers: () => TrackerClient;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly fail: (error: Error) => void;
+}
+
+export class Keeper {
+  readonly #options: Pick<TrackerOptions, 'id' | 'advertise' | 'data'>;
+  readonly #deps: KeeperDeps;
+  readonly #rests: Rests;
+  readonly #uses = new Map<string, Asker>();
+  #changed = 0;
+
+  constructor(options: Pick<TrackerOptions, 'id' | 'advertise' | 'data'>, deps: KeeperDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#rests = new Rests(deps);
+  }
+
+  /** After entries were applied. It works at once, so that the request after an entry is judged by it. */
+  look(): void {
+    const { raft, identity, fail } = this.#deps;
+    const fact = this.#deps.fact();
+    if (fact === undefined || fact.changed === this.#changed || identity?.isNewcomer() === true) return;
+    this.#changed = fact.changed;
+    if (identity === undefined) return fact.access === 'closed' ? fail(withoutSecret(this.#options.data, fact.authority.number)) : undefined;
+    identity.node.list.learn(trustOf(metaMachine(raft).rows, fact));
+    this.#takeSecret(identity);
+    this.#rests.look();
+  }
+
+  noteUse(credential: Asker): void {
+    if (this.#uses.size < limits.usesWaitingMax) this.#uses.set(askerName(credential), credential);
+    this.#rests.look();
+  }
+
+  /** Backups are read from followers, and only the leader writes deeds. */
+  async noteBackup({ id }: Asker, signal: AbortSignal): Promise<void> {
+    await this.#deps.trackers().ask('noteUse', { kind: 'backup', id }, empty, signal);
+  }
+
+  /** A tracker of a closed cluster serves clients once it has its row and the secret. */
+  health(): Health {
+    const { identity } = this.#deps;
+    if (identity?.node.isClosed !== true) return healthy;
+    if (!identity.node.isListed) return unhealthy('its key is not on the list of nodes yet');
+    return this.#lacksSecret(identity) ? unhealthy('it has not fetched the newest secret yet') : healthy;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { identity, clock, log } = this.#deps;
+    this.look();
+    if (identity === undefined) return;
+    const isDue = (): boolean => this.#needsRow(identity) || (identity.node.isListed && (this.#lacksSecret(identity) || this.#uses.size > 0));
+    for (let failures = 0; !signal.aborted; ) {
+      try {
+        if (isDue()) await this.#step(identity, signal);
+        else await this.#rests.rest(limits.dutySafetyMs, isDue, signal);
+        failures = 0;
+        this.look();
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!isOffshoreError(error) || this.#isFinal(error.code, identity)) throw error;
+        failures += 1;
+        if (failures % 20 === 5) log.warn('duty.failed', { duty: 'keys', ...errorFields(error) });
+        await sleep(limits.keeperRestMs * Math.min(failures, 8), clock, signal).catch(() => undefined);
+      }
+    }
+  }
+
+  /** Stores what another tracker has. Only the log says which of them counts. */
+  async fetchSecrets(from: TrackerClient, signal: AbortSignal): Promise<void> {
+    const { identity } = this.#deps;
+    if (identity === undefined) return;
+    const { secrets } = await from.read('secrets', {}, secretsAnswer, signal, 'lead');
+    for (const { number, secret: text } of secrets) {
+      const secret = ClusterSecret.parse(number, text);
+      if (secret !== undefined && number >= identity.node.list.trust.authority.number) identity.secrets.keep(secret);
+    }
+    this.#takeSecret(identity);
+  }
+
+  async #step(identity: TrackerIdentity, signal: AbortSignal): Promise<void> {
+    const trackers = this.#deps.trackers();
+    if (this.#needsRow(identity)) return this.#join(identity, trackers, signal);
+    if (this.#lacksSecret(identity)) {
+      await this.fetchSecrets(trackers, signal);
+      if (this.#lacksSecret(identity)) throw withoutSecret(this.#options.data, identity.node.list.trust.authority.number);
+      return;
+    }
+    for (const [name, { kind, id }] of this.#uses) {
+      await trackers.ask('noteUse', { kind, id }, empty, signal);
+      // Until this tracker has applied the entry, it would ask again.
+      await this.#deps.raft.readBarrier(signal);
+      this.#uses.delete(name);
+    }
+  }
+
+  async #join({ node }: TrackerIdentity, trackers: TrackerClient, signal: AbortSignal): Promise<void> {
+    const token = node.invitation()?.token;
+    const { id: name, advertise: url } = this.#options;
+    const request: JoinRequest = { role: 'tracker', name, incarnation: this.#deps.raft.status().incarnation, url, ...(token === undefined ? {} : { token }) };
+    node.list.learn((await trackers.ask('joinNode', request, joinAnswer, signal)).trust);
+    node.forgetInvitation();
+  }
+
+  /** A founder waits until the state has begun with the secret. */
+  #needsRow({ node, isNewcomer }: TrackerIdentity): boolean {
+    return node.list.peers.withKey(node.key).standing === 'unknown' && (isNewcomer() || node.list.trust.changed > 0);
+  }
+
+  #lacksSecret({ node }: TrackerIdentity): boolean {
+    return node.certified !== node.list.trust.authority.number;
+  }
+
+  #isFinal(code: string, { node }: TrackerIdentity): boolean {
+    return code === 'member-removed' || code === 'unsafe-change' || (code === 'invitation-refused' && node.invitation() !== undefined);
+  }
+
+  #takeSecret(identity: TrackerIdentity): void {
+    const { node, secrets } = identity;
+    const secret = secrets.of(node.list.trust.authority);
+    if (secret === undefined || !this.#lacksSecret(identity)) return;
+    const fact = this.#deps.fact();
+    try {
+      secrets.settle(secret);
+    } catch (error) {
+      this.#deps.log.warn('access.not-saved', errorFields(error));
+    }
+    certify(node, secret, fact?.authority.key === secret.authority.key ? fact.endorsements : []);
+  }
+}

@@ -1,0 +1,133 @@
+// Routes about invitations and the list of nodes, and the pass that clients, seeders and gateways fetch from the leader.
+
+import { X509Certificate } from 'node:crypto';
+import type { Context, Hono } from 'hono';
+import { mustExist } from '../../../base/assert.ts';
+import { OffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import { type Actor, hasEnded, later, type Moment, type Trust } from '../../../model/access.ts';
+import { invitationString } from '../../../model/access-strings.ts';
+import {
+  type InvitationsAnswer, type InviteAnswer, inviteRequest, type JoinAnswer, joinRequest, type NodesAnswer, type PassAnswer, passRequest, removeNodeRequest, withdrawRequest,
+} from '../../../protocol/access-api.ts';
+import { keyName, toPem } from '../../../security/certificate.ts';
+import type { ClusterSecret } from '../../../security/cluster-secret.ts';
+import { hashOfSecret } from '../../../security/key-pair.ts';
+import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';
+import { trustOf } from '../../../storage/meta/access/lists.ts';
+import { liveKey } from '../../../storage/meta/core/access/actor.ts';
+import { accessFact, invitationsFact, keyTable, nodesFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import type { PeerList } from '../../access/peer-list.ts';
+import { answerJson, frameOf, knockOf, mount, readJson } from '../../http/exchange.ts';
+import type { Caller } from '../../http/gate.ts';
+import { mustLead } from '../must-lead.ts';
+import { metaMachine } from '../tracker-raft.ts';
+import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
+import type { Custodian } from './custodian.ts';
+import { change, type DeskDeps, nowOf, readRows } from './desk.ts';
+
+export interface NodesApiDeps extends DeskDeps, GuestDeps {
+  readonly custodian: Pick<Custodian, 'mustSecret' | 'tidy'>;
+  readonly list: Pick<PeerList, 'peers'> | undefined;
+  readonly drawSecret: () => string;
+}
+
+export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
+  mount(app, 'invite', (c, signal) => invite(c, deps, signal));
+  mount(app, 'joinNode', (c, signal) => join(c, deps, signal));
+  mount(app, 'pass', (c, signal) => pass(c, deps, signal));
+  mount(app, 'invitations', async (c, signal) => {
+    const open = await readRows(deps, signal, (view) => view.get(invitationsFact, 'only')?.open ?? []);
+    const invitations = open.filter(({ ends }) => !hasEnded(ends, nowOf(deps))).map(({ role, name, ends }) => ({ role, name, endsMs: ends.wallMs }));
+    return answerJson(c, { invitations } satisfies InvitationsAnswer);
+  });
+  mount(app, 'withdraw', async (c, signal) => {
+    await change(c, deps, { kind: 'withdraw', ...(await readJson(c, withdrawRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    return answerJson(c, {});
+  });
+  mount(app, 'nodes', async (c, signal) => answerJson(c, { nodes: await readRows(deps, signal, (view) => view.get(nodesFact, 'only') ?? []) } satisfies NodesAnswer));
+  mount(app, 'removeNode', async (c, signal) => {
+    await change(c, deps, { kind: 'remove-node', ...(await readJson(c, removeNodeRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    await deps.custodian.tidy(signal);
+    return answerJson(c, {});
+  });
+}
+
+async function invite(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
+  const { role, name, lastsMs } = await readJson(c, inviteRequest, limits.jsonBodyBytesMax, signal);
+  mustLead(deps.raft);
+  const { authority } = deps.custodian.mustSecret();
+  const token = deps.drawSecret();
+  const ends = later(nowOf(deps), lastsMs);
+  await change(c, deps, { kind: 'invite', invitation: { hash: hashOfSecret(token), role, name, ends } }, signal);
+  const trackers = deps.raft.status().members.map(({ name: tracker, url }) => ({ name: tracker, url }));
+  return answerJson(c, { invitation: invitationString.format({ role, name, trackers, authority, token }), endsMs: ends.wallMs } satisfies InviteAnswer);
+}
+
+async function join(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
+  const { certificate, address } = mustBeTls(c);
+  const { token, ...request } = await readJson(c, joinRequest, limits.guestBodyBytesMax, signal);
+  mustLead(deps.raft);
+  deps.custodian.mustSecret();
+  const peer = certificate === undefined ? undefined : deps.list?.peers.judge(certificate);
+  if (certificate === undefined || peer === undefined) throw new OffshoreError('invitation-refused');
+  if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
+  const holdsSecret = peer.standing === 'vouched' && peer.name === request.name;
+  const admission = holdsSecret
+    ? ({ kind: 'holds-secret', number: peer.authority.number } as const)
+    : admissionOf({ ...request, token: token ?? '', isRepeated: peer.standing === 'listed' }, deps);
+  await change(c, deps, { kind: 'join', admission, node: { ...request, key: keyName(certificate.point), state: 'joined' } }, signal);
+  deps.log.info('access.joined', { role: request.role, name: request.name, address });
+  return answerJson(c, { trust: presentTrust(deps) } satisfies JoinAnswer);
+}
+
+async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
+  const { known, certified } = await readJson(c, passRequest, limits.guestBodyBytesMax, signal);
+  mustLead(deps.raft);
+  const { caller } = frameOf(c);
+  const secret = deps.custodian.mustSecret();
+  const trust = presentTrust(deps);
+  const now = nowOf(deps);
+  const ticket = formatTicket(ticketFor(caller, now, deps));
+  // A gateway itself reads no file, and seeders show each other their certificates unless chunks travel without TLS.
+  const needsProofs = caller.peer === undefined || (caller.peer.role === 'seeder' && trust.chunks === 'local');
+  const nodes = needsProofs ? trust.nodes.filter(({ role, state }) => role !== 'tracker' && state !== 'removed') : [];
+  const proofs = nodes.map(({ key }) => ({ node: key, proof: proofOf(ticket, secret.ticketKey(key, dayOf(now.age))) }));
+  const own = caller.peer === undefined ? {} : { own: ownPart(c, { secret, now, certified }, deps) };
+  return answerJson(c, { ...(trust.changed === known ? {} : { trust }), ticket, proofs, ...own } satisfies PassAnswer);
+}
+
+/** A ticket ends no later than its key. */
+function ticketFor({ peer, actor, by, parties }: Caller, now: Moment, { raft }: NodesApiDeps): Ticket {
+  const key = by?.kind === 'key' ? metaMachine(raft).rows.get(keyTable, by.id) : undefined;
+  const leftMs = key?.ends === undefined ? limits.ticketMs : Math.min(limits.ticketMs, key.ends.age - now.age, key.ends.wallMs - now.wallMs);
+  const times = { made: now.age, ends: later(now, Math.max(0, leftMs)).age };
+  if (peer !== undefined) return { name: peer.name, key: peer.key, party: 'seeder', chunks: 'write', ...times };
+  const user = mustExist(actor, 'a caller with a pass is a node or a user');
+  const party = (['root', 'operator', 'user'] as const).find((each) => parties.includes(each)) ?? 'link';
+  return { name: user.name, key: by?.id ?? '', party, chunks: mayWrite(user) ? 'write' : 'read', ...times };
+}
+
+function mayWrite({ scopes, link }: Actor): boolean {
+  return (scopes.length === 0 || scopes.some(({ rights }) => rights.includes('write'))) && (link?.rights.includes('write') ?? true);
+}
+
+function ownPart(c: Context, { secret, now, certified }: { readonly secret: ClusterSecret; readonly now: Moment; readonly certified: number | undefined }, { raft }: NodesApiDeps): NonNullable<PassAnswer['own']> {
+  const { role, name, key } = mustExist(frameOf(c).caller.peer, 'only nodes get keys');
+  const { rows } = metaMachine(raft);
+  const today = dayOf(now.age);
+  const ticketKeys = [today - 1, today, today + 1].filter((day) => day >= 0).map((day) => ({ day, key: secret.ticketKey(key, day).toString('hex') }));
+  const metricsKeys = (rows.get(accessFact, 'only')?.metricsKeys ?? []).flatMap((id) => {
+    const row = liveKey(rows, id, now);
+    return row !== undefined && rows.get(userTable, row.user)?.state === 'on' ? [{ id, hash: row.hash }] : [];
+  });
+  const { number } = secret.authority;
+  const [shown] = knockOf(c).connection.certificate?.chain ?? [];
+  const certificate = certified === number || shown === undefined ? {} : { certificate: { number, pem: toPem(secret.issue({ role, name }, new X509Certificate(shown).publicKey)) } };
+  return { age: now.age, ticketKeys, metricsKeys, ...certificate };
+}
+
+function presentTrust({ raft }: NodesApiDeps): Trust {
+  const { rows } = metaMachine(raft);
+  return trustOf(rows, mustExist(rows.get(accessFact, 'only'), 'a state with a secret says so'));
+}

@@ -1,0 +1,138 @@
+// Routes about users and their keys, and the deeds of administrators. Changes go through the leader.
+
+import type { Context, Hono } from 'hono';
+import { OffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import { later, type Scope } from '../../../model/access.ts';
+import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
+import { isAlmighty } from '../../../model/permission.ts';
+import {
+  type AddKeyAnswer, addKeyRequest, type DeedsAnswer, deedsQuery, type KeysAnswer, keysQuery, loginRequest, type MeAnswer, noteUseRequest, removeKeyRequest,
+  type UsersAnswer, userChangeRequest,
+} from '../../../protocol/access-api.ts';
+import { deeds, keysOfUser, shownScopes } from '../../../storage/meta/access/lists.ts';
+import { accessFact, keyTable, peopleFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
+import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { mustLead } from '../must-lead.ts';
+import { metaMachine } from '../tracker-raft.ts';
+import type { TreeRecalls } from '../tree-recalls.ts';
+import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
+import { change, type DeskDeps, mustActorOf, nowOf, readRows, seenBy } from './desk.ts';
+
+export interface PeopleApiDeps extends DeskDeps, GuestDeps {
+  readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
+  readonly drawSecret: () => string;
+}
+
+const homes = '/home';
+
+export function mountPeopleApi(app: Hono, deps: PeopleApiDeps): void {
+  mount(app, 'me', async (c, signal) => answerJson(c, await readRows(deps, signal, (view) => me(c, view))));
+  mount(app, 'users', async (c, signal) => answerJson(c, await readRows(deps, signal, users)));
+  mount(app, 'changeUser', (c, signal) => changeUser(c, deps, signal));
+  mount(app, 'keys', (c, signal) => keys(c, deps, signal));
+  mount(app, 'addKey', (c, signal) => addKey(c, deps, signal));
+  mount(app, 'login', (c, signal) => login(c, deps, signal));
+  mount(app, 'removeKey', async (c, signal) => {
+    await change(c, deps, { kind: 'remove-key', ...(await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    return answerJson(c, {});
+  });
+  mount(app, 'noteUse', async (c, signal) => {
+    const { kind, id } = await readJson(c, noteUseRequest, limits.jsonBodyBytesMax, signal);
+    if (kind !== 'backup') await change(c, deps, { kind: 'note-use', used: { kind, id } }, signal);
+    else await deps.proposer.one({ kind: 'access', by: { kind: 'key', id }, change: { kind: 'deed', what: 'tracker backup' } }, signal, 'frees');
+    return answerJson(c, {});
+  });
+  mount(app, 'deeds', async (c, signal) => {
+    const { before } = readQuery(c, deedsQuery);
+    return answerJson(c, { deeds: await readRows(deps, signal, (view) => deeds(view, before)) } satisfies DeedsAnswer);
+  });
+}
+
+function me(c: Context, view: PinnedView): MeAnswer {
+  const { actor, by } = frameOf(c).caller;
+  if (actor === undefined || by === undefined) return {};
+  const { name, uid, gid, groups, scopes } = actor;
+  return { user: { name, uid, gid, groups, key: by.id, scopes: shownScopes(view, scopes), isFirstKey: view.get(accessFact, 'only')?.firstKey === by.id } };
+}
+
+function users(view: PinnedView): UsersAnswer {
+  const { users: all = [], groups = [] } = view.get(peopleFact, 'only') ?? {};
+  const groupNames = new Map(groups.map(({ id, name }) => [id, name]));
+  return {
+    users: all.flatMap(({ name }) => {
+      const user = view.get(userTable, name);
+      return user === undefined ? [] : [{ name, uid: user.uid, groups: user.groups.map((gid) => groupNames.get(gid) ?? String(gid)), state: user.state, keys: user.keys.length }];
+    }),
+    groups: groups.map(({ name, id }) => ({ name, gid: id })),
+  };
+}
+
+async function changeUser(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
+  const { kind, ...request } = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
+  if (kind !== 'add' || !('groups' in request)) await change(c, deps, { kind: 'change-user', ...request }, signal);
+  else {
+    await change(c, deps, { kind: 'add-user', ...request }, signal);
+    await makeHome(c, request.name, deps, signal);
+  }
+  return answerJson(c, {});
+}
+
+/** A directory that is there already stays as it is. */
+async function makeHome(c: Context, name: string, deps: PeopleApiDeps, signal: AbortSignal): Promise<void> {
+  const uid = metaMachine(deps.raft).rows.get(userTable, name)?.uid ?? 0;
+  const path = `${homes}/${name}`;
+  const operations: readonly GroupedOperation[] = [
+    { kind: 'make-directory', path: homes, mode: 0o755, parents: 'make' },
+    { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist' },
+    { kind: 'set-attributes', path, change: { uid, gid: uid }, follow: 'never' },
+  ];
+  const { by } = frameOf(c).caller;
+  const batch = { kind: 'batch', operation: deps.drawSecret().slice(0, 32) as OperationId, user: mustActorOf(c).name, operations: [{ kind: 'together', operations }] } as const;
+  await deps.recalls.change(by === undefined ? batch : { ...batch, by }, signal, 'ordinary');
+}
+
+async function keys(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
+  const actor = mustActorOf(c);
+  const { user = actor.name } = readQuery(c, keysQuery);
+  if (user !== actor.name && !isAlmighty(actor)) throw new OffshoreError('permission-denied', { hint: "Only root sees other users' keys." });
+  const own = frameOf(c).caller.by?.id;
+  const answer = await readRows(deps, signal, (view): KeysAnswer => {
+    if (view.get(userTable, user) === undefined) throw new OffshoreError('no-such-user', { user });
+    const seen = keysOfUser(view, user, nowOf(deps)).filter(([id]) => actor.scopes.length === 0 || id === own);
+    return {
+      keys: seen.map(([id, { name, use, scopes, madeMs, ends, usedMs }]) => ({
+        id, user, name, use, scopes: shownScopes(view, scopes), madeMs, ...(ends === undefined ? {} : { endsMs: ends.wallMs }), ...(usedMs === undefined ? {} : { usedMs }),
+      })),
+    };
+  });
+  return answerJson(c, answer);
+}
+
+async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
+  const { lastsMs, user = mustActorOf(c).name, scopes: named, ...key } = await readJson(c, addKeyRequest, limits.jsonBodyBytesMax, signal);
+  mustLead(deps.raft);
+  const scopes: Scope[] = [];
+  for (const { path, rights } of named) {
+    const reach = { looks: [{ path, follow: 'final-symlink', extent: 'itself' } as const] };
+    scopes.push({ ino: (await deps.recalls.read({ holder: undefined, reach }, signal, (queries) => seenBy(c, queries).directoryAt(path))).value, rights });
+  }
+  await change(c, deps, { kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) }, signal);
+  return answerJson(c, wayIn({ user, id: key.key.id }, deps));
+}
+
+async function login(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
+  const connection = mustBeTls(c);
+  const { token, ...request } = await readJson(c, loginRequest, limits.guestBodyBytesMax, signal);
+  const isRepeated = metaMachine(deps.raft).rows.get(keyTable, request.key.id)?.hash === request.key.hash;
+  const admission = admissionOf({ role: 'user', name: request.user, token, isRepeated }, deps);
+  await change(c, deps, { kind: 'log-in', admission, ...request }, signal);
+  deps.log.info('access.login', { user: request.user, key: request.key.id, address: connection.address });
+  return answerJson(c, wayIn({ user: request.user, id: request.key.id }, deps));
+}
+
+function wayIn({ user, id }: { readonly user: string; readonly id: string }, { raft, custodian }: PeopleApiDeps): AddKeyAnswer {
+  const endsMs = metaMachine(raft).rows.get(keyTable, id)?.ends?.wallMs;
+  return { user, authority: custodian.mustSecret().authority, trackers: raft.status().members.map(({ url }) => url), ...(endsMs === undefined ? {} : { endsMs }) };
+}

@@ -1,0 +1,53 @@
+// Puts together what a tracker needs for access: its gate, the keeper of its own key, the leader's duty, and their routes.
+
+import type { Hono } from 'hono';
+import { limits } from '../../../base/limits.ts';
+import type { TrackerOptions } from '../../../config/core/role-options.ts';
+import { ClusterIdentity } from '../../../rpc/cluster-identity.ts';
+import { TrackerClient } from '../../../rpc/tracker-client.ts';
+import type { RoleDeps } from '../../role.ts';
+import type { Proposer } from '../proposer.ts';
+import type { TrackerRaft } from '../tracker-raft.ts';
+import type { TreeRecalls } from '../tree-recalls.ts';
+import { Custodian } from './custodian.ts';
+import { Keeper } from './keeper.ts';
+import { mountNodesApi } from './nodes-api.ts';
+import { mountPeopleApi } from './people-api.ts';
+import { mountSecretApi } from './secret-api.ts';
+import { TrackerGate } from './tracker-gate.ts';
+import type { TrackerIdentity } from './tracker-identity.ts';
+
+export interface TrackerAccessDeps extends RoleDeps {
+  readonly raft: TrackerRaft;
+  readonly proposer: Proposer;
+  readonly recalls: TreeRecalls;
+  readonly identity: TrackerIdentity | undefined;
+  readonly drawSecret: () => string;
+  readonly fail: (error: Error) => void;
+}
+
+export interface TrackerAccess {
+  readonly gate: TrackerGate;
+  readonly keeper: Keeper;
+  readonly custodian: Custodian;
+  mount(app: Hono): void;
+}
+
+export function trackerAccess(options: Pick<TrackerOptions, 'id' | 'advertise' | 'data' | 'peers' | 'chunks'>, deps: TrackerAccessDeps): TrackerAccess {
+  const { raft, identity } = deps;
+  const list = identity?.node.list;
+  const clientOf = (trackers: readonly string[]): TrackerClient => new TrackerClient({ trackers, timeoutMs: limits.trackerMutationMs }, { ...deps, identity: new ClusterIdentity() });
+  const trackers = (): TrackerClient => {
+    const { leader, members } = raft.status();
+    return clientOf(leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url]);
+  };
+  const gate: TrackerGate = new TrackerGate({ ...deps, list, used: (credential) => keeper.noteUse(credential) });
+  const keeper = new Keeper(options, { ...deps, fact: () => gate.fact(), trackers });
+  const custodian = new Custodian({ chunks: options.chunks ?? 'tls' }, deps);
+  const mount = (app: Hono): void => {
+    mountPeopleApi(app, { ...deps, custodian });
+    mountNodesApi(app, { ...deps, custodian, list });
+    mountSecretApi(app, { ...deps, custodian, keeper, gate, clientOf });
+  };
+  return { gate, keeper, custodian, mount };
+}

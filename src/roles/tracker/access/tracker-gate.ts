@@ -1,0 +1,144 @@
+// Tells who a tracker's caller is: a user by a key, a gateway that asks for a link, or a node by its certificate. It looks at the rows with every request,
+// so a key that was removed is refused at once. Credentials count over TLS only.
+
+import type { Clock } from '../../../base/clock.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import type { WallMillis } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { Asker, Moment } from '../../../model/access.ts';
+import type { KeyPair } from '../../../model/access-strings.ts';
+import { isAlmighty, isOperator } from '../../../model/permission.ts';
+import { headerNames } from '../../../protocol/headers.ts';
+import { isSecretOf, parseBearer } from '../../../security/key-pair.ts';
+import { type LinkToken, parseLinkToken } from '../../../security/link-token.ts';
+import type { Peer } from '../../../security/peers.ts';
+import { liveKey, liveLink, mustActor } from '../../../storage/meta/core/access/actor.ts';
+import { type AccessFact, accessFact, keyTable, type LinkRow, linkTable, userTable } from '../../../storage/meta/core/access/records.ts';
+import type { Rows } from '../../../storage/meta/core/tables.ts';
+import type { PeerList } from '../../access/peer-list.ts';
+import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';
+import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
+
+export interface TrackerGateDeps {
+  readonly raft: Pick<TrackerRaft, 'machine' | 'readBarrier' | 'status'>;
+  /** Absent where the tracker has no secret. */
+  readonly list: Pick<PeerList, 'peers' | 'trust'> | undefined;
+  readonly clock: Clock;
+  /** Told of a key or link whose last use is not written down yet. */
+  readonly used: (credential: Asker) => void;
+}
+
+export class TrackerGate implements Gate {
+  readonly #deps: TrackerGateDeps;
+  /** When each address last asked without a key, the latest last. */
+  readonly #keyless = new Map<string, number>();
+
+  constructor(deps: TrackerGateDeps) {
+    this.#deps = deps;
+  }
+
+  /** As far as this tracker has applied the log; undefined also while it has no state. */
+  fact(): AccessFact | undefined {
+    return this.#rows()?.get(accessFact, 'only');
+  }
+
+  isClosed(): boolean {
+    return this.#deps.list?.trust.access === 'closed' || this.fact()?.access === 'closed';
+  }
+
+  trustChanged(): number | undefined {
+    return this.#deps.list?.trust.changed;
+  }
+
+  /** Addresses that asked for files without a key within the last hour. */
+  keylessClients(): number {
+    const sinceMs = this.#deps.clock.monotonicMs() - limits.keylessClientMs;
+    return [...this.#keyless.values()].filter((atMs) => atMs > sinceMs).length;
+  }
+
+  noteKeyless(address: string): void {
+    this.#keyless.delete(address);
+    this.#keyless.set(address, this.#deps.clock.monotonicMs());
+    const [oldest = ''] = this.#keyless.keys();
+    if (this.#keyless.size > limits.keylessClientsMax) this.#keyless.delete(oldest);
+  }
+
+  async identify(knock: Knock): Promise<Caller> {
+    if (knock.connection.protocol !== 'tls') return stranger;
+    const known = this.#callerOf(knock);
+    if (known !== undefined) return known;
+    // A key or node may be so new that this tracker has not applied its entry yet.
+    await this.#deps.raft.readBarrier(new AbortController().signal);
+    if (this.fact() === undefined && this.isClosed()) throw new OffshoreError('starting');
+    const caller = this.#callerOf(knock);
+    if (caller !== undefined) return caller;
+    if (knock.header(headerNames.key) !== undefined) throw new OffshoreError('key-refused');
+    if (knock.header(headerNames.link) !== undefined) throw new OffshoreError('link-over');
+    return stranger;
+  }
+
+  /** The row of a link whose secret the token has. Throws `link-over` and `link-refused`. */
+  mustLink(rows: Rows, { id, secret }: LinkToken, now: Moment): LinkRow {
+    const link = liveLink(rows, id, now);
+    if (link === undefined) throw new OffshoreError('link-over');
+    if (!isSecretOf(link.hash, secret)) throw new OffshoreError('link-refused');
+    this.#noteUse({ kind: 'link', id }, link.usedMs);
+    return link;
+  }
+
+  /** Undefined when the credential is unknown here. */
+  #callerOf({ connection: { certificate }, header }: Knock): Caller | undefined {
+    const bearer = header(headerNames.key);
+    if (bearer !== undefined) return this.#user(parseBearer(bearer), header(headerNames.as));
+    const peer = certificate === undefined ? undefined : this.#deps.list?.peers.judge(certificate);
+    if (peer === undefined) return stranger;
+    if (peer.standing === 'unknown') return undefined;
+    if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
+    const token = header(headerNames.link);
+    return token === undefined ? { parties: [peer.role], peer } : this.#link(parseLinkToken(token), peer);
+  }
+
+  #user(key: KeyPair | undefined, as: string | undefined): Caller | undefined {
+    if (key === undefined) throw new OffshoreError('key-refused');
+    if (as !== undefined && !/^\d{1,10}$/.test(as)) throw new OffshoreError('bad-request', { field: headerNames.as, problem: 'is a uid' });
+    const rows = this.#rows();
+    if (rows?.get(keyTable, key.id) === undefined) return undefined;
+    const now = this.#now();
+    const row = liveKey(rows, key.id, now);
+    if (row === undefined || !isSecretOf(row.hash, key.secret)) throw new OffshoreError('key-refused');
+    // The user may have been switched on again a moment ago.
+    if (rows.get(userTable, row.user)?.state !== 'on') return undefined;
+    this.#noteUse({ kind: 'key', id: key.id }, row.usedMs);
+    if (row.use === 'metrics') return { parties: ['metrics'] };
+    const by: Asker = { kind: 'key', id: key.id, ...(as === undefined ? {} : { as: Number(as) }) };
+    const actor = mustActor(rows, by, now);
+    return { parties: partiesOf[isAlmighty(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'], user: actor.name, by, actor };
+  }
+
+  #link(token: LinkToken | undefined, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
+    if (token === undefined || peer.role !== 'gateway') throw new OffshoreError('link-refused');
+    const rows = this.#rows();
+    if (rows?.get(linkTable, token.id) === undefined) return undefined;
+    this.mustLink(rows, token, this.#now());
+    const by: Asker = { kind: 'link', id: token.id };
+    const actor = mustActor(rows, by, this.#now());
+    return { parties: ['link'], user: actor.name, by, actor };
+  }
+
+  #noteUse(credential: Asker, usedMs: number | undefined): void {
+    if (usedMs === undefined || Math.abs(this.#deps.clock.wallMs() - usedMs) > limits.useNotedMs) this.#deps.used(credential);
+  }
+
+  #now(): Moment {
+    return { age: metaMachine(this.#deps.raft).clusterAge(), wallMs: this.#deps.clock.wallMs() as WallMillis };
+  }
+
+  #rows(): Rows | undefined {
+    try {
+      return metaMachine(this.#deps.raft).rows;
+    } catch (error) {
+      if (isOffshoreError(error)) return undefined;
+      throw error;
+    }
+  }
+}

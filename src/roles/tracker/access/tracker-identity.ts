@@ -1,0 +1,48 @@
+// The key and the secrets of a tracker. An empty folder with a secret founds a closed cluster; a folder with data stays as open as its cluster is.
+// A tracker of a closed cluster does not start without its secret.
+
+import { existsSync } from 'node:fs';
+import { OffshoreError } from '../../../base/errors.ts';
+import type { TrackerOptions } from '../../../config/core/role-options.ts';
+import type { Logger } from '../../../observe/log.ts';
+import { isNotedClosed, NodeIdentity, noteClosed } from '../../access/node-identity.ts';
+import { firstTrust } from '../../access/peer-list.ts';
+import { SecretFolder } from '../../access/secret-folder.ts';
+import { toPem } from '../../../security/certificate.ts';
+import type { ClusterSecret } from '../../../security/cluster-secret.ts';
+
+export interface TrackerIdentity {
+  readonly node: NodeIdentity;
+  readonly secrets: SecretFolder;
+  /** It came to a cluster that was there, and the leader has not told it the list yet: its own state may show a time when the cluster was open. */
+  readonly isNewcomer: () => boolean;
+}
+
+/** Undefined for a tracker without secret and invitation. */
+export function openTrackerIdentity({ data, id, start, invitation }: Pick<TrackerOptions, 'data' | 'id' | 'start' | 'invitation'>, deps: { readonly log: Logger }): TrackerIdentity | undefined {
+  const secrets = new SecretFolder(data);
+  const secret = secrets.newest;
+  const isEmpty = !existsSync(`${data}/identity`);
+  const isClosed = isNotedClosed(data);
+  const first = secret && firstTrust(secret.authority, isEmpty || isClosed ? 'closed' : 'open');
+  const hasInvitation = invitation !== undefined || existsSync(`${data}/invitation`);
+  if (secret === undefined && isClosed && !hasInvitation) throw withoutSecret(data);
+  const node = NodeIdentity.open({ folder: data, role: 'tracker', name: id, invitation, firstTrust: first }, deps);
+  if (node === undefined) return undefined;
+  const isFounder = secret !== undefined && isEmpty && start === 'found' && !hasInvitation;
+  if (isFounder) noteClosed(data);
+  if (secret !== undefined && node.certified < secret.authority.number) certify(node, secret, []);
+  const wasNoted = isClosed || isFounder;
+  return { node, secrets, isNewcomer: () => !wasNoted && node.isClosed && node.list.trust.changed === 0 };
+}
+
+/** With the endorsements, a client that knows an earlier authority can follow. */
+export function certify(node: NodeIdentity, secret: ClusterSecret, endorsements: readonly string[]): void {
+  const own = secret.issue({ role: 'tracker', name: node.name }, node.publicKey);
+  node.certify({ number: secret.authority.number, pem: [own, ...endorsements.map((each) => Buffer.from(each, 'base64'))].map(toPem).join('') });
+}
+
+export function withoutSecret(data: string, number?: number): OffshoreError {
+  const hint = `Copy the folder secrets of another tracker there, or write the secret that you saved to ${data}/secrets/${number ?? 'NUMBER'} (mode 600).`;
+  return new OffshoreError('permission-denied', { hint }, { message: `The cluster of ${data} is closed, and its secret${number === undefined ? '' : ` number ${number}`} is missing` });
+}

@@ -1,0 +1,87 @@
+// X.509 certificates for P-256 keys, written as DER (RFC 5280). They are valid from 1970 to 9999: boards without a clock start in 1970, and a cluster that was
+// off for years must start. The list of nodes revokes a certificate; no date does.
+
+import { createHash, createPublicKey, ECDH, type KeyObject, randomBytes, sign } from 'node:crypto';
+import type { NodeRole } from '../model/access.ts';
+
+export interface Subject {
+  readonly role: NodeRole | 'authority';
+  /** Of an authority: the number of its secret. */
+  readonly name: string;
+}
+
+export interface Issuer {
+  readonly subject: Subject;
+  readonly privateKey: KeyObject;
+}
+
+/** Every node's certificate has this host name, for programs that insist on one. Our own programs look at role and key. */
+export const serverName = 'offshore';
+
+export const curve = 'prime256v1';
+
+const tags = { boolean: 0x01, integer: 0x02, bits: 0x03, octets: 0x04, id: 0x06, text: 0x0c, shortTime: 0x17, longTime: 0x18, sequence: 0x30, set: 0x31, hostName: 0x82, version: 0xa0, extensions: 0xa3 } as const;
+const ids = { ecdsaWithSha256: '2a8648ce3d040302', unit: '55040b', commonName: '550403', basicConstraints: '551d13', otherNames: '551d11' } as const;
+/** What stands before an uncompressed P-256 point in a SubjectPublicKeyInfo. */
+const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
+
+/** As DER. */
+export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer: Issuer): Buffer {
+  const algorithm = der(tags.sequence, id(ids.ecdsaWithSha256));
+  const yes = der(tags.boolean, Buffer.of(0xff));
+  const extension = subject.role === 'authority'
+    ? der(tags.sequence, id(ids.basicConstraints), yes, der(tags.octets, der(tags.sequence, yes)))
+    : der(tags.sequence, id(ids.otherNames), der(tags.octets, der(tags.sequence, der(tags.hostName, Buffer.from(serverName)))));
+  const body = der(
+    tags.sequence,
+    der(tags.version, der(tags.integer, Buffer.of(2))),
+    der(tags.integer, Buffer.of(1), randomBytes(15)),
+    algorithm,
+    nameOf(issuer.subject),
+    der(tags.sequence, der(tags.shortTime, Buffer.from('700101000000Z')), der(tags.longTime, Buffer.from('99991231235959Z'))),
+    nameOf(subject),
+    publicKey.export({ type: 'spki', format: 'der' }),
+    der(tags.extensions, der(tags.sequence, extension)),
+  );
+  return der(tags.sequence, body, algorithm, der(tags.bits, Buffer.of(0), sign('sha256', body, issuer.privateKey)));
+}
+
+export function toPem(certificate: Uint8Array): string {
+  const lines = Buffer.from(certificate).toString('base64').replace(/.{1,64}/g, '$&\n');
+  return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
+}
+
+/** The name of a key on the list of nodes: SHA-256 of its uncompressed point. */
+export function keyName(point: Uint8Array): string {
+  return createHash('sha256').update(point).digest('hex');
+}
+
+export function pointOf(publicKey: KeyObject): Buffer {
+  return publicKey.export({ type: 'spki', format: 'der' }).subarray(publicKeyHead.length / 2);
+}
+
+/** A public key as 66 hex digits, and back. */
+export function compress(publicKey: KeyObject): string {
+  return String(ECDH.convertKey(pointOf(publicKey), curve, undefined, 'hex', 'compressed'));
+}
+
+export function expand(compressed: string): KeyObject {
+  const point = String(ECDH.convertKey(compressed, curve, 'hex', 'hex', 'uncompressed'));
+  return createPublicKey({ key: Buffer.from(publicKeyHead + point, 'hex'), format: 'der', type: 'spki' });
+}
+
+function nameOf({ role, name }: Subject): Buffer {
+  const part = (type: string, value: string): Buffer => der(tags.set, der(tags.sequence, id(type), der(tags.text, Buffer.from(value))));
+  return der(tags.sequence, part(ids.unit, role), part(ids.commonName, name));
+}
+
+function id(hex: string): Buffer {
+  return der(tags.id, Buffer.from(hex, 'hex'));
+}
+
+function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
+  const body = Buffer.concat(parts);
+  const { length } = body;
+  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
+  return Buffer.concat([Buffer.of(tag, ...size), body]);
+}

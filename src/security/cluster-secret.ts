@@ -1,0 +1,87 @@
+// The secret of a cluster, and everything that HKDF-SHA-256 makes from it: the certificate authority, root's first key, the keys of tickets, and invitations.
+// Only trackers hold it. It lives in a private field, so that no log line and no dump of an object shows it.
+
+import { createECDH, createHmac, createPrivateKey, createPublicKey, hkdfSync, type KeyObject, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Authority } from '../model/access.ts';
+import { type GuestRole, type KeyPair, secretString } from '../model/access-strings.ts';
+import { compress, curve, type Issuer, issueCertificate, type Subject } from './certificate.ts';
+import { keyPairOf, keyPairBytes } from './key-pair.ts';
+
+/** How many points P-256 has. */
+const order = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
+const nonceBytes = 16;
+
+export class ClusterSecret {
+  /** The first secret of a cluster is number 1. */
+  readonly authority: Authority;
+  readonly #bytes: Buffer;
+  readonly #issuer: Issuer;
+
+  /** `hex`: 32 bytes. */
+  constructor(number: number, hex: string) {
+    this.#bytes = Buffer.from(hex, 'hex');
+    this.#issuer = { subject: { role: 'authority', name: String(number) }, privateKey: privateKeyOf(this.#derive('authority', 40)) };
+    this.authority = { number, key: compress(createPublicKey(this.#issuer.privateKey)) };
+  }
+
+  static draw(number: number): ClusterSecret {
+    return new ClusterSecret(number, randomBytes(32).toString('hex'));
+  }
+
+  /** Undefined for text that is no secret. */
+  static parse(number: number, given: string): ClusterSecret | undefined {
+    const hex = secretString.parse(given);
+    return hex === undefined ? undefined : new ClusterSecret(number, hex);
+  }
+
+  reveal(): string {
+    return secretString.format(this.#bytes.toString('hex'));
+  }
+
+  issue(subject: Subject, publicKey: KeyObject): Buffer {
+    return issueCertificate(subject, publicKey, this.#issuer);
+  }
+
+  /** A certificate for the authority of `next`; for this secret itself, the one that other programs take as their root. */
+  endorse(next: ClusterSecret): Buffer {
+    return this.issue(next.#issuer.subject, createPublicKey(next.#issuer.privateKey));
+  }
+
+  firstKey(): KeyPair {
+    return keyPairOf(this.#derive('first key', keyPairBytes));
+  }
+
+  /** What the node with this key checks tickets with that were made on this day of cluster age. It is good for no other node. */
+  ticketKey(node: string, day: number): Buffer {
+    return this.#derive(`ticket ${node} ${day}`, 32);
+  }
+
+  /** The token of an invitation that needs no leader: for a cluster that is not founded yet. */
+  invite(guest: { readonly role: GuestRole; readonly name: string }): string {
+    const nonce = randomBytes(nonceBytes);
+    return Buffer.concat([nonce, this.#seal(guest, nonce)]).toString('hex');
+  }
+
+  hasInvited(guest: { readonly role: GuestRole; readonly name: string }, token: string): boolean {
+    const bytes = Buffer.from(token, 'hex');
+    return bytes.length === 2 * nonceBytes && timingSafeEqual(bytes.subarray(nonceBytes), this.#seal(guest, bytes.subarray(0, nonceBytes)));
+  }
+
+  #seal({ role, name }: { readonly role: GuestRole; readonly name: string }, nonce: Buffer): Buffer {
+    return createHmac('sha256', this.#derive(`invitation ${role} ${name}`, 32)).update(nonce).digest().subarray(0, nonceBytes);
+  }
+
+  #derive(purpose: string, bytes: number): Buffer {
+    return Buffer.from(hkdfSync('sha256', this.#bytes, 'offshore/secret/1', purpose, bytes));
+  }
+}
+
+/** From 64 bits more than the curve has, so that all keys are equally likely (FIPS 186-5, A.2.1). */
+function privateKeyOf(bytes: Buffer): KeyObject {
+  const d = Buffer.from(((BigInt(`0x${bytes.toString('hex')}`) % (order - 1n)) + 1n).toString(16).padStart(64, '0'), 'hex');
+  const pair = createECDH(curve);
+  pair.setPrivateKey(d);
+  const point = pair.getPublicKey();
+  const [x, y] = [point.subarray(1, 33), point.subarray(33)];
+  return createPrivateKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', d: d.toString('base64url'), x: x.toString('base64url'), y: y.toString('base64url') } });
+}

@@ -1,0 +1,86 @@
+// Judges the other end of a TLS connection. Host names and dates count for nothing: a node is its key on the list of nodes.
+// A tracker that is not on the list yet counts when the newest known authority vouches for it, or a later one that this authority has endorsed.
+
+import { X509Certificate } from 'node:crypto';
+import type { Authority, NodeRole, Trust, TrustedNode } from '../model/access.ts';
+import { compress, expand, keyName } from './certificate.ts';
+
+/** What a handshake proved: the other end has the private key of `point`. */
+export interface PeerCertificate {
+  /** Its public key, uncompressed. */
+  readonly point: Uint8Array;
+  /** As DER: its own certificate, then those of its issuers, as far as it sent them. Nothing in them is checked yet. */
+  readonly chain: readonly Uint8Array[];
+}
+
+export type Peer =
+  | { readonly standing: 'listed' | 'removed'; readonly role: NodeRole; readonly name: string; readonly key: string; readonly incarnation: string }
+  /** It holds the secret of `authority`. */
+  | { readonly standing: 'vouched'; readonly role: 'tracker'; readonly name: string; readonly key: string; readonly authority: Authority }
+  | { readonly standing: 'unknown'; readonly key: string };
+
+/** One version of the list. */
+export class Peers {
+  readonly trust: Trust;
+  readonly #byKey: ReadonlyMap<string, TrustedNode>;
+  readonly #byUrl: ReadonlyMap<string, TrustedNode>;
+  readonly #judged = new WeakMap<PeerCertificate, Peer>();
+
+  constructor(trust: Trust) {
+    this.trust = trust;
+    this.#byKey = new Map(trust.nodes.map((node) => [node.key, node]));
+    // A gateway's address is where links lead, and may be any.
+    const present = trust.nodes.filter(({ state }) => state !== 'removed');
+    this.#byUrl = new Map([...present.filter(({ role }) => role === 'gateway'), ...present.filter(({ role }) => role !== 'gateway')].map((node) => [node.url, node]));
+  }
+
+  judge(certificate: PeerCertificate): Peer {
+    const known = this.#judged.get(certificate);
+    if (known !== undefined) return known;
+    const peer = this.#judgeAnew(certificate);
+    this.#judged.set(certificate, peer);
+    return peer;
+  }
+
+  withKey(key: string): Peer {
+    const row = this.#byKey.get(key);
+    if (row === undefined) return { standing: 'unknown', key };
+    return { standing: row.state === 'removed' ? 'removed' : 'listed', role: row.role, name: row.name, key, incarnation: row.incarnation };
+  }
+
+  /** The node that has this address. */
+  at(url: string): TrustedNode | undefined {
+    return this.#byUrl.get(url);
+  }
+
+  #judgeAnew({ point, chain }: PeerCertificate): Peer {
+    const listed = this.withKey(keyName(point));
+    if (listed.standing !== 'unknown') return listed;
+    const vouched = vouchedTracker(chain, this.trust.authority);
+    return vouched === undefined ? listed : { standing: 'vouched', role: 'tracker', key: listed.key, ...vouched };
+  }
+}
+
+function vouchedTracker(chain: readonly Uint8Array[], known: Authority): { readonly name: string; readonly authority: Authority } | undefined {
+  try {
+    const certificates = chain.map((each) => new X509Certificate(each));
+    const [own, issuer] = certificates;
+    const [, name] = /^OU=tracker\nCN=([\w.-]+)$/.exec(own?.subject ?? '') ?? [];
+    if (name === undefined) return undefined;
+    const anchor = expand(known.key);
+    for (const [at, certificate] of certificates.entries()) {
+      if (certificate.verify(anchor)) {
+        if (at === 0 || issuer === undefined) return { name, authority: known };
+        const number = Number(/^OU=authority\nCN=(\d{1,9})$/.exec(issuer.subject)?.[1]);
+        return number > known.number ? { name, authority: { number, key: compress(issuer.publicKey) } } : undefined;
+      }
+      // Only an authority vouches for others; a seeder's certificate does not.
+      const above = certificates[at + 1];
+      if (above?.ca !== true || !certificate.verify(above.publicKey)) return undefined;
+    }
+    return undefined;
+  } catch {
+    // The other end may send any bytes, and a key of any kind.
+    return undefined;
+  }
+}

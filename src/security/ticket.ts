@@ -1,0 +1,51 @@
+// Tickets: what a tracker tells seeders and gateways about a client. The client sends the ticket with a proof that is made for one node,
+// so that a node in wrong hands can use nothing that it hears anywhere else.
+
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
+import type { ClusterAge } from '../base/ids.ts';
+import { day } from '../base/limits.ts';
+import { count, oneOf, struct, text } from '../base/shape.ts';
+
+export interface Ticket {
+  /** A user's name, or a seeder's. */
+  readonly name: string;
+  /** The id of a user's key, or a seeder's key on the list of nodes. */
+  readonly key: string;
+  readonly party: 'link' | 'user' | 'operator' | 'root' | 'seeder';
+  readonly chunks: 'read' | 'write';
+  readonly made: ClusterAge;
+  readonly ends: ClusterAge;
+}
+
+const shape = struct<Ticket>({
+  name: text, key: text, party: oneOf(['link', 'user', 'operator', 'root', 'seeder']), chunks: oneOf(['read', 'write']), made: count(), ends: count(),
+});
+
+export function dayOf(age: ClusterAge): number {
+  return Math.floor(age / day);
+}
+
+export function formatTicket(ticket: Ticket): string {
+  const writer = new ByteWriter();
+  shape.write(writer, ticket);
+  return Buffer.from(writer.finish()).toString('base64url');
+}
+
+export function proofOf(ticket: string, key: Uint8Array): string {
+  return createHmac('sha256', key).update(ticket).digest('base64url');
+}
+
+/** The ticket in a header `TICKET.PROOF`, if the key of its day proves it. Whether it has ended is the caller's question. */
+export function readTicket(header: string, keyOf: (day: number) => Uint8Array | undefined): Ticket | undefined {
+  const [, body, proof] = /^([\w-]{1,512})\.([\w-]{43})$/.exec(header) ?? [];
+  if (body === undefined || proof === undefined) return undefined;
+  try {
+    const ticket = shape.read(new ByteReader(Buffer.from(body, 'base64url')));
+    const key = keyOf(dayOf(ticket.made));
+    return key !== undefined && timingSafeEqual(Buffer.from(proofOf(body, key)), Buffer.from(proof)) ? ticket : undefined;
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+// Base of the commands about access: verbs with their operands, tables, secrets that are read from standard input, and questions before a change.
+
+import { OffshoreError } from '../../../base/errors.ts';
+import { exactMillis } from '../../../base/units.ts';
+import type { AccessAdmin } from '../../../client/admin/access-admin.ts';
+import { Option, ShellCommand } from '../../base-command.ts';
+import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
+import { exitStatus, UsageProblem } from '../../failure.ts';
+
+export interface Verb {
+  /** As the help shows it: `add NAME`. Words in capitals are operands; in brackets they may be left out. */
+  readonly form: string;
+  readonly run: (...operands: string[]) => Promise<unknown>;
+}
+
+const otherNames: Readonly<Record<string, string>> = { list: 'ls', rm: 'remove' };
+
+export abstract class AccessCommand extends ShellCommand {
+  static override readonly side = 'none';
+
+  words = Option.Rest({ name: 'word' });
+
+  protected async access(): Promise<AccessAdmin> {
+    return (await this.remote()).access;
+  }
+
+  /** Without a word the first verb runs. */
+  protected async runVerb(verbs: readonly [Verb, ...Verb[]]): Promise<number> {
+    const [typed, ...operands] = this.words.map((word) => this.literal(word));
+    const nameOf = ({ form }: Verb): string => form.split(' ')[0] ?? '';
+    const verb = typed === undefined ? verbs[0] : verbs.find((each) => nameOf(each) === (otherNames[typed] ?? typed));
+    if (verb === undefined) throw new UsageProblem(`${this.run.name} is followed by ${verbs.map(nameOf).join(', ')}`);
+    const slots = verb.form.split(' ').slice(1);
+    const needed = slots.filter((slot) => !slot.startsWith('[')).length;
+    if (operands.length < needed || operands.length > slots.length) throw new UsageProblem(`write it as: ${this.run.name} ${verb.form}`);
+    const status = await verb.run(...operands);
+    return typeof status === 'number' ? status : exitStatus.ok;
+  }
+
+  /** As JSON lines of this type, or as a table. */
+  protected async table<Row extends object>(type: string, rows: readonly Row[], heads: readonly string[], cells: (row: Row) => readonly string[]): Promise<void> {
+    if (this.json) for (const row of rows) await this.jsonLine({ type, ...row });
+    else if (rows.length === 0) await this.note(`There are no ${type}s`);
+    else for (const line of toTable([heads, ...rows.map(cells)], heads.map(() => 'left'))) await this.line(this.safe(line));
+  }
+
+  protected async done(fields: { readonly type: string } & Readonly<Record<string, unknown>>, text: string): Promise<void> {
+    await (this.json ? this.jsonLine(fields) : this.note(text));
+  }
+
+  protected timeOrDash(wallMs: number | undefined): string {
+    return wallMs === undefined ? '-' : this.timeText(wallMs);
+  }
+
+  protected mustTime(option: string, typed: string, msMax: number): number {
+    if (isBareNumber(typed)) throw new UsageProblem(`${option} ${typed}: add a unit, such as ${typed}h or ${typed}d`);
+    const ms = parseDuration(typed);
+    if (ms === undefined || ms < 1 || ms > msMax) throw new UsageProblem(`${option} is a time up to ${exactMillis(msMax)}, such as 1h or 30d`);
+    return ms;
+  }
+
+  /** From the terminal or a pipe, so that `ps` does not show it. */
+  protected async readSecret(what: string): Promise<string> {
+    const { stdin } = this.run;
+    const input = stdin.isTerminal ? this.session.options.stdin : stdin;
+    const line = await input.nextLine({ prompt: `Paste ${what}: `, signal: this.signal });
+    if (line === undefined || line.trim() === '') throw new OffshoreError('bad-option', {}, { message: `Standard input ended before ${what}` });
+    return line.trim();
+  }
+
+  protected async isAgreed(question: string, yes: boolean): Promise<boolean> {
+    if (yes) return true;
+    if (!this.session.options.stdin.isTerminal) throw new UsageProblem('this needs --yes in a script');
+    return this.confirm(`${question} (y/N)`);
+  }
+}

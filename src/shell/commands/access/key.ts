@@ -1,0 +1,85 @@
+// key: keys for programs and further machines. The secret of a key is drawn here and printed once; trackers get only its hash.
+
+import { limits } from '../../../base/limits.ts';
+import { type Right, rights } from '../../../model/access.ts';
+import { keyIdForm, keyString } from '../../../model/access-strings.ts';
+import type { KeyInfo } from '../../../protocol/access-api.ts';
+import { Option } from '../../base-command.ts';
+import { UsageProblem } from '../../failure.ts';
+import { AccessCommand } from './access-command.ts';
+import { mustName } from './user.ts';
+
+export class Key extends AccessCommand {
+  static override readonly names = ['key', 'keys'];
+  static readonly help = {
+    category: 'Access',
+    description: 'List, make and end keys for programs and machines',
+    details: `key [ls]        lists your keys, with their last use
+key add [NAME]  makes a key and prints it, once. A program finds it in OFFSHORE_KEY, or in the file that OFFSHORE_KEY_FILE names
+key remove ID   ends a key and the links that it made: at trackers at once, at seeders within 15 minutes
+A key can only narrow what its user may. --rights takes read, list, write and remove; or metrics alone, which prints the bearer token for Prometheus.`,
+    examples: [
+      ['for a backup program', 'key add backup --path /backups --rights list,write'],
+      ['to look at photos for a month', 'key add --path /photos --rights read,list --expires 30d'],
+      ['the keys of another user, as root', 'key ls --user alice'],
+    ],
+  } as const;
+
+  pathOptions = Option.Array('--path', [], { description: 'add: only this directory and what is below it; may be given several times' });
+  rights = Option.String('--rights', { description: 'add: what the key may do (read,list,write,remove)' });
+  expires = Option.String('--expires', { description: 'add: how long it works, such as 30d (for ever)' });
+  user = Option.String('--user', { description: 'ls, add: of this user; for root' });
+
+  execute(): Promise<number> {
+    return this.runVerb([
+      { form: 'ls', run: () => this.#list() },
+      { form: 'add [NAME]', run: (name = 'program') => this.#add(name) },
+      { form: 'remove ID', run: (id) => this.#remove(id) },
+    ]);
+  }
+
+  async #list(): Promise<void> {
+    const keys = await (await this.access()).keys(this.#user, this.signal);
+    await this.table('key', keys, ['ID', 'NAME', 'MADE', 'ENDS', 'LAST USED', 'MAY'], (key) => [
+      key.id, key.name, this.timeText(key.madeMs), this.timeOrDash(key.endsMs), this.timeOrDash(key.usedMs), reachOf(key),
+    ]);
+  }
+
+  async #add(name: string): Promise<void> {
+    const use = this.rights === 'metrics' ? 'metrics' : 'files';
+    if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('a key for metrics takes no --path');
+    const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);
+    const paths = this.pathOptions.length === 0 && given !== undefined ? ['/'] : this.pathOptions.map((path) => this.remotePath(this.literal(path)));
+    const lasts = this.expires === undefined ? {} : { lastsMs: this.mustTime('--expires', this.expires, limits.keyMsMax) };
+    const { id, secret, hash } = await this.session.deps.logins.drawKey();
+    const owner = this.#user === undefined ? {} : { user: this.#user };
+    const scopes = paths.map((path) => ({ path, rights: given ?? rights }));
+    const { user, authority, trackers, endsMs } = await (await this.access()).addKey({ key: { id, hash }, ...owner, name, use, scopes, ...lasts }, this.signal);
+    const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
+    if (this.json) return this.jsonLine({ type: 'key', id, user, name, key, endsMs });
+    await this.line(key);
+    await this.note(`Key ${id} of ${user}${endsMs === undefined ? '' : `, until ${this.timeText(endsMs)}`}. It is shown only this once.`);
+  }
+
+  async #remove(id: string): Promise<void> {
+    if (!keyIdForm.test(id)) throw new UsageProblem('a key is named by its id of 20 characters: see key ls');
+    await (await this.access()).removeKey(id, this.signal);
+    await this.done({ type: 'key-removed', id }, `Key ${id} has ended`);
+  }
+
+  get #user(): string | undefined {
+    return this.user === undefined ? undefined : mustName(this.user);
+  }
+}
+
+function rightsIn(text: string): readonly Right[] {
+  const words = text.split(',');
+  const known = rights.filter((right) => words.includes(right));
+  if (known.length !== new Set(words).size) throw new UsageProblem(`--rights takes ${rights.join(', ')} with commas between them, or metrics alone`);
+  return known;
+}
+
+export function reachOf({ use, scopes }: Pick<KeyInfo, 'use' | 'scopes'>): string {
+  if (use === 'metrics') return 'metrics';
+  return scopes.length === 0 ? 'all that the user may' : scopes.map(({ path = '(removed)', rights: given }) => `${given.join(',')} in ${path}`).join('; ');
+}

@@ -1,0 +1,77 @@
+// secure: closes a cluster that was founded open, and opens it again. Without a word it says what the next step is.
+
+import type { AccessAnswer } from '../../../protocol/access-api.ts';
+import { Option } from '../../base-command.ts';
+import { exitStatus } from '../../failure.ts';
+import { retentionText } from '../../retention-text.ts';
+import { AccessCommand } from './access-command.ts';
+
+export class Secure extends AccessCommand {
+  static override readonly names = ['secure'];
+  static readonly help = {
+    category: 'Access',
+    description: 'Close an open cluster, so that it asks for keys',
+    details: `secure [status]  says whether the cluster is closed, and what the next step is
+secure on        closes it. Refused while a node has no key. All links end
+secure off       opens it again: every machine that reaches it may do anything
+The cluster runs all the time. docs/security.md has the steps.`,
+    examples: [['what is missing', 'secure']],
+  } as const;
+
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
+
+  execute(): Promise<number> {
+    return this.runVerb([
+      { form: 'status', run: () => this.#status() },
+      { form: 'on', run: () => this.#close() },
+      { form: 'off', run: () => this.#open() },
+    ]);
+  }
+
+  async #status(): Promise<void> {
+    const survey = await (await this.access()).survey(this.signal);
+    if (this.json) return this.jsonLine({ type: 'access', ...survey });
+    for (const line of nextSteps(survey)) await this.line(this.safe(line));
+  }
+
+  async #close(): Promise<number> {
+    const remote = await this.remote();
+    const survey = await remote.access.survey(this.signal);
+    const isReady = survey.access === 'open' && survey.nodes.every(({ identity }) => identity === 'listed');
+    if (isReady) {
+      // An open cluster let every machine add nodes and rules: this is the moment to look at them.
+      const { users } = await remote.access.users(this.signal);
+      const { usual, rules } = await remote.retentions(undefined, this.signal);
+      await this.note(`Nodes: ${survey.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);
+      await this.note(`Users: ${users.map(({ name }) => name).join(', ')}`);
+      await this.note(`The past is kept: ${[retentionText(usual), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`);
+      await this.note(`Machines that changed files without a key in the last hour: ${survey.keylessClients}. They and gateways without a key will be refused.`);
+      await this.note('Most files belong to root with mode 644: every user reads them, only root writes. To give them away: chown -R USER PATH');
+      if (!(await this.isAgreed('Close the cluster? All links end.', this.yes))) return exitStatus.failed;
+    }
+    await remote.access.setAccess('closed', this.signal);
+    await this.done({ type: 'access', access: 'closed' }, 'The cluster is closed: it asks for keys');
+    return exitStatus.ok;
+  }
+
+  async #open(): Promise<number> {
+    if (!(await this.isAgreed('Open the cluster? Every machine that reaches it may then read, change and delete everything.', this.yes))) return exitStatus.failed;
+    await (await this.access()).setAccess('open', this.signal);
+    await this.done({ type: 'access', access: 'open' }, 'The cluster is open');
+    return exitStatus.ok;
+  }
+}
+
+function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
+  if (access === 'closed') return ['closed: the cluster asks for keys'];
+  const open = 'OPEN: every machine that reaches these addresses may do anything.';
+  const keyless = (role: string): string => nodes.filter((node) => node.role === role && node.identity === 'keyless').map(({ name }) => name).join(', ');
+  if (keyless('tracker') !== '') {
+    const first = nodes.some(({ role, identity }) => role === 'tracker' && identity !== 'keyless') ? [] : ['Make a secret, and keep a copy: offshore secret make'];
+    return [open, ...first, `Write the secret to secrets/1 in the data folders of ${keyless('tracker')}, and restart them one after the other.`];
+  }
+  if (secret === undefined) return [open, 'All trackers have a secret, and the leader is comparing them. If this stays so, they differ, or a tracker runs an older program.'];
+  const login = 'Log in as root, if you have not: offshore login (paste the secret).';
+  if (keyless('seeder') === '') return [open, login, 'Invite the gateways, and add users: offshore user add NAME. Then: offshore secure on'];
+  return [open, login, `Restart ${keyless('seeder')}, each with an invitation in the file "invitation" of its data folder: offshore invite seeder NAME`];
+}

@@ -1,0 +1,56 @@
+// Lists of what the state knows about access: nodes, users, keys, links and deeds. Whether a caller may see a list is for its route to say.
+
+import { limits } from '../../../base/limits.ts';
+import type { Moment, Scope, Trust } from '../../../model/access.ts';
+import { liveKey, liveLink } from '../core/access/actor.ts';
+import { type AccessFact, type DeedRow, deedTable, type KeyRow, type LinkRow, linkTable, nodesFact, userTable } from '../core/access/records.ts';
+import { hex, readHex, readU64, u64 } from '../core/key.ts';
+import type { Rows } from '../core/tables.ts';
+import { bodyBehind, type PinnedView } from '../pinned-view.ts';
+import { pathOf } from '../query-names.ts';
+
+export function trustOf(rows: Rows, { changed, access, chunks, authority }: AccessFact): Trust {
+  return { changed, access, chunks, authority, nodes: rows.get(nodesFact, 'only') ?? [] };
+}
+
+/** Those that have not ended, by id. */
+export function keysOfUser(rows: Rows, user: string, now: Moment): readonly (readonly [string, KeyRow])[] {
+  return (rows.get(userTable, user)?.keys ?? []).flatMap((id) => {
+    const key = liveKey(rows, id, now);
+    return key === undefined ? [] : [[id, key] as const];
+  });
+}
+
+/** A scope whose directory was removed has no path. */
+export function shownScopes(view: PinnedView, scopes: readonly Scope[]): readonly { readonly path?: string; readonly rights: Scope['rights'] }[] {
+  return scopes.map(({ ino, rights }) => {
+    const path = pathOf(view, ino);
+    return { ...(path === undefined ? {} : { path }), rights };
+  });
+}
+
+export interface LinkPage {
+  readonly links: readonly { readonly id: string; readonly row: LinkRow; readonly state: 'live' | 'ended' }[];
+  readonly next?: string;
+}
+
+export async function linkPage(view: PinnedView, after: string | undefined, now: Moment): Promise<LinkPage> {
+  const rows = await view.scan(linkTable, after === undefined ? {} : { from: bodyBehind(hex(after)) }, limits.listPageMax);
+  const links = rows.map(({ body, row }) => {
+    const id = readHex(body, 0, body.length);
+    return { id, row, state: liveLink(view, id, now) === undefined ? 'ended' : 'live' } as const;
+  });
+  const next = links.length < limits.listPageMax ? undefined : links.at(-1)?.id;
+  return { links, ...(next === undefined ? {} : { next }) };
+}
+
+export async function endedLinks(view: PinnedView, after: string | undefined, now: Moment): Promise<{ readonly ids: readonly string[]; readonly next: string | undefined }> {
+  const { links, next } = await linkPage(view, after, now);
+  return { ids: links.filter(({ state }) => state === 'ended').map(({ id }) => id), next };
+}
+
+/** Newest first. */
+export async function deeds(view: PinnedView, before: number | undefined): Promise<readonly (DeedRow & { readonly number: number })[]> {
+  const rows = await view.scan(deedTable, { ...(before === undefined ? {} : { to: u64(before) }), order: 'descending' }, limits.listPageDefault);
+  return rows.map(({ body, row }) => ({ number: readU64(body, 0), ...row }));
+}

@@ -1,0 +1,153 @@
+// What a user sees of one pinned state: which nodes with which fields, which changes, and which parts of the past.
+// The past must be open then and now: a `chmod 600` hides old versions, and moving a draft to a public directory does not show them.
+
+import { isOffshoreError } from '../../../base/errors.ts';
+import { joinPath } from '../../../base/fs-path.ts';
+import type { Ino, LogIndex } from '../../../base/ids.ts';
+import type { Actor, Right } from '../../../model/access.ts';
+import type { NodeInfo } from '../../../model/node-info.ts';
+import type { Follow } from '../../../model/operation.ts';
+import { owns } from '../../../model/permission.ts';
+import { denied, May, type Place } from '../core/access/may.ts';
+import type { ChangeRow } from '../core/records-change.ts';
+import { historyPrefix, historyTable, type Inode, inodeTable } from '../core/records-names.ts';
+import { snapshotsFact } from '../core/records-snapshots.ts';
+import { rootIno } from '../core/resolve.ts';
+import { below, mustInodeAt, type PastView, pastView, resolveAt } from '../past-view.ts';
+import type { PinnedView } from '../pinned-view.ts';
+import { once } from '../read-once.ts';
+
+export class Sight {
+  readonly may: May;
+  readonly #view: PinnedView;
+  /** A page of changes names few directories, many times. */
+  readonly #listable = new Map<Ino | string, boolean>();
+
+  constructor(view: PinnedView, actor: Actor) {
+    this.#view = view;
+    this.may = new May(once(view), actor);
+  }
+
+  /** Whether the user may read the file, or list the directory, that is at this place. */
+  canRead(node: NodeInfo, place: Place): boolean {
+    return this.may.has(node, 'r') && this.may.grants(place, rightFor(node));
+  }
+
+  /** The node without what only a reader may know. */
+  shown(node: NodeInfo, place: Place): NodeInfo {
+    return this.canRead(node, place) || (owns(this.may.actor, node) && this.may.grants(place, rightFor(node))) ? node : withoutContents(node);
+  }
+
+  /** Walks the path as it was. Throws `permission-denied` where it is closed then or now. */
+  async reachAt(past: PastView, path: string, follow: Follow): Promise<Ino> {
+    const { may } = this;
+    const ino = await resolveAt(past, path, follow, async (parent, name, found) => {
+      const isOpen = may.has((await mustInodeAt(past, parent)).row, 'x') && may.has(await this.#last(parent), 'x');
+      const isOpenNow = may.inode(parent) === undefined || may.canEnter(parent);
+      if (!isOpen || !isOpenNow || !may.sees({ parent, name, ...(found === undefined ? {} : { ino: found }) })) throw denied(path);
+    });
+    if (may.inode(ino) !== undefined && !may.canReach(ino)) throw denied(path);
+    return ino;
+  }
+
+  /** Of a version that a path of the past led to. */
+  async canReadOld(node: NodeInfo): Promise<boolean> {
+    const { may } = this;
+    if (!may.has(node, 'r') || !may.has(await this.#last(node.ino), 'r')) return false;
+    return may.inode(node.ino) === undefined ? may.actor.scopes.length === 0 && may.actor.link === undefined : may.canReach(node.ino, rightFor(node));
+  }
+
+  async shownOld(node: NodeInfo): Promise<NodeInfo> {
+    return (await this.canReadOld(node)) ? node : withoutContents(node);
+  }
+
+  /** For a version that is named by its number: it is the user's own, or the node's path led to it while it was the present one. */
+  async wasOpen(ino: Ino, version: Pick<Inode, 'uid'>, { from, through }: { readonly from: LogIndex; readonly through: LogIndex }): Promise<boolean> {
+    if (owns(this.may.actor, version)) return true;
+    const path = this.#pathOf(ino);
+    const kept = (this.#view.get(snapshotsFact, 'only') ?? []).map(({ index }) => index).filter((index) => index >= from && index <= through);
+    for (const at of path === undefined ? [] : [through, ...kept]) {
+      const found = await this.#reachOrNothing(at, path ?? '/');
+      if (found === ino) return true;
+    }
+    return false;
+  }
+
+  /** A change shows paths, so the user must be able to list the directories that it touched, and those that its paths name now. */
+  seesChange({ user, records, paths }: ChangeRow): boolean {
+    const { may } = this;
+    if (user === may.actor.name && may.actor.scopes.length === 0 && may.actor.link === undefined) return true;
+    const isTouchedOpen = records.every((record) =>
+      record.kind === 'dirent' ? this.#canList(record.parent) : record.ino === rootIno || may.namesOf(record.ino).some(({ parent }) => this.#canList(parent)));
+    return isTouchedOpen && paths.every((path) => this.seesPath(path));
+  }
+
+  /** Whether the user may list the directory that has this name, or would have it. */
+  seesPath(path: string): boolean {
+    const directory = path.slice(0, Math.max(1, path.lastIndexOf('/')));
+    return this.#remembered(directory, () => {
+      try {
+        const found = this.may.reach(directory, 'final-symlink');
+        return this.#canList(found.kind === 'root' ? rootIno : found.kind === 'entry' ? found.dirent.ino : found.parent);
+      } catch (error) {
+        if (isOffshoreError(error) && error.row.status < 500) return false;
+        throw error;
+      }
+    });
+  }
+
+  /** Of a removed file or tree. */
+  seesRemoved(ino: Ino): boolean {
+    return this.may.namesOf(ino).some(({ parent }) => this.#canList(parent));
+  }
+
+  async #reachOrNothing(at: LogIndex, path: string): Promise<Ino | undefined> {
+    try {
+      return await this.reachAt(pastView(this.#view, at), path, 'never');
+    } catch (error) {
+      if (isOffshoreError(error) && error.row.status < 500) return undefined;
+      throw error;
+    }
+  }
+
+  #canList(directory: Ino): boolean {
+    return this.#remembered(directory, () => this.may.canList(directory));
+  }
+
+  #remembered(name: Ino | string, ask: () => boolean): boolean {
+    const known = this.#listable.get(name) ?? ask();
+    this.#listable.set(name, known);
+    return known;
+  }
+
+  /** Of a removed node its last path. */
+  #pathOf(ino: Ino): string | undefined {
+    const names: string[] = [];
+    for (let at = ino; at !== rootIno; ) {
+      const [name] = this.may.namesOf(at);
+      if (name === undefined) return undefined;
+      names.push(name.name);
+      at = name.parent;
+    }
+    return names.reduceRight(joinPath, '/');
+  }
+
+  /** The node as it is; if only a snapshot has it, as it was last. */
+  async #last(ino: Ino): Promise<Inode | undefined> {
+    const present = this.may.inode(ino);
+    if (present !== undefined) return present;
+    const [newest] = await this.#view.scan(historyTable, { ...below(historyPrefix({ kind: 'inode', ino })), order: 'descending' }, 1);
+    return newest === undefined ? undefined : inodeTable.decode(newest.row);
+  }
+}
+
+function rightFor({ kind }: NodeInfo): Right {
+  return kind === 'directory' ? 'list' : 'read';
+}
+
+/** A mount needs its own attribute to tell a pipe from a file. */
+function withoutContents(node: NodeInfo): NodeInfo {
+  const { contentId: _id, target: _target, extended, children: _children, treeBytes: _bytes, treeInodes: _inodes, ...rest } = node;
+  const kept = extended?.filter(({ name }) => name.startsWith('offshore.')) ?? [];
+  return kept.length === 0 ? rest : { ...rest, extended: kept };
+}

@@ -1,0 +1,63 @@
+// The user of a batch, and what follows for the nodes that the batch makes and writes: they belong to their maker, and no write leaves a program that runs
+// as another user. Root, and clients without a key in an open cluster, name owners as they like.
+
+import { type Actor, type Asker, askerName } from '../../../../model/access.ts';
+import { modeGiven, type Owned, owns, permits, withoutSetIds } from '../../../../model/permission.ts';
+import type { BatchCommand } from '../command.ts';
+import { type Context, refusal } from '../context.ts';
+import { changeTable, operationTable } from '../records-change.ts';
+import { sessionTable } from '../records-cluster.ts';
+import { actorOf } from './actor.ts';
+import { momentOf } from './fact.ts';
+
+/** Until a client has a key, it is this user. */
+export const anyone = 'anyone';
+
+/** What a session is registered under. */
+export function sessionOwner(by: Asker | undefined): string {
+  return by === undefined ? anyone : askerName(by);
+}
+
+/** Throws when the key has ended, and when the session or the operation id is another's. */
+export function actorOfBatch(context: Context, batch: BatchCommand): Actor | undefined {
+  if (isLeadersOwn(batch)) return undefined;
+  const { draft } = context;
+  const actor = actorOf(draft, batch.by, momentOf(context));
+  const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
+  if (session !== undefined && session.user !== sessionOwner(batch.by)) throw refusal('permission-denied', { reason: 'the session belongs to another key' });
+  if (actor === undefined) return undefined;
+  const last = draft.get(operationTable, batch.operation)?.last;
+  const user = last === undefined ? undefined : draft.get(changeTable, last)?.user;
+  if (user !== undefined && user !== batch.user) throw refusal('permission-denied', { reason: 'the operation id belongs to another user' });
+  return actor;
+}
+
+/** The leader stages pages without a key when it converts a file. Such a batch changes no file, and the gate lets no client send one. */
+function isLeadersOwn({ by, session, operations }: BatchCommand): boolean {
+  return by === undefined && session === undefined && operations.every(({ kind }) => kind === 'open-upload' || kind === 'stage' || kind === 'close-upload');
+}
+
+/** `named`: the node keeps its group if its maker is a member. */
+export function asMadeBy<Node extends Owned>(actor: Actor | undefined, node: Node, group: 'named' | 'own'): Node {
+  if (actor === undefined || actor.uid === 0) return node;
+  return { ...node, uid: actor.uid, gid: group === 'named' && actor.groups.includes(node.gid) ? node.gid : actor.gid };
+}
+
+/** A copy of another user's program does not run as the user who copied it. */
+export function asCopiedBy<Node extends Owned>(actor: Actor | undefined, node: Node): Node {
+  if (actor === undefined || actor.uid === 0) return node;
+  const copy = asMadeBy(actor, node, 'named');
+  return { ...copy, mode: node.kind === 'file' ? withoutSetIds(node.mode) : modeGiven(actor, node.mode, copy.gid) };
+}
+
+export function modeAfterWrite(actor: Actor | undefined, mode: number): number {
+  return actor === undefined || actor.uid === 0 ? mode : withoutSetIds(mode);
+}
+
+/**
+ * A user who may change the directory, but not write the file, replaces it as an editor does: the old file is removed, and a new one belongs to that user.
+ * So no bytes appear under another owner, or under the file's other names.
+ */
+export function isTakenOver(actor: Actor | undefined, file: Owned): boolean {
+  return actor !== undefined && !owns(actor, file) && !permits(actor, file, 'w');
+}

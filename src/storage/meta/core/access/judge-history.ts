@@ -1,0 +1,77 @@
+// What bringing something back needs: undo, copies of old versions, and attaching a removed tree. These operations name nodes and changes by number,
+// so they are judged by the names that lead there, or led there last.
+
+import type { Ino } from '../../../../base/ids.ts';
+import type { SingleOperation } from '../../../../model/operation.ts';
+import { owns } from '../../../../model/permission.ts';
+import type { Context } from '../context.ts';
+import type { Since } from '../record-parts.ts';
+import { changeTable } from '../records-change.ts';
+import { type DirentName, direntTable, historyTable, type Inode, inodeTable, standingTable } from '../records-names.ts';
+import { topOf } from '../tree.ts';
+import type { May } from './may.ts';
+
+type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
+
+/** A user takes back own changes only, and needs for each step what doing it by hand would need. */
+export function judgeTakeBack(context: Context, may: May, { change }: Of<'take-back'>): boolean {
+  const row = context.draft.get(changeTable, change);
+  if (row === undefined) return true;
+  if (row.user !== may.actor.name && may.actor.uid !== 0) return false;
+  return row.records.every((record) => (record.kind === 'inode' ? mayRevert(context, may, record.ino, change) : mayPutBack(context, may, record, change)));
+}
+
+/** Whether the directories above the version were open at its time is for the leader to check: apply cannot search history. */
+export function judgeCopyNode({ draft }: Context, may: May, { source, into }: Of<'copy-node'>): boolean {
+  const stored = source.until === undefined ? undefined : draft.get(historyTable, { of: { kind: 'inode', ino: source.ino }, until: source.until });
+  const present = may.inode(source.ino);
+  const version = stored === undefined ? present : inodeTable.decode(stored);
+  if (version === undefined) return true;
+  const isOpenNow = present === undefined || (may.has(present, 'r') && may.canReach(source.ino, present.kind === 'directory' ? 'list' : 'read'));
+  if (!may.has(version, 'r') || !isOpenNow) return false;
+  const top = into === undefined ? undefined : topOf(draft, into.directory);
+  return into === undefined || top === undefined || (may.isOwn(into.directory) && may.isOwn(top) && may.namesOf(top).length === 0);
+}
+
+export function judgeAttach(may: May, { ino, path, follow, replace }: Of<'attach'>): boolean {
+  const found = may.reach(path, follow ?? 'never');
+  if (may.inode(ino) !== undefined && !mayFetch(may, ino)) return false;
+  if (found.kind === 'vacant') return found.rest.length > 0 || may.canMake(found);
+  return found.kind === 'root' || replace === 'never' || (may.canMoveAway(found, found.dirent.ino) && may.canMake(found));
+}
+
+/** Whether the user may take the node from where it is, or was last. A tree that was built out of sight is its builder's. */
+function mayFetch(may: May, ino: Ino): boolean {
+  const [name] = may.namesOf(ino);
+  if (name === undefined) return may.isOwn(ino);
+  return may.canEnter(name.parent) && may.grants(name, 'read') && (may.isOwn(ino) ? may.canUnlink(name, ino, 'remove') : may.canMoveAway(name, ino));
+}
+
+function mayRevert({ draft }: Context, may: May, ino: Ino, until: Since): boolean {
+  const stored = draft.get(historyTable, { of: { kind: 'inode', ino }, until });
+  const present = may.inode(ino);
+  if (stored === undefined || present === undefined) return true;
+  const before = inodeTable.decode(stored);
+  const { actor } = may;
+  if (!may.canReach(ino, 'write')) return false;
+  if (actor.uid === 0) return true;
+  if (before.uid !== present.uid || boundsOf(before) !== boundsOf(present)) return false;
+  if (before.gid !== present.gid && !actor.groups.includes(before.gid)) return false;
+  return owns(actor, present) || (before.mode === present.mode && before.gid === present.gid && may.has(present, 'w'));
+}
+
+/** Quota and retention: taking a change of them back may shorten the past, which only root does. */
+function boundsOf(inode: Inode): string {
+  return inode.kind === 'directory' ? [inode.quota?.bytes, inode.quota?.inodes, inode.retention?.ageMs, inode.retention?.versions].join() : '';
+}
+
+function mayPutBack({ draft }: Context, may: May, { parent, name }: DirentName, until: Since): boolean {
+  const place = { parent, name };
+  const stored = draft.get(historyTable, { of: { kind: 'dirent', ...place }, until });
+  const before = stored === undefined ? undefined : direntTable.decode(stored).ino;
+  const present = draft.get(direntTable, place)?.ino;
+  if (before === present || draft.get(standingTable, parent) === undefined) return true;
+  if (!may.canEnter(parent)) return false;
+  if (present !== undefined && !(may.isOwn(present) ? may.canUnlink(place, present, 'remove') : may.canMoveAway(place, present))) return false;
+  return before === undefined || may.inode(before) === undefined || (may.canMake(place) && mayFetch(may, before));
+}

@@ -1,0 +1,197 @@
+// What each operation needs (docs/security.md, "Who may do what"). It runs in apply, right before the operation, so that a `chmod` that came a moment earlier
+// counts. Where an operation fails for every user, such as on a missing name, it says nothing and lets the operation tell.
+
+import { unreachable } from '../../../../base/assert.ts';
+import type { Ino } from '../../../../base/ids.ts';
+import { rights } from '../../../../model/access.ts';
+import { lockedIno } from '../../../../model/lock.ts';
+import type { AttributeChange, Follow, SingleOperation } from '../../../../model/operation.ts';
+import { isAlmighty, isOperator, mayChange, mayLink, modeGiven, owns, withoutSetIds } from '../../../../model/permission.ts';
+import type { Retention } from '../../../../model/retention.ts';
+import { type Context, Refusal } from '../context.ts';
+import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records-names.ts';
+import { type Found, rootIno } from '../resolve.ts';
+import { judgeAttach, judgeCopyNode, judgeTakeBack } from './judge-history.ts';
+import { denied, type May, placeOf } from './may.ts';
+
+type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
+
+/** The operation as it may run: without owners and modes that this user cannot give. Throws `permission-denied`. */
+export function judge(context: Context, may: May, operation: SingleOperation): SingleOperation {
+  if (operation.kind === 'publish') return judgePublish(may, operation);
+  if (operation.kind === 'set-attributes') return judgeAttributes(context, may, operation);
+  if (isAllowed(context, may, operation)) return operation;
+  throw denied('path' in operation ? operation.path : 'to' in operation ? operation.to : '');
+}
+
+function isAllowed(context: Context, may: May, operation: Exclude<SingleOperation, { kind: 'publish' | 'set-attributes' }>): boolean {
+  const { actor } = may;
+  switch (operation.kind) {
+    case 'make-directory':
+    case 'symlink': {
+      const follows = operation.kind === 'make-directory' && operation.parents === 'make';
+      const found = may.reach(operation.path, operation.follow ?? (follows ? 'final-symlink' : 'never'));
+      return found.kind !== 'vacant' || (found.rest.length > 0 && !follows) || may.canMake(found);
+    }
+    case 'remove': return mayRemove(context, may, operation);
+    case 'rename': return mayRename(may, operation);
+    case 'copy': return mayCopy(may, operation);
+    case 'link': {
+      const follow = operation.follow ?? 'never';
+      // Another name for a file outside the scopes would bring it inside.
+      const isUsable = (node: Inode, found: Found): boolean => mayLink(actor, node) && may.grants(placeOf(found), 'read') && may.grants(placeOf(found), 'write');
+      return atNode(may, operation.from, follow, isUsable) && mayTakeName(may, may.reach(operation.to, follow), operation.replace);
+    }
+    case 'set-extended': return atNode(may, operation.path, operation.follow, (node, found) => may.grants(placeOf(found), 'write') && mayLabel(may, node, operation.name));
+    case 'set-policy': return atNode(may, operation.path, operation.follow ?? 'final-symlink', (node, found) => owns(actor, node) && may.grants(placeOf(found), 'write'));
+    case 'set-retention':
+      return atNode(may, operation.path, operation.follow ?? 'final-symlink', (node, found) =>
+        owns(actor, node) && may.grants(placeOf(found), 'write') && keepsAsLong(context, placeOf(found).ino ?? rootIno, operation.retention));
+    case 'set-quota':
+    case 'drop-snapshot': return isAlmighty(actor);
+    // A snapshot keeps the files of all users from being deleted.
+    case 'make-snapshot': return isOperator(actor);
+    case 'take-lease': return atNode(may, operation.path, 'none', (node, found) => may.has(node, 'rwx') && rights.every((right) => may.grants(placeOf(found), right)));
+    case 'take-lock': return mayLock(may, operation.path);
+    case 'open-upload':
+    case 'stage': return [...actor.scopes, ...(actor.link === undefined ? [] : [actor.link])].some((scope) => scope.rights.includes('write')) || (actor.scopes.length === 0 && actor.link === undefined);
+    // The client names these by random numbers that only it knows.
+    case 'close-upload':
+    case 'drop-lock':
+    case 'renew-lease':
+    case 'drop-lease': return true;
+    case 'take-back': return judgeTakeBack(context, may, operation);
+    case 'copy-node': return judgeCopyNode(context, may, operation);
+    case 'attach': return judgeAttach(may, operation);
+    default: return unreachable(operation);
+  }
+}
+
+/** True also when nothing is there. */
+function atNode(may: May, path: string, follow: Follow, test: (node: Inode, found: Found) => boolean): boolean {
+  const found = may.reach(path, follow);
+  const { ino } = placeOf(found);
+  const node = ino === undefined ? undefined : may.inode(ino);
+  return node === undefined || test(node, found);
+}
+
+/** For a new name, which may take the place of another node. */
+function mayTakeName(may: May, found: Found, replace: 'allowed' | 'never'): boolean {
+  if (found.kind === 'vacant') return found.rest.length > 0 || may.canMake(found);
+  return found.kind === 'root' || replace === 'never' || may.canUnlink(found, found.dirent.ino, 'write');
+}
+
+/** Removing a tree is judged like moving it away: it can come back. */
+function mayRemove({ draft }: Context, may: May, { path, follow, what }: Of<'remove'>): boolean {
+  const found = may.reach(path, follow ?? 'never');
+  if (found.kind !== 'entry') return true;
+  const { ino } = found.dirent;
+  const isTree = what === 'tree' && (draft.get(standingTable, ino)?.tally?.children ?? 0) > 0;
+  return isTree ? may.canMoveAway(found, ino) : may.canUnlink(found, ino, 'remove');
+}
+
+function mayRename(may: May, { from, to, follow, replace }: Of<'rename'>): boolean {
+  const [source, target] = [may.reach(from, follow ?? 'never'), may.reach(to, follow ?? 'never')];
+  if (source.kind !== 'entry' || target.kind === 'root' || (target.kind === 'vacant' && target.rest.length > 0)) return true;
+  if (target.kind === 'entry' && target.dirent.ino === source.dirent.ino) return true;
+  const mayLeave = (entry: typeof source, there: typeof target): boolean => {
+    const { ino } = entry.dirent;
+    // A key that may not read a file must not move it to a scope where it may.
+    const gains = may.grants({ parent: there.parent, name: there.name }, 'read') && !may.grants(placeOf(entry), 'read');
+    return !gains && (entry.parent === there.parent ? may.canUnlink(entry, ino, 'remove') : may.canMoveAway(entry, ino));
+  };
+  if (replace !== 'exchange') return mayLeave(source, target) && mayTakeName(may, target, replace);
+  return target.kind === 'vacant' || (mayLeave(source, target) && mayLeave(target, source) && may.canMake(source) && may.canMake(target));
+}
+
+function mayCopy(may: May, { from, to, follow, replace }: Of<'copy'>): boolean {
+  return atNode(may, from, follow ?? 'never', (source, place) => {
+    if (!may.has(source, 'r') || !may.grants(placeOf(place), 'read')) return false;
+    if (source.kind === 'symlink') return mayTakeName(may, may.reach(to, follow ?? 'never'), replace);
+    const target = may.reach(to, follow ?? 'final-symlink');
+    return mayWriteInPlace(may, target) || mayTakeName(may, target, replace);
+  });
+}
+
+function mayWriteInPlace(may: May, found: Found): boolean {
+  return found.kind === 'entry' && found.dirent.kind === 'file' && may.has(may.inode(found.dirent.ino), 'w') && may.grants(placeOf(found), 'write');
+}
+
+function judgePublish(may: May, operation: Of<'publish'>): Of<'publish'> {
+  const { path, follow = 'final-symlink', parents, expect } = operation;
+  const found = may.reach(path, follow);
+  const isMade = found.kind === 'vacant' && parents === 'make';
+  const isAllowedThere = isMade ? may.canMake(found) : mayWriteInPlace(may, found) || mayTakeName(may, found, expect?.kind === 'absent' ? 'never' : 'allowed');
+  if (!isAllowedThere) throw denied(path);
+  const { actor } = may;
+  if (actor.uid === 0) return operation;
+  if (operation.extended?.some(({ name }) => isRootsAttribute(name)) === true) throw denied(path);
+  const there = found.kind === 'entry' ? may.inode(found.dirent.ino) : undefined;
+  const old = there !== undefined && (owns(actor, there) || may.has(there, 'w')) ? there : undefined;
+  const isOwner = old === undefined || owns(actor, old);
+  const { uid: _uid, gid: wished, mode: given, ...rest } = operation.attributes;
+  const gid = isOwner && wished !== undefined && actor.groups.includes(wished) ? wished : undefined;
+  const mode = isOwner && given !== undefined ? modeGiven(actor, given, gid ?? old?.gid ?? actor.gid) : old && withoutSetIds(old.mode);
+  return { ...operation, attributes: { ...rest, ...(gid === undefined ? {} : { gid }), ...(mode === undefined ? {} : { mode }) } };
+}
+
+function judgeAttributes({ enteredMs }: Context, may: May, operation: Of<'set-attributes'>): Of<'set-attributes'> {
+  const { actor } = may;
+  const found = may.reach(operation.path, operation.follow);
+  const { ino } = placeOf(found);
+  const node = ino === undefined ? undefined : may.inode(ino);
+  if (node === undefined) return operation;
+  const change = actor.uid === 0 ? operation.change : withoutCopiedOwner(may, operation.change);
+  if (!may.grants(placeOf(found), 'write') || !mayChange(actor, node, change, enteredMs)) throw denied(operation.path);
+  const { gid = node.gid } = change;
+  // chown(2): a program does not go on running as its old group.
+  const mode = change.mode ?? (gid !== node.gid && node.kind === 'file' && actor.uid !== 0 ? withoutSetIds(node.mode) : undefined);
+  return { ...operation, change: mode === undefined ? change : { ...change, mode: modeGiven(actor, mode, gid) } };
+}
+
+/** A change that also sets the mode or the time copies all attributes of another node, as `cp -p` does: owners that the user cannot give count for nothing. */
+function withoutCopiedOwner({ actor }: May, change: AttributeChange): AttributeChange {
+  if (change.mode === undefined && change.mtimeMs === undefined) return change;
+  const { uid: _uid, gid, ...rest } = change;
+  return gid !== undefined && actor.groups.includes(gid) ? { ...rest, gid } : rest;
+}
+
+function isRootsAttribute(name: string): boolean {
+  return name.startsWith('trusted.') || name.startsWith('security.');
+}
+
+/** A mount keeps fine times in an attribute of the system, which the owner sets whatever the mode is. */
+function mayLabel(may: May, node: Inode, name: string): boolean {
+  if (isRootsAttribute(name)) return may.actor.uid === 0;
+  return may.has(node, 'w') || (name.startsWith('offshore.') && owns(may.actor, node));
+}
+
+/** Only root shortens the past, so that a stolen key cannot remove it. */
+function keepsAsLong({ draft, settings }: Context, directory: Ino, wished: Retention | undefined): boolean {
+  const inherited = <Field extends keyof Retention>(field: Field): number | undefined => {
+    for (let ino = directory; ino !== rootIno; ) {
+      ino = (draft.get(standingTable, ino)?.parent ?? rootIno) as Ino;
+      const value = (draft.get(inodeTable, ino) as DirectoryInode | undefined)?.retention?.[field];
+      if (value !== undefined) return value;
+    }
+    return undefined;
+  };
+  const own = (draft.get(inodeTable, directory) as DirectoryInode | undefined)?.retention;
+  const above = { ageMs: inherited('ageMs') ?? settings.historyAgeMs, versions: inherited('versions') ?? settings.historyVersions };
+  return (['ageMs', 'versions'] as const).every((field) => (wished?.[field] ?? above[field]) >= (own?.[field] ?? above[field]));
+}
+
+/** As with flock(2), a user locks a file that this user can open; a name without a file, where the user could make one. */
+function mayLock(may: May, path: string): boolean {
+  const canOpen = (node: Inode | undefined): boolean => may.has(node, 'r') || may.has(node, 'w') || (node !== undefined && owns(may.actor, node));
+  const ino = lockedIno(path);
+  // A mount may lock a file before it has told the trackers of it.
+  if (ino !== undefined) return may.inode(ino) === undefined || (canOpen(may.inode(ino)) && may.canReach(ino));
+  try {
+    const found = may.reach(path, 'never');
+    return found.kind === 'vacant' ? may.canMake(found) : canOpen(may.inode(placeOf(found).ino ?? rootIno));
+  } catch (error) {
+    if (error instanceof Refusal) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,163 @@
+// What a user may do at a place of the tree: the mode of the node, the directories on the way there, and the scopes of the key.
+// Changes (`judge.ts`) and reads (`../../access/`) ask the same functions. It reads rows and writes none.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
+import type { Actor, Right, Scope } from '../../../../model/access.ts';
+import type { Follow } from '../../../../model/operation.ts';
+import { type Need, type Owned, owns, passesSticky, permits } from '../../../../model/permission.ts';
+import { type Refusal, refusal } from '../context.ts';
+import { changeTable } from '../records-change.ts';
+import { type DirentName, direntTable, historyTable, type Inode, inodeTable, namesTable, standingTable } from '../records-names.ts';
+import { type Found, resolve, rootIno } from '../resolve.ts';
+import type { Rows, Table } from '../tables.ts';
+
+/** A name in a directory, and the node that has it; the root has no name. */
+export interface Place extends Partial<DirentName> {
+  readonly ino?: Ino;
+}
+
+export function denied(path: string): Refusal {
+  return refusal('permission-denied', path === '' ? {} : { path });
+}
+
+export function placeOf(found: Found): Place {
+  if (found.kind === 'root') return { ino: rootIno };
+  const { parent, name } = found;
+  return found.kind === 'entry' ? { parent, name, ino: found.dirent.ino } : { parent, name };
+}
+
+export class May {
+  readonly actor: Actor;
+  readonly #rows: Rows;
+  readonly #owners: 'by-mode' | 'unhindered';
+
+  /**
+   * `unhindered`: the mode keeps no owner out. That is for changes that the holder of a lease judged one by one and then joined, such as a file
+   * with its last mode; an owner could change the mode anyway.
+   */
+  constructor(rows: Rows, actor: Actor, owners: 'by-mode' | 'unhindered' = 'by-mode') {
+    this.#rows = rows;
+    this.actor = actor;
+    this.#owners = owners;
+  }
+
+  inode(ino: Ino): Inode | undefined {
+    return this.#rows.get(inodeTable, ino);
+  }
+
+  has(node: Owned | undefined, need: Need): boolean {
+    return node !== undefined && (permits(this.actor, node, need) || (this.#owners === 'unhindered' && owns(this.actor, node)));
+  }
+
+  /** Like `resolve`, and throws `permission-denied` at the first directory that the user may not search. What lies outside the key's scopes is never told. */
+  reach(path: string, follow: Follow): Found {
+    const get = <K, V>(table: Table<K, V>, name: K): V | undefined => {
+      const row = this.#rows.get(table, name);
+      if (table.number !== direntTable.number) return row;
+      const { parent, name: own } = name as DirentName;
+      const ino = (row as { readonly ino: Ino } | undefined)?.ino;
+      const place = { parent, name: own, ...(ino === undefined ? {} : { ino }) };
+      if (!this.has(this.inode(parent), 'x') || !this.#touches(this.actor.scopes, place)) throw denied(path);
+      return row;
+    };
+    const found = resolve({ get }, path, follow);
+    if (!this.sees(placeOf(found))) throw denied(path);
+    return found;
+  }
+
+  /** Whether the place is inside the scopes, or a directory on the way to one. */
+  sees(place: Place): boolean {
+    const { scopes, link } = this.actor;
+    return this.#touches(scopes, place) && (link === undefined || this.#touches([link], place));
+  }
+
+  /** Whether the scopes give the right there. A scope covers its own directory only where `place` names that directory's inode. */
+  grants(place: Place, right: Right): boolean {
+    const { scopes, link } = this.actor;
+    const gives = (scope: Scope): boolean => scope.rights.includes(right) && this.#covers(scope, place);
+    return (scopes.length === 0 || scopes.some(gives)) && (link === undefined || gives(link));
+  }
+
+  canMake({ parent, name }: DirentName): boolean {
+    return this.has(this.inode(parent), 'wx') && this.grants({ parent, name }, 'write');
+  }
+
+  /** Whether the node may lose this name. Replacing it takes the right `write`. */
+  canUnlink({ parent, name }: DirentName, ino: Ino, right: 'remove' | 'write'): boolean {
+    const [directory, node] = [this.inode(parent), this.inode(ino)];
+    if (directory === undefined || node === undefined) return false;
+    return this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.grants({ parent, name }, right);
+  }
+
+  /** A directory that leaves its parent must be writable itself (rename(2)). */
+  canMoveAway(name: DirentName, ino: Ino): boolean {
+    const node = this.inode(ino);
+    return this.canUnlink(name, ino, 'remove') && (node?.kind !== 'directory' || this.has(node, 'w'));
+  }
+
+  /** Whether the user may search the directory and every one above it. Above a removed tree these are the directories that it was removed from. */
+  canEnter(directory: Ino): boolean {
+    let top: Ino = directory;
+    for (const ino of this.#upFrom(directory)) {
+      if (!this.has(this.inode(ino), 'x')) return false;
+      top = ino;
+    }
+    return top === rootIno || this.isOwn(top);
+  }
+
+  canList(directory: Ino): boolean {
+    return this.has(this.inode(directory), 'r') && this.canEnter(directory) && this.grants({ ...this.namesOf(directory)[0], ino: directory }, 'list');
+  }
+
+  /** For requests that name a node by its number: one way to it must be open. Without a right it is enough that the scopes show the node. */
+  canReach(ino: Ino, right?: Right): boolean {
+    const isAllowed = (place: Place): boolean => (right === undefined ? this.sees(place) : this.grants(place, right));
+    if (ino === rootIno) return isAllowed({ ino });
+    const names = this.namesOf(ino);
+    if (names.length === 0) return this.isOwn(ino) && this.actor.scopes.length === 0 && this.actor.link === undefined;
+    return names.some((name) => this.canEnter(name.parent) && isAllowed({ ...name, ino }));
+  }
+
+  isOwn(ino: Ino): boolean {
+    const node = this.inode(ino);
+    return node !== undefined && owns(this.actor, node);
+  }
+
+  /** The names of a node; of the top of a removed tree the last one that it had. None for the root, and for a tree that is being built out of sight. */
+  namesOf(ino: Ino): readonly DirentName[] {
+    const standing = this.#rows.get(standingTable, ino);
+    if (standing === undefined) return [];
+    const listed = standing.tally === undefined ? this.#rows.get(namesTable, ino) : undefined;
+    if (standing.parent !== 0) return listed ?? [{ parent: standing.parent as Ino, name: standing.name }];
+    const until = standing.removed;
+    for (const of of until === undefined ? [] : (this.#rows.get(changeTable, until)?.records ?? [])) {
+      const stored = of.kind === 'dirent' && until !== undefined ? this.#rows.get(historyTable, { of, until }) : undefined;
+      if (of.kind === 'dirent' && stored !== undefined && direntTable.decode(stored).ino === ino) return [{ parent: of.parent, name: of.name }, ...(listed ?? [])];
+    }
+    return listed ?? [];
+  }
+
+  *#upFrom(directory: Ino): Generator<Ino, void, undefined> {
+    let ino: Ino | undefined = directory;
+    for (let depth = 0; ino !== undefined && depth <= 2 * limits.directoryDepthMax; depth += 1) {
+      yield ino;
+      ino = this.namesOf(ino)[0]?.parent;
+    }
+  }
+
+  #isWithin(inside: Ino, top: Ino): boolean {
+    for (const ino of this.#upFrom(inside)) if (ino === top) return true;
+    return false;
+  }
+
+  #covers(scope: Scope, { parent, name, ino }: Place): boolean {
+    if (scope.name !== undefined) return parent === scope.ino && name === scope.name;
+    return ino === scope.ino || (parent !== undefined && this.#isWithin(parent, scope.ino));
+  }
+
+  #touches(scopes: readonly Scope[], place: Place): boolean {
+    const { ino } = place;
+    return scopes.length === 0 || scopes.some((scope) => this.#covers(scope, place) || (ino !== undefined && this.#isWithin(scope.ino, ino)));
+  }
+}

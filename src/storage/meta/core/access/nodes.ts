@@ -1,0 +1,102 @@
+// The list of nodes: a node is its key, and taking the key off the list revokes it. Removed keys stay for a while, so that their nodes hear why they are refused.
+// An address belongs to one node, so that a client knows which key it must find there.
+
+import { limits } from '../../../../base/limits.ts';
+import { isLoopbackUrl, type TrustedNode } from '../../../../model/access.ts';
+import { type Context, refusal } from '../context.ts';
+import { seederNameTable, seederTable } from '../records-cluster.ts';
+import type { ChangeOf } from './change.ts';
+import { changeFact, mustFact } from './fact.ts';
+import { admit } from './invitations.ts';
+import { nodesFact } from './records.ts';
+import type { NodeName } from '../../../../base/ids.ts';
+
+export function join(context: Context, { admission, node }: ChangeOf<'join'>): void {
+  const nodes = nodesOf(context);
+  const known = nodes.find(({ key }) => key === node.key);
+  if (known?.state === 'removed') throw refusal('member-removed', { name: known.name });
+  if (known?.role === node.role && known.name === node.name && known.incarnation === node.incarnation) return;
+  if (known !== undefined) throw refusal('invitation-refused');
+  admit(context, admission, node);
+  mustFitTransport(context, node);
+  if (nodes.filter(isPresent).length >= limits.nodesMax) throw refusal('too-many', { hint: `A cluster has at most ${limits.nodesMax} nodes.` });
+  const others = nodes.map((other): TrustedNode => {
+    const isNamesake = other.role === node.role && other.name === node.name;
+    // A node that lost its key, or a gateway that lost its folder, takes its own place.
+    if (isNamesake && other.incarnation === node.incarnation) return { ...other, state: 'removed' };
+    if (isNamesake || other.url !== node.url || !isPresent(other) || node.role === 'gateway') return other;
+    if (other.role === 'tracker' && node.role !== 'tracker') throw addressTaken(other);
+    return { ...other, url: '' };
+  });
+  keep(context, [...others, { ...node, state: 'joined' }]);
+}
+
+/** Members of the Raft group leave by `tracker remove`. */
+export function removeNode(context: Context, { name, role }: ChangeOf<'remove-node'>): void {
+  const named = nodesOf(context).filter((node) => node.name === name && (role === undefined || node.role === role));
+  if (named.length === 0) throw refusal('no-such-node', { name });
+  const going = named.filter(({ state }) => state === 'joined');
+  if (going.length === 0 && named.some(isPresent)) throw refusal('unsafe-change', { name, hint: `${name} is a tracker of the cluster. Remove it with: tracker remove ${name}` });
+  takeOff(context, (node) => going.some(({ key }) => key === node.key));
+}
+
+export function markTracker(context: Context, { incarnation, state }: ChangeOf<'mark-tracker'>): void {
+  const isMeant = (node: TrustedNode): boolean => node.role === 'tracker' && node.incarnation === incarnation && isPresent(node);
+  if (state === 'removed') takeOff(context, isMeant);
+  else context.draft.put(nodesFact, 'only', nodesOf(context).map((node) => (isMeant(node) ? { ...node, state } : node)));
+}
+
+/** When a seeder leaves the cluster for good. */
+export function endKeyOfSeeder(context: Context, { name, incarnation }: Pick<TrustedNode, 'name' | 'incarnation'>): void {
+  if (context.level >= 4) takeOff(context, (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation);
+}
+
+/** When a seeder registers. It takes no address from a tracker, or from a seeder that is up. */
+export function noteAddress(context: Context, { name, incarnation, url }: Pick<TrustedNode, 'name' | 'incarnation' | 'url'>): void {
+  const nodes = context.level < 4 ? [] : nodesOf(context);
+  const own = nodes.find((node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation && isPresent(node));
+  if (own === undefined || own.url === url) return;
+  mustFitTransport(context, { ...own, url });
+  const isThere = (node: TrustedNode): boolean => node.url === url && isPresent(node) && node.role !== 'gateway';
+  const other = nodes.find((node) => isThere(node) && (node.role === 'tracker' || isUp(context, node)));
+  if (other !== undefined) throw addressTaken(other);
+  keep(context, nodes.map((node) => (node === own ? { ...node, url } : isThere(node) ? { ...node, url: '' } : node)));
+}
+
+function isUp({ draft }: Context, { name }: TrustedNode): boolean {
+  const id = draft.get(seederNameTable, name as NodeName);
+  return id !== undefined && draft.get(seederTable, id)?.state === 'up';
+}
+
+/** The other node may be on its way out, so the newcomer asks again. */
+function addressTaken({ name, url }: TrustedNode): Error {
+  return refusal('starting', { name, hint: `${name} has the address ${url}.` });
+}
+
+function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
+  if (mustFact(context).chunks !== 'local' || role === 'gateway' || isLoopbackUrl(url)) return;
+  throw refusal('unsafe-change', { url, hint: 'Chunks of this cluster travel unencrypted, on 127.0.0.1 only. First: offshore config set chunks tls' });
+}
+
+/** A tracker's disk has the secret, unless the administrator said that it is erased. */
+function takeOff(context: Context, isMeant: (node: TrustedNode) => boolean): void {
+  const nodes = nodesOf(context);
+  const going = nodes.filter((node) => isPresent(node) && isMeant(node));
+  if (going.length === 0) return;
+  keep(context, [...nodes.filter((node) => !going.includes(node)), ...going.map((node) => ({ ...node, state: 'removed' as const }))]);
+  if (going.some(({ role, state }) => role === 'tracker' && state !== 'erased')) changeFact(context, { secret: 'exposed' });
+}
+
+function keep(context: Context, nodes: readonly TrustedNode[]): void {
+  const forgotten = new Set(nodes.filter((node) => !isPresent(node)).slice(0, -limits.removedNodesMax));
+  context.draft.put(nodesFact, 'only', nodes.filter((node) => !forgotten.has(node)));
+  changeFact(context, { changed: context.index });
+}
+
+function nodesOf({ draft }: Context): readonly TrustedNode[] {
+  return draft.get(nodesFact, 'only') ?? [];
+}
+
+function isPresent({ state }: TrustedNode): boolean {
+  return state !== 'removed';
+}

@@ -1,0 +1,128 @@
+// Users, groups and keys. Users and groups share one range of numbers, because each user has a group of the same name and number.
+// A change that was made already is no error, so that a client may send it again.
+
+import { mustExist } from '../../../../base/assert.ts';
+import { limits } from '../../../../base/limits.ts';
+import { type Actor, firstUid, hasEnded, type Moment, rootUser } from '../../../../model/access.ts';
+import { isAlmighty } from '../../../../model/permission.ts';
+import { type Context, refusal } from '../context.ts';
+import { liveKey } from './actor.ts';
+import type { ChangeOf, HashedKey } from './change.ts';
+import { type Asking, changeFact, momentOf, mustFact } from './fact.ts';
+import { admit } from './invitations.ts';
+import { type KeyRow, keyTable, type PeopleFact, peopleFact, type UserRow, userTable } from './records.ts';
+
+type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends'>;
+
+export function addUser(context: Context, { name, uid: wished, groups }: ChangeOf<'add-user'>): void {
+  const { draft } = context;
+  const people = peopleOf(context);
+  if (people.groups.some((group) => group.name === name)) throw refusal('exists', { user: name, hint: `There is a user or group ${name} already.` });
+  const other = people.groups.find(({ id }) => id === wished);
+  if (other !== undefined) throw refusal('exists', { uid: wished, hint: `${other.name} has the number ${other.id}.` });
+  const user = { name, id: wished ?? freeId(people) };
+  draft.put(peopleFact, 'only', { users: [...people.users, user], groups: [...people.groups, user] });
+  draft.put(userTable, name, { uid: user.id, groups: groupIds(context, groups), state: 'on', keys: [], links: 0 });
+}
+
+export function changeUser(context: Context, { name, state, groups }: ChangeOf<'change-user'>): void {
+  const user = mustUser(context, name);
+  if (user.uid === 0 && state === 'off') throw refusal('permission-denied', { hint: 'root cannot be switched off. To end its keys: key remove ID' });
+  context.draft.put(userTable, name, { ...user, state: state ?? user.state, groups: groups === undefined ? user.groups : groupIds(context, groups) });
+}
+
+/** A key cannot make one that may do more, or lasts longer, than itself. */
+export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-key'>, { actor, by }: Asking): void {
+  const isOwn = actor?.name === wish.user && actor.scopes.length === 0 && wish.use === 'files';
+  if (!isOwn && !isRoot(actor)) throw refusal('permission-denied');
+  const bound = by === undefined ? undefined : context.draft.get(keyTable, by.id)?.ends;
+  const end = earlier(ends, bound);
+  putKey(context, key, { user: wish.user, name: wish.name, use: wish.use, scopes: wish.scopes, ...(end === undefined ? {} : { ends: end }) });
+}
+
+/** A key with scopes may end itself and no other. */
+export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { actor, by }: Asking): void {
+  const row = context.draft.get(keyTable, id);
+  const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
+  if (row === undefined || (!isOwn && !isRoot(actor))) throw refusal('no-such-key', { key: id });
+  if (id === mustFact(context).firstKey) throw refusal('permission-denied', { hint: 'The secret makes this key. It ends with: secret rotate' });
+  dropKey(context, id);
+}
+
+export function logIn(context: Context, { admission, user, key, name }: ChangeOf<'log-in'>): void {
+  const known = context.draft.get(keyTable, key.id);
+  if (known?.hash === key.hash && known.user === user) return;
+  admit(context, admission, { role: 'user', name: user });
+  if (mustUser(context, user).state === 'off') throw refusal('invitation-refused');
+  putKey(context, key, { user, name, use: 'files', scopes: [] });
+}
+
+export function putFirstKey(context: Context, key: HashedKey): void {
+  putKey(context, key, { user: rootUser.name, name: 'from the secret', use: 'files', scopes: [] });
+}
+
+export function dropKey(context: Context, id: string): void {
+  const { draft } = context;
+  const row = draft.get(keyTable, id);
+  if (row === undefined) return;
+  draft.remove(keyTable, id);
+  draft.update(userTable, row.user, (user) => ({ ...user, keys: user.keys.filter((each) => each !== id) }));
+  if (row.use === 'metrics') changeFact(context, { metricsKeys: mustFact(context).metricsKeys.filter((each) => each !== id) });
+}
+
+export function mustUser({ draft }: Context, name: string): UserRow {
+  const user = draft.get(userTable, name);
+  if (user === undefined) throw refusal('no-such-user', { user: name });
+  return user;
+}
+
+export function isRoot(actor: Actor | undefined): boolean {
+  return actor !== undefined && isAlmighty(actor);
+}
+
+/** The user's keys that have ended make room. */
+function putKey(context: Context, { id, hash }: HashedKey, wish: NewKey): void {
+  const { draft } = context;
+  const now = momentOf(context);
+  const known = draft.get(keyTable, id);
+  if (known?.hash === hash && known.user === wish.user) return;
+  if (known !== undefined || hasEnded(wish.ends, now)) throw refusal('exists', { key: id });
+  for (const each of mustUser(context, wish.user).keys) if (liveKey(draft, each, now) === undefined) dropKey(context, each);
+  const user = mustUser(context, wish.user);
+  const { metricsKeys, firstKey } = mustFact(context);
+  const isFull = user.keys.length >= limits.keysPerUserMax || (wish.use === 'metrics' && metricsKeys.length >= limits.keysPerUserMax);
+  if (isFull && id !== firstKey) throw refusal('too-many', { hint: `A user has at most ${limits.keysPerUserMax} keys. To end one: key remove ID` });
+  draft.put(keyTable, id, { ...wish, hash, made: context.index, madeMs: now.wallMs });
+  draft.put(userTable, wish.user, { ...user, keys: [...user.keys, id] });
+  if (wish.use === 'metrics') changeFact(context, { metricsKeys: [...metricsKeys, id] });
+}
+
+function earlier(left: Moment | undefined, right: Moment | undefined): Moment | undefined {
+  if (left === undefined || right === undefined) return left ?? right;
+  return { age: left.age < right.age ? left.age : right.age, wallMs: left.wallMs < right.wallMs ? left.wallMs : right.wallMs };
+}
+
+/** Makes the groups that are new. */
+function groupIds(context: Context, names: readonly string[]): readonly number[] {
+  const ids = [...new Set(names)].map((name) => {
+    const people = peopleOf(context);
+    const known = people.groups.find((group) => group.name === name);
+    if (known !== undefined) return known.id;
+    const id = freeId(people);
+    context.draft.put(peopleFact, 'only', { ...people, groups: [...people.groups, { name, id }] });
+    return id;
+  });
+  if (peopleOf(context).groups.length > limits.usersAndGroupsMax) throw refusal('too-many', { hint: `A cluster has at most ${limits.usersAndGroupsMax} users and groups.` });
+  return ids;
+}
+
+function freeId({ groups }: PeopleFact): number {
+  const taken = new Set(groups.map(({ id }) => id));
+  let id = firstUid;
+  while (taken.has(id)) id += 1;
+  return id;
+}
+
+function peopleOf({ draft }: Context): PeopleFact {
+  return mustExist(draft.get(peopleFact, 'only'), 'the first secret made root');
+}

@@ -1,0 +1,167 @@
+// Rows of access, format level 4: how the cluster is closed, its nodes, users, keys, invitations, links, and the deeds of administrators.
+// They hold hashes of secrets, never a secret, so that a backup gives nobody the right to act.
+
+import type { ContentId, Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
+import { count, hexOf, kinds, listOf, maybe, oneOf, type Shape, struct, text } from '../../../../base/shape.ts';
+import { type Access, type Authority, type ChunkTransport, type Moment, nodeRoles, rights, type Scope, type TrustedNode } from '../../../../model/access.ts';
+import { authorityShape, type GuestRole, guestRoles } from '../../../../model/access-strings.ts';
+import type { Share } from '../../../../model/share.ts';
+import { hex, u64, utf8 } from '../key.ts';
+import { openRecord, record } from '../record-parts.ts';
+import { factTable, type Only } from '../records-facts.ts';
+import { type Table, tableNumbers } from '../tables.ts';
+
+/** Absent until trackers have a secret. */
+export interface AccessFact {
+  readonly access: Access;
+  readonly chunks: ChunkTransport;
+  /** The last entry that changed what nodes and clients judge their peers by. */
+  readonly changed: LogIndex;
+  readonly authority: Authority;
+  /** Certificates by which each authority vouches for the next one, newest first, in base64. */
+  readonly endorsements: readonly string[];
+  /** `unsaved` until the owner has shown a copy of the secret. `exposed`: a removed tracker has it, so the leader rotates it. */
+  readonly secret: 'unsaved' | 'saved' | 'exposed';
+  /** Id of root's key that the secret makes. */
+  readonly firstKey: string;
+  /** Keys and links made before these entries have ended. */
+  readonly keysFrom: LogIndex;
+  readonly linksFrom: LogIndex;
+  /** Ids of keys that read metrics and nothing else. */
+  readonly metricsKeys: readonly string[];
+}
+
+export interface UserRow {
+  readonly uid: number;
+  /** Besides the user's own group, which has the uid as its number. */
+  readonly groups: readonly number[];
+  readonly state: 'on' | 'off';
+  readonly keys: readonly string[];
+  readonly links: number;
+}
+
+export interface NamedId {
+  readonly name: string;
+  readonly id: number;
+}
+
+/** Names and numbers of all users and groups. */
+export interface PeopleFact {
+  readonly users: readonly NamedId[];
+  readonly groups: readonly NamedId[];
+}
+
+export interface KeyRow {
+  readonly user: string;
+  /** `laptop`. */
+  readonly name: string;
+  /** SHA-256 of its secret. */
+  readonly hash: string;
+  readonly use: 'files' | 'metrics';
+  readonly scopes: readonly Scope[];
+  readonly ends?: Moment;
+  readonly made: LogIndex;
+  readonly madeMs: WallMillis;
+  readonly usedMs?: WallMillis;
+}
+
+export interface InvitationRow {
+  /** SHA-256 of its token. */
+  readonly hash: string;
+  readonly role: GuestRole;
+  readonly name: string;
+  readonly ends: Moment;
+}
+
+export interface InvitationsFact {
+  readonly open: readonly InvitationRow[];
+  /** Hashes of invitations that were made from the secret, without the log, and have been used. */
+  readonly spent: readonly string[];
+}
+
+export interface LinkRow {
+  readonly user: string;
+  /** The link ends with this key. Absent for root's first key, which changes with the secret. */
+  readonly key?: string;
+  readonly hash: string;
+  readonly share: Share;
+  readonly ends: Moment;
+  readonly made: LogIndex;
+  readonly madeMs: WallMillis;
+  readonly usedMs?: WallMillis;
+}
+
+/** A command of an administrator. */
+export interface DeedRow {
+  readonly wallMs: WallMillis;
+  readonly user: string;
+  readonly key: string;
+  readonly what: string;
+}
+
+export const hashShape = hexOf(32);
+export const accessShape = oneOf(['open', 'closed']);
+/** The next number is for sealed chunks. */
+export const transportShape = oneOf(['tls', 'local']);
+export const keyUseShape = oneOf(['files', 'metrics']);
+export const userStateShape = oneOf(['on', 'off']);
+export const momentShape = struct<Moment>({ age: count(), wallMs: count() });
+export const scopesShape = listOf(struct<Scope>({ ino: count<Ino>(), name: maybe(text), rights: listOf(oneOf(rights)) }));
+export const invitationShape = struct<InvitationRow>({ hash: hashShape, role: oneOf(guestRoles), name: text, ends: momentShape });
+export const shareShape = kinds<Share>({
+  read: { path: text, contentId: maybe(hashShape as unknown as Shape<ContentId>) },
+  write: { path: text, replaces: maybe(count<LogIndex>()) },
+  add: { path: text },
+});
+export const nodeShape = struct<TrustedNode>({
+  key: hashShape, role: oneOf(nodeRoles), name: text, incarnation: text, url: text, state: oneOf(['joined', 'seated', 'erased', 'removed']),
+});
+const namedIds = listOf(struct<NamedId>({ name: text, id: count() }));
+
+export const accessFact = fact(14, struct<AccessFact>({
+  access: accessShape, chunks: transportShape, changed: count(), authority: authorityShape, endorsements: listOf(text), secret: oneOf(['unsaved', 'saved', 'exposed']),
+  firstKey: text, keysFrom: count(), linksFrom: count(), metricsKeys: listOf(text),
+}));
+export const nodesFact = fact(15, listOf(nodeShape));
+export const peopleFact = fact(16, struct<PeopleFact>({ users: namedIds, groups: namedIds }));
+export const invitationsFact = fact(17, struct<InvitationsFact>({ open: listOf(invitationShape), spent: listOf(hashShape) }));
+/** How many deeds there have been. */
+export const deedsFact = fact(18, count());
+
+export const userTable = table<string, UserRow>(tableNumbers.user, utf8, struct<UserRow>({
+  uid: count(), groups: listOf(count()), state: userStateShape, keys: listOf(text), links: count(),
+}));
+
+export const keyTable = table<string, KeyRow>(tableNumbers.key, utf8, struct<KeyRow>({
+  user: text, name: text, hash: hashShape, use: keyUseShape, scopes: scopesShape, ends: maybe(momentShape), made: count(), madeMs: count(), usedMs: maybe(count<WallMillis>()),
+}));
+
+/** By 16 hex digits. */
+export const linkTable = table<string, LinkRow>(tableNumbers.link, hex, struct<LinkRow>({
+  user: text, key: maybe(text), hash: hashShape, share: shareShape, ends: momentShape, made: count(), madeMs: count(), usedMs: maybe(count<WallMillis>()),
+}));
+
+/** By their number, from 1. */
+export const deedTable = table<number, DeedRow>(tableNumbers.deed, u64, struct<DeedRow>({ wallMs: count(), user: text, key: text, what: text }));
+
+function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
+  return factTable(id, shape.write, shape.read);
+}
+
+function table<Name, Row>(number: number, key: (name: Name) => string, shape: Shape<Row>): Table<Name, Row> {
+  return {
+    number,
+    key,
+    encode: (row) => {
+      const writer = record(96);
+      shape.write(writer, row);
+      return writer.finishIfSound();
+    },
+    decode: (bytes) => {
+      const reader = openRecord(bytes);
+      const row = shape.read(reader);
+      reader.end();
+      return row;
+    },
+  };
+}

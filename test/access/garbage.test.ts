@@ -1,0 +1,117 @@
+// A user with a valid key, and a single seeder with its own, send what they should not: relays, touches, verdicts, heartbeats and Raft messages.
+// Afterwards every seeder still has its copy of every chunk, and root's file reads as before.
+
+import { randomBytes } from 'node:crypto';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { mustExist } from '../../src/base/assert.ts';
+import type { Layout } from '../../src/model/layout.ts';
+import { classCode, parseStorageClass } from '../../src/model/storage-class.ts';
+import { headerNames } from '../../src/protocol/headers.ts';
+import { pathTo } from '../../src/protocol/routes.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { processClient } from '../support/process-client.ts';
+import { Person } from './people.ts';
+import { ask, certificateOf, post, type Shown, ticketsOf, withKey } from './raw-requests.ts';
+
+const storageClass = 'copies=3';
+const code = classCode(mustExist(parseStorageClass(storageClass), 'a class'));
+const text = randomBytes(100_000).toString('hex');
+const seeders = ['seeder-1', 'seeder-2', 'seeder-3'];
+let cluster: LiveCluster;
+let tracker: string;
+let chunk: string;
+let layout: Layout;
+let index: number;
+let user: (node: string) => Shown;
+/** What seeder-3 shows. */
+let seeder: Shown;
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, capacity: '256M' });
+  tracker = cluster.url('tracker-1');
+  await cluster.must(['config', 'set', 'chunks', 'tls']);
+  await cluster.must(['put', '-', '/file'], { stdin: text });
+  await cluster.must(['repair', '--wait', '--quiet']);
+  const { files, close } = processClient(cluster.trackerUrls);
+  for await (const place of files.places('/file', new AbortController().signal)) chunk = place.chunk;
+  await close();
+  ({ layout, index } = JSON.parse(await cluster.get('tracker-1', pathTo('layout'))));
+  const key = withKey((await Person.add(cluster, 'mallory')).credential);
+  const tickets = await ticketsOf(tracker, key);
+  user = (node) => tickets.get(node) ?? key;
+  seeder = { certificate: certificateOf(cluster, 'seeder-3') };
+});
+
+test.after(() => cluster?.down());
+
+function rowOf(name: string): { seeder: number; incarnation: string } {
+  const { id, incarnation } = mustExist(layout.seeders.find((each) => each.name === name), 'a seeder');
+  return { seeder: id, incarnation };
+}
+
+test('other bytes under the name of a chunk are refused, as an upload and as a relay', async () => {
+  const path = pathTo('putChunk', { class: storageClass, chunk });
+  const statuses = [];
+  for (const shown of [user('seeder-1'), seeder]) {
+    for (const relay of ['all', 'none']) {
+      const headers = { [headerNames.relay]: relay, [headerNames.layout]: String(layout.version), [headerNames.stamp]: String(index) };
+      statuses.push((await ask(cluster.url('seeder-1'), shown, { method: 'PUT', path, headers, body: randomBytes(text.length) })).status);
+    }
+  }
+  assert.equal(statuses, [422, 403, 422, 422]);
+});
+
+test('a touch with the oldest stamp makes no chunk older', async () => {
+  const path = pathTo('headChunk', { class: storageClass, chunk });
+  for (const shown of [user('seeder-1'), seeder]) {
+    const headers = { [headerNames.contentType]: 'application/json', [headerNames.layout]: String(layout.version) };
+    const body = JSON.stringify({ storageClass, stamp: 0, chunks: [chunk] });
+    assert.is((await ask(cluster.url('seeder-1'), shown, { method: 'POST', path: pathTo('touch'), headers, body })).status, 200);
+    assert.ok(Number((await ask(cluster.url('seeder-1'), shown, { method: 'HEAD', path })).headers[headerNames.stamp]) > 0);
+  }
+});
+
+test('a seeder cannot have a chunk condemned that a file names', async () => {
+  const strays = { cursor: index, classCode: code, chunks: [{ chunk, bytes: text.length, stamp: 0 }] };
+  await cluster.must(['gc', '--now', '--yes']);
+  assert.is((await post(tracker, seeder, pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status, 200);
+  assert.is((await post(tracker, user('tracker-1'), pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status, 403);
+  const verdicts = await post(tracker, seeder, pathTo('verdicts'), { classCode: code, chunks: [chunk] });
+  assert.equal(JSON.parse(verdicts.text).verdicts, [{ kind: 'live' }]);
+});
+
+test('a seeder speaks only for itself', async () => {
+  const counts = 'wantedChunks wantedBytes fetchedChunks fetchedBytes freshChunks condemnedChunks quarantinedChunks quarantinedBytes purgedThrough collectedThrough scrubbedChunks damagedChunks';
+  const upkeep = { ...Object.fromEntries(counts.split(' ').map((name) => [name, 0])), scrub: 'steady' };
+  const beat = { freeBytes: 0, totalBytes: 0, chunkBytes: 0, chunks: 0, condition: 'closed', cursor: index, upkeep, inventory: [] };
+  const victim = rowOf('seeder-1');
+  const registration = { name: 'seeder-1', incarnation: victim.incarnation, url: cluster.url('seeder-3'), zone: 'default', host: 'x', capacityBytes: 1 };
+  const requests = { heartbeat: { ...beat, ...victim }, signOut: victim, register: registration } as const;
+  for (const route of ['heartbeat', 'signOut', 'register'] as const) {
+    for (const shown of [user('tracker-1'), seeder]) {
+      const answer = await post(tracker, shown, pathTo(route), requests[route]);
+      assert.is(answer.status, 403, `${route}: ${answer.text}`);
+    }
+  }
+  assert.is((await post(tracker, seeder, pathTo('heartbeat'), { ...beat, ...rowOf('seeder-3') })).status, 200);
+});
+
+test('neither opens a Raft stream, and no seeder takes frames that it did not ask for', async () => {
+  const streams = [['tracker-1', pathTo('stream'), 'offshore-raft/1'], ['seeder-1', pathTo('relays'), 'offshore-relay/1']] as const;
+  for (const [node, path, upgrade] of streams) {
+    for (const shown of [user(node), seeder]) {
+      const { status, socket } = await ask(cluster.url(node), shown, { method: 'GET', path, headers: { connection: 'Upgrade', upgrade } });
+      socket?.destroy();
+      assert.ok(status >= 400 && status < 500, `${path}: ${status}`);
+    }
+  }
+});
+
+test('afterwards each seeder has the chunk, and the cluster is whole', async () => {
+  for (const name of seeders) assert.is(await cluster.get(name, pathTo('getChunk', { class: storageClass, chunk })), text);
+  assert.is((await cluster.must(['cat', '/file'])).stdout, text);
+  await cluster.comesToSay(['status'], 0, /^OK/m);
+});
+
+test.run();

@@ -1,0 +1,136 @@
+// Machines of a closed cluster of real processes: they join, are removed and replaced, sleep through a new secret or ten years, and lose their secrets.
+
+import { randomBytes } from 'node:crypto';
+import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts';
+import { freePorts } from '../support/free-ports.ts';
+import { Person, rootOf } from './people.ts';
+
+let cluster: LiveCluster;
+let alice: Person;
+const large = randomBytes(100_000).toString('hex');
+let written = 0;
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ gateways: 1, capacity: '256M' });
+  await cluster.must(['config', 'set', 'chunks', 'tls']);
+  alice = await Person.add(cluster, 'alice');
+  await alice.must(['put', '-', '/home/alice/first'], { stdin: large });
+});
+
+test.after(() => cluster?.down());
+
+async function mustWork(person = alice): Promise<void> {
+  written += 1;
+  const path = `/home/alice/${written}`;
+  await person.must(['put', '-', path], { stdin: `${written}${large}` });
+  assert.is((await person.must(['cat', '/home/alice/first', path])).stdout, `${large}${written}${large}`);
+}
+
+async function order(verb: 'kill' | 'stop' | 'start', ...nodes: readonly string[]): Promise<void> {
+  const { code, stderr } = await cluster.cluster(verb, ...nodes);
+  assert.is(code, 0, stderr);
+}
+
+const untilWhole = () => cluster.must(['repair', '--wait', '--quiet', '--timeout', '100s']);
+
+test('a machine with only an invitation joins; removed while it is off, it comes back and is refused', async () => {
+  const { stdout: invitation } = await cluster.must(['invite', 'seeder', 'attic']);
+  const port = await freePorts(2);
+  const machine = new Person(cluster, 'attic');
+  const join = (data: string, at: number) => startOffshore(['join', '--data', cluster.path(data), `--listen=127.0.0.1:${at}`, '--capacity=256M'], { stdin: invitation, env: machine.env });
+  const attic = join('attic', port);
+  let first: Ran;
+  try {
+    await cluster.comesToSay(['seeder', 'ls'], 0, /attic +up/);
+    const copy = await join('copy', port + 1).done;
+    assert.is(copy.code, 6, copy.stderr);
+    assert.match(copy.stderr, 'unknown, used or over');
+  } finally {
+    attic.child.kill('SIGKILL');
+    first = await attic.done;
+  }
+  await cluster.must(['node', 'remove', 'attic', '--yes']);
+  const again = /To start this node again: offshore (.*)/.exec(first.stderr)?.[1] ?? '';
+  const back = await startOffshore(again.replaceAll("'", '').split(' '), { env: machine.env }).done;
+  assert.is(back.code, 6, back.stderr);
+  assert.match(back.stderr, 'removed');
+  await cluster.must(['seeder', 'remove', 'attic', '--yes', '--force']);
+  await untilWhole();
+  await mustWork();
+});
+
+test('nodes and users go on after a rotation, also a tracker and a seeder that were off', async () => {
+  const old = (await cluster.must(['secret', 'show'])).stdout;
+  await order('kill', 'tracker-3', 'seeder-3');
+  const next = (await cluster.must(['secret', 'rotate'])).stdout;
+  assert.is.not(next, old);
+  await mustWork();
+  await order('start', 'tracker-3', 'seeder-3');
+  await untilWhole();
+  // Now the two that were off are needed.
+  await order('kill', 'tracker-1', 'seeder-1');
+  await mustWork();
+  await order('start', 'tracker-1', 'seeder-1');
+  assert.equal(readdirSync(`${cluster.dir}/tracker-3/secrets`), ['2']);
+  assert.is((await new Person(cluster, 'old').run(['login'], { stdin: old })).code, 6);
+  await new Person(cluster, 'new').must(['login'], { stdin: next });
+  await cluster.must(['secret', 'check'], { stdin: next });
+  assert.not.match((await cluster.run(['status'])).stdout, 'SECRET');
+});
+
+test('a tracker without its secrets refuses to start', async () => {
+  await order('stop', 'tracker-2');
+  const secrets = `${cluster.dir}/tracker-2/secrets`;
+  renameSync(secrets, cluster.path('secrets'));
+  const { code, stderr } = await cluster.cluster('start', 'tracker-2');
+  assert.is.not(code, 0);
+  assert.match(stderr, /closed cluster.*secret/);
+  rmSync(secrets, { recursive: true, force: true });
+  renameSync(cluster.path('secrets'), secrets);
+  await order('start', 'tracker-2');
+});
+
+test('a tracker with an empty disk and an invitation takes the place of a dead one', async () => {
+  await order('kill', 'tracker-2');
+  rmSync(`${cluster.dir}/tracker-2`, { recursive: true });
+  const { stdout: stdin } = await cluster.must(['invite', 'tracker', 'tracker-2']);
+  const listen = new URL(cluster.url('tracker-2')).host;
+  const joined = startOffshore(['join', '--data', `${cluster.dir}/tracker-2`, `--listen=${listen}`], { stdin, timeoutMs: 300_000 });
+  try {
+    await cluster.comesToSay(['tracker', 'replace', 'tracker-2', '--yes'], 0, /^/);
+    await order('kill', 'tracker-1');
+    await mustWork();
+    await order('start', 'tracker-1');
+  } finally {
+    joined.child.kill('SIGTERM');
+    await joined.done;
+  }
+  await order('start', 'tracker-2');
+});
+
+test('a cluster that was off for ten years starts', async () => {
+  await order('stop', ...cluster.pids.keys());
+  const clock = cluster.path('ten-years-later.cjs');
+  writeFileSync(clock, `const { now } = Date;\nDate.now = () => now() + ${10 * 365.25 * 86_400_000};\n`);
+  const env = { NODE_OPTIONS: `--require=${clock}` };
+  await cluster.must(['cluster', 'up', '--detach', '--dir', cluster.dir], { env });
+  const later = new Person(cluster, 'alice', env);
+  await mustWork(later);
+  const year = Number((await later.must(['stat', '-c', '%y', `/home/alice/${written}`])).stdout.slice(0, 4));
+  assert.ok(year >= new Date().getFullYear() + 9, String(year));
+  assert.is(await (await fetch((await later.script('share /home/alice/first')).trim())).text(), large);
+});
+
+test('after a theft all keys and links end, and people come in with new invitations', async () => {
+  const link = (await alice.script('share /home/alice/first')).trim();
+  await rootOf(cluster).must(['secret', 'rotate', '--stolen', '--yes']);
+  assert.is.not((await alice.run(['ls', '/'])).code, 0);
+  assert.is((await fetch(link)).status, 410);
+  await alice.must(['login'], { stdin: (await cluster.must(['invite', 'user', 'alice'])).stdout });
+  await mustWork();
+});
+
+test.run();

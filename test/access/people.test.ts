@@ -1,0 +1,174 @@
+// Users, keys, links and the past in a closed cluster of real processes, through the shell as people use it.
+
+import { randomBytes } from 'node:crypto';
+import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { Person, rootOf } from './people.ts';
+
+let cluster: LiveCluster;
+let root: Person;
+let alice: Person;
+let bob: Person;
+/** Too large for a tracker to keep. */
+const large = randomBytes(100_000).toString('hex');
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 2, gateways: 1, capacity: '256M' });
+  root = rootOf(cluster);
+  alice = await Person.add(cluster, 'alice', '--group', 'staff');
+  bob = await Person.add(cluster, 'bob');
+  await root.script('mkdir /public /staff\nchmod 1777 /public\nchown root:staff /staff\nchmod 2770 /staff');
+  await alice.must(['put', '-', '/home/alice/diary'], { stdin: large });
+});
+
+test.after(() => cluster?.down());
+
+async function mustBeRefused(person: Person, args: readonly string[], stdin = ''): Promise<void> {
+  const { code, stdout, stderr } = await person.run(args, { stdin });
+  assert.is(code, 6, `${args.join(' ')}: ${stdout}${stderr}`);
+  assert.is(stdout, '');
+}
+
+async function fetched(link: string): Promise<string> {
+  const answer = await fetch(link.trim());
+  const text = await answer.text();
+  return answer.ok ? text : String(answer.status);
+}
+
+test('a client without a key is told how to get in', async () => {
+  const { code, stderr } = await new Person(cluster, 'stranger').run(['ls', '/']);
+  assert.is(code, 6);
+  assert.match(stderr, 'offshore login');
+});
+
+test('an invitation works once', async () => {
+  const { stdout: invitation } = await root.must(['invite', 'user', 'bob']);
+  await new Person(cluster, 'laptop').must(['login'], { stdin: invitation });
+  assert.is((await new Person(cluster, 'laptop').must(['whoami'])).stdout, 'bob\n');
+  await mustBeRefused(new Person(cluster, 'thief'), ['login'], invitation);
+});
+
+test('files belong to their maker, and the mode decides', async () => {
+  const made = await alice.script("echo plan > offshore:/staff/plan\necho hello > offshore:/public/note\nstat -c '%U %G' /staff/plan /public/note");
+  assert.is(made, 'alice staff\nalice alice\n');
+  assert.is(await bob.script('cat /public/note'), 'hello\n');
+  assert.is(await alice.script('cat /home/alice/diary'), large);
+  for (const words of ['cat /home/alice/diary', 'ls /staff', 'rm /public/note', 'chmod 666 /public/note', 'cp /staff/plan /public/copy', 'mkdir /new']) {
+    await mustBeRefused(bob, words.split(' '));
+  }
+  await mustBeRefused(alice, ['chown', 'bob', '/public/note']);
+});
+
+test('find, log and the list of removed files pass over what the user cannot read', async () => {
+  await alice.script('echo x > offshore:/home/alice/secret-name\nrm /home/alice/secret-name');
+  for (const words of ['find /', 'log', 'log /', 'trash']) {
+    const { stdout, stderr } = await bob.run(words.split(' '));
+    assert.not.match(stdout + stderr, /diary|secret-name|plan/, words);
+  }
+  assert.match((await alice.must(['log'])).stdout, 'secret-name');
+});
+
+test('the past is open only where it was open then, and is now', async () => {
+  await alice.script('echo draft > offshore:/home/alice/essay\necho open > offshore:/public/later-private');
+  await root.must(['snapshot', 'create', 'then']);
+  assert.is(await bob.script('cat /public/later-private --at then'), 'open\n');
+  await alice.script('echo final > offshore:/home/alice/essay\nmv /home/alice/essay /public/\nchmod 600 /public/later-private');
+  assert.is(await bob.script('cat /public/essay'), 'final\n');
+  await mustBeRefused(bob, ['cat', '/home/alice/essay', '--at', 'then']);
+  await mustBeRefused(bob, ['cat', '/public/later-private', '--at', 'then']);
+  await mustBeRefused(alice, ['snapshot', 'rm', 'then']);
+});
+
+test('undo takes back what the same user did', async () => {
+  await alice.script('echo a > offshore:/public/of-alice');
+  await bob.script('echo b > offshore:/public/of-bob');
+  await alice.must(['undo', '-y']);
+  assert.is((await root.must(['find', '/public', '-name', 'of-*'])).stdout, '/public/of-bob\n');
+});
+
+test('a key narrows its user to a folder and to rights, and ends at once', async () => {
+  await alice.script('mkdir /home/alice/backups\nln -s ../diary /home/alice/backups/way-out');
+  const backup = await alice.program('backup', '--path', '/home/alice/backups', '--rights', 'list,write');
+  await backup.must(['put', '-', '/home/alice/backups/monday'], { stdin: large });
+  assert.is(await backup.script('ls /home/alice/backups'), 'monday\nway-out\n');
+  for (const words of ['cat /home/alice/backups/monday', 'rm /home/alice/backups/monday', 'cat /home/alice/backups/way-out', 'mkdir /home/alice/x', 'key add']) {
+    await mustBeRefused(backup, words.split(' '));
+  }
+  const keys = (await alice.must(['key', 'ls', '--json'])).stdout.trim().split('\n').map((line) => JSON.parse(line));
+  const { id } = keys.find(({ name }) => name === 'backup');
+  assert.is.not((await bob.run(['key', 'remove', id])).code, 0);
+  await alice.must(['key', 'remove', id]);
+  await mustBeRefused(backup, ['ls', '/home/alice/backups']);
+});
+
+test('links are listed and ended one by one, and allow what their maker may do now', async () => {
+  const [first, second] = (await alice.script('share /home/alice/diary\nshare /staff/plan')).trim().split('\n');
+  assert.is(await fetched(first), large);
+  assert.is(await fetched(second), 'plan\n');
+  await mustBeRefused(bob, ['share', '/home/alice/diary']);
+  assert.is((await bob.must(['share', '--list', '--json'])).stdout, '');
+  const links = (await alice.must(['share', '--list', '--json'])).stdout.trim().split('\n').map((line) => JSON.parse(line));
+  await alice.must(['share', '--revoke', links.find(({ path }) => path === '/home/alice/diary').id]);
+  assert.is(await fetched(first), '410');
+  assert.is(await fetched(second), 'plan\n');
+  await root.must(['user', 'groups', 'alice']);
+  assert.is(await fetched(second), '403');
+});
+
+test('a user who is off is refused at once, with all links, until root says on', async () => {
+  const link = await alice.script('share /public/note');
+  await root.must(['user', 'off', 'alice']);
+  await mustBeRefused(alice, ['ls', '/']);
+  assert.is(await fetched(link), '410');
+  await root.must(['user', 'on', 'alice']);
+  assert.is(await alice.script('whoami'), 'alice\n');
+});
+
+test('operators look after the cluster, and read no files', async () => {
+  const olga = await Person.add(cluster, 'olga', '--group', 'operators');
+  await olga.script('seeder ls\nconfig set collect-grace 2h');
+  for (const words of ['cat /home/alice/diary', 'user add eve', 'secret show', 'tracker backup stolen', 'invite seeder mine', 'config set history-age 1s']) {
+    await mustBeRefused(olga, words.split(' '));
+  }
+  await mustBeRefused(bob, ['config', 'set', 'collect-grace', '3h']);
+});
+
+test('the log names people and keys, and refusals are events', async () => {
+  assert.match((await root.must(['log', '/public/note'])).stdout, 'alice');
+  assert.match((await root.must(['log', '/public/note', '--json'])).stdout, alice.credential.id);
+  const { stdout } = await root.must(['log', '--admin']);
+  assert.match(stdout, /root.*alice/);
+  assert.match(stdout, /olga.*collect-grace/);
+  await mustBeRefused(bob, ['log', '--admin']);
+  assert.match(readFileSync(`${cluster.dir}/logs/tracker-1.log`, 'utf8'), '"event":"access.refused"');
+});
+
+test('a key that other users may read is refused', async () => {
+  const folder = `${bob.env['XDG_CONFIG_HOME']}/offshore/clusters`;
+  const file = `${folder}/${readdirSync(folder)[0]}`;
+  assert.equal([statSync(folder).mode & 0o777, statSync(file).mode & 0o777], [0o700, 0o600]);
+  chmodSync(file, 0o644);
+  assert.match((await bob.run(['ls', '/'])).stderr, 'chmod');
+  chmodSync(file, 0o600);
+});
+
+test('no secret stands in logs, options, variables of nodes, the state or a backup', async () => {
+  const secret = (await root.must(['secret', 'show'])).stdout.trim();
+  const link = (await alice.script('share /public/note')).trim();
+  assert.is(await fetched(link), 'hello\n');
+  const token = /shared\/([^/]+)/.exec(link)?.[1] ?? '';
+  const secrets = [secret.slice(5), token.slice(-24), ...[root, alice, bob].map(({ credential }) => credential.secret)];
+  await root.must(['tracker', 'backup', 'state.backup']);
+  const files = readdirSync(cluster.dir, { recursive: true, encoding: 'utf8' }).map((name) => `${cluster.dir}/${name}`);
+  const ofProcesses = [...cluster.pids.values()].flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]);
+  for (const path of [...files, ...ofProcesses, cluster.path('state.backup')]) {
+    if (path.includes('/secrets/') || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) continue;
+    const bytes = readFileSync(path);
+    assert.equal(secrets.filter((each) => bytes.includes(each)), [], path);
+    assert.not(bytes.includes(Buffer.from(secret.slice(5), 'base64url').subarray(0, 32)), path);
+  }
+});
+
+test.run();

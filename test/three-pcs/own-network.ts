@@ -1,0 +1,46 @@
+// Runs a proof in namespaces of its own, with a home network: everything that the proof makes ends with them.
+
+import { spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { whyNoMount } from '../support/mounted-cluster.ts';
+import { openNetwork } from './home-network.ts';
+
+const insideOf = 'OFFSHORE_HOME_NETWORK';
+
+/** Starts this program again in there, and ends the process. `prepare` runs before that, outside; it answers whether it succeeded. */
+export async function inOwnNetwork(prove: (folder: string) => Promise<void>, prepare = () => true): Promise<never> {
+  const folder = process.env[insideOf];
+  if (folder === undefined) process.exit(await enter(prepare));
+  // Disks in memory: overlays cannot lie on what they cover.
+  spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', folder]);
+  openNetwork();
+  try {
+    await prove(folder);
+    process.exit(0);
+  } catch (error) {
+    const { message, details = '' } = error as Error & { details?: string };
+    process.stdout.write(`${message}\n${details || ''}`);
+    process.exit(1);
+  }
+}
+
+async function enter(prepare: () => boolean): Promise<number> {
+  const why = whyNoMount();
+  if (why !== undefined) {
+    process.stdout.write(`SKIPPED: ${why}\n`);
+    return 0;
+  }
+  if (!prepare()) return 1;
+  const folder = mkdtempSync(join(tmpdir(), 'offshore-home-'));
+  const spaces = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+  const run = spawn('unshare', [...spaces, process.execPath, ...process.execArgv, ...process.argv.slice(1)], {
+    stdio: 'inherit',
+    env: { ...process.env, [insideOf]: folder },
+  });
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => run.kill('SIGKILL'));
+  const code = await new Promise<number>((settle) => run.once('close', (ended) => settle(ended ?? 1)));
+  rmSync(folder, { recursive: true, force: true });
+  return code;
+}
