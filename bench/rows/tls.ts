@@ -21,9 +21,19 @@ export const tls: Row = {
     const { mib, files, rounds } = bench.sizes;
     const bytes = mib * 1024 * 1024;
     const sides = { ours: 'chunks=tls', reference: 'chunks=local' };
-    const large = (verb: string): Race => new Race({ name: `${verb} ${mib} MiB`, unit: 'MB/s', amount: bytes / 1e6, bytes, ...sides }, bench);
+    const large = (verb: string): Race =>
+      new Race({ name: `${verb} ${mib} MiB`, unit: 'MB/s', amount: bytes / 1e6, bytes, ...sides }, bench);
     const small = (verb: string): Race =>
-      new Race({ name: `${verb} ${files} files of 4 KiB`, unit: 'files/s', amount: files, bytes: files * smallBytes, ...sides }, bench);
+      new Race(
+        {
+          name: `${verb} ${files} files of 4 KiB`,
+          unit: 'files/s',
+          amount: files,
+          bytes: files * smallBytes,
+          ...sides,
+        },
+        bench,
+      );
     const races = [large('put'), large('get'), small('put'), small('get')] as const;
     const [file, source, target] = [`${bench.folder}/file`, `${bench.folder}/source`, `${bench.folder}/fetched`];
     await withOwnCluster(bench, {}, (secured) =>
@@ -31,18 +41,31 @@ export const tls: Row = {
         await secured.command('config', 'set', 'chunks', 'tls');
         for (const cluster of [secured, local]) await cluster.warmUp();
         const both = (turn: (cluster: OwnCluster) => Turn) => ({ ours: turn(secured), reference: turn(local) });
-        const running = (...args: readonly string[]) => (cluster: OwnCluster): Turn => ({
-          groups: () => cluster.groups,
-          work: async () => void (await cluster.command(...args)),
-        });
+        const running =
+          (...args: readonly string[]) =>
+          (cluster: OwnCluster): Turn => ({
+            groups: () => cluster.groups,
+            work: async () => void (await cluster.command(...args)),
+          });
         for (let round = 0; round < rounds; round += 1) {
           const hash = await writeRandomFile(file, bytes);
           await writeRandomTree(source, { files, bytes: smallBytes });
           await races[0].round(both(running('put', '-q', file, `/large-${round}`)));
-          await races[1].round(both((cluster) => ({ ...running('get', '-q', `/large-${round}`, target)(cluster), check: () => checkFetched(target, hash) })));
+          await races[1].round(
+            both((cluster) => ({
+              ...running('get', '-q', `/large-${round}`, target)(cluster),
+              check: () => checkFetched(target, hash),
+            })),
+          );
           await races[2].round(both(running('put', '-q', '-r', source, `/tree-${round}`)));
           await races[3].round(
-            both((cluster) => fetching({ bench, source }, () => cluster.groups, (to) => cluster.command('get', '-q', '-r', `/tree-${round}`, to))),
+            both((cluster) =>
+              fetching(
+                { bench, source },
+                () => cluster.groups,
+                (to) => cluster.command('get', '-q', '-r', `/tree-${round}`, to),
+              ),
+            ),
           );
           for (const path of [file, source]) await rm(path, { recursive: true });
         }

@@ -76,7 +76,7 @@ export const errorCodes = {
   'wrong-cluster': { status: 409, retry: 'never', exit: 1, text: 'Belongs to another cluster', hint: 'Check the addresses.' },
   'wiped-member': { status: 409, retry: 'never', exit: 1, text: 'This tracker lost its data', hint: 'Replace it: `offshore tracker replace NAME`.' },
   'wiped-seeder': { status: 409, retry: 'never', exit: 1, text: 'This seeder lost its data', hint: 'Replace it: `offshore seeder replace NAME`.' },
-  'member-removed': { status: 410, retry: 'never', exit: 1, text: 'This node was removed from the cluster', hint: 'To add it again, start it with an empty data folder; a tracker also needs --join.' },
+  'member-removed': { status: 410, retry: 'never', exit: 1, text: 'This node was removed from the cluster', hint: 'To add it again, start it with an empty data folder, and in a closed cluster with an invitation; a tracker also needs --join.' },
   'unsafe-change': { status: 412, retry: 'never', exit: 7, text: 'The cluster would stop' },
   'log-damaged': { status: 500, retry: 'never', exit: 9, text: 'Raft log damaged', hint: 'Remove this tracker\'s data and run `offshore tracker replace NAME`.' },
   'state-damaged': { status: 500, retry: 'never', exit: 9, text: 'State damaged', hint: 'The other trackers have the data. Replace this one: `offshore tracker replace NAME`.' },

@@ -70,9 +70,11 @@ export function struct<Model extends object>(fields: Fields<Model>): Shape<Model
 }
 
 /** A union whose members are told apart by `kind`. */
-export function kinds<Model extends { readonly kind: string }>(members: {
-  readonly [Kind in Model['kind']]: Fields<Omit<Extract<Model, { readonly kind: Kind }>, 'kind'>>;
-}): Shape<Model> {
+export function kinds<Model extends { readonly kind: string }>(
+  members: {
+    readonly [Kind in Model['kind']]: Fields<Omit<Extract<Model, { readonly kind: Kind }>, 'kind'>>;
+  },
+): Shape<Model> {
   const tag = oneOf(Object.keys(members));
   const shapes = new Map(Object.entries<object>(members).map(([kind, fields]) => [kind, struct<object>(fields)]));
   return {

@@ -44,11 +44,21 @@ export const authorityShape = struct<Authority>({ number: count(), key: hexOf(33
 /** The secret is 32 bytes, as hex digits. */
 export const secretString = stringForm('OFS1.', hexOf(32));
 
-export const invitationString = stringForm('OFSJ1.', struct<Invitation>({
-  role: oneOf(guestRoles), name: text, trackers: listOf(struct<Invitation['trackers'][number]>({ name: text, url: text })), authority: authorityShape, token: hexOf(32),
-}));
+export const invitationString = stringForm(
+  'OFSJ1.',
+  struct<Invitation>({
+    role: oneOf(guestRoles),
+    name: text,
+    trackers: listOf(struct<Invitation['trackers'][number]>({ name: text, url: text })),
+    authority: authorityShape,
+    token: hexOf(32),
+  }),
+);
 
-export const keyString = stringForm('OFSK1.', struct<Credential>({ id: text, secret: text, trackers: listOf(text), authority: authorityShape }));
+export const keyString = stringForm(
+  'OFSK1.',
+  struct<Credential>({ id: text, secret: text, trackers: listOf(text), authority: authorityShape }),
+);
 
 /** Lines with one of these strings are kept out of the shell's history. */
 export function holdsSecret(line: string): boolean {

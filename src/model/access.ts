@@ -23,7 +23,8 @@ export interface Scope {
 }
 
 /** The credential of a request, as the log names it. `as`: root's key asks for the user with this uid. */
-export type Asker = { readonly kind: 'key'; readonly id: string; readonly as?: number } | { readonly kind: 'link'; readonly id: string };
+export type Asker =
+  { readonly kind: 'key'; readonly id: string; readonly as?: number } | { readonly kind: 'link'; readonly id: string };
 
 /** The user that a request acts for, and what narrows that user's rights. */
 export interface Actor {

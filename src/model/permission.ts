@@ -52,7 +52,9 @@ export function mayChange(user: User, node: Owned, change: AttributeChange, nowM
 
 /** Like Linux with `fs.protected_hardlinks`: a user pins no file that this user cannot use. */
 export function mayLink(user: User, node: Owned): boolean {
-  return owns(user, node) || (node.kind === 'file' && node.mode === withoutSetIds(node.mode) && permits(user, node, 'rw'));
+  return (
+    owns(user, node) || (node.kind === 'file' && node.mode === withoutSetIds(node.mode) && permits(user, node, 'rw'))
+  );
 }
 
 /** After a change by a user who may not keep them. Without the right to run, the set-gid bit of a file stands for something else, and stays. */

@@ -1,6 +1,19 @@
 // Files that hold secrets: mode 0600 in a folder of mode 0700, replaced whole and durably. They are small, and read when a process starts.
 
-import { chmodSync, closeSync, fstatSync, fsyncSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  fstatSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { OffshoreError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
@@ -15,7 +28,11 @@ export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any')
     } finally {
       closeSync(file);
     }
-    throw new OffshoreError('permission-denied', { hint: `Run: chmod 600 ${shellWord(path)}` }, { message: `Other users may read ${path}, which holds a key` });
+    throw new OffshoreError(
+      'permission-denied',
+      { hint: `Run: chmod 600 ${shellWord(path)}` },
+      { message: `Other users may read ${path}, which holds a key` },
+    );
   });
 }
 
@@ -75,5 +92,9 @@ function orLocalError<Value>(path: string, use: () => Value): Value | undefined 
 }
 
 function localError(path: string, cause: unknown): OffshoreError {
-  return new OffshoreError('local-io', { path }, { cause, message: `${path}: ${errnoCodeOf(cause) ?? 'cannot be used'}` });
+  return new OffshoreError(
+    'local-io',
+    { path },
+    { cause, message: `${path}: ${errnoCodeOf(cause) ?? 'cannot be used'}` },
+  );
 }

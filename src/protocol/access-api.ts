@@ -9,7 +9,10 @@ import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { baseUrl, clusterAge, flag, hex, logIndex, newName, path, text, wallMs, whole } from './schema/values.ts';
 
-const userName = v.pipe(v.string(), v.regex(userNameForm, 'is 1 to 32 of a-z, 0-9, "_" and "-", and begins with a letter'));
+const userName = v.pipe(
+  v.string(),
+  v.regex(userNameForm, 'is 1 to 32 of a-z, 0-9, "_" and "-", and begins with a letter'),
+);
 const groupNames = v.pipe(v.array(userName), v.maxLength(limits.groupsPerUserMax));
 const keyId = v.pipe(v.string(), v.regex(keyIdForm, 'is 20 capital letters and digits'));
 const keyLabel = v.pipe(text, v.regex(/^[^\p{C}]{1,64}$/u, 'is 1 to 64 visible characters'));
@@ -25,36 +28,70 @@ const linkId = hex(16);
 export const authority = objectOf<Authority>({ number: whole, key: hex(66) });
 
 export const trustedNode = objectOf<TrustedNode>({
-  key: hex(64), role: nodeRole, name: v.string(), incarnation: v.string(), url: v.string(), state: v.picklist(['joined', 'seated', 'erased', 'removed']),
+  key: hex(64),
+  role: nodeRole,
+  name: v.string(),
+  incarnation: v.string(),
+  url: v.string(),
+  state: v.picklist(['joined', 'seated', 'erased', 'removed']),
 });
 
-export const trust = objectOf<Trust>({ changed: logIndex, access: accessState, chunks: chunkTransport, authority, nodes: v.array(trustedNode) });
+export const trust = objectOf<Trust>({
+  changed: logIndex,
+  access: accessState,
+  chunks: chunkTransport,
+  authority,
+  nodes: v.array(trustedNode),
+});
 
 /** Both are absent while the trackers have no secret. `certificate`: PEM, for programs such as Prometheus; the host name in the nodes' certificates is `offshore`. */
-export const authorityAnswer = v.object({ authority: v.exactOptional(authority), certificate: v.exactOptional(v.string()) });
+export const authorityAnswer = v.object({
+  authority: v.exactOptional(authority),
+  certificate: v.exactOptional(v.string()),
+});
 export type AuthorityAnswer = TypeOf<typeof authorityAnswer>;
 
 const shownScope = v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) });
 
 /** `user` is absent for a client without a key in an open cluster. */
 export const meAnswer = v.object({
-  user: v.exactOptional(v.object({
-    name: v.string(), uid: whole, gid: whole, groups: v.array(whole), key: v.string(), scopes: v.array(shownScope),
-    /** The secret makes this key, so it ends when the secret is rotated. */
-    isFirstKey: flag,
-  })),
+  user: v.exactOptional(
+    v.object({
+      name: v.string(),
+      uid: whole,
+      gid: whole,
+      groups: v.array(whole),
+      key: v.string(),
+      scopes: v.array(shownScope),
+      /** The secret makes this key, so it ends when the secret is rotated. */
+      isFirstKey: flag,
+    }),
+  ),
 });
 export type MeAnswer = TypeOf<typeof meAnswer>;
 
 export const usersAnswer = v.object({
-  users: v.array(v.object({ name: v.string(), uid: whole, groups: v.array(v.string()), state: v.picklist(['on', 'off']), keys: whole })),
+  users: v.array(
+    v.object({
+      name: v.string(),
+      uid: whole,
+      groups: v.array(v.string()),
+      state: v.picklist(['on', 'off']),
+      keys: whole,
+    }),
+  ),
   groups: v.array(v.object({ name: v.string(), gid: whole })),
 });
 export type UsersAnswer = TypeOf<typeof usersAnswer>;
 
 /** Answered with `{}`. `add` also makes `/home/NAME`, unless that is there. */
 export const userChangeRequest = v.variant('kind', [
-  v.object({ kind: v.literal('add'), name: userName, uid: v.exactOptional(v.pipe(whole, v.minValue(1), v.maxValue(0xffff_fffe))), groups: groupNames }),
+  v.object({
+    kind: v.literal('add'),
+    name: userName,
+    uid: v.exactOptional(v.pipe(whole, v.minValue(1), v.maxValue(0xffff_fffe))),
+    groups: groupNames,
+  }),
   v.object({ kind: v.literal('state'), name: userName, state: v.picklist(['on', 'off']) }),
   v.object({ kind: v.literal('groups'), name: userName, groups: groupNames }),
 ]);
@@ -64,8 +101,14 @@ export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
 export const keysQuery = v.object({ user: v.optional(userName) });
 
 const keyInfo = v.object({
-  id: v.string(), user: v.string(), name: v.string(), use: v.picklist(['files', 'metrics']), scopes: v.array(shownScope),
-  madeMs: wallMs, endsMs: v.exactOptional(wallMs), usedMs: v.exactOptional(wallMs),
+  id: v.string(),
+  user: v.string(),
+  name: v.string(),
+  use: v.picklist(['files', 'metrics']),
+  scopes: v.array(shownScope),
+  madeMs: wallMs,
+  endsMs: v.exactOptional(wallMs),
+  usedMs: v.exactOptional(wallMs),
 });
 export type KeyInfo = TypeOf<typeof keyInfo>;
 
@@ -73,27 +116,45 @@ export const keysAnswer = v.object({ keys: v.array(keyInfo) });
 export type KeysAnswer = TypeOf<typeof keysAnswer>;
 
 export const addKeyRequest = v.object({
-  key: hashedKey, user: v.exactOptional(userName), name: keyLabel, use: v.picklist(['files', 'metrics']),
+  key: hashedKey,
+  user: v.exactOptional(userName),
+  name: keyLabel,
+  use: v.picklist(['files', 'metrics']),
   scopes: v.pipe(v.array(v.object({ path, rights: rightsGiven })), v.maxLength(limits.scopesPerKeyMax)),
   lastsMs: v.exactOptional(lasting(limits.keyMsMax)),
 });
 export type AddKeyRequest = TypeOf<typeof addKeyRequest>;
 
 /** What a client needs besides its key. */
-export const addKeyAnswer = v.object({ user: v.string(), authority, trackers: v.array(v.string()), endsMs: v.exactOptional(wallMs) });
+export const addKeyAnswer = v.object({
+  user: v.string(),
+  authority,
+  trackers: v.array(v.string()),
+  endsMs: v.exactOptional(wallMs),
+});
 export type AddKeyAnswer = TypeOf<typeof addKeyAnswer>;
 
 export const removeKeyRequest = v.object({ id: keyId });
 
-export const noteUseRequest = v.variant('kind', [v.object({ kind: v.literal('key'), id: keyId }), v.object({ kind: v.literal('link'), id: linkId }), v.object({ kind: v.literal('backup'), id: keyId })]);
+export const noteUseRequest = v.variant('kind', [
+  v.object({ kind: v.literal('key'), id: keyId }),
+  v.object({ kind: v.literal('link'), id: linkId }),
+  v.object({ kind: v.literal('backup'), id: keyId }),
+]);
 
 export const inviteRequest = v.object({ role: guestRole, name: newName, lastsMs: lasting(limits.invitationMsMax) });
-export type InviteRequest = { readonly role: TypeOf<typeof guestRole>; readonly name: string; readonly lastsMs: number };
+export type InviteRequest = {
+  readonly role: TypeOf<typeof guestRole>;
+  readonly name: string;
+  readonly lastsMs: number;
+};
 
 export const inviteAnswer = v.object({ invitation: v.string(), endsMs: wallMs });
 export type InviteAnswer = TypeOf<typeof inviteAnswer>;
 
-export const invitationsAnswer = v.object({ invitations: v.array(v.object({ role: guestRole, name: v.string(), endsMs: wallMs })) });
+export const invitationsAnswer = v.object({
+  invitations: v.array(v.object({ role: guestRole, name: v.string(), endsMs: wallMs })),
+});
 export type InvitationsAnswer = TypeOf<typeof invitationsAnswer>;
 
 export const withdrawRequest = v.object({ name: newName });
@@ -104,7 +165,11 @@ export type LoginRequest = TypeOf<typeof loginRequest>;
 
 /** The node's key is that of its TLS connection. A tracker that holds the secret needs no token. */
 export const joinRequest = v.object({
-  role: nodeRole, name: newName, incarnation: v.pipe(v.string(), v.regex(/^(?:[0-9a-f]{32})?$/)), url: baseUrl, token: v.exactOptional(hex(64)),
+  role: nodeRole,
+  name: newName,
+  incarnation: v.pipe(v.string(), v.regex(/^(?:[0-9a-f]{32})?$/)),
+  url: baseUrl,
+  token: v.exactOptional(hex(64)),
 });
 export type JoinRequest = TypeOf<typeof joinRequest>;
 
@@ -127,12 +192,14 @@ export const passAnswer = v.object({
   /** For each node that the caller may show the ticket to, by the node's key. */
   proofs: v.array(v.object({ node: v.string(), proof: v.string() })),
   /** For seeders and gateways: what they check tickets and keys for metrics with, and a new certificate when the secret was rotated. */
-  own: v.exactOptional(v.object({
-    age: clusterAge,
-    ticketKeys: v.array(v.object({ day: whole, key: hex(64) })),
-    metricsKeys: v.array(v.object({ id: v.string(), hash: hex(64) })),
-    certificate: v.exactOptional(v.object({ number: whole, pem: v.string() })),
-  })),
+  own: v.exactOptional(
+    v.object({
+      age: clusterAge,
+      ticketKeys: v.array(v.object({ day: whole, key: hex(64) })),
+      metricsKeys: v.array(v.object({ id: v.string(), hash: hex(64) })),
+      certificate: v.exactOptional(v.object({ number: whole, pem: v.string() })),
+    }),
+  ),
 });
 export type PassAnswer = TypeOf<typeof passAnswer>;
 
@@ -141,7 +208,9 @@ export const accessAnswer = v.object({
   /** Absent until all trackers have the secret. */
   secret: v.exactOptional(whole),
   /** `keyless`: a node without a key keeps the cluster from closing. */
-  nodes: v.array(v.object({ role: nodeRole, name: v.string(), identity: v.picklist(['listed', 'has-secret', 'keyless']) })),
+  nodes: v.array(
+    v.object({ role: nodeRole, name: v.string(), identity: v.picklist(['listed', 'has-secret', 'keyless']) }),
+  ),
   /** Addresses from which this tracker heard clients without a key within the last hour. */
   keylessClients: whole,
 });
@@ -161,19 +230,27 @@ export const checkSecretRequest = v.object({ key: hex(66) });
 export const rotateRequest = v.object({ replaces: whole, why: v.picklist(['planned', 'stolen']) });
 export type RotateRequest = TypeOf<typeof rotateRequest>;
 
-export const secretsAnswer = v.object({ secrets: v.pipe(v.array(numberedSecret), v.maxLength(limits.endorsementsMax)) });
+export const secretsAnswer = v.object({ secrets: v.array(numberedSecret) });
 export type SecretsAnswer = TypeOf<typeof secretsAnswer>;
 
 export const deedsQuery = v.object({ before: v.optional(queryNumber) });
 
 /** Newest first; ask for older ones `before` the last number. */
-export const deedsAnswer = v.object({ deeds: v.array(v.object({ number: whole, wallMs, user: v.string(), key: v.string(), what: v.string() })) });
+export const deedsAnswer = v.object({
+  deeds: v.array(v.object({ number: whole, wallMs, user: v.string(), key: v.string(), what: v.string() })),
+});
 export type DeedsAnswer = TypeOf<typeof deedsAnswer>;
 
 export const linksQuery = v.object({ after: v.optional(linkId) });
 
 const linkInfo = v.object({
-  id: v.string(), user: v.string(), kind: v.picklist(['read', 'write', 'add']), path: v.string(), madeMs: wallMs, endsMs: wallMs, usedMs: v.exactOptional(wallMs),
+  id: v.string(),
+  user: v.string(),
+  kind: v.picklist(['read', 'write', 'add']),
+  path: v.string(),
+  madeMs: wallMs,
+  endsMs: wallMs,
+  usedMs: v.exactOptional(wallMs),
 });
 export type LinkInfo = TypeOf<typeof linkInfo>;
 

@@ -20,8 +20,28 @@ export const serverName = 'offshore';
 
 export const curve = 'prime256v1';
 
-const tags = { boolean: 0x01, integer: 0x02, bits: 0x03, octets: 0x04, id: 0x06, text: 0x0c, shortTime: 0x17, longTime: 0x18, sequence: 0x30, set: 0x31, hostName: 0x82, version: 0xa0, extensions: 0xa3 } as const;
-const ids = { ecdsaWithSha256: '2a8648ce3d040302', unit: '55040b', commonName: '550403', basicConstraints: '551d13', otherNames: '551d11' } as const;
+const tags = {
+  boolean: 0x01,
+  integer: 0x02,
+  bits: 0x03,
+  octets: 0x04,
+  id: 0x06,
+  text: 0x0c,
+  shortTime: 0x17,
+  longTime: 0x18,
+  sequence: 0x30,
+  set: 0x31,
+  hostName: 0x82,
+  version: 0xa0,
+  extensions: 0xa3,
+} as const;
+const ids = {
+  ecdsaWithSha256: '2a8648ce3d040302',
+  unit: '55040b',
+  commonName: '550403',
+  basicConstraints: '551d13',
+  otherNames: '551d11',
+} as const;
 /** What stands before an uncompressed P-256 point in a SubjectPublicKeyInfo. */
 const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 
@@ -29,16 +49,25 @@ const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer: Issuer): Buffer {
   const algorithm = der(tags.sequence, id(ids.ecdsaWithSha256));
   const yes = der(tags.boolean, Buffer.of(0xff));
-  const extension = subject.role === 'authority'
-    ? der(tags.sequence, id(ids.basicConstraints), yes, der(tags.octets, der(tags.sequence, yes)))
-    : der(tags.sequence, id(ids.otherNames), der(tags.octets, der(tags.sequence, der(tags.hostName, Buffer.from(serverName)))));
+  const extension =
+    subject.role === 'authority'
+      ? der(tags.sequence, id(ids.basicConstraints), yes, der(tags.octets, der(tags.sequence, yes)))
+      : der(
+          tags.sequence,
+          id(ids.otherNames),
+          der(tags.octets, der(tags.sequence, der(tags.hostName, Buffer.from(serverName)))),
+        );
   const body = der(
     tags.sequence,
     der(tags.version, der(tags.integer, Buffer.of(2))),
     der(tags.integer, Buffer.of(1), randomBytes(15)),
     algorithm,
     nameOf(issuer.subject),
-    der(tags.sequence, der(tags.shortTime, Buffer.from('700101000000Z')), der(tags.longTime, Buffer.from('99991231235959Z'))),
+    der(
+      tags.sequence,
+      der(tags.shortTime, Buffer.from('700101000000Z')),
+      der(tags.longTime, Buffer.from('99991231235959Z')),
+    ),
     nameOf(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
     der(tags.extensions, der(tags.sequence, extension)),
@@ -47,7 +76,9 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
 }
 
 export function toPem(certificate: Uint8Array): string {
-  const lines = Buffer.from(certificate).toString('base64').replace(/.{1,64}/g, '$&\n');
+  const lines = Buffer.from(certificate)
+    .toString('base64')
+    .replace(/.{1,64}/g, '$&\n');
   return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
 }
 
@@ -71,7 +102,8 @@ export function expand(compressed: string): KeyObject {
 }
 
 function nameOf({ role, name }: Subject): Buffer {
-  const part = (type: string, value: string): Buffer => der(tags.set, der(tags.sequence, id(type), der(tags.text, Buffer.from(value))));
+  const part = (type: string, value: string): Buffer =>
+    der(tags.set, der(tags.sequence, id(type), der(tags.text, Buffer.from(value))));
   return der(tags.sequence, part(ids.unit, role), part(ids.commonName, name));
 }
 

@@ -1,7 +1,16 @@
 // The secret of a cluster, and everything that HKDF-SHA-256 makes from it: the certificate authority, root's first key, the keys of tickets, and invitations.
 // Only trackers hold it. It lives in a private field, so that no log line and no dump of an object shows it.
 
-import { createECDH, createHmac, createPrivateKey, createPublicKey, hkdfSync, type KeyObject, randomBytes, timingSafeEqual } from 'node:crypto';
+import {
+  createECDH,
+  createHmac,
+  createPrivateKey,
+  createPublicKey,
+  hkdfSync,
+  type KeyObject,
+  randomBytes,
+  timingSafeEqual,
+} from 'node:crypto';
 import type { Authority } from '../model/access.ts';
 import { type GuestRole, type KeyPair, secretString } from '../model/access-strings.ts';
 import { compress, curve, type Issuer, issueCertificate, type Subject } from './certificate.ts';
@@ -20,7 +29,10 @@ export class ClusterSecret {
   /** `hex`: 32 bytes. */
   constructor(number: number, hex: string) {
     this.#bytes = Buffer.from(hex, 'hex');
-    this.#issuer = { subject: { role: 'authority', name: String(number) }, privateKey: privateKeyOf(this.#derive('authority', 40)) };
+    this.#issuer = {
+      subject: { role: 'authority', name: String(number) },
+      privateKey: privateKeyOf(this.#derive('authority', 40)),
+    };
     this.authority = { number, key: compress(createPublicKey(this.#issuer.privateKey)) };
   }
 
@@ -64,11 +76,17 @@ export class ClusterSecret {
 
   hasInvited(guest: { readonly role: GuestRole; readonly name: string }, token: string): boolean {
     const bytes = Buffer.from(token, 'hex');
-    return bytes.length === 2 * nonceBytes && timingSafeEqual(bytes.subarray(nonceBytes), this.#seal(guest, bytes.subarray(0, nonceBytes)));
+    return (
+      bytes.length === 2 * nonceBytes &&
+      timingSafeEqual(bytes.subarray(nonceBytes), this.#seal(guest, bytes.subarray(0, nonceBytes)))
+    );
   }
 
   #seal({ role, name }: { readonly role: GuestRole; readonly name: string }, nonce: Buffer): Buffer {
-    return createHmac('sha256', this.#derive(`invitation ${role} ${name}`, 32)).update(nonce).digest().subarray(0, nonceBytes);
+    return createHmac('sha256', this.#derive(`invitation ${role} ${name}`, 32))
+      .update(nonce)
+      .digest()
+      .subarray(0, nonceBytes);
   }
 
   #derive(purpose: string, bytes: number): Buffer {
@@ -78,10 +96,22 @@ export class ClusterSecret {
 
 /** From 64 bits more than the curve has, so that all keys are equally likely (FIPS 186-5, A.2.1). */
 function privateKeyOf(bytes: Buffer): KeyObject {
-  const d = Buffer.from(((BigInt(`0x${bytes.toString('hex')}`) % (order - 1n)) + 1n).toString(16).padStart(64, '0'), 'hex');
+  const d = Buffer.from(
+    ((BigInt(`0x${bytes.toString('hex')}`) % (order - 1n)) + 1n).toString(16).padStart(64, '0'),
+    'hex',
+  );
   const pair = createECDH(curve);
   pair.setPrivateKey(d);
   const point = pair.getPublicKey();
   const [x, y] = [point.subarray(1, 33), point.subarray(33)];
-  return createPrivateKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', d: d.toString('base64url'), x: x.toString('base64url'), y: y.toString('base64url') } });
+  return createPrivateKey({
+    format: 'jwk',
+    key: {
+      kty: 'EC',
+      crv: 'P-256',
+      d: d.toString('base64url'),
+      x: x.toString('base64url'),
+      y: y.toString('base64url'),
+    },
+  });
 }

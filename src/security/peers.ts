@@ -14,9 +14,21 @@ export interface PeerCertificate {
 }
 
 export type Peer =
-  | { readonly standing: 'listed' | 'removed'; readonly role: NodeRole; readonly name: string; readonly key: string; readonly incarnation: string }
+  | {
+      readonly standing: 'listed' | 'removed';
+      readonly role: NodeRole;
+      readonly name: string;
+      readonly key: string;
+      readonly incarnation: string;
+    }
   /** It holds the secret of `authority`. */
-  | { readonly standing: 'vouched'; readonly role: 'tracker'; readonly name: string; readonly key: string; readonly authority: Authority }
+  | {
+      readonly standing: 'vouched';
+      readonly role: 'tracker';
+      readonly name: string;
+      readonly key: string;
+      readonly authority: Authority;
+    }
   | { readonly standing: 'unknown'; readonly key: string };
 
 /** One version of the list. */
@@ -31,7 +43,11 @@ export class Peers {
     this.#byKey = new Map(trust.nodes.map((node) => [node.key, node]));
     // A gateway's address is where links lead, and may be any.
     const present = trust.nodes.filter(({ state }) => state !== 'removed');
-    this.#byUrl = new Map([...present.filter(({ role }) => role === 'gateway'), ...present.filter(({ role }) => role !== 'gateway')].map((node) => [node.url, node]));
+    this.#byUrl = new Map(
+      [...present.filter(({ role }) => role === 'gateway'), ...present.filter(({ role }) => role !== 'gateway')].map(
+        (node) => [node.url, node],
+      ),
+    );
   }
 
   judge(certificate: PeerCertificate): Peer {
@@ -45,7 +61,13 @@ export class Peers {
   withKey(key: string): Peer {
     const row = this.#byKey.get(key);
     if (row === undefined) return { standing: 'unknown', key };
-    return { standing: row.state === 'removed' ? 'removed' : 'listed', role: row.role, name: row.name, key, incarnation: row.incarnation };
+    return {
+      standing: row.state === 'removed' ? 'removed' : 'listed',
+      role: row.role,
+      name: row.name,
+      key,
+      incarnation: row.incarnation,
+    };
   }
 
   /** The node that has this address. */
@@ -61,7 +83,10 @@ export class Peers {
   }
 }
 
-function vouchedTracker(chain: readonly Uint8Array[], known: Authority): { readonly name: string; readonly authority: Authority } | undefined {
+function vouchedTracker(
+  chain: readonly Uint8Array[],
+  known: Authority,
+): { readonly name: string; readonly authority: Authority } | undefined {
   try {
     const certificates = chain.map((each) => new X509Certificate(each));
     const [own, issuer] = certificates;

@@ -19,7 +19,12 @@ export interface Ticket {
 }
 
 const shape = struct<Ticket>({
-  name: text, key: text, party: oneOf(['link', 'user', 'operator', 'root', 'seeder']), chunks: oneOf(['read', 'write']), made: count(), ends: count(),
+  name: text,
+  key: text,
+  party: oneOf(['link', 'user', 'operator', 'root', 'seeder']),
+  chunks: oneOf(['read', 'write']),
+  made: count(),
+  ends: count(),
 });
 
 export function dayOf(age: ClusterAge): number {
@@ -43,7 +48,9 @@ export function readTicket(header: string, keyOf: (day: number) => Uint8Array | 
   try {
     const ticket = shape.read(new ByteReader(Buffer.from(body, 'base64url')));
     const key = keyOf(dayOf(ticket.made));
-    return key !== undefined && timingSafeEqual(Buffer.from(proofOf(body, key)), Buffer.from(proof)) ? ticket : undefined;
+    return key !== undefined && timingSafeEqual(Buffer.from(proofOf(body, key)), Buffer.from(proof))
+      ? ticket
+      : undefined;
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

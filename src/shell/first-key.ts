@@ -9,7 +9,10 @@ export async function leaveFirstKey(session: ShellSession, signal: AbortSignal):
   if (isGiven || (await access.me(signal))?.isFirstKey !== true) return;
   const { logins } = session.deps;
   const { id, secret, hash } = await logins.drawKey();
-  const { authority, trackers } = await access.addKey({ key: { id, hash }, name: logins.machine, use: 'files', scopes: [] }, signal);
+  const { authority, trackers } = await access.addKey(
+    { key: { id, hash }, name: logins.machine, use: 'files', scopes: [] },
+    signal,
+  );
   await logins.keep({ id, secret, authority, trackers: [...new Set([...(await session.trackers()), ...trackers])] });
   await session.close();
 }

@@ -13,7 +13,10 @@ export interface Logins {
   /** The string of a new cluster's secret. */
   drawSecret(): Promise<string>;
   /** What a secret makes; undefined for text that is no secret. */
-  openSecret(text: string, number: number): Promise<{ readonly authority: Authority; readonly firstKey: KeyPair } | undefined>;
+  openSecret(
+    text: string,
+    number: number,
+  ): Promise<{ readonly authority: Authority; readonly firstKey: KeyPair } | undefined>;
   /** Root's first key, from the secret in a tracker's data folder. */
   firstKeyIn(data: string): Promise<(KeyPair & { readonly authority: Authority }) | undefined>;
   /** Turns an invitation into a key with this name. */

@@ -46,7 +46,10 @@ test.before(async () => {
 test.after(() => cluster?.down());
 
 function rowOf(name: string): { seeder: number; incarnation: string } {
-  const { id, incarnation } = mustExist(layout.seeders.find((each) => each.name === name), 'a seeder');
+  const { id, incarnation } = mustExist(
+    layout.seeders.find((each) => each.name === name),
+    'a seeder',
+  );
   return { seeder: id, incarnation };
 }
 
@@ -55,8 +58,15 @@ test('other bytes under the name of a chunk are refused, as an upload and as a r
   const statuses = [];
   for (const shown of [user('seeder-1'), seeder]) {
     for (const relay of ['all', 'none']) {
-      const headers = { [headerNames.relay]: relay, [headerNames.layout]: String(layout.version), [headerNames.stamp]: String(index) };
-      statuses.push((await ask(cluster.url('seeder-1'), shown, { method: 'PUT', path, headers, body: randomBytes(text.length) })).status);
+      const headers = {
+        [headerNames.relay]: relay,
+        [headerNames.layout]: String(layout.version),
+        [headerNames.stamp]: String(index),
+      };
+      statuses.push(
+        (await ask(cluster.url('seeder-1'), shown, { method: 'PUT', path, headers, body: randomBytes(text.length) }))
+          .status,
+      );
     }
   }
   assert.equal(statuses, [422, 403, 422, 422]);
@@ -67,26 +77,51 @@ test('a touch with the oldest stamp makes no chunk older', async () => {
   for (const shown of [user('seeder-1'), seeder]) {
     const headers = { [headerNames.contentType]: 'application/json', [headerNames.layout]: String(layout.version) };
     const body = JSON.stringify({ storageClass, stamp: 0, chunks: [chunk] });
-    assert.is((await ask(cluster.url('seeder-1'), shown, { method: 'POST', path: pathTo('touch'), headers, body })).status, 200);
-    assert.ok(Number((await ask(cluster.url('seeder-1'), shown, { method: 'HEAD', path })).headers[headerNames.stamp]) > 0);
+    assert.is(
+      (await ask(cluster.url('seeder-1'), shown, { method: 'POST', path: pathTo('touch'), headers, body })).status,
+      200,
+    );
+    assert.ok(
+      Number((await ask(cluster.url('seeder-1'), shown, { method: 'HEAD', path })).headers[headerNames.stamp]) > 0,
+    );
   }
 });
 
 test('a seeder cannot have a chunk condemned that a file names', async () => {
   const strays = { cursor: index, classCode: code, chunks: [{ chunk, bytes: text.length, stamp: 0 }] };
-  await cluster.must(['gc', '--now', '--yes']);
+  await cluster.must(['gc', 'run', '--now']);
   assert.is((await post(tracker, seeder, pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status, 200);
-  assert.is((await post(tracker, user('tracker-1'), pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status, 403);
+  assert.is(
+    (await post(tracker, user('tracker-1'), pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status,
+    403,
+  );
   const verdicts = await post(tracker, seeder, pathTo('verdicts'), { classCode: code, chunks: [chunk] });
   assert.equal(JSON.parse(verdicts.text).verdicts, [{ kind: 'live' }]);
 });
 
 test('a seeder speaks only for itself', async () => {
-  const counts = 'wantedChunks wantedBytes fetchedChunks fetchedBytes freshChunks condemnedChunks quarantinedChunks quarantinedBytes purgedThrough collectedThrough scrubbedChunks damagedChunks';
+  const counts =
+    'wantedChunks wantedBytes fetchedChunks fetchedBytes freshChunks condemnedChunks quarantinedChunks quarantinedBytes purgedThrough collectedThrough scrubbedChunks damagedChunks';
   const upkeep = { ...Object.fromEntries(counts.split(' ').map((name) => [name, 0])), scrub: 'steady' };
-  const beat = { freeBytes: 0, totalBytes: 0, chunkBytes: 0, chunks: 0, condition: 'closed', cursor: index, upkeep, inventory: [] };
+  const beat = {
+    freeBytes: 0,
+    totalBytes: 0,
+    chunkBytes: 0,
+    chunks: 0,
+    condition: 'closed',
+    cursor: index,
+    upkeep,
+    inventory: [],
+  };
   const victim = rowOf('seeder-1');
-  const registration = { name: 'seeder-1', incarnation: victim.incarnation, url: cluster.url('seeder-3'), zone: 'default', host: 'x', capacityBytes: 1 };
+  const registration = {
+    name: 'seeder-1',
+    incarnation: victim.incarnation,
+    url: cluster.url('seeder-3'),
+    zone: 'default',
+    host: 'x',
+    capacityBytes: 1,
+  };
   const requests = { heartbeat: { ...beat, ...victim }, signOut: victim, register: registration } as const;
   for (const route of ['heartbeat', 'signOut', 'register'] as const) {
     for (const shown of [user('tracker-1'), seeder]) {
@@ -98,10 +133,17 @@ test('a seeder speaks only for itself', async () => {
 });
 
 test('neither opens a Raft stream, and no seeder takes frames that it did not ask for', async () => {
-  const streams = [['tracker-1', pathTo('stream'), 'offshore-raft/1'], ['seeder-1', pathTo('relays'), 'offshore-relay/1']] as const;
+  const streams = [
+    ['tracker-1', pathTo('stream'), 'offshore-raft/1'],
+    ['seeder-1', pathTo('relays'), 'offshore-relay/1'],
+  ] as const;
   for (const [node, path, upgrade] of streams) {
     for (const shown of [user(node), seeder]) {
-      const { status, socket } = await ask(cluster.url(node), shown, { method: 'GET', path, headers: { connection: 'Upgrade', upgrade } });
+      const { status, socket } = await ask(cluster.url(node), shown, {
+        method: 'GET',
+        path,
+        headers: { connection: 'Upgrade', upgrade },
+      });
       socket?.destroy();
       assert.ok(status >= 400 && status < 500, `${path}: ${status}`);
     }
@@ -109,7 +151,8 @@ test('neither opens a Raft stream, and no seeder takes frames that it did not as
 });
 
 test('afterwards each seeder has the chunk, and the cluster is whole', async () => {
-  for (const name of seeders) assert.is(await cluster.get(name, pathTo('getChunk', { class: storageClass, chunk })), text);
+  for (const name of seeders)
+    assert.is(await cluster.get(name, pathTo('getChunk', { class: storageClass, chunk })), text);
   assert.is((await cluster.must(['cat', '/file'])).stdout, text);
   await cluster.comesToSay(['status'], 0, /^OK/m);
 });

@@ -25,10 +25,12 @@ async function heardAt(node: string, certificate: OwnCertificate): Promise<{ han
   const heard = { handshakes: 0, text: '' };
   const sockets = new Set<{ destroy(): void }>();
   const server = createServer(certificate, (socket) => {
-    socket.on('error', () => undefined).on('data', (part) => {
-      heard.text += part.toString('latin1');
-      socket.destroy();
-    });
+    socket
+      .on('error', () => undefined)
+      .on('data', (part) => {
+        heard.text += part.toString('latin1');
+        socket.destroy();
+      });
   });
   server.on('connection', (socket) => {
     heard.handshakes += 1;
@@ -37,7 +39,9 @@ async function heardAt(node: string, certificate: OwnCertificate): Promise<{ han
   const to = cluster.url(node);
   await new Promise<void>((resolve) => server.listen(Number(new URL(to).port), '127.0.0.1', resolve));
   const send = processSend(cluster.trackerUrls);
-  const path = node.startsWith('tracker') ? pathTo('me') : pathTo('getChunk', { class: 'copies=3', chunk: '0'.repeat(64) });
+  const path = node.startsWith('tracker')
+    ? pathTo('me')
+    : pathTo('getChunk', { class: 'copies=3', chunk: '0'.repeat(64) });
   await send({ to, method: 'GET', path, headers: {}, body: [] }, AbortSignal.timeout(60_000)).catch(() => undefined);
   send.close();
   await cluster.must(['put', '-', '/file'], { stdin: randomBytes(50_000).toString('hex') });
@@ -53,7 +57,10 @@ for (const [node, others] of Object.entries(impostors)) {
   const certificates = [
     ...others.map((other) => [`the certificate of ${other}`, () => certificateOf(cluster, other)] as const),
     ['a certificate that it made itself', () => homeMade(role, node)] as const,
-    ['a certificate that a seeder signed', () => homeMade(role, node, { signer: certificateOf(cluster, 'seeder-1') })] as const,
+    [
+      'a certificate that a seeder signed',
+      () => homeMade(role, node, { signer: certificateOf(cluster, 'seeder-1') }),
+    ] as const,
   ];
   for (const [what, certificate] of certificates) {
     test(`at the address of ${node}, a machine with ${what} hears nothing`, async () => {
@@ -64,7 +71,10 @@ for (const [node, others] of Object.entries(impostors)) {
   }
 
   test(`with its own certificate, ${node} hears the client`, async () => {
-    assert.match((await heardAt(node, certificateOf(cluster, node))).text, role === 'tracker' ? 'Bearer' : 'offshore-ticket');
+    assert.match(
+      (await heardAt(node, certificateOf(cluster, node))).text,
+      role === 'tracker' ? 'Bearer' : 'offshore-ticket',
+    );
   });
 }
 

@@ -40,7 +40,11 @@ test('a machine with only an invitation joins; removed while it is off, it comes
   const { stdout: invitation } = await cluster.must(['invite', 'seeder', 'attic']);
   const port = await freePorts(2);
   const machine = new Person(cluster, 'attic');
-  const join = (data: string, at: number) => startOffshore(['join', '--data', cluster.path(data), `--listen=127.0.0.1:${at}`, '--capacity=256M'], { stdin: invitation, env: machine.env });
+  const join = (data: string, at: number) =>
+    startOffshore(['join', '--data', cluster.path(data), `--listen=127.0.0.1:${at}`, '--capacity=256M'], {
+      stdin: invitation,
+      env: machine.env,
+    });
   const attic = join('attic', port);
   let first: Ran;
   try {
@@ -55,8 +59,8 @@ test('a machine with only an invitation joins; removed while it is off, it comes
   await cluster.must(['node', 'remove', 'attic', '--yes']);
   const again = /To start this node again: offshore (.*)/.exec(first.stderr)?.[1] ?? '';
   const back = await startOffshore(again.replaceAll("'", '').split(' '), { env: machine.env }).done;
-  assert.is(back.code, 6, back.stderr);
-  assert.match(back.stderr, 'removed');
+  assert.is(back.code, 1, back.stderr);
+  assert.match(back.stderr, 'member-removed');
   await cluster.must(['seeder', 'remove', 'attic', '--yes', '--force']);
   await untilWhole();
   await mustWork();
@@ -87,7 +91,7 @@ test('a tracker without its secrets refuses to start', async () => {
   renameSync(secrets, cluster.path('secrets'));
   const { code, stderr } = await cluster.cluster('start', 'tracker-2');
   assert.is.not(code, 0);
-  assert.match(stderr, /closed cluster.*secret/);
+  assert.match(stderr, 'is closed, and its secret is missing');
   rmSync(secrets, { recursive: true, force: true });
   renameSync(cluster.path('secrets'), secrets);
   await order('start', 'tracker-2');
@@ -98,7 +102,10 @@ test('a tracker with an empty disk and an invitation takes the place of a dead o
   rmSync(`${cluster.dir}/tracker-2`, { recursive: true });
   const { stdout: stdin } = await cluster.must(['invite', 'tracker', 'tracker-2']);
   const listen = new URL(cluster.url('tracker-2')).host;
-  const joined = startOffshore(['join', '--data', `${cluster.dir}/tracker-2`, `--listen=${listen}`], { stdin, timeoutMs: 300_000 });
+  const joined = startOffshore(['join', '--data', `${cluster.dir}/tracker-2`, `--listen=${listen}`], {
+    stdin,
+    timeoutMs: 300_000,
+  });
   try {
     await cluster.comesToSay(['tracker', 'replace', 'tracker-2', '--yes'], 0, /^/);
     await order('kill', 'tracker-1');

@@ -51,11 +51,20 @@ test('an invitation works once', async () => {
 });
 
 test('files belong to their maker, and the mode decides', async () => {
-  const made = await alice.script("echo plan > offshore:/staff/plan\necho hello > offshore:/public/note\nstat -c '%U %G' /staff/plan /public/note");
+  const made = await alice.script(
+    "echo plan > offshore:/staff/plan\necho hello > offshore:/public/note\nstat -c '%U %G' /staff/plan /public/note",
+  );
   assert.is(made, 'alice staff\nalice alice\n');
   assert.is(await bob.script('cat /public/note'), 'hello\n');
   assert.is(await alice.script('cat /home/alice/diary'), large);
-  for (const words of ['cat /home/alice/diary', 'ls /staff', 'rm /public/note', 'chmod 666 /public/note', 'cp /staff/plan /public/copy', 'mkdir /new']) {
+  for (const words of [
+    'cat /home/alice/diary',
+    'ls /staff',
+    'rm /public/note',
+    'chmod 666 /public/note',
+    'cp /staff/plan /public/copy',
+    'mkdir /new',
+  ]) {
     await mustBeRefused(bob, words.split(' '));
   }
   await mustBeRefused(alice, ['chown', 'bob', '/public/note']);
@@ -74,7 +83,9 @@ test('the past is open only where it was open then, and is now', async () => {
   await alice.script('echo draft > offshore:/home/alice/essay\necho open > offshore:/public/later-private');
   await root.must(['snapshot', 'create', 'then']);
   assert.is(await bob.script('cat /public/later-private --at then'), 'open\n');
-  await alice.script('echo final > offshore:/home/alice/essay\nmv /home/alice/essay /public/\nchmod 600 /public/later-private');
+  await alice.script(
+    'echo final > offshore:/home/alice/essay\nmv /home/alice/essay /public/\nchmod 600 /public/later-private',
+  );
   assert.is(await bob.script('cat /public/essay'), 'final\n');
   await mustBeRefused(bob, ['cat', '/home/alice/essay', '--at', 'then']);
   await mustBeRefused(bob, ['cat', '/public/later-private', '--at', 'then']);
@@ -93,10 +104,19 @@ test('a key narrows its user to a folder and to rights, and ends at once', async
   const backup = await alice.program('backup', '--path', '/home/alice/backups', '--rights', 'list,write');
   await backup.must(['put', '-', '/home/alice/backups/monday'], { stdin: large });
   assert.is(await backup.script('ls /home/alice/backups'), 'monday\nway-out\n');
-  for (const words of ['cat /home/alice/backups/monday', 'rm /home/alice/backups/monday', 'cat /home/alice/backups/way-out', 'mkdir /home/alice/x', 'key add']) {
+  for (const words of [
+    'cat /home/alice/backups/monday',
+    'rm /home/alice/backups/monday',
+    'cat /home/alice/backups/way-out',
+    'mkdir /home/alice/x',
+    'key add',
+  ]) {
     await mustBeRefused(backup, words.split(' '));
   }
-  const keys = (await alice.must(['key', 'ls', '--json'])).stdout.trim().split('\n').map((line) => JSON.parse(line));
+  const keys = (await alice.must(['key', 'ls', '--json'])).stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
   const { id } = keys.find(({ name }) => name === 'backup');
   assert.is.not((await bob.run(['key', 'remove', id])).code, 0);
   await alice.must(['key', 'remove', id]);
@@ -104,12 +124,17 @@ test('a key narrows its user to a folder and to rights, and ends at once', async
 });
 
 test('links are listed and ended one by one, and allow what their maker may do now', async () => {
-  const [first, second] = (await alice.script('share /home/alice/diary\nshare /staff/plan')).trim().split('\n');
+  const [first = '', second = ''] = (await alice.script('share /home/alice/diary\nshare /staff/plan'))
+    .trim()
+    .split('\n');
   assert.is(await fetched(first), large);
   assert.is(await fetched(second), 'plan\n');
   await mustBeRefused(bob, ['share', '/home/alice/diary']);
   assert.is((await bob.must(['share', '--list', '--json'])).stdout, '');
-  const links = (await alice.must(['share', '--list', '--json'])).stdout.trim().split('\n').map((line) => JSON.parse(line));
+  const links = (await alice.must(['share', '--list', '--json'])).stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
   await alice.must(['share', '--revoke', links.find(({ path }) => path === '/home/alice/diary').id]);
   assert.is(await fetched(first), '410');
   assert.is(await fetched(second), 'plan\n');
@@ -128,11 +153,18 @@ test('a user who is off is refused at once, with all links, until root says on',
 
 test('operators look after the cluster, and read no files', async () => {
   const olga = await Person.add(cluster, 'olga', '--group', 'operators');
-  await olga.script('seeder ls\nconfig set collect-grace 2h');
-  for (const words of ['cat /home/alice/diary', 'user add eve', 'secret show', 'tracker backup stolen', 'invite seeder mine', 'config set history-age 1s']) {
+  await olga.script('seeder ls\nconfig set rest-factor 2');
+  for (const words of [
+    'cat /home/alice/diary',
+    'user add eve',
+    'secret show',
+    'tracker backup stolen',
+    'invite seeder mine',
+    'config set history-age 1s',
+  ]) {
     await mustBeRefused(olga, words.split(' '));
   }
-  await mustBeRefused(bob, ['config', 'set', 'collect-grace', '3h']);
+  await mustBeRefused(bob, ['config', 'set', 'rest-factor', '3']);
 });
 
 test('the log names people and keys, and refusals are events', async () => {
@@ -140,7 +172,7 @@ test('the log names people and keys, and refusals are events', async () => {
   assert.match((await root.must(['log', '/public/note', '--json'])).stdout, alice.credential.id);
   const { stdout } = await root.must(['log', '--admin']);
   assert.match(stdout, /root.*alice/);
-  assert.match(stdout, /olga.*collect-grace/);
+  assert.match(stdout, /olga.*rest-factor/);
   await mustBeRefused(bob, ['log', '--admin']);
   assert.match(readFileSync(`${cluster.dir}/logs/tracker-1.log`, 'utf8'), '"event":"access.refused"');
 });
@@ -166,7 +198,11 @@ test('no secret stands in logs, options, variables of nodes, the state or a back
   for (const path of [...files, ...ofProcesses, cluster.path('state.backup')]) {
     if (path.includes('/secrets/') || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) continue;
     const bytes = readFileSync(path);
-    assert.equal(secrets.filter((each) => bytes.includes(each)), [], path);
+    assert.equal(
+      secrets.filter((each) => bytes.includes(each)),
+      [],
+      path,
+    );
     assert.not(bytes.includes(Buffer.from(secret.slice(5), 'base64url').subarray(0, 32)), path);
   }
 });

@@ -48,5 +48,7 @@ export class Person {
 
 /** With the key that `cluster up` gave the user of this process. */
 export function rootOf(cluster: LiveCluster): Person {
-  return new Person(cluster, 'root', { XDG_CONFIG_HOME: mustExist(process.env['XDG_CONFIG_HOME'], 'tests have keys apart') });
+  return new Person(cluster, 'root', {
+    XDG_CONFIG_HOME: mustExist(process.env['XDG_CONFIG_HOME'], 'tests have keys apart'),
+  });
 }

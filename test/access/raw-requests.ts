@@ -38,7 +38,15 @@ export interface RawAnswer {
 
 export function ask(url: string, shown: Shown, { method, path, headers, body }: RawRequest): Promise<RawAnswer> {
   const { hostname: host, port } = new URL(url);
-  const options = { host, port, method, path, agent: false, headers: { ...shown.headers, ...headers } };
+  const options = {
+    host,
+    port,
+    method,
+    path,
+    agent: false,
+    signal: AbortSignal.timeout(60_000),
+    headers: { ...shown.headers, ...headers },
+  };
   const tls = { ...shown.certificate, ca: [], servername: serverName, rejectUnauthorized: false, ecdhCurve: 'X25519' };
   return new Promise((resolve, reject) => {
     const request = shown.protocol === 'http' ? httpRequest(options) : httpsRequest({ ...options, ...tls });
@@ -69,11 +77,17 @@ export function certificateOf(cluster: LiveCluster, node: string): OwnCertificat
 }
 
 /** A certificate that says this role and name, signed by `signer` (PEM), or by its own key. */
-export function homeMade(role: NodeRole, name: string, keys: { own?: string; signer?: OwnCertificate } = {}): OwnCertificate {
-  const privateKey = keys.own === undefined ? generateKeyPairSync('ec', { namedCurve: curve }).privateKey : createPrivateKey(keys.own);
-  const issuer = keys.signer === undefined
-    ? { subject: { role, name }, privateKey }
-    : { subject: { role: 'seeder', name: 'seeder-1' } as const, privateKey: createPrivateKey(keys.signer.key) };
+export function homeMade(
+  role: NodeRole,
+  name: string,
+  keys: { own?: string; signer?: OwnCertificate } = {},
+): OwnCertificate {
+  const privateKey =
+    keys.own === undefined ? generateKeyPairSync('ec', { namedCurve: curve }).privateKey : createPrivateKey(keys.own);
+  const issuer =
+    keys.signer === undefined
+      ? { subject: { role, name }, privateKey }
+      : { subject: { role: 'seeder', name: 'seeder-1' } as const, privateKey: createPrivateKey(keys.signer.key) };
   const cert = toPem(issueCertificate({ role, name }, createPublicKey(privateKey), issuer)) + (keys.signer?.cert ?? '');
   return { key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })), cert };
 }

@@ -8,7 +8,17 @@ import { headerNames } from '../../src/protocol/headers.ts';
 import { type Party, pathTo, type Role, type Route, type RouteName, routes } from '../../src/protocol/routes.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { Person, rootOf } from './people.ts';
-import { ask, certificateOf, homeMade, post, type RawRequest, type Shown, ticketsOf, withKey } from './raw-requests.ts';
+import {
+  ask,
+  certificateOf,
+  homeMade,
+  post,
+  type RawAnswer,
+  type RawRequest,
+  type Shown,
+  ticketsOf,
+  withKey,
+} from './raw-requests.ts';
 import { keyString } from '../../src/model/access-strings.ts';
 
 /** What each caller counts as. */
@@ -51,7 +61,9 @@ const always = (credential: Shown) => () => credential;
 
 async function makeLink(): Promise<void> {
   const request = { share: { kind: 'read', path: '/file' }, lastsMs: 3_600_000 };
-  token = JSON.parse((await post(cluster.url('tracker-1'), withKey(rootOf(cluster).credential), pathTo('makeShare'), request)).text).token;
+  token = JSON.parse(
+    (await post(cluster.url('tracker-1'), withKey(rootOf(cluster).credential), pathTo('makeShare'), request)).text,
+  ).token;
 }
 
 /** A key at trackers, and its tickets at the other nodes. */
@@ -67,6 +79,8 @@ test.before(async () => {
   ]);
   const root = rootOf(cluster);
   await root.script('config set chunks tls\necho text > offshore:/file\nmkdir /folder');
+  // Otherwise the nodes hear of the setting within half a minute.
+  for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'gateway-1', 'seeder-1');
   const [alice, bob, olga, gone] = await Promise.all([
     Person.add(cluster, 'alice'),
     Person.add(cluster, 'bob'),
@@ -77,14 +91,14 @@ test.before(async () => {
   const [ended, narrow] = [keyOf(await root.program()), keyOf(await root.program('--path', '/folder'))];
   const metrics = (await root.script(`key remove ${ended.id}\nuser off gone\nkey add --rights metrics`)).trim();
   await makeLink();
-  const [tracker, seeder, gateway] = ['tracker-1', 'seeder-2', 'gateway-1'].map((node) => certificateOf(cluster, node));
+  const of = (node: string) => certificateOf(cluster, node);
+  const [tracker, seeder, gateway] = [of('tracker-1'), of('seeder-2'), of('gateway-1')];
   const link = () => ({ headers: { [headerNames.link]: token } });
   const client = (person: Person) => asClient(always(withKey(person.credential)));
   const misdirected = await ticketsOf(cluster.url('tracker-1'), withKey(root.credential));
   const othersRoot = withKey(rootOf(other).credential);
   const othersTicket = mustExist((await ticketsOf(other.url('tracker-1'), othersRoot)).get('seeder-1'), 'a ticket');
   const asRoot = await client(root);
-  // No node asks a caller of a gateway for its certificate.
   shown = {
     'no credential': always({ protocol: 'http' }),
     'no credential, over TLS': always({}),
@@ -96,7 +110,9 @@ test.before(async () => {
     'a user who is off': always(withKey(gone.credential)),
     "root's ticket for another node": always(mustExist(misdirected.get('seeder-2'), 'a ticket')),
     "a stranger's certificate that says tracker": always({ certificate: homeMade('tracker', 'tracker-1') }),
-    "a tracker's certificate that a seeder signed": always({ certificate: homeMade('tracker', 'tracker-1', { signer: seeder }) }),
+    "a tracker's certificate that a seeder signed": always({
+      certificate: homeMade('tracker', 'tracker-1', { signer: seeder }),
+    }),
     'a link that a seeder shows': (role) => (role === 'tracker' ? { ...link(), certificate: seeder } : link()),
     'a link without a gateway': link,
     'a user': await client(alice),
@@ -107,9 +123,13 @@ test.before(async () => {
     'a key for metrics': always({ headers: { [headerNames.key]: `Bearer ${metrics}` } }),
     'a link': await asClient(() => ({ ...link(), certificate: gateway })),
     'a seeder': always({ certificate: seeder }),
-    "a seeder's key in a certificate that says tracker": always({ certificate: homeMade('tracker', 'tracker-1', { own: seeder.key }) }),
+    "a seeder's key in a certificate that says tracker": always({
+      certificate: homeMade('tracker', 'tracker-1', { own: seeder.key }),
+    }),
     'a gateway': always({ certificate: gateway }),
-    "a gateway's key in a certificate that says seeder": always({ certificate: homeMade('seeder', 'seeder-2', { own: gateway.key }) }),
+    "a gateway's key in a certificate that says seeder": always({
+      certificate: homeMade('seeder', 'seeder-2', { own: gateway.key }),
+    }),
     'a tracker': always({ certificate: tracker }),
   };
 });
@@ -126,48 +146,105 @@ function requestFor(name: RouteName): RawRequest {
   const upgrade = upgrades[name];
   if (upgrade !== undefined) return { method, path, headers: { connection: 'Upgrade', upgrade } };
   const hasBody = method === 'POST' || method === 'PUT';
-  return { method, path, ...(hasBody ? { headers: { [headerNames.contentType]: 'application/json' }, body: '{' } : {}) };
+  return {
+    method,
+    path,
+    ...(hasBody ? { headers: { [headerNames.contentType]: 'application/json' }, body: '{' } : {}),
+  };
 }
 
-/** The gate's own refusals. A route that lets a caller in may still refuse what the caller asks for. */
-function isTurnedAway({ status, text }: { status: number; text: string }): boolean {
-  return status === 401 || status === 410 || (status === 403 && !text.includes('may not write'));
+/** The gate's own refusals. A route that lets a caller in may still refuse what the caller asks for: relays that it did not invite, without a code. */
+function isTurnedAway(name: RouteName, { status, headers, text }: RawAnswer): boolean {
+  if (name === 'relays') return headers['x-offshore-code'] !== undefined;
+  return status === 401 || text.includes('link-over') || (status === 403 && !/may not write|travels by TLS only/.test(text));
+}
+
+/** Some at once: a node waits a moment for a newer list before it refuses a credential. */
+async function askAll(name: RouteName, role: Role): Promise<ReadonlyMap<CallerName, RawAnswer>> {
+  const answers = new Map<CallerName, RawAnswer>();
+  const waiting = Object.keys(callers) as CallerName[];
+  const next = async (): Promise<void> => {
+    for (let caller = waiting.shift(); caller !== undefined; caller = waiting.shift()) {
+      const answer = await ask(cluster.url(nodeOf(role)), shown[caller](role), requestFor(name));
+      answer.socket?.destroy();
+      answers.set(caller, answer);
+    }
+  };
+  await Promise.all(Array.from({ length: 12 }, next));
+  if (name === 'revokeShares') await makeLink();
+  return answers;
 }
 
 for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
   for (const role of route.roles) {
+    let row: ReturnType<typeof askAll> | undefined;
     for (const [caller, parties] of Object.entries(callers) as [CallerName, readonly Party[]][]) {
       const isLetIn = route.who.includes('anyone') || parties.some((party) => route.who.includes(party));
       test(`${role} ${name}: ${caller} is ${isLetIn ? 'let in' : 'refused'}`, async () => {
-        const answer = await ask(cluster.url(nodeOf(role)), shown[caller](role), requestFor(name));
-        answer.socket?.destroy();
-        if (name === 'revokeShares' && answer.status === 200) await makeLink();
-        // A link for reading stores nothing, whoever shows it.
+        row ??= askAll(name, role);
+        const answer = mustExist((await row).get(caller), 'each caller has asked');
+        // A link for reading stores nothing, whichever caller shows it.
         if (name === 'sharedUpload' || name === 'sharedForm') assert.ok(answer.status >= 400, answer.text);
-        else assert.is(!isTurnedAway(answer), isLetIn, `${answer.status} ${answer.text}`);
+        else assert.is(!isTurnedAway(name, answer), isLetIn, `${answer.status} ${answer.text}`);
         assert.not.match(answer.text, '"code":"internal"');
       });
     }
   }
 }
 
-const routesFor = (party: Party): string[] => Object.entries(routes).flatMap(([name, { who }]) => ((who as readonly Party[]).includes(party) ? [name] : []));
+const routesFor = (party: Party): string[] =>
+  Object.entries(routes).flatMap(([name, { who }]) => ((who as readonly Party[]).includes(party) ? [name] : []));
 
 test('callers without a credential reach only these routes', () => {
-  const open = ['healthz', 'readyz', 'version', 'authority', 'login', 'joinNode', 'shared', 'sharedUpload', 'sharedForm'];
+  const open = [
+    'healthz',
+    'readyz',
+    'version',
+    'authority',
+    'login',
+    'joinNode',
+    'shared',
+    'sharedUpload',
+    'sharedForm',
+  ];
   assert.equal(routesFor('anyone'), open);
 });
 
 test('each route that leads to all files is for root alone', () => {
-  const leading = ['beginBackup', 'backupPage', 'secret', 'rotateSecret', 'invite', 'changeUser', 'changeTrackers', 'setAccess', 'collectNow'] as const;
+  const leading = [
+    'beginBackup',
+    'backupPage',
+    'secret',
+    'rotateSecret',
+    'invite',
+    'changeUser',
+    'changeTrackers',
+    'setAccess',
+    'collectNow',
+  ] as const;
   for (const name of leading) assert.equal(routes[name].who, ['root'], name);
   for (const name of ['secrets', 'snapshot', 'stream'] as const) assert.equal(routes[name].who, ['tracker'], name);
 });
 
 test('seeders and gateways reach no route that tells or changes names', () => {
   for (const party of ['seeder', 'gateway'] as const) {
-    const named = ['batch', 'node', 'list', 'find', 'manifest', 'manifests', 'log', 'versions', 'removed', 'watch', 'contents'];
-    assert.equal(routesFor(party).filter((name) => named.includes(name)), []);
+    const named = [
+      'batch',
+      'node',
+      'list',
+      'find',
+      'manifest',
+      'manifests',
+      'log',
+      'versions',
+      'removed',
+      'watch',
+      'contents',
+    ];
+    assert.equal(
+      routesFor(party).filter((name) => named.includes(name)),
+      [],
+    );
   }
 });
 

@@ -14,7 +14,12 @@ export async function keepRootKey(cluster: ChaosCluster, secret: ClusterSecret):
   const credential = { ...secret.firstKey(), authority: secret.authority, trackers };
   const client = processClient(cluster.urls, { credential, timeoutMs: foundingMsMax });
   const pair = drawKeyPair();
-  const request = { key: { id: pair.id, hash: hashOfSecret(pair.secret) }, name: 'chaos', use: 'files', scopes: [] } as const;
+  const request = {
+    key: { id: pair.id, hash: hashOfSecret(pair.secret) },
+    name: 'chaos',
+    use: 'files',
+    scopes: [],
+  } as const;
   await client.files.access.addKey(request, AbortSignal.timeout(foundingMsMax)).finally(() => client.close());
   ownKeys(process.env).keep({ ...credential, ...pair });
   return trackers;

@@ -10,7 +10,13 @@ import { toldOptions } from '../support/told-options.ts';
 import { Machine } from '../three-pcs/home-network.ts';
 import { inOwnNetwork } from '../three-pcs/own-network.ts';
 
-toldOptions({ name: 'other-machines', about: 'A seeder and a user join a closed cluster from other machines. Needs root and tcpdump.' }, {});
+toldOptions(
+  {
+    name: 'other-machines',
+    about: 'A seeder and a user join a closed cluster from other machines. Needs root and tcpdump.',
+  },
+  {},
+);
 
 const project = resolve('.');
 const address = '192.168.1.11';
@@ -26,7 +32,10 @@ function say(line: string): void {
 
 async function mustRefuse(machine: Machine, command: string): Promise<void> {
   const { code, text } = await machine.run(command);
-  assert.ok(code !== 0 && /Permission denied|Operation not permitted|403/.test(text), `${command}: exit ${code}: ${text}`);
+  assert.ok(
+    code !== 0 && /Permission denied|Operation not permitted|403/.test(text),
+    `${command}: exit ${code}: ${text}`,
+  );
   say(`  refused: ${command}`);
 }
 
@@ -35,11 +44,15 @@ async function mustPrint(machine: Machine, command: string, expected: string): P
 }
 
 async function soon(machine: Machine, command: string): Promise<void> {
-  await machine.must(`for i in $(seq 180); do if ${command}; then exit 0; fi; sleep 1; done; tail /var/log/offshore*; exit 1`);
+  await machine.must(
+    `for i in $(seq 180); do if ${command}; then exit 0; fi; sleep 1; done; tail /var/log/offshore*; exit 1`,
+  );
 }
 
 async function found(owner: Machine): Promise<void> {
-  const started = await owner.must(`cd ${project}; echo whoami | ./scripts/start --disks /root/disks --address ${address}`);
+  const started = await owner.must(
+    `cd ${project}; echo whoami | ./scripts/start --disks /root/disks --address ${address}`,
+  );
   assert.match(started, /^root$/m);
   say("the README's command founds a closed cluster, and its shell is root's");
   await owner.must(`offshore cluster up --detach --dir /root/disks
@@ -56,7 +69,9 @@ async function addSeeder(owner: Machine, attic: Machine): Promise<void> {
   await attic.must(`set -e; mkdir -p /run/systemd/system; offshore service add --capacity=256M <<< ${invitation.trim()}
 systemd-analyze verify /etc/systemd/system/offshore-seeder-attic.service`);
   await soon(owner, "offshore seeder ls | grep -q 'attic *up'");
-  await owner.must(`set -e; offshore policy set copies=4 /public; yes ${hidden.large}2 | head -c 9000000 | offshore put - /public/four; offshore repair --wait`);
+  await owner.must(
+    `set -e; offshore policy set copies=4 /public; yes ${hidden.large}2 | head -c 9000000 | offshore put - /public/four; offshore repair --wait`,
+  );
   await attic.must(`grep -rqF ${hidden.large}2 /var/lib/offshore/attic`);
   say('a seeder joins with one string, as a service, and gets its copies');
 }
@@ -67,19 +82,31 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
   await mustPrint(laptop, `offshore whoami; offshore cat /public/${hidden.name}`, `alice\n${hidden.small}\n`);
   await mustPrint(laptop, `offshore cat /public/four | grep -cx ${hidden.large}2`, '500000\n');
   await laptop.must(`yes ${hidden.ofAlice} | head -c 5000000 | offshore put - /home/alice/${hidden.nameOfAlice}`);
-  for (const words of ['cat /private/plan', 'ls /private', 'rm /public/large', 'mkdir /mine', 'user add eve']) await mustRefuse(laptop, `offshore ${words}`);
+  for (const words of ['cat /private/plan', 'ls /private', 'rm /public/large', 'mkdir /mine', 'user add eve'])
+    await mustRefuse(laptop, `offshore ${words}`);
   say('shell: the second user sees what the modes allow');
 
   await laptop.must('mkdir /cluster; offshore mount --detach /cluster');
   await mustPrint(laptop, `cat /cluster/public/${hidden.name}`, `${hidden.small}\n`);
-  await laptop.must(`set -e; cd /cluster/home/alice; mkdir -p a/b; yes ${hidden.byMount} | head -c 300000 > a/b/c; mv a/b/c a/d; sync a/d`);
+  await laptop.must(
+    `set -e; cd /cluster/home/alice; mkdir -p a/b; yes ${hidden.byMount} | head -c 300000 > a/b/c; mv a/b/c a/d; sync a/d`,
+  );
   await mustPrint(owner, "offshore stat -c '%U %s' /home/alice/a/d", 'alice 300000\n');
-  for (const words of ['cat /cluster/private/plan', 'ls /cluster/private', 'rm -f /cluster/public/large', 'touch /cluster/public/mine', 'echo x >> /cluster/public/large']) await mustRefuse(laptop, words);
+  for (const words of [
+    'cat /cluster/private/plan',
+    'ls /cluster/private',
+    'rm -f /cluster/public/large',
+    'touch /cluster/public/mine',
+    'echo x >> /cluster/public/large',
+  ])
+    await mustRefuse(laptop, words);
   await laptop.must('offshore umount /cluster');
   say('mount: the same');
 
   await mustRefuse(laptop, 'offshore share /private/plan');
-  await laptop.must(`set -e; echo ${visible} | offshore put - /home/alice/shared; offshore share /home/alice/shared > link`);
+  await laptop.must(
+    `set -e; echo ${visible} | offshore put - /home/alice/shared; offshore share /home/alice/shared > link`,
+  );
   await mustPrint(laptop, 'curl -sSf "$(cat link)"', `${visible}\n`);
   assert.not.match((await laptop.run('curl -sS --path-as-is "$(cat link)/../../../private/plan"')).text, 'closed');
   await owner.must('offshore chown root /home/alice/shared; offshore chmod 600 /home/alice/shared');
@@ -89,14 +116,17 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
 
 await inOwnNetwork(async (folder) => {
   const capture = join(folder, 'network.pcap');
-  const tcpdump = spawn('tcpdump', ['-i', 'home', '-Z', 'root', '-U', '-B', '65536', '-w', capture], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const tcpdump = spawn('tcpdump', ['-i', 'home', '-Z', 'root', '-U', '-B', '65536', '-w', capture], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   await new Promise((resolve, reject) => tcpdump.once('error', reject).stderr.once('data', resolve));
-  const machines = ['owner', 'attic', 'laptop'].map((name, at) => new Machine(name, `192.168.1.${11 + at}`, folder));
-  for (const machine of machines) {
+  const owner = new Machine('owner', address, folder);
+  const attic = new Machine('attic', '192.168.1.12', folder);
+  const laptop = new Machine('laptop', '192.168.1.20', folder);
+  for (const machine of [owner, attic, laptop]) {
     await machine.switchOn();
     await machine.must(`cp -r ${project}/dist /opt/offshore; ln -s /opt/offshore/offshore /usr/local/bin/offshore`);
   }
-  const [owner, attic, laptop] = machines;
   await found(owner);
   await addSeeder(owner, attic);
   await addUser(owner, laptop);
@@ -106,7 +136,12 @@ await inOwnNetwork(async (folder) => {
   const bytes = readFileSync(capture);
   assert.ok(bytes.length > 20e6, `the capture has only ${bytes.length} bytes`);
   assert.ok(bytes.includes(visible), 'the capture lacks the text that a link sent by HTTP');
-  assert.equal([...Object.values(hidden), 'private', 'OFSK1', 'OFSJ1', 'Bearer'].filter((text) => bytes.includes(text)), []);
-  say(`${Math.round(bytes.length / 1e6)} MB of traffic hold no name, no byte of a file and no key, but for the file that a link sent by HTTP`);
+  assert.equal(
+    [...Object.values(hidden), 'private', 'OFSK1', 'OFSJ1', 'Bearer'].filter((text) => bytes.includes(text)),
+    [],
+  );
+  say(
+    `${Math.round(bytes.length / 1e6)} MB of traffic hold no name, no byte of a file and no key, but for the file that a link sent by HTTP`,
+  );
   say('1 passed, 0 failed');
 });

@@ -3,7 +3,7 @@
 
 import * as fs from 'node:fs';
 import { isOffshoreError } from '../../src/base/errors.ts';
-import { seededRng } from '../../src/base/rng.ts';
+import { randomInt, seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { Person } from '../access/people.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
@@ -24,7 +24,9 @@ type Actor = Account & { readonly client: ProcessClient };
 
 export function whyNotHere(): string | undefined {
   if (process.getuid?.() !== 0) return 'acting as other users needs root';
-  return fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8') === '1\n' ? undefined : 'fs.protected_hardlinks is off';
+  return fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8') === '1\n'
+    ? undefined
+    : 'fs.protected_hardlinks is off';
 }
 
 export function comparePermissions(options: { readonly steps: number; readonly seed: number }): Promise<Compared> {
@@ -42,15 +44,23 @@ export function comparePermissions(options: { readonly steps: number; readonly s
       await root.run([{ kind: 'make-directory', path: remote, mode: 0o777, parents: 'must-exist' }], { signal });
       for (let at = 0; at < stepsOfTree; at += 1) {
         const before = localTree(local);
-        const actor = rng() < 0.04 ? actors[0] : actors[1 + Math.floor(rng() * 3)];
-        const step = drawStep(rng, actors, before.map((line) => line.split(' ')[0]));
+        const actor = (rng() < 0.04 ? undefined : actors[randomInt(rng, 1, 3)]) ?? actors[0];
+        const step = drawStep(
+          rng,
+          actors,
+          before.map((line) => line.slice(0, line.indexOf(' '))),
+        );
         const [here, there] = [onDisk(step, actor, local), await inCluster(step, actor, remote)];
-        const after = here.startsWith('done') ? [localTree(local).join('\n'), (await remoteTree(root, remote)).join('\n')] : [];
+        const after = here.startsWith('done')
+          ? [localTree(local).join('\n'), (await remoteTree(root, remote)).join('\n')]
+          : [];
         if (here.startsWith('done')) counts.done += 1;
         if (here === 'denied') counts.denied += 1;
         if (isAlike(here, there) && after[0] === after[1]) continue;
         const trees = after[0] === after[1] ? '' : `\non the disk then:\n${after[0]}\nin the cluster:\n${after[1]}`;
-        differences.push(`${actor.name} (${actor.groups}): ${step.text}: "${here}" on the disk, "${there}" in the cluster, in\n${before.join('\n')}${trees}`);
+        differences.push(
+          `${actor.name} (${actor.groups}): ${step.text}: "${here}" on the disk, "${there}" in the cluster, in\n${before.join('\n')}${trees}`,
+        );
         break;
       }
     }
@@ -61,8 +71,10 @@ export function comparePermissions(options: { readonly steps: number; readonly s
 }
 
 /** Root comes first. */
-async function actorsOf(cluster: LiveCluster): Promise<Actor[]> {
-  const actors: Actor[] = [{ name: 'root', uid: 0, groups: [0], client: processClient(cluster.trackerUrls) }];
+async function actorsOf(cluster: LiveCluster): Promise<[Actor, ...Actor[]]> {
+  const actors: [Actor, ...Actor[]] = [
+    { name: 'root', uid: 0, groups: [0], client: processClient(cluster.trackerUrls) },
+  ];
   for (const [name, groups] of Object.entries(groupsOf)) {
     const { credential } = await Person.add(cluster, name, '--group', groups.join());
     const client = processClient(cluster.trackerUrls, { credential });
@@ -80,7 +92,7 @@ function isAlike(here: string, there: string): boolean {
 function onDisk(step: Step, { uid, groups }: Account, top: string): string {
   const own = process.getgroups?.() ?? [];
   process.setgroups?.([...groups]);
-  process.setegid?.(groups[0]);
+  process.setegid?.(uid);
   process.seteuid?.(uid);
   try {
     return `done ${step.local(top) ?? ''}`;
@@ -104,12 +116,15 @@ async function inCluster(step: Step, { client }: Actor, top: string): Promise<st
 
 /** A line a node; the path of a directory ends with a slash. */
 function localTree(top: string, below = '/'): string[] {
-  return fs.readdirSync(top + below).sort().flatMap((name) => {
-    const node = fs.lstatSync(top + below + name);
-    const path = `${below}${name}${node.isDirectory() ? '/' : ''}`;
-    const line = `${path} ${(node.mode & 0o7777).toString(8)} ${node.uid}:${node.gid} ${node.isDirectory() ? '' : node.size}`;
-    return [line, ...(node.isDirectory() ? localTree(top, path) : [])];
-  });
+  return fs
+    .readdirSync(top + below)
+    .sort()
+    .flatMap((name) => {
+      const node = fs.lstatSync(top + below + name);
+      const path = `${below}${name}${node.isDirectory() ? '/' : ''}`;
+      const line = `${path} ${(node.mode & 0o7777).toString(8)} ${node.uid}:${node.gid} ${node.isDirectory() ? '' : node.size}`;
+      return [line, ...(node.isDirectory() ? localTree(top, path) : [])];
+    });
 }
 
 async function remoteTree(files: RemoteFiles, top: string, below = '/'): Promise<string[]> {

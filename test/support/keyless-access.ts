@@ -4,7 +4,7 @@ import { OffshoreError } from '../../src/base/errors.ts';
 import type { AccessAdmin } from '../../src/client/admin/access-admin.ts';
 
 function refuse(): never {
-  throw new OffshoreError('key-needed');
+  throw new OffshoreError('permission-denied');
 }
 
 export const keylessAccess: AccessAdmin = {

@@ -31,7 +31,12 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
     while (!(await offshore(['secure'])).includes('offshore login'));
     await offshore(['login'], secret);
     assert.match(await outcome(offshore(['secure', 'on', '--yes'])), /ended with .*seeder-1/s);
-    const nodes = [['seeder', 'seeder-1'], ['seeder', 'seeder-2'], ['seeder', 'seeder-3'], ['gateway', 'gateway-1']] as const;
+    const nodes = [
+      ['seeder', 'seeder-1'],
+      ['seeder', 'seeder-2'],
+      ['seeder', 'seeder-3'],
+      ['gateway', 'gateway-1'],
+    ] as const;
     const link = (await offshore(['share', '/work-closing'])).trim();
     for (const [role, node] of nodes) await restart(node, 'invitation', await offshore(['invite', role, node]));
     await keyless(['put', '-', '/while-open'], 'x'.repeat(100_000));

@@ -2,9 +2,32 @@
 
 import type { Access, NodeRole } from '../../model/access.ts';
 import {
-  type AccessAnswer, type AddKeyAnswer, type AddKeyRequest, accessAnswer, addKeyAnswer, type DeedsAnswer, deedsAnswer, type InvitationsAnswer, type InviteAnswer, type InviteRequest,
-  invitationsAnswer, inviteAnswer, type KeyInfo, keysAnswer, type LinkInfo, linksAnswer, type MeAnswer, meAnswer, type NodesAnswer, nodesAnswer, type RotateRequest,
-  type SecretAnswer, secretAnswer, type UserChangeRequest, type UsersAnswer, usersAnswer,
+  type AccessAnswer,
+  type AddKeyAnswer,
+  type AddKeyRequest,
+  accessAnswer,
+  addKeyAnswer,
+  type DeedsAnswer,
+  deedsAnswer,
+  type InvitationsAnswer,
+  type InviteAnswer,
+  type InviteRequest,
+  invitationsAnswer,
+  inviteAnswer,
+  type KeyInfo,
+  keysAnswer,
+  type LinkInfo,
+  linksAnswer,
+  type MeAnswer,
+  meAnswer,
+  type NodesAnswer,
+  nodesAnswer,
+  type RotateRequest,
+  type SecretAnswer,
+  secretAnswer,
+  type UserChangeRequest,
+  type UsersAnswer,
+  usersAnswer,
 } from '../../protocol/access-api.ts';
 import { empty } from '../../protocol/schema/values.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';

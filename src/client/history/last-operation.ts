@@ -8,8 +8,8 @@ import type { OperationId, OperationKind } from '../../model/operation.ts';
 import { isOfMachine, isOfSession, makerOf, type OperationOrigin } from '../../model/operation-origin.ts';
 import type { FileHistory } from './file-history.ts';
 
-/** `beganMs`: wall time at which the session began. */
-export type LastOf = Omit<OperationOrigin, 'maker'> & { readonly beganMs: number };
+/** `beganMs`: wall time at which the session began. `user`: of the cluster, for a client with a key; one user of a machine may have keys of several. */
+export type LastOf = Omit<OperationOrigin, 'maker'> & { readonly beganMs: number; readonly user?: string | undefined };
 
 /** Clocks of this machine and of the trackers may differ by this much. */
 const skewMsMax = minute;
@@ -24,6 +24,7 @@ export async function planLast(history: FileHistory, last: LastOf, signal: Abort
     if (ofMachine !== undefined && change.wallMs < last.beganMs - skewMsMax) break;
     looked += 1;
     if (looked > limits.undoOperationsLookedMax) break;
+    if (last.user !== undefined && change.user !== last.user) continue;
     const isOurs = isOfSession(change.operation, { ...last, maker: 'command' });
     if (!isOurs && (ofMachine !== undefined || !isCandidate(change, last))) continue;
     const plan = await planIfDone(history, change, signal);

@@ -22,8 +22,15 @@ export function shownToKernel(info: NodeInfo, own: MountUser | undefined): NodeI
 }
 
 /** The owner and group that a program asks for, as the cluster knows them. */
-export function wishedOfCluster<Wish extends { readonly uid?: number; readonly gid?: number }>(wish: Wish, own: MountUser | undefined): Wish {
+export function wishedOfCluster<Wish extends { readonly uid?: number; readonly gid?: number }>(
+  wish: Wish,
+  own: MountUser | undefined,
+): Wish {
   if (own === undefined) return wish;
   const { user, mounter } = own;
-  return { ...wish, ...(wish.uid === mounter.uid ? { uid: user.uid } : {}), ...(wish.gid === mounter.gid ? { gid: user.gid } : {}) };
+  return {
+    ...wish,
+    ...(wish.uid === mounter.uid ? { uid: user.uid } : {}),
+    ...(wish.gid === mounter.gid ? { gid: user.gid } : {}),
+  };
 }

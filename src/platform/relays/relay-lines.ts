@@ -39,7 +39,11 @@ export class RelayLines {
   invite(url: string): string | undefined {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#invitations.get(url);
-    if (!this.#isWanted(url) || this.#lines.has(url) || (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs))
+    if (
+      !this.#isWanted(url) ||
+      this.#lines.has(url) ||
+      (last !== undefined && nowMs - last.madeMs < limits.relayInvitationMs)
+    )
       return undefined;
     const token = randomBytes(tokenBytes).toString('hex');
     this.#invitations.set(url, { token, madeMs: nowMs });

@@ -30,7 +30,14 @@ const handshakeRecord = 22;
 const connections = new WeakMap<Socket, Connection>();
 
 export function connectionOf(socket: Socket | undefined): Connection {
-  return (socket && connections.get(socket)) ?? { protocol: 'http', certificate: undefined, address: socket?.remoteAddress ?? '', prove: () => undefined };
+  return (
+    (socket && connections.get(socket)) ?? {
+      protocol: 'http',
+      certificate: undefined,
+      address: socket?.remoteAddress ?? '',
+      prove: () => undefined,
+    }
+  );
 }
 
 /** Answers a function that ends the connections which have not begun HTTP yet. */
@@ -41,14 +48,24 @@ export function serveBothProtocols(server: Server, tls: ServerTls, deps: { reado
   const early = new Map<string, Socket>();
   const serve = (socket: Socket, protocol: Connection['protocol'], certificate?: PeerCertificate): void => {
     early.delete(endOf(socket));
-    connections.set(socket, { protocol, certificate, address: socket.remoteAddress ?? '', prove: () => strangers.prove(socket) });
+    connections.set(socket, {
+      protocol,
+      certificate,
+      address: socket.remoteAddress ?? '',
+      prove: () => strangers.prove(socket),
+    });
     for (const listener of serveHttp) listener.call(server, socket);
   };
   let current: { readonly options: TlsOptions; readonly server: TlsServer } | undefined;
   const tlsServer = (): TlsServer => {
     const options = tls.options();
     if (current?.options !== options) {
-      const made = createServer({ ...options, rejectUnauthorized: false, handshakeTimeout: limits.handshakeMsMax, highWaterMark: limits.socketBufferBytes });
+      const made = createServer({
+        ...options,
+        rejectUnauthorized: false,
+        handshakeTimeout: limits.handshakeMsMax,
+        highWaterMark: limits.socketBufferBytes,
+      });
       made.on('secureConnection', (socket: TLSSocket) => serve(socket, 'tls', peerOf(socket)));
       made.on('tlsClientError', (_error, socket) => socket.destroy());
       current = { options, server: made };
@@ -63,10 +80,13 @@ export function serveBothProtocols(server: Server, tls: ServerTls, deps: { reado
     // However slowly it sends, a handshake has this long.
     const cancel = deps.clock.schedule(limits.handshakeMsMax, () => early.get(end) === socket && socket.destroy());
     const giveUp = (): void => void socket.destroy();
-    socket.on('error', giveUp).once('end', giveUp).once('close', () => {
-      cancel();
-      if (early.get(end) === socket) early.delete(end);
-    });
+    socket
+      .on('error', giveUp)
+      .once('end', giveUp)
+      .once('close', () => {
+        cancel();
+        if (early.get(end) === socket) early.delete(end);
+      });
     socket.once('data', (first: Buffer) => {
       socket.off('end', giveUp).pause().unshift(first);
       if (first[0] === handshakeRecord) return void tlsServer().emit('connection', socket);

@@ -1,7 +1,13 @@
 // TLS as all parts speak it: version 1.3, X25519, no resumed sessions, and no judgement by OpenSSL. `security/peers.ts` judges the other end.
 
 import { constants } from 'node:crypto';
-import { createSecureContext, type DetailedPeerCertificate, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
+import {
+  createSecureContext,
+  type DetailedPeerCertificate,
+  type SecureContext,
+  type SecureContextOptions,
+  type TLSSocket,
+} from 'node:tls';
 import { limits } from '../../base/limits.ts';
 import type { PeerCertificate } from '../../security/peers.ts';
 
@@ -13,7 +19,13 @@ export interface OwnCertificate {
 
 export function contextOptions(own: OwnCertificate | undefined): SecureContextOptions {
   // An empty list of roots spares reading the 140 that Node.js brings along.
-  return { ...own, ca: [], minVersion: 'TLSv1.3', ecdhCurve: 'X25519:P-256', secureOptions: constants.SSL_OP_NO_TICKET };
+  return {
+    ...own,
+    ca: [],
+    minVersion: 'TLSv1.3',
+    ecdhCurve: 'X25519:P-256',
+    secureOptions: constants.SSL_OP_NO_TICKET,
+  };
 }
 
 export function tlsContext(own: OwnCertificate | undefined): SecureContext {
@@ -26,7 +38,11 @@ export function peerOf(socket: TLSSocket): PeerCertificate | undefined {
   if (own?.pubkey === undefined) return undefined;
   const chain: Uint8Array[] = [];
   // A certificate that signs itself is its own issuer.
-  for (let each: typeof own | undefined = own; each?.raw !== undefined && chain.length <= limits.endorsementsMax; each = each.issuerCertificate === each ? undefined : each.issuerCertificate) {
+  for (
+    let each: typeof own | undefined = own;
+    each?.raw !== undefined && chain.length <= limits.endorsementsMax;
+    each = each.issuerCertificate === each ? undefined : each.issuerCertificate
+  ) {
     chain.push(each.raw);
   }
   return { point: own.pubkey, chain };

@@ -24,12 +24,19 @@ export class Strangers {
     const nowMs = this.#clock.monotonicMs();
     // A client opens many connections at once, and each needs a moment to prove itself.
     for (const [other, { sinceMs }] of this.#byAddress.get(address) ?? []) {
-      if ((this.#byAddress.get(address)?.size ?? 0) < limits.strangersPerAddressMax || nowMs - sinceMs < limits.strangerGraceMs) break;
+      if (
+        (this.#byAddress.get(address)?.size ?? 0) < limits.strangersPerAddressMax ||
+        nowMs - sinceMs < limits.strangerGraceMs
+      )
+        break;
       this.#take(address, other)?.socket.destroy();
     }
     if (this.#count >= limits.unprovenConnectionsMax) this.#pushOutOne();
     this.#take(address, port);
-    this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Map<number, Stranger>()).set(port, { socket, sinceMs: nowMs }));
+    this.#byAddress.set(
+      address,
+      (this.#byAddress.get(address) ?? new Map<number, Stranger>()).set(port, { socket, sinceMs: nowMs }),
+    );
     this.#count += 1;
     socket.once('close', () => {
       if (this.#byAddress.get(address)?.get(port)?.socket === socket) this.#take(address, port);

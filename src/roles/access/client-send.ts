@@ -23,13 +23,26 @@ export interface ClientSendDeps {
   readonly context?: () => SecureContext;
 }
 
-export function clientSend({ trackers, credential }: { readonly trackers: readonly string[]; readonly credential: Headers }, deps: ClientSendDeps): HttpSend {
+export function clientSend(
+  { trackers, credential }: { readonly trackers: readonly string[]; readonly credential: Headers },
+  deps: ClientSendDeps,
+): HttpSend {
   const { list, plain, clock } = deps;
   let anonymous: SecureContext | undefined;
   const context = deps.context ?? (() => (anonymous ??= tlsContext(undefined)));
-  const dialer = new Dialer({ sender: 'client', trackers, credential }, { list, context, passes: () => passes, plain, clock });
+  const dialer = new Dialer(
+    { sender: 'client', trackers, credential },
+    { list, context, passes: () => passes, plain, clock },
+  );
   const send = tellingWrongCluster(trackers, dialer.send);
-  const passes: Passes = new Passes({ trackers: new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send, identity: new ClusterIdentity() }), list, clock });
+  const passes: Passes = new Passes({
+    trackers: new TrackerClient(
+      { trackers, timeoutMs: limits.requestTimeoutMs },
+      { ...deps, send, identity: new ClusterIdentity() },
+    ),
+    list,
+    clock,
+  });
   const close = (): void => {
     passes.close();
     dialer.close();
@@ -49,8 +62,13 @@ function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
       const reason = isOffshoreError(error, 'unreachable') ? String(error.details['reason']) : '';
       if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) unproved?.delete(message.to);
       if (unproved?.size !== 0) throw error;
-      const hint = 'Log in with a new invitation: `offshore login`. If the cluster there is open, forget the key: `offshore logout`.';
-      throw new OffshoreError('wrong-cluster', { node: message.to, hint }, { cause: error, message: 'The key is for another cluster than the one at these addresses' });
+      const hint =
+        'Log in with a new invitation: `offshore login`. If the cluster there is open, forget the key: `offshore logout`.';
+      throw new OffshoreError(
+        'wrong-cluster',
+        { node: message.to, hint },
+        { cause: error, message: 'The key is for another cluster than the one at these addresses' },
+      );
     }
   };
 }

@@ -41,9 +41,13 @@ export const notTrusted = 'ENOTTRUSTED';
 
 const allRoutes: readonly Route[] = Object.values(routes);
 const seederPaths = '/v1/chunks';
-const pathsOfAllRoles: ReadonlySet<string> = new Set(allRoutes.filter(({ roles }) => roles.length > 1).map(({ pattern }) => pattern));
+const pathsOfAllRoles: ReadonlySet<string> = new Set(
+  allRoutes.filter(({ roles }) => roles.length > 1).map(({ pattern }) => pattern),
+);
 /** Also in an open cluster these go by TLS. */
-const guardedPaths: ReadonlySet<string> = new Set([routes.joinNode, ...allRoutes.filter(({ always }) => always)].map(({ pattern }) => pattern));
+const guardedPaths: ReadonlySet<string> = new Set(
+  [routes.joinNode, ...allRoutes.filter(({ always }) => always)].map(({ pattern }) => pattern),
+);
 
 export class Dialer {
   readonly #options: DialerOptions;
@@ -55,13 +59,19 @@ export class Dialer {
     this.#options = options;
     this.#deps = deps;
     this.#dial = tlsDial(deps.context);
-    this.#tls = httpSend({}, { clock: deps.clock, secured: { dial: this.#dial, admit: (peer, message) => this.#admit(peer, message) } });
+    this.#tls = httpSend(
+      {},
+      { clock: deps.clock, secured: { dial: this.#dial, admit: (peer, message) => this.#admit(peer, message) } },
+    );
   }
 
   readonly send: Send = async (message, signal) => {
-    const answer = await (this.#expectedAt(message) === 'tracker' ? this.#toTracker(message, signal) : this.#toOther(message, signal));
+    const answer = await (this.#expectedAt(message) === 'tracker'
+      ? this.#toTracker(message, signal)
+      : this.#toOther(message, signal));
     const passes = this.#deps.passes();
-    if (passes?.held !== undefined && Number(answer.headers[headerNames.trust] ?? 0) > this.#deps.list.trust.changed) passes.renewSoon();
+    if (passes?.held !== undefined && Number(answer.headers[headerNames.trust] ?? 0) > this.#deps.list.trust.changed)
+      passes.renewSoon();
     return answer;
   };
 
@@ -86,7 +96,13 @@ export class Dialer {
   /** Whether chunks go to this seeder without TLS. */
   isPlainTo(url: string): boolean {
     const { peers, trust } = this.#deps.list;
-    return this.#isUnlistedInOpen(url) || (trust.chunks === 'local' && this.#options.sender !== 'tracker' && isLoopbackUrl(url) && peers.at(url)?.role === 'seeder');
+    return (
+      this.#isUnlistedInOpen(url) ||
+      (trust.chunks === 'local' &&
+        this.#options.sender !== 'tracker' &&
+        isLoopbackUrl(url) &&
+        peers.at(url)?.role === 'seeder')
+    );
   }
 
   /** The ticket for a message by HTTP; undefined for a seeder that asks for none. */
@@ -102,7 +118,8 @@ export class Dialer {
   }
 
   #toTracker(message: Message, signal: AbortSignal): Promise<Answer> {
-    const isPlain = this.#options.sender !== 'client' && this.#isUnlistedInOpen(message.to) && !guardedPaths.has(pathOf(message));
+    const isPlain =
+      this.#options.sender !== 'client' && this.#isUnlistedInOpen(message.to) && !guardedPaths.has(pathOf(message));
     return isPlain ? this.#deps.plain(message, signal) : this.#tls(message, signal);
   }
 
@@ -118,10 +135,14 @@ export class Dialer {
   }
 
   async #tryOther(message: Message, signal: AbortSignal): Promise<Answer> {
-    const isPlain = this.#isUnlistedInOpen(message.to) || (message.path.startsWith(seederPaths) && this.isPlainTo(message.to));
+    const isPlain =
+      this.#isUnlistedInOpen(message.to) || (message.path.startsWith(seederPaths) && this.isPlainTo(message.to));
     if (!isPlain) return this.#tls(message, signal);
     const ticket = await this.ticketTo(message.to, signal);
-    return this.#deps.plain(ticket === undefined ? message : { ...message, headers: { ...message.headers, [headerNames.ticket]: ticket } }, signal);
+    return this.#deps.plain(
+      ticket === undefined ? message : { ...message, headers: { ...message.headers, [headerNames.ticket]: ticket } },
+      signal,
+    );
   }
 
   async #admit(certificate: PeerCertificate | undefined, message: Message): Promise<Headers> {
@@ -132,7 +153,10 @@ export class Dialer {
     if (expected === 'tracker') throw distrust(message.to);
     // The node may have joined or moved since the list was fetched.
     const known = this.#headersFor(peer, message.to);
-    if (known === undefined && passes !== undefined) await within(new AbortController().signal, limits.connectTimeoutMs, this.#deps.clock, (inner) => passes.renew(inner)).catch(() => undefined);
+    if (known === undefined && passes !== undefined)
+      await within(new AbortController().signal, limits.connectTimeoutMs, this.#deps.clock, (inner) =>
+        passes.renew(inner),
+      ).catch(() => undefined);
     const headers = known ?? this.#headersFor(this.#judge(certificate), message.to);
     if (headers === undefined) throw distrust(message.to);
     return headers;
@@ -141,7 +165,8 @@ export class Dialer {
   /** Undefined unless the peer is the seeder or gateway that has this address. */
   #headersFor(peer: Peer | undefined, url: string): Headers | undefined {
     const there = this.#deps.list.peers.at(url);
-    if (peer?.standing !== 'listed' || peer.role === 'tracker' || there?.name !== peer.name || there.role !== peer.role) return undefined;
+    if (peer?.standing !== 'listed' || peer.role === 'tracker' || there?.name !== peer.name || there.role !== peer.role)
+      return undefined;
     if (this.#options.sender !== 'client') return {};
     const ticket = this.#deps.passes()?.held?.ticketFor(peer.key);
     return ticket === undefined ? undefined : { [headerNames.ticket]: ticket };
@@ -156,7 +181,8 @@ export class Dialer {
 
   #expectedAt(message: Message): 'tracker' | 'seeder' | 'any' {
     if (message.path.startsWith(seederPaths)) return 'seeder';
-    const isTrackers = this.#options.trackers.includes(message.to) || this.#deps.list.peers.at(message.to)?.role === 'tracker';
+    const isTrackers =
+      this.#options.trackers.includes(message.to) || this.#deps.list.peers.at(message.to)?.role === 'tracker';
     if (isTrackers || !pathsOfAllRoles.has(pathOf(message))) return 'tracker';
     // Without a list a client cannot tell, and it must not need a leader to ask a tracker how it is.
     return this.#deps.list.trust.changed === 0 && pathOf(message) === routes.status.pattern ? 'tracker' : 'any';
@@ -178,5 +204,9 @@ function isTracker(peer: Peer | undefined): boolean {
 }
 
 function distrust(url: string): OffshoreError {
-  return new OffshoreError('unreachable', { node: url, reason: notTrusted }, { message: 'The machine at this address is not the node of this cluster that should be there' });
+  return new OffshoreError(
+    'unreachable',
+    { node: url, reason: notTrusted },
+    { message: 'The machine at this address is not the node of this cluster that should be there' },
+  );
 }

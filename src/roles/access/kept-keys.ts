@@ -18,11 +18,13 @@ export class KeptKeys {
   }
 
   all(): readonly KeptKey[] {
-    return listPrivate(this.#folder).filter((name) => /^[0-9a-f]{16}$/.test(name)).flatMap((name) => {
-      const path = `${this.#folder}/${name}`;
-      const credential = keyString.parse(readPrivate(path) ?? '');
-      return credential === undefined ? [] : [{ path, credential }];
-    });
+    return listPrivate(this.#folder)
+      .filter((name) => /^[0-9a-f]{16}$/.test(name))
+      .flatMap((name) => {
+        const path = `${this.#folder}/${name}`;
+        const credential = keyString.parse(readPrivate(path) ?? '');
+        return credential === undefined ? [] : [{ path, credential }];
+      });
   }
 
   /** Throws for a key that other users may read. */

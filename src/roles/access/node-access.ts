@@ -32,21 +32,35 @@ export class NodeAccess implements Gate {
     const { list, context } = identity;
     this.identity = identity;
     this.#deps = deps;
-    this.dialer = new Dialer({ sender: 'seeder', trackers }, { list, context, passes: () => this.#passes, plain: deps.send, clock });
-    this.#trackers = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: this.dialer.send, identity: new ClusterIdentity() });
+    this.dialer = new Dialer(
+      { sender: 'seeder', trackers },
+      { list, context, passes: () => this.#passes, plain: deps.send, clock },
+    );
+    this.#trackers = new TrackerClient(
+      { trackers, timeoutMs: limits.requestTimeoutMs },
+      { ...deps, send: this.dialer.send, identity: new ClusterIdentity() },
+    );
     this.#passes = new Passes({
-      trackers: this.#trackers, list, clock, certified: () => identity.certified,
+      trackers: this.#trackers,
+      list,
+      clock,
+      certified: () => identity.certified,
       onPass: ({ own }) => own?.certificate !== undefined && identity.certify(own.certificate),
     });
   }
 
   /** `entered` resolves when the node is on the list, and rejects when it never will be. `failed` resolves with the reason when the process must end. */
-  run(node: Pick<JoinRequest, 'incarnation' | 'url'>): { readonly entered: Promise<void>; readonly failed: Promise<Error> } {
+  run(node: Pick<JoinRequest, 'incarnation' | 'url'>): {
+    readonly entered: Promise<void>;
+    readonly failed: Promise<Error>;
+  } {
     const entered = this.#enter(node);
     const failed = new Promise<Error>((resolve) => {
-      entered.then(() => this.#stay(node)).catch((error: unknown) => {
-        if (!this.#closing.signal.aborted) resolve(error instanceof Error ? error : new Error(String(error)));
-      });
+      entered
+        .then(() => this.#stay(node))
+        .catch((error: unknown) => {
+          if (!this.#closing.signal.aborted) resolve(error instanceof Error ? error : new Error(String(error)));
+        });
     });
     return { entered, failed };
   }
@@ -66,7 +80,9 @@ export class NodeAccess implements Gate {
     if (!(known instanceof OffshoreError)) return known;
     if (!this.isClosed()) return stranger;
     // The caller may know of a newer list, or of a newer secret.
-    await within(this.#closing.signal, limits.connectTimeoutMs, this.#deps.clock, (inner) => this.#passes.renew(inner)).catch(() => undefined);
+    await within(this.#closing.signal, limits.connectTimeoutMs, this.#deps.clock, (inner) =>
+      this.#passes.renew(inner),
+    ).catch(() => undefined);
     const caller = this.#callerOf(knock);
     if (caller instanceof OffshoreError) throw this.#passes.held === undefined ? new OffshoreError('starting') : caller;
     return caller;
@@ -102,7 +118,8 @@ export class NodeAccess implements Gate {
     const { peers, trust } = this.identity.list;
     const shown = header(headerNames.ticket);
     if (shown !== undefined) {
-      const isWayAllowed = connection.protocol === 'tls' || (trust.chunks === 'local' && /^(?:::ffff:)?127\./.test(connection.address));
+      const isWayAllowed =
+        connection.protocol === 'tls' || (trust.chunks === 'local' && /^(?:::ffff:)?127\./.test(connection.address));
       const ticket = isWayAllowed ? this.#read(shown) : undefined;
       return (ticket && this.#holderOf(ticket)) ?? new OffshoreError('ticket-refused');
     }
@@ -111,7 +128,9 @@ export class NodeAccess implements Gate {
     if (bearer !== undefined) {
       const key = parseBearer(bearer);
       const row = this.#passes.held?.own?.metricsKeys.find(({ id }) => id === key?.id);
-      return key !== undefined && row !== undefined && isSecretOf(row.hash, key.secret) ? { parties: ['metrics'] } : new OffshoreError('key-refused');
+      return key !== undefined && row !== undefined && isSecretOf(row.hash, key.secret)
+        ? { parties: ['metrics'] }
+        : new OffshoreError('key-refused');
     }
     const peer = connection.certificate === undefined ? undefined : peers.judge(connection.certificate);
     if (peer === undefined) return stranger;
@@ -142,7 +161,13 @@ export class NodeAccess implements Gate {
     const invitation = identity.invitation();
     if (invitation === undefined) return;
     identity.list.follow(invitation.authority);
-    const request: JoinRequest = { role: identity.role, name: identity.name as NodeName, incarnation, url, token: invitation.token };
+    const request: JoinRequest = {
+      role: identity.role,
+      name: identity.name as NodeName,
+      incarnation,
+      url,
+      token: invitation.token,
+    };
     identity.list.learn((await this.#trackers.ask('joinNode', request, joinAnswer, signal)).trust);
     identity.forgetInvitation();
   }
@@ -152,7 +177,12 @@ export class NodeAccess implements Gate {
     try {
       await ask();
     } catch (error) {
-      if (signal.aborted || !isOffshoreError(error) || (error.row.retry === 'never' && error.code !== 'no-tracker' && error.code !== 'no-secret')) throw error;
+      if (
+        signal.aborted ||
+        !isOffshoreError(error) ||
+        (error.row.retry === 'never' && error.code !== 'no-tracker' && error.code !== 'no-secret')
+      )
+        throw error;
       this.#deps.log.warn('tracker.unreachable', { url: this.#trackers.trackers.join(','), ...errorFields(error) });
       await sleep(limits.heartbeatMs, this.#deps.clock, signal);
     }
@@ -161,6 +191,10 @@ export class NodeAccess implements Gate {
   #notListed(): OffshoreError {
     const { role, name, key, list } = this.identity;
     if (list.peers.withKey(key).standing === 'removed') return new OffshoreError('member-removed', { name });
-    return new OffshoreError('invitation-refused', { hint: `Ask root for one: offshore invite ${role} ${name}` }, { message: 'This node has not joined yet, and has no invitation' });
+    return new OffshoreError(
+      'invitation-refused',
+      { hint: `Ask root for one: offshore invite ${role} ${name}` },
+      { message: 'This node has not joined yet, and has no invitation' },
+    );
   }
 }

@@ -75,14 +75,32 @@ export class NodeIdentity {
     if (trust === undefined && !isClosed) return undefined;
     const hasLostKey = pem === undefined && (isClosed || kept !== undefined) && invitation === undefined;
     if (trust === undefined || hasLostKey) throw withoutKey(options);
-    const privateKey = pem === undefined ? generateKeyPairSync('ec', { namedCurve: curve }).privateKey : createPrivateKey(pem);
-    if (pem === undefined) writePrivate(`${folder}/node.key`, String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
-    const identity = new NodeIdentity(options, { privateKey, trust: isClosed ? { ...trust, access: 'closed' } : trust, certificate: pem === undefined ? undefined : kept?.certificate }, deps);
+    const privateKey =
+      pem === undefined ? generateKeyPairSync('ec', { namedCurve: curve }).privateKey : createPrivateKey(pem);
+    if (pem === undefined)
+      writePrivate(`${folder}/node.key`, String(privateKey.export({ type: 'pkcs8', format: 'pem' })));
+    const identity = new NodeIdentity(
+      options,
+      {
+        privateKey,
+        trust: isClosed ? { ...trust, access: 'closed' } : trust,
+        certificate: pem === undefined ? undefined : kept?.certificate,
+      },
+      deps,
+    );
     if (kept === undefined || pem === undefined) identity.#write();
     return identity;
   }
 
-  private constructor(options: NodeIdentityOptions, own: { readonly privateKey: KeyObject; readonly trust: Trust; readonly certificate: NumberedCertificate | undefined }, deps: { readonly log: Logger }) {
+  private constructor(
+    options: NodeIdentityOptions,
+    own: {
+      readonly privateKey: KeyObject;
+      readonly trust: Trust;
+      readonly certificate: NumberedCertificate | undefined;
+    },
+    deps: { readonly log: Logger },
+  ) {
     const { role, name } = options;
     const { privateKey } = own;
     this.role = role;
@@ -92,7 +110,10 @@ export class NodeIdentity {
     this.#privateKey = privateKey;
     this.publicKey = createPublicKey(privateKey);
     this.key = keyName(pointOf(this.publicKey));
-    this.#certificate = own.certificate ?? { number: 0, pem: toPem(issueCertificate({ role, name }, this.publicKey, { subject: { role, name }, privateKey })) };
+    this.#certificate = own.certificate ?? {
+      number: 0,
+      pem: toPem(issueCertificate({ role, name }, this.publicKey, { subject: { role, name }, privateKey })),
+    };
     this.list = new PeerList(own.trust);
     this.list.onChange(() => this.#save());
   }
@@ -166,9 +187,18 @@ function invitationFor({ folder, role, name, invitation: given }: NodeIdentityOp
   const path = `${folder}/invitation`;
   const text = readPrivate(path);
   const invitation = text === undefined ? given : invitationString.parse(text);
-  if (text !== undefined && invitation === undefined) throw new OffshoreError('bad-option', { hint: 'It is one line that begins with OFSJ1.' }, { message: `${path} holds no invitation` });
+  if (text !== undefined && invitation === undefined)
+    throw new OffshoreError(
+      'bad-option',
+      { hint: 'It is one line that begins with OFSJ1.' },
+      { message: `${path} holds no invitation` },
+    );
   if (invitation === undefined || (invitation.role === role && invitation.name === name)) return invitation;
-  throw new OffshoreError('bad-option', {}, { message: `The invitation is for ${invitation.role} ${invitation.name}, and this is ${role} ${name}` });
+  throw new OffshoreError(
+    'bad-option',
+    {},
+    { message: `The invitation is for ${invitation.role} ${invitation.name}, and this is ${role} ${name}` },
+  );
 }
 
 function readKept(path: string): v.InferOutput<typeof keptSchema> | undefined {
@@ -176,11 +206,19 @@ function readKept(path: string): v.InferOutput<typeof keptSchema> | undefined {
   try {
     return text === undefined ? undefined : v.parse(keptSchema, JSON.parse(text));
   } catch (cause) {
-    throw new OffshoreError('bad-option', { hint: 'Remove the file, and start the node with a new invitation.' }, { cause, message: `${path} is damaged` });
+    throw new OffshoreError(
+      'bad-option',
+      { hint: 'Remove the file, and start the node with a new invitation.' },
+      { cause, message: `${path} is damaged` },
+    );
   }
 }
 
 function withoutKey({ folder, role, name }: NodeIdentityOptions): OffshoreError {
   const hint = `Put node.key and trust.json back, or start it with a new invitation: offshore invite ${role} ${name}`;
-  return new OffshoreError('permission-denied', { hint }, { message: `${folder} belongs to a closed cluster, and the key of this node is missing` });
+  return new OffshoreError(
+    'permission-denied',
+    { hint },
+    { message: `${folder} belongs to a closed cluster, and the key of this node is missing` },
+  );
 }

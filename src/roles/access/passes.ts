@@ -68,7 +68,10 @@ export class Passes {
     if (restMs > 0) await sleep(restMs, clock, signal);
     const askedMs = clock.monotonicMs();
     this.#askedMs = askedMs;
-    const request: PassRequest = { known: list.trust.changed, ...(certified === undefined ? {} : { certified: certified() }) };
+    const request: PassRequest = {
+      known: list.trust.changed,
+      ...(certified === undefined ? {} : { certified: certified() }),
+    };
     const { trust, ticket, proofs, own } = await trackers.ask('pass', request, passAnswer, signal);
     const headers = new Map(proofs.map(({ node, proof }) => [node, `${ticket}.${proof}`]));
     const pass: Pass = { own, askedMs, ticketFor: (node) => headers.get(node) };

@@ -22,7 +22,12 @@ export class SecretFolder {
       const secret = ClusterSecret.parse(Number(digits), readPrivate(path) ?? '');
       // `secret make > FILE` leaves it readable for all.
       makePrivate(path);
-      if (secret === undefined) throw new OffshoreError('bad-option', { hint: 'It is one line that begins with OFS1.' }, { message: `${path} holds no secret` });
+      if (secret === undefined)
+        throw new OffshoreError(
+          'bad-option',
+          { hint: 'It is one line that begins with OFS1.' },
+          { message: `${path} holds no secret` },
+        );
       this.#secrets.set(name, secret);
     }
   }

@@ -24,7 +24,11 @@ export class AccessLog {
     try {
       this.#stream = createWriteStream(path, { fd: openSync(path, 'a', 0o640) });
     } catch (cause) {
-      throw new OffshoreError('bad-option', { option: '--access-log' }, { cause, message: `--access-log: ${messageOf(cause)}` });
+      throw new OffshoreError(
+        'bad-option',
+        { option: '--access-log' },
+        { cause, message: `--access-log: ${messageOf(cause)}` },
+      );
     }
     // A full disk ends no gateway.
     this.#stream.on('error', () => undefined);
@@ -32,7 +36,8 @@ export class AccessLog {
 
   /** Lines are dropped while the disk does not take them. */
   write(line: AccessLine): void {
-    if (this.#stream.writable && this.#stream.writableLength < limits.streamBufferBytesMax) this.#stream.write(`${JSON.stringify(line)}\n`);
+    if (this.#stream.writable && this.#stream.writableLength < limits.streamBufferBytesMax)
+      this.#stream.write(`${JSON.stringify(line)}\n`);
   }
 
   close(): Promise<void> {

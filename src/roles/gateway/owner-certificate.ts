@@ -23,14 +23,21 @@ export class OwnerCertificate implements ServerTls {
   #lookedMs: number;
 
   /** Throws `bad-option` for files that cannot be used. */
-  constructor(files: CertificateFiles, deps: { readonly identity: NodeIdentity | undefined; readonly clock: Clock; readonly log: Logger }) {
+  constructor(
+    files: CertificateFiles,
+    deps: { readonly identity: NodeIdentity | undefined; readonly clock: Clock; readonly log: Logger },
+  ) {
     this.#files = files;
     this.#deps = deps;
     this.#lookedMs = deps.clock.monotonicMs();
     try {
       this.#read = this.#readFiles(this.#version());
     } catch (cause) {
-      throw new OffshoreError('bad-option', { option: '--certificate' }, { cause, message: `--certificate and --certificate-key cannot be used: ${messageOf(cause)}` });
+      throw new OffshoreError(
+        'bad-option',
+        { option: '--certificate' },
+        { cause, message: `--certificate and --certificate-key cannot be used: ${messageOf(cause)}` },
+      );
     }
   }
 
@@ -52,14 +59,23 @@ export class OwnerCertificate implements ServerTls {
   }
 
   #version(): string {
-    return [this.#files.chain, this.#files.key].map((path) => statSync(path)).map(({ ino, mtimeMs, size }) => `${ino} ${mtimeMs} ${size}`).join();
+    return [this.#files.chain, this.#files.key]
+      .map((path) => statSync(path))
+      .map(({ ino, mtimeMs, size }) => `${ino} ${mtimeMs} ${size}`)
+      .join();
   }
 
   #readFiles(version: string): { readonly version: string; readonly options: TlsOptions } {
-    const own = { cert: readFileSync(this.#files.chain), key: readFileSync(this.#files.key), ca: [], minVersion: 'TLSv1.2' as const };
+    const own = {
+      cert: readFileSync(this.#files.chain),
+      key: readFileSync(this.#files.key),
+      ca: [],
+      minVersion: 'TLSv1.2' as const,
+    };
     // Throws when the two do not belong together, as in the middle of a renewal.
     createSecureContext(own);
-    const SNICallback: TlsOptions['SNICallback'] = (name, done) => done(null, name === serverName ? this.#deps.identity?.context() : undefined);
+    const SNICallback: TlsOptions['SNICallback'] = (name, done) =>
+      done(null, name === serverName ? this.#deps.identity?.context() : undefined);
     return { version, options: { ...own, SNICallback } };
   }
 }

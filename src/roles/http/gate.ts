@@ -41,7 +41,11 @@ export const stranger: Caller = { parties: [] };
 export const openGate: Gate = { isClosed: () => false, identify: () => stranger };
 
 /** Root may do what operators may, and they what users may. */
-export const partiesOf = { user: ['user'], operator: ['user', 'operator'], root: ['user', 'operator', 'root'] } as const satisfies Record<string, readonly Party[]>;
+export const partiesOf = {
+  user: ['user'],
+  operator: ['user', 'operator'],
+  root: ['user', 'operator', 'root'],
+} as const satisfies Record<string, readonly Party[]>;
 
 /** Throws `permission-denied`, and what the gate throws. */
 export async function admit(gate: Gate, name: RouteName, knock: Knock): Promise<Caller> {
@@ -49,7 +53,8 @@ export async function admit(gate: Gate, name: RouteName, knock: Knock): Promise<
   if (route.who.includes('anyone')) return stranger;
   const caller = await gate.identify(knock);
   if (caller.parties.length > 0) knock.connection.prove();
-  if (caller.parties.some((party) => route.who.includes(party)) || (route.always === undefined && !gate.isClosed())) return caller;
+  if (caller.parties.some((party) => route.who.includes(party)) || (route.always === undefined && !gate.isClosed()))
+    return caller;
   throw caller.parties.length === 0 ? needsKey(gate) : notAllowed(route.who);
 }
 
@@ -59,7 +64,9 @@ export function mustBe(party: Party, caller: Caller, gate: Gate): void {
 }
 
 function needsKey(gate: Gate): OffshoreError {
-  const message = gate.isClosed() ? 'Permission denied: this cluster is closed, and the request has no key' : 'Permission denied: this needs a key, also in an open cluster';
+  const message = gate.isClosed()
+    ? 'Permission denied: this cluster is closed, and the request has no key'
+    : 'Permission denied: this needs a key, also in an open cluster';
   const hint = gate.isClosed()
     ? 'People get in with an invitation from root: `offshore login`. A node needs one too: `offshore invite seeder NAME`.'
     : 'To see how a cluster gets its first key: `offshore secure`.';
@@ -68,6 +75,13 @@ function needsKey(gate: Gate): OffshoreError {
 
 function notAllowed(who: readonly Party[]): OffshoreError {
   if (who.includes('user')) return new OffshoreError('permission-denied', { hint: 'This needs the key of a user.' });
-  if (who.includes('operator')) return new OffshoreError('permission-denied', { hint: 'Only root and the group operators may do this, with a key that has no --path.' });
-  return new OffshoreError('permission-denied', { hint: who.includes('root') ? 'Only root may do this, with a key that has no --path.' : 'Only nodes of the cluster may do this.' });
+  if (who.includes('operator'))
+    return new OffshoreError('permission-denied', {
+      hint: 'Only root and the group operators may do this, with a key that has no --path.',
+    });
+  return new OffshoreError('permission-denied', {
+    hint: who.includes('root')
+      ? 'Only root may do this, with a key that has no --path.'
+      : 'Only nodes of the cluster may do this.',
+  });
 }

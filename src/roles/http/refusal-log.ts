@@ -5,7 +5,14 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { limits, second } from '../../base/limits.ts';
 import type { Logger } from '../../observe/log.ts';
 
-const refusals: ReadonlySet<string> = new Set(['permission-denied', 'key-refused', 'ticket-refused', 'invitation-refused', 'link-refused', 'member-removed']);
+const refusals: ReadonlySet<string> = new Set([
+  'permission-denied',
+  'key-refused',
+  'ticket-refused',
+  'invitation-refused',
+  'link-refused',
+  'member-removed',
+]);
 
 export class RefusalLog {
   readonly #deps: { readonly log: Logger; readonly clock: Clock };
@@ -17,11 +24,15 @@ export class RefusalLog {
   }
 
   /** Passes over errors that are no refusals. */
-  note(error: unknown, request: { readonly route: string; readonly address: string; readonly user?: string | undefined }): void {
+  note(
+    error: unknown,
+    request: { readonly route: string; readonly address: string; readonly user?: string | undefined },
+  ): void {
     if (!isOffshoreError(error) || !refusals.has(error.code)) return;
     const now = Math.floor(this.#deps.clock.monotonicMs() / second);
     this.#written = now === this.#second ? this.#written + 1 : 1;
     this.#second = now;
-    if (this.#written <= limits.refusalsLoggedMax) this.#deps.log.warn('access.refused', { ...request, code: error.code });
+    if (this.#written <= limits.refusalsLoggedMax)
+      this.#deps.log.warn('access.refused', { ...request, code: error.code });
   }
 }

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { OffshoreError } from '../../base/errors.ts';
 import { readRoleOptions, type ProcessOptions } from '../../config/core/role-options.ts';
-import { type NodeRole } from '../../model/access.ts';
+import type { NodeRole } from '../../model/access.ts';
 import { holdsSecret, type Invitation, invitationString } from '../../model/access-strings.ts';
 import { parseNodeUrl } from '../../platform/http-send.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
@@ -25,22 +25,38 @@ const portsTried = 64;
 
 /** `given`: options of the role, which win over what is worked out here. Throws `bad-option`. */
 export async function planNewNode(given: readonly string[]): Promise<NewNode> {
-  if (given.some(holdsSecret)) throw refusal('The invitation is no operand, because ps shows those', 'Run the command without it, and paste it.');
+  if (given.some(holdsSecret))
+    throw refusal('The invitation is no operand, because ps shows those', 'Run the command without it, and paste it.');
   const invitation = invitationString.parse(await readInvitation());
-  if (invitation === undefined) throw refusal('This is no invitation', 'It begins with OFSJ1. Check that you copied all of it.');
+  if (invitation === undefined)
+    throw refusal('This is no invitation', 'It begins with OFSJ1. Check that you copied all of it.');
   const { role, name, trackers } = invitation;
   if (role === 'user') throw refusal(`This invitation is for the user ${name}`, 'Give it to: offshore login');
-  const has = (option: string): boolean => given.some((word) => word === `--${option}` || word.startsWith(`--${option}=`));
+  const has = (option: string): boolean =>
+    given.some((word) => word === `--${option}` || word.startsWith(`--${option}=`));
   const folder = process.getuid?.() === 0 ? `/var/lib/offshore/${name}` : `${homedir()}/.local/share/offshore/${name}`;
   const words = [
-    `--role=${role}`, `--id=${name}`,
-    ...(role === 'tracker' ? [`--peers=${trackers.map((each) => `${each.name}=${each.url}`).join(',')}`, '--join'] : [`--trackers=${trackers.map(({ url }) => url).join(',')}`]),
+    `--role=${role}`,
+    `--id=${name}`,
+    ...(role === 'tracker'
+      ? [`--peers=${trackers.map((each) => `${each.name}=${each.url}`).join(',')}`, '--join']
+      : [`--trackers=${trackers.map(({ url }) => url).join(',')}`]),
     ...(has('data') ? [] : [`--data=${folder}`]),
     ...(has('listen') ? [] : [`--listen=${await freeAddress(trackers[0]?.url ?? '', usualPorts[role])}`]),
-    ...given.map((word, at) => (word.startsWith('--data=') ? `--data=${resolve(word.slice('--data='.length))}` : given[at - 1] === '--data' ? resolve(word) : word)),
+    ...given.map((word, at) =>
+      word.startsWith('--data=')
+        ? `--data=${resolve(word.slice('--data='.length))}`
+        : given[at - 1] === '--data'
+          ? resolve(word)
+          : word,
+    ),
   ];
   const read = readRoleOptions(words, {});
-  if (!read.ok) throw refusal(read.problems.map(({ option, problem }) => `${option} ${problem}`).join('; '), `See: offshore --role=${role} --help`);
+  if (!read.ok)
+    throw refusal(
+      read.problems.map(({ option, problem }) => `${option} ${problem}`).join('; '),
+      `See: offshore --role=${role} --help`,
+    );
   return { invitation, data: read.value.roles[0]?.options.data ?? folder, words, options: read.value };
 }
 
@@ -57,8 +73,18 @@ async function freeAddress(trackerUrl: string, firstPort: number): Promise<strin
   const tracker = parseNodeUrl(trackerUrl);
   const socket = createSocket(tracker?.host.includes(':') === true ? 'udp6' : 'udp4');
   const host = await new Promise<string>((found, failed) => {
-    const fail = (): void => failed(refusal(`This machine has no way to ${trackerUrl}`, 'Check the network, or say where the node listens: --listen=ADDRESS:PORT'));
-    socket.once('error', fail).connect(tracker?.port ?? 1, tracker?.host, (error?: Error) => (error === undefined ? found(socket.address().address) : fail()));
+    const fail = (): void =>
+      failed(
+        refusal(
+          `This machine has no way to ${trackerUrl}`,
+          'Check the network, or say where the node listens: --listen=ADDRESS:PORT',
+        ),
+      );
+    socket
+      .once('error', fail)
+      .connect(tracker?.port ?? 1, tracker?.host, (error?: Error) =>
+        error === undefined ? found(socket.address().address) : fail(),
+      );
   }).finally(() => socket.close());
   let port = firstPort;
   while (port < firstPort + portsTried && !(await isPortFree(port, host))) port += 1;

@@ -15,7 +15,12 @@ export async function runJoin([command = '', ...argv]: readonly string[]): Promi
   try {
     if (command === 'join') return await join(await planNewNode(argv));
     const [verb, ...options] = argv;
-    if (verb !== 'add') throw new OffshoreError('bad-option', { hint: "Try 'offshore service --help'." }, { message: 'service is followed by add' });
+    if (verb !== 'add')
+      throw new OffshoreError(
+        'bad-option',
+        { hint: "Try 'offshore service --help'." },
+        { message: 'service is followed by add' },
+      );
     const node = await planNewNode(options.filter((word) => word !== '--dry-run'));
     if (options.includes('--dry-run')) process.stdout.write(unitText(node, ownProgram()));
     else addService(node);
@@ -30,18 +35,31 @@ export async function runJoin([command = '', ...argv]: readonly string[]): Promi
 
 function join({ invitation, data, words, options }: NewNode): Promise<number> {
   leaveInvitation(data, invitation);
-  process.stderr.write(`To start this node again: offshore ${words.map(shellWord).join(' ')}\n${nextStep({ invitation, options })}`);
+  process.stderr.write(
+    `To start this node again: offshore ${words.map(shellWord).join(' ')}\n${nextStep({ invitation, options })}`,
+  );
   return runDaemon(options);
 }
 
 function addService(node: NewNode): void {
-  if (process.getuid?.() !== 0) throw new OffshoreError('permission-denied', { hint: 'Try sudo.' }, { message: 'Only root adds a service' });
-  if (!existsSync('/run/systemd/system')) throw new OffshoreError('local-io', { hint: 'To run the node without it: offshore join' }, { message: 'systemd does not run on this machine' });
+  if (process.getuid?.() !== 0)
+    throw new OffshoreError('permission-denied', { hint: 'Try sudo.' }, { message: 'Only root adds a service' });
+  if (!existsSync('/run/systemd/system'))
+    throw new OffshoreError(
+      'local-io',
+      { hint: 'To run the node without it: offshore join' },
+      { message: 'systemd does not run on this machine' },
+    );
   const path = `/etc/systemd/system/${unitName(node)}`;
-  if (spawnSync('id', [serviceUser]).status !== 0) run('useradd', '--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', serviceUser);
+  if (spawnSync('id', [serviceUser]).status !== 0)
+    run('useradd', '--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', serviceUser);
   const program = ownProgram();
   if (spawnSync('runuser', ['-u', serviceUser, '--', ...program, 'version']).status !== 0) {
-    throw new OffshoreError('permission-denied', { hint: 'Install it for all users: npm install --global' }, { message: `The user ${serviceUser} cannot run ${program.join(' ')}` });
+    throw new OffshoreError(
+      'permission-denied',
+      { hint: 'Install it for all users: npm install --global' },
+      { message: `The user ${serviceUser} cannot run ${program.join(' ')}` },
+    );
   }
   leaveInvitation(node.data, node.invitation);
   run('chown', `${serviceUser}:${serviceUser}`, '--', node.data, `${node.data}/invitation`);
@@ -53,10 +71,13 @@ function addService(node: NewNode): void {
 }
 
 function nextStep({ invitation: { role, name }, options }: Pick<NewNode, 'invitation' | 'options'>): string {
-  return role === 'tracker' ? `Then, as root of the cluster: offshore tracker add ${name} ${options.roles[0]?.options.advertise ?? ''}\n` : '';
+  return role === 'tracker'
+    ? `Then, as root of the cluster: offshore tracker add ${name} ${options.roles[0]?.options.advertise ?? ''}\n`
+    : '';
 }
 
 function run(tool: string, ...args: readonly string[]): void {
   const { status, stderr, error } = spawnSync(tool, args, { encoding: 'utf8' });
-  if (status !== 0) throw new OffshoreError('local-io', {}, { message: `${tool} failed: ${error?.message ?? stderr.trim()}` });
+  if (status !== 0)
+    throw new OffshoreError('local-io', {}, { message: `${tool} failed: ${error?.message ?? stderr.trim()}` });
 }

@@ -5,10 +5,27 @@ import type { NewNode } from './new-node.ts';
 export const serviceUser = 'offshore';
 
 const limitsOfService = [
-  'CapabilityBoundingSet=', 'NoNewPrivileges=yes', 'ProtectSystem=strict', 'ProtectHome=read-only', 'ProtectProc=invisible', 'ProtectClock=yes', 'ProtectHostname=yes',
-  'ProtectControlGroups=yes', 'ProtectKernelLogs=yes', 'ProtectKernelModules=yes', 'ProtectKernelTunables=yes', 'PrivateDevices=yes', 'PrivateTmp=yes',
-  'RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK', 'RestrictNamespaces=yes', 'RestrictRealtime=yes', 'RestrictSUIDSGID=yes', 'LockPersonality=yes',
-  'SystemCallArchitectures=native', 'SystemCallFilter=@system-service', 'SystemCallErrorNumber=EPERM',
+  'CapabilityBoundingSet=',
+  'NoNewPrivileges=yes',
+  'ProtectSystem=strict',
+  'ProtectHome=read-only',
+  'ProtectProc=invisible',
+  'ProtectClock=yes',
+  'ProtectHostname=yes',
+  'ProtectControlGroups=yes',
+  'ProtectKernelLogs=yes',
+  'ProtectKernelModules=yes',
+  'ProtectKernelTunables=yes',
+  'PrivateDevices=yes',
+  'PrivateTmp=yes',
+  'RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK',
+  'RestrictNamespaces=yes',
+  'RestrictRealtime=yes',
+  'RestrictSUIDSGID=yes',
+  'LockPersonality=yes',
+  'SystemCallArchitectures=native',
+  'SystemCallFilter=@system-service',
+  'SystemCallErrorNumber=EPERM',
 ];
 
 export function unitName({ invitation: { role, name } }: Pick<NewNode, 'invitation'>): string {
@@ -16,7 +33,10 @@ export function unitName({ invitation: { role, name } }: Pick<NewNode, 'invitati
 }
 
 /** `program`: the words that start this program. */
-export function unitText({ invitation: { role, name }, data, words }: Omit<NewNode, 'options'>, program: readonly string[]): string {
+export function unitText(
+  { invitation: { role, name }, data, words }: Omit<NewNode, 'options'>,
+  program: readonly string[],
+): string {
   return `[Unit]
 Description=OFFSHORE ${role} ${name}
 Wants=network-online.target
@@ -47,6 +67,8 @@ WantedBy=multi-user.target
 
 /** As systemd.syntax(7) has it: a percent sign would begin a specifier, and a line break another setting. */
 function quoted(word: string): string {
-  const text = /^[\w@%+=:,./-]+$/.test(word) ? word : `"${word.replace(/["\\]/g, '\\$&').replace(/\p{Cc}/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`;
+  const text = /^[\w@%+=:,./-]+$/.test(word)
+    ? word
+    : `"${word.replace(/["\\]/g, '\\$&').replace(/\p{Cc}/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`;
   return text.replaceAll('%', '%%');
 }

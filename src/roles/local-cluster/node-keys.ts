@@ -20,9 +20,14 @@ export interface NodeFolder {
 
 /** The newest secret that a tracker has; undefined for a cluster without one, and while its owner is giving the trackers their first one by hand. */
 export function secretOf(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
-  const trackers = nodes.filter(({ role }) => role === 'tracker').map(({ data }) => ({ data, secret: new SecretFolder(data).newest }));
+  const trackers = nodes
+    .filter(({ role }) => role === 'tracker')
+    .map(({ data }) => ({ data, secret: new SecretFolder(data).newest }));
   if (trackers.some(({ data, secret }) => secret === undefined && hasData(data) && !hasNodeKey(data))) return undefined;
-  return trackers.flatMap(({ secret }) => secret ?? []).sort((left, right) => left.authority.number - right.authority.number).at(-1);
+  return trackers
+    .flatMap(({ secret }) => secret ?? [])
+    .sort((left, right) => left.authority.number - right.authority.number)
+    .at(-1);
 }
 
 export function drawIfNew(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
@@ -30,14 +35,25 @@ export function drawIfNew(nodes: readonly NodeFolder[]): ClusterSecret | undefin
 }
 
 /** For nodes that are about to start. `all`: the trackers begin with a backup, which may not know nodes that have their keys. */
-export function equip(starting: readonly NodeFolder[], cluster: { readonly nodes: readonly NodeFolder[]; readonly secret: ClusterSecret }, invited: 'keyless' | 'all'): void {
+export function equip(
+  starting: readonly NodeFolder[],
+  cluster: { readonly nodes: readonly NodeFolder[]; readonly secret: ClusterSecret },
+  invited: 'keyless' | 'all',
+): void {
   const { secret } = cluster;
   const trackers = cluster.nodes.filter(({ role }) => role === 'tracker').map(({ name, url }) => ({ name, url }));
   for (const { role, name, data } of starting) {
     // A tracker that has data and has lost its secret must say so itself.
     if (role === 'tracker' && !hasData(data)) new SecretFolder(data).settle(secret);
     const isDue = invited === 'all' || !hasNodeKey(data) || existsSync(`${data}/invitation`);
-    if (role !== 'tracker' && isDue) leaveInvitation(data, { role, name, trackers, authority: secret.authority, token: secret.invite({ role, name }) });
+    if (role !== 'tracker' && isDue)
+      leaveInvitation(data, {
+        role,
+        name,
+        trackers,
+        authority: secret.authority,
+        token: secret.invite({ role, name }),
+      });
   }
 }
 
@@ -46,7 +62,12 @@ export function firstKeyOf(secret: ClusterSecret, trackers: readonly string[]): 
 }
 
 /** The shell on this cluster is root's, unless its user has logged in with another key. */
-export function keepRootKey(keys: KeptKeys, secret: ClusterSecret, trackers: readonly string[], others: 'stay' | 'go'): void {
+export function keepRootKey(
+  keys: KeptKeys,
+  secret: ClusterSecret,
+  trackers: readonly string[],
+  others: 'stay' | 'go',
+): void {
   const kept = keys.all().find(({ credential }) => credential.authority.key === secret.authority.key)?.credential;
   keys.keep(kept === undefined || others === 'go' ? firstKeyOf(secret, trackers) : { ...kept, trackers });
 }

@@ -7,7 +7,8 @@ import { listPrivate } from '../../platform/private-files.ts';
 import { ownKeys } from '../shell/find-key.ts';
 import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
 
-const usage = 'usage: OFFSHORE_PEERS=NAME=URL,… offshore prepare-disks DIR\nDIR has a folder for each node: tracker-1, seeder-1, gateway-1, …\n';
+const usage =
+  'usage: OFFSHORE_PEERS=NAME=URL,… offshore prepare-disks DIR\nDIR has a folder for each node: tracker-1, seeder-1, gateway-1, …\n';
 
 export function prepareDisks([dir, ...more]: readonly string[]): number {
   const peers = trackerTable.peers.parse(process.env['OFFSHORE_PEERS'] ?? '');
@@ -18,11 +19,18 @@ export function prepareDisks([dir, ...more]: readonly string[]): number {
   const nodes = listPrivate(dir).flatMap((name) => {
     const role = nodeRoles.find((each) => name.startsWith(`${each}-`));
     const url = peers.value.find((peer) => peer.name === name)?.url;
-    return role === undefined || (role === 'tracker' && url === undefined) ? [] : [{ role, name, url: url ?? '', data: `${dir}/${name}` }];
+    return role === undefined || (role === 'tracker' && url === undefined)
+      ? []
+      : [{ role, name, url: url ?? '', data: `${dir}/${name}` }];
   });
   const secret = secretOf(nodes) ?? drawIfNew(nodes);
   if (secret === undefined) return 0;
   equip(nodes, { nodes, secret }, 'keyless');
-  keepRootKey(ownKeys(process.env), secret, peers.value.map(({ url }) => url), 'stay');
+  keepRootKey(
+    ownKeys(process.env),
+    secret,
+    peers.value.map(({ url }) => url),
+    'stay',
+  );
   return 0;
 }

@@ -25,7 +25,11 @@ export class UnnamedChunks {
   #bytesMax: number | undefined;
 
   /** Before the chunks are stored. Throws `quota-exceeded`. */
-  async mustHaveRoom(user: string, sent: readonly SentChunk[], store: Pick<ChunkStore, 'lookup' | 'space'>): Promise<void> {
+  async mustHaveRoom(
+    user: string,
+    sent: readonly SentChunk[],
+    store: Pick<ChunkStore, 'lookup' | 'space'>,
+  ): Promise<void> {
     this.#bytesMax ??= Math.min(limits.unnamedBytesMax, (await store.space()).totalBytes * limits.unnamedShareMax);
     const account = this.#accounts.get(user);
     if (account === undefined) return;
@@ -33,8 +37,13 @@ export class UnnamedChunks {
     const isFull = (): boolean => account.bytes >= bytesMax || account.chunks.size >= limits.unnamedChunksMax;
     forgetNamed(account, store, isFull() ? limits.listPageMax : looksEach * sent.length);
     if (!isFull()) return;
-    const hint = 'Uploads that were never finished count until the cluster deletes them, after a day. Root can hurry that: gc run --now';
-    throw new OffshoreError('quota-exceeded', { user, bytesMax, hint }, { message: 'This user has sent too much that no file names' });
+    const hint =
+      'Uploads that were never finished count until the cluster deletes them, after a day. Root can hurry that: gc run --now';
+    throw new OffshoreError(
+      'quota-exceeded',
+      { user, bytesMax, hint },
+      { message: 'This user has sent too much that no file names' },
+    );
   }
 
   /** After they are stored. */
@@ -58,7 +67,8 @@ function forgetNamed(account: Account, store: Pick<ChunkStore, 'lookup'>, looks:
     const { classCode, chunk } = sent;
     const shards = Array.from({ length: slotsOf(fromClassCode(classCode)) }, (_, shard) => shard);
     account.chunks.delete(name);
-    if (shards.some((shard) => store.lookup({ classCode, chunk, shard })?.liveness === 'fresh')) account.chunks.set(name, sent);
+    if (shards.some((shard) => store.lookup({ classCode, chunk, shard })?.liveness === 'fresh'))
+      account.chunks.set(name, sent);
     else account.bytes -= sent.bytes;
   }
 }

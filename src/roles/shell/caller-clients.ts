@@ -29,11 +29,12 @@ export class CallerClients {
 
   around(device: KernelDevice): KernelDevice {
     return {
-      receive: (take) => device.receive((message) => {
-        const uid = callerOf(message.bytes);
-        if (uid === undefined) this.#caller.exit(take, message);
-        else this.#caller.run(uid, take, message);
-      }),
+      receive: (take) =>
+        device.receive((message) => {
+          const uid = callerOf(message.bytes);
+          if (uid === undefined) this.#caller.exit(take, message);
+          else this.#caller.run(uid, take, message);
+        }),
       answer: (parts) => device.answer(parts),
       notify: (message) => device.notify(message),
       processOf: (thread) => device.processOf(thread),
@@ -48,7 +49,8 @@ export class CallerClients {
   #clientOf(uid: number): RemoteFiles {
     const known = this.#clients.get(uid);
     if (known !== undefined) return known;
-    if (this.#clients.size >= limits.usersAndGroupsMax) throw new OffshoreError('overloaded', { users: this.#clients.size });
+    if (this.#clients.size >= limits.usersAndGroupsMax)
+      throw new OffshoreError('overloaded', { users: this.#clients.size });
     const client = this.#connect(uid);
     this.#clients.set(uid, client);
     return client;

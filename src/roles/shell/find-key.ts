@@ -26,7 +26,11 @@ export function ownKeys(env: Env): KeptKeys {
   return new KeptKeys(ownPath(env, 'config', 'clusters') ?? `${homeOrNothing()}/.config/offshore/clusters`);
 }
 
-export async function findKey(trackers: readonly string[], env: Env, deps: { readonly send: Send; readonly clock: Clock }): Promise<FoundKey | undefined> {
+export async function findKey(
+  trackers: readonly string[],
+  env: Env,
+  deps: { readonly send: Send; readonly clock: Clock },
+): Promise<FoundKey | undefined> {
   const given = givenKey(env);
   if (given !== undefined) return { credential: given };
   const own = ownKeys(env);
@@ -45,17 +49,32 @@ export async function findKey(trackers: readonly string[], env: Env, deps: { rea
 /** Of OFFSHORE_KEY or OFFSHORE_KEY_FILE. No message repeats what they hold. */
 export function givenKey(env: Env): Credential | undefined {
   const file = env['OFFSHORE_KEY_FILE'] ?? '';
-  const [name, text] = (env['OFFSHORE_KEY'] ?? '') !== '' ? ['OFFSHORE_KEY', env['OFFSHORE_KEY']] : file === '' ? [] : ['OFFSHORE_KEY_FILE', readPrivate(file, 'owner-only')];
+  const [name, text] =
+    (env['OFFSHORE_KEY'] ?? '') !== ''
+      ? ['OFFSHORE_KEY', env['OFFSHORE_KEY']]
+      : file === ''
+        ? []
+        : ['OFFSHORE_KEY_FILE', readPrivate(file, 'owner-only')];
   if (name === undefined) return undefined;
   const credential = keyString.parse(text ?? '');
   if (credential !== undefined) return credential;
-  throw new OffshoreError('bad-option', { hint: 'A key begins with OFSK1. To make one: `key add`.' }, { message: text === undefined ? `OFFSHORE_KEY_FILE names no file` : `${name} holds no key` });
+  throw new OffshoreError(
+    'bad-option',
+    { hint: 'A key begins with OFSK1. To make one: `key add`.' },
+    { message: text === undefined ? `OFFSHORE_KEY_FILE names no file` : `${name} holds no key` },
+  );
 }
 
 /** Only root may mount, and sudo gives it another home. */
 function sudoKeys(env: Env): KeptKeys | undefined {
   const user = process.getuid?.() === 0 ? env['SUDO_USER'] : undefined;
-  const home = user === undefined ? undefined : readPrivate('/etc/passwd')?.split('\n').map((line) => line.split(':')).find(([name]) => name === user)?.[5];
+  const home =
+    user === undefined
+      ? undefined
+      : readPrivate('/etc/passwd')
+          ?.split('\n')
+          .map((line) => line.split(':'))
+          .find(([name]) => name === user)?.[5];
   return home === undefined ? undefined : new KeptKeys(`${home}/.config/offshore/clusters`);
 }
 
@@ -71,11 +90,22 @@ async function localFirstKey(trackers: readonly string[], env: Env): Promise<Cre
 }
 
 /** The answer proves nothing: TLS does that afterwards. */
-async function askAuthority(trackers: readonly string[], { send, clock }: { readonly send: Send; readonly clock: Clock }): Promise<unknown> {
+async function askAuthority(
+  trackers: readonly string[],
+  { send, clock }: { readonly send: Send; readonly clock: Clock },
+): Promise<unknown> {
   const done = new AbortController();
   const ask = async (to: string, signal: AbortSignal): Promise<unknown> =>
-    (parseJson(await send({ to, method: 'GET', path: pathTo('authority'), headers: {}, body: [] }, signal)) as { authority?: { key?: unknown } } | undefined)?.authority?.key;
-  return within(done.signal, limits.connectTimeoutMs, clock, (signal) => Promise.any(trackers.map((url) => ask(url, signal)))).catch(() => undefined).finally(() => done.abort());
+    (
+      parseJson(await send({ to, method: 'GET', path: pathTo('authority'), headers: {}, body: [] }, signal)) as
+        | { authority?: { key?: unknown } }
+        | undefined
+    )?.authority?.key;
+  return within(done.signal, limits.connectTimeoutMs, clock, (signal) =>
+    Promise.any(trackers.map((url) => ask(url, signal))),
+  )
+    .catch(() => undefined)
+    .finally(() => done.abort());
 }
 
 function homeOrNothing(): string {

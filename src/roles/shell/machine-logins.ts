@@ -27,17 +27,33 @@ export interface LoginDeps {
 }
 
 /** `as`: the uid that root's key asks for. */
-export function sendWithKey({ credential, path }: FoundKey, { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | undefined }, deps: LoginDeps): HttpSend {
+export function sendWithKey(
+  { credential, path }: FoundKey,
+  { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | undefined },
+  deps: LoginDeps,
+): HttpSend {
   const list = new PeerList(firstTrust(credential.authority, 'closed'));
   if (path !== undefined) list.onChange(() => noteAuthority(path, list.trust.authority));
-  const headers = { [headerNames.key]: toBearer(credential), ...(as === undefined ? {} : { [headerNames.as]: String(as) }) };
+  const headers = {
+    [headerNames.key]: toBearer(credential),
+    ...(as === undefined ? {} : { [headerNames.as]: String(as) }),
+  };
   return clientSend({ trackers, credential: headers }, { ...deps, list });
 }
 
-export function machineLogins(env: Readonly<Record<string, string | undefined>>, deps: LoginDeps): Omit<Logins, 'machine'> {
-  const ask = async <Result>(to: { readonly trackers: readonly string[]; readonly authority: Authority; readonly credential: Headers }, use: (client: TrackerClient) => Promise<Result>): Promise<Result> => {
+export function machineLogins(
+  env: Readonly<Record<string, string | undefined>>,
+  deps: LoginDeps,
+): Omit<Logins, 'machine'> {
+  const ask = async <Result>(
+    to: { readonly trackers: readonly string[]; readonly authority: Authority; readonly credential: Headers },
+    use: (client: TrackerClient) => Promise<Result>,
+  ): Promise<Result> => {
     const send = clientSend(to, { ...deps, list: new PeerList(firstTrust(to.authority, 'closed')) });
-    const client = new TrackerClient({ trackers: to.trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send, identity: new ClusterIdentity() });
+    const client = new TrackerClient(
+      { trackers: to.trackers, timeoutMs: limits.requestTimeoutMs },
+      { ...deps, send, identity: new ClusterIdentity() },
+    );
     return use(client).finally(() => send.close());
   };
   return {
@@ -61,10 +77,16 @@ export function machineLogins(env: Readonly<Record<string, string | undefined>>,
       const { authority, trackers } = await ask(to, (client) => client.ask('login', request, addKeyAnswer, signal));
       return { id, secret, authority, trackers };
     },
-    check: (credential, signal) => ask({ ...credential, credential: { [headerNames.key]: toBearer(credential) } }, async (client) => (await client.read('me', {}, meAnswer, signal)).user?.name ?? ''),
+    check: (credential, signal) =>
+      ask(
+        { ...credential, credential: { [headerNames.key]: toBearer(credential) } },
+        async (client) => (await client.read('me', {}, meAnswer, signal)).user?.name ?? '',
+      ),
     keep: async (credential) => ownKeys(env).keep(credential),
     forget: async (trackers) => {
-      const kept = ownKeys(env).all().filter(({ credential }) => credential.trackers.some((url) => trackers.includes(url)));
+      const kept = ownKeys(env)
+        .all()
+        .filter(({ credential }) => credential.trackers.some((url) => trackers.includes(url)));
       for (const { path } of kept) removePrivate(path);
       return kept.length > 0;
     },
@@ -75,7 +97,8 @@ export function machineLogins(env: Readonly<Record<string, string | undefined>>,
 function noteAuthority(path: string, authority: Authority): void {
   try {
     const kept = keyString.parse(readPrivate(path) ?? '');
-    if (kept !== undefined && kept.authority.number < authority.number) writePrivate(path, `${keyString.format({ ...kept, authority })}\n`);
+    if (kept !== undefined && kept.authority.number < authority.number)
+      writePrivate(path, `${keyString.format({ ...kept, authority })}\n`);
   } catch {
     return;
   }

@@ -57,7 +57,12 @@ async function isFree(
   const tops = leases.filter((lease) => lease.holder === holder && lease.granted === granted).map(({ top }) => top);
   if (tops.length > 0 && (await boundedOf(tops, raft)).length === 0) return true;
   const operations = tops.map((top) => ({ kind: 'drop-lease', top }) as const);
-  if (tops.length > 0) await proposer.one({ kind: 'batch', operation, user, holder, operations, ...(by === undefined ? {} : { by }) }, signal, 'frees');
+  if (tops.length > 0)
+    await proposer.one(
+      { kind: 'batch', operation, user, holder, operations, ...(by === undefined ? {} : { by }) },
+      signal,
+      'frees',
+    );
   return false;
 }
 

@@ -11,18 +11,38 @@ export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: Us
   const paths = 'from' in operation ? [operation.from, operation.to] : 'path' in operation ? [operation.path] : [];
   const spots = paths.map((path) => placeOf(tree, path));
   if (!spots.every(isSpot)) return true;
-  if (spots.some(({ directory, node }) => !permits(user, directory.info, 'x') || (node !== undefined && !owns(user, node.info)))) return false;
+  if (
+    spots.some(
+      ({ directory, node }) => !permits(user, directory.info, 'x') || (node !== undefined && !owns(user, node.info)),
+    )
+  )
+    return false;
   const [first] = spots;
   const node = first?.node?.info;
   const mayName = ({ directory }: Spot): boolean => permits(user, directory.info, 'wx');
   switch (operation.kind) {
     case 'set-attributes': {
       const { mode, gid } = operation.change;
-      return node === undefined || (mayChange(user, node, operation.change, 0) && (gid ?? node.gid) === node.gid && (mode === undefined || modeGiven(user, mode, node.gid) === mode));
+      return (
+        node === undefined ||
+        (mayChange(user, node, operation.change, 0) &&
+          (gid ?? node.gid) === node.gid &&
+          (mode === undefined || modeGiven(user, mode, node.gid) === mode))
+      );
     }
-    case 'set-extended': return node === undefined || operation.name.startsWith('offshore.') || (operation.name.startsWith('user.') && permits(user, node, 'w'));
-    case 'publish': return (node !== undefined && permits(user, node, 'w')) || spots.every(mayName);
-    case 'rename': return spots.every((spot) => mayName(spot) && (spot.node?.info.kind !== 'directory' || permits(user, spot.node.info, 'w')));
-    default: return spots.every(mayName);
+    case 'set-extended':
+      return (
+        node === undefined ||
+        operation.name.startsWith('offshore.') ||
+        (operation.name.startsWith('user.') && permits(user, node, 'w'))
+      );
+    case 'publish':
+      return (node !== undefined && permits(user, node, 'w')) || spots.every(mayName);
+    case 'rename':
+      return spots.every(
+        (spot) => mayName(spot) && (spot.node?.info.kind !== 'directory' || permits(user, spot.node.info, 'w')),
+      );
+    default:
+      return spots.every(mayName);
   }
 }

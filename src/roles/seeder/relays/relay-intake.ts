@@ -60,26 +60,26 @@ export class RelayIntake {
     const node = from === undefined ? undefined : parseNodeUrl(from.url);
     if (from === undefined || node === undefined) return;
     const { dialer } = this.#deps;
-    if (dialer === undefined) return this.#dial(from.name, { node, token });
-    if (!dialer.isPlainTo(from.url)) return;
+    if (dialer === undefined) this.#dial(from.name, { node, token });
+    if (dialer?.isPlainTo(from.url) !== true) return;
     // Without a ticket the coordinator goes on relaying by HTTP.
-    dialer.ticketTo(from.url, this.#stopping.signal).then((ticket) => this.#dial(from.name, { node, token, ticket }), () => undefined);
+    dialer.ticketTo(from.url, this.#stopping.signal).then(
+      (ticket) => this.#dial(from.name, { node, token, ticket }),
+      () => undefined,
+    );
   }
 
   #dial(seeder: string, to: RelayReceiverOptions): void {
     if (this.#receivers.size >= limits.relayConnectionsMax || this.#stopping.signal.aborted) return;
-    const receiver: RelayReceiver = new RelayReceiver(
-      to,
-      {
-        clock: this.#deps.clock,
-        buffers: this.#buffers,
-        store: (head, body) => this.#store(head, body),
-        onClose: (reason) => {
-          this.#receivers.delete(receiver);
-          if (reason !== undefined) this.#deps.log.warn('relay.broken', { seeder, reason });
-        },
+    const receiver: RelayReceiver = new RelayReceiver(to, {
+      clock: this.#deps.clock,
+      buffers: this.#buffers,
+      store: (head, body) => this.#store(head, body),
+      onClose: (reason) => {
+        this.#receivers.delete(receiver);
+        if (reason !== undefined) this.#deps.log.warn('relay.broken', { seeder, reason });
       },
-    );
+    });
     this.#receivers.add(receiver);
   }
 

@@ -29,7 +29,8 @@ export interface Guest {
 
 export function mustBeTls(c: Context): Connection {
   const { connection } = knockOf(c);
-  if (connection.protocol !== 'tls') throw new OffshoreError('permission-denied', { hint: 'An invitation travels by TLS only.' });
+  if (connection.protocol !== 'tls')
+    throw new OffshoreError('permission-denied', { hint: 'An invitation travels by TLS only.' });
   return connection;
 }
 
@@ -39,7 +40,9 @@ export function admissionOf({ role, name, token, isRepeated }: Guest, { raft, cu
   const secret = custodian.mustSecret();
   const hash = hashOfSecret(token);
   const { open = [], spent = [] } = metaMachine(raft).rows.get(invitationsFact, 'only') ?? {};
-  if (isRepeated || open.some((each) => each.hash === hash && each.role === role && each.name === name)) return { kind: 'invitation', hash };
-  if (!spent.includes(hash) && secret.hasInvited({ role, name }, token)) return { kind: 'made-from-secret', hash, number: secret.authority.number };
+  if (isRepeated || open.some((each) => each.hash === hash && each.role === role && each.name === name))
+    return { kind: 'invitation', hash };
+  if (!spent.includes(hash) && secret.hasInvited({ role, name }, token))
+    return { kind: 'made-from-secret', hash, number: secret.authority.number };
   throw new OffshoreError('invitation-refused');
 }

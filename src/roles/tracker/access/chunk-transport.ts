@@ -7,10 +7,20 @@ import type { Setting } from '../../../protocol/settings-api.ts';
 export const transportName = 'chunks';
 
 export function describeTransport(value: ChunkTransport): Setting {
-  return { name: transportName, value, usual: 'tls', takes: 'tls or local', about: 'how chunks travel: encrypted, or unencrypted where all nodes are on 127.0.0.1' };
+  return {
+    name: transportName,
+    value,
+    usual: 'tls',
+    takes: 'tls or local',
+    about: 'how chunks travel: encrypted, or unencrypted where all nodes are on 127.0.0.1',
+  };
 }
 
 export function parseTransport(value: string): ChunkTransport {
   if (value === 'tls' || value === 'local') return value;
-  throw new OffshoreError('bad-option', { setting: transportName, value }, { message: `${transportName} is tls or local` });
+  throw new OffshoreError(
+    'bad-option',
+    { setting: transportName, value },
+    { message: `${transportName} is tls or local` },
+  );
 }

@@ -65,7 +65,10 @@ export class Custodian implements Duty {
       const members = new Set<string>(raft.status().members.map(({ incarnation }) => incarnation));
       for (const { role, state, incarnation } of this.#rows().get(nodesFact, 'only') ?? []) {
         if (role !== 'tracker' || state === 'removed' || (state === 'joined') !== members.has(incarnation)) continue;
-        await this.#propose({ kind: 'mark-tracker', incarnation, state: state === 'joined' ? 'seated' : 'removed' }, signal);
+        await this.#propose(
+          { kind: 'mark-tracker', incarnation, state: state === 'joined' ? 'seated' : 'removed' },
+          signal,
+        );
       }
       const fact = this.#fact();
       const newest = identity?.secrets.newest;
@@ -77,19 +80,29 @@ export class Custodian implements Duty {
   }
 
   /** Answers the secret that counts afterwards. When `replaces` is not the present one any more, an earlier request has done it. */
-  rotate({ replaces, why, by }: { readonly replaces: number; readonly why: 'planned' | 'stolen'; readonly by: Asker | undefined }, signal: AbortSignal): Promise<ClusterSecret> {
+  rotate(
+    {
+      replaces,
+      why,
+      by,
+    }: { readonly replaces: number; readonly why: 'planned' | 'stolen'; readonly by: Asker | undefined },
+    signal: AbortSignal,
+  ): Promise<ClusterSecret> {
     return this.#alone.run(signal, async () => {
       const fact = this.#fact();
       if (fact === undefined) throw new OffshoreError('no-secret');
       // After a theft another rotation is not enough: it ended no key.
-      return fact.authority.number === replaces || why === 'stolen' ? this.#rotate({ fact, why, by }, signal) : this.mustSecret();
+      return fact.authority.number === replaces || why === 'stolen'
+        ? this.#rotate({ fact, why, by }, signal)
+        : this.mustSecret();
     });
   }
 
   /** Throws `starting` while this tracker is fetching it. */
   mustSecret(): ClusterSecret {
     const fact = this.#fact();
-    if (fact === undefined) throw new OffshoreError(this.#deps.identity?.node.isClosed === true ? 'starting' : 'no-secret');
+    if (fact === undefined)
+      throw new OffshoreError(this.#deps.identity?.node.isClosed === true ? 'starting' : 'no-secret');
     const secret = this.#deps.identity?.secrets.of(fact.authority);
     if (secret === undefined) throw new OffshoreError('starting', { reason: 'the leader lacks the secret' });
     return secret;
@@ -102,9 +115,16 @@ export class Custodian implements Duty {
     const access = identity?.node.isClosed === true ? 'closed' : 'open';
     const seen = await seeTrackers(this.#deps, signal);
     // Founders of a closed cluster have shown each other the secret already.
-    const isReady = access === 'closed' || seen.every((each) => (each.member.id === raft.status().id || each.self?.authority === authority.key) && (levelOf(each) ?? 0) >= accessLevel);
+    const isReady =
+      access === 'closed' ||
+      seen.every(
+        (each) =>
+          (each.member.id === raft.status().id || each.self?.authority === authority.key) &&
+          (levelOf(each) ?? 0) >= accessLevel,
+      );
     if (!isReady) return false;
-    if (metaMachine(raft).level() < accessLevel) await proposer.one({ kind: 'raise-level', level: accessLevel }, signal, 'frees');
+    if (metaMachine(raft).level() < accessLevel)
+      await proposer.one({ kind: 'raise-level', level: accessLevel }, signal, 'frees');
     const chunks = seen.every(({ member }) => isLoopbackUrl(member.url)) ? this.#chunks : 'tls';
     await this.#propose({ kind: 'begin', access, chunks, authority, firstKey: firstKeyOf(secret) }, signal);
     return true;
@@ -115,31 +135,62 @@ export class Custodian implements Duty {
     const old = this.mustSecret();
     const number = old.authority.number + 1;
     // The secret of a try that failed is used again, unless a thief may have it.
-    const tried = wish.why === 'planned' && wish.fact.secret !== 'exposed' ? identity?.secrets.all.find(({ authority }) => authority.number === number) : undefined;
+    const tried =
+      wish.why === 'planned' && wish.fact.secret !== 'exposed'
+        ? identity?.secrets.all.find(({ authority }) => authority.number === number)
+        : undefined;
     const next = tried ?? ClusterSecret.draw(number);
     identity?.secrets.keep(next);
     const { members, voters, id } = raft.status();
-    const have = await Promise.all(members.map(async (member) => (member.id === id || (await this.#hand(member, signal))) && voters.includes(member.id)));
-    if (have.filter(Boolean).length <= voters.length / 2) throw new OffshoreError('no-leader', {}, { message: 'Too few trackers took the new secret' });
-    await this.#name(next, { ...wish, ...(wish.why === 'planned' ? { endorsement: old.endorse(next).toString('base64') } : {}) }, signal);
+    const have = await Promise.all(
+      members.map(
+        async (member) => (member.id === id || (await this.#hand(member, signal))) && voters.includes(member.id),
+      ),
+    );
+    if (have.filter(Boolean).length <= voters.length / 2)
+      throw new OffshoreError('no-leader', {}, { message: 'Too few trackers took the new secret' });
+    await this.#name(
+      next,
+      { ...wish, ...(wish.why === 'planned' ? { endorsement: old.endorse(next).toString('base64') } : {}) },
+      signal,
+    );
     return next;
   }
 
-  #name(next: ClusterSecret, { fact, by, ...rest }: Rotation & { readonly endorsement?: string }, signal: AbortSignal): Promise<void> {
-    return this.#propose({ kind: 'rotate', replaces: fact.authority.number, authority: next.authority, firstKey: firstKeyOf(next), ...rest }, signal, by);
+  #name(
+    next: ClusterSecret,
+    { fact, by, ...rest }: Rotation & { readonly endorsement?: string },
+    signal: AbortSignal,
+  ): Promise<void> {
+    return this.#propose(
+      {
+        kind: 'rotate',
+        replaces: fact.authority.number,
+        authority: next.authority,
+        firstKey: firstKeyOf(next),
+        ...rest,
+      },
+      signal,
+      by,
+    );
   }
 
   /** The tracker fetches the secret itself, so that only a key on the list gets it. */
   async #hand({ url }: Member, signal: AbortSignal): Promise<boolean> {
     const message = { to: url, method: 'POST', path: pathTo('fetchSecrets'), headers: {}, body: [] } as const;
-    return sendWithin(message, limits.trackerReadMs, this.#deps, signal).then(({ status }) => status === 200, () => false);
+    return sendWithin(message, limits.trackerReadMs, this.#deps, signal).then(
+      ({ status }) => status === 200,
+      () => false,
+    );
   }
 
   async #forgetLinks(signal: AbortSignal): Promise<number | undefined> {
     const { raft, proposer, clock } = this.#deps;
     if (clock.monotonicMs() < this.#sweep.atMs) return undefined;
     const now = { age: proposer.clusterAge(), wallMs: clock.wallMs() as WallMillis };
-    const { ids, next } = await readLocal(raft, (queries) => queries.pinned((view) => endedLinks(view, this.#sweep.after, now)));
+    const { ids, next } = await readLocal(raft, (queries) =>
+      queries.pinned((view) => endedLinks(view, this.#sweep.after, now)),
+    );
     if (ids.length > 0) await this.#propose({ kind: 'forget-links', ids }, signal);
     this.#sweep = next === undefined ? { atMs: clock.monotonicMs() + limits.linkSweepMs } : { after: next, atMs: 0 };
     return next === undefined ? undefined : limits.heartbeatMs;

@@ -21,17 +21,36 @@ export interface DeskDeps {
 }
 
 /** Access can be taken away on a full disk too. */
-export async function change(c: Context, { proposer }: { readonly proposer: Pick<Proposer, 'one'> }, wanted: AccessChange, signal: AbortSignal): Promise<void> {
+export async function change(
+  c: Context,
+  { proposer }: { readonly proposer: Pick<Proposer, 'one'> },
+  wanted: AccessChange,
+  signal: AbortSignal,
+): Promise<void> {
   const { by } = frameOf(c).caller;
-  await proposer.one({ kind: 'access', ...(by === undefined ? {} : { by }), change: wanted }, signal, wanted.kind === 'add-link' ? 'ordinary' : 'frees');
+  await proposer.one(
+    { kind: 'access', ...(by === undefined ? {} : { by }), change: wanted },
+    signal,
+    wanted.kind === 'add-link' ? 'ordinary' : 'frees',
+  );
 }
 
 /** Before a command of an administrator runs, so that none runs unrecorded. Callers without a key leave no deed. */
-export async function noteDeed(c: Context, deps: { readonly proposer: Pick<Proposer, 'one'> }, what: string, signal: AbortSignal): Promise<void> {
-  if (frameOf(c).caller.by !== undefined) await change(c, deps, { kind: 'deed', what: [...what].slice(0, limits.deedTextMax).join('') }, signal);
+export async function noteDeed(
+  c: Context,
+  deps: { readonly proposer: Pick<Proposer, 'one'> },
+  what: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (frameOf(c).caller.by !== undefined)
+    await change(c, deps, { kind: 'deed', what: [...what].slice(0, limits.deedTextMax).join('') }, signal);
 }
 
-export async function readRows<Value>({ raft }: Pick<DeskDeps, 'raft'>, signal: AbortSignal, read: (view: PinnedView) => Value | Promise<Value>): Promise<Value> {
+export async function readRows<Value>(
+  { raft }: Pick<DeskDeps, 'raft'>,
+  signal: AbortSignal,
+  read: (view: PinnedView) => Value | Promise<Value>,
+): Promise<Value> {
   return (await readState(raft, signal, (queries) => queries.pinned(async (view) => read(view)))).value;
 }
 
@@ -56,7 +75,11 @@ export function mustActorOf(c: Context): Actor {
 /** A seeder speaks for itself alone. */
 export function mustSpeakFor(c: Context, seeder: { readonly name: string; readonly incarnation: string }): void {
   const { peer } = frameOf(c).caller;
-  if (peer === undefined || (peer.standing === 'listed' && peer.name === seeder.name && peer.incarnation === seeder.incarnation)) return;
+  if (
+    peer === undefined ||
+    (peer.standing === 'listed' && peer.name === seeder.name && peer.incarnation === seeder.incarnation)
+  )
+    return;
   const hint = `The key in this data folder was made for ${peer.name} with other data. Start the node with an empty folder and a new invitation.`;
   throw new OffshoreError('permission-denied', { name: seeder.name, hint });
 }

@@ -49,7 +49,10 @@ export class Keeper {
     const fact = this.#deps.fact();
     if (fact === undefined || fact.changed === this.#changed || identity?.isNewcomer() === true) return;
     this.#changed = fact.changed;
-    if (identity === undefined) return fact.access === 'closed' ? fail(withoutSecret(this.#options.data, fact.authority.number)) : undefined;
+    if (identity === undefined) {
+      if (fact.access === 'closed') fail(withoutSecret(this.#options.data, fact.authority.number));
+      return;
+    }
     identity.node.list.learn(trustOf(metaMachine(raft).rows, fact));
     this.#takeSecret(identity);
     this.#rests.look();
@@ -77,7 +80,8 @@ export class Keeper {
     const { identity, clock, log } = this.#deps;
     this.look();
     if (identity === undefined) return;
-    const isDue = (): boolean => this.#needsRow(identity) || (identity.node.isListed && (this.#lacksSecret(identity) || this.#uses.size > 0));
+    const isDue = (): boolean =>
+      this.#needsRow(identity) || (identity.node.isListed && (this.#lacksSecret(identity) || this.#uses.size > 0));
     for (let failures = 0; !signal.aborted; ) {
       try {
         if (isDue()) await this.#step(identity, signal);
@@ -111,7 +115,8 @@ export class Keeper {
     if (this.#needsRow(identity)) return this.#join(identity, trackers, signal);
     if (this.#lacksSecret(identity)) {
       await this.fetchSecrets(trackers, signal);
-      if (this.#lacksSecret(identity)) throw withoutSecret(this.#options.data, identity.node.list.trust.authority.number);
+      if (this.#lacksSecret(identity))
+        throw withoutSecret(this.#options.data, identity.node.list.trust.authority.number);
       return;
     }
     for (const [name, { kind, id }] of this.#uses) {
@@ -125,7 +130,13 @@ export class Keeper {
   async #join({ node }: TrackerIdentity, trackers: TrackerClient, signal: AbortSignal): Promise<void> {
     const token = node.invitation()?.token;
     const { id: name, advertise: url } = this.#options;
-    const request: JoinRequest = { role: 'tracker', name, incarnation: this.#deps.raft.status().incarnation, url, ...(token === undefined ? {} : { token }) };
+    const request: JoinRequest = {
+      role: 'tracker',
+      name,
+      incarnation: this.#deps.raft.status().incarnation,
+      url,
+      ...(token === undefined ? {} : { token }),
+    };
     node.list.learn((await trackers.ask('joinNode', request, joinAnswer, signal)).trust);
     node.forgetInvitation();
   }
@@ -140,7 +151,11 @@ export class Keeper {
   }
 
   #isFinal(code: string, { node }: TrackerIdentity): boolean {
-    return code === 'member-removed' || code === 'unsafe-change' || (code === 'invitation-refused' && node.invitation() !== undefined);
+    return (
+      code === 'member-removed' ||
+      code === 'unsafe-change' ||
+      (code === 'invitation-refused' && node.invitation() !== undefined)
+    );
   }
 
   #takeSecret(identity: TrackerIdentity): void {

@@ -8,7 +8,16 @@ import { limits } from '../../../base/limits.ts';
 import { type Actor, hasEnded, later, type Moment, type Trust } from '../../../model/access.ts';
 import { invitationString } from '../../../model/access-strings.ts';
 import {
-  type InvitationsAnswer, type InviteAnswer, inviteRequest, type JoinAnswer, joinRequest, type NodesAnswer, type PassAnswer, passRequest, removeNodeRequest, withdrawRequest,
+  type InvitationsAnswer,
+  type InviteAnswer,
+  inviteRequest,
+  type JoinAnswer,
+  joinRequest,
+  type NodesAnswer,
+  type PassAnswer,
+  passRequest,
+  removeNodeRequest,
+  withdrawRequest,
 } from '../../../protocol/access-api.ts';
 import { keyName, toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
@@ -16,7 +25,13 @@ import { hashOfSecret } from '../../../security/key-pair.ts';
 import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';
 import { trustOf } from '../../../storage/meta/access/lists.ts';
 import { liveKey } from '../../../storage/meta/core/access/actor.ts';
-import { accessFact, invitationsFact, keyTable, nodesFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import {
+  accessFact,
+  invitationsFact,
+  keyTable,
+  nodesFact,
+  userTable,
+} from '../../../storage/meta/core/access/records.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { answerJson, frameOf, knockOf, mount, readJson } from '../../http/exchange.ts';
 import type { Caller } from '../../http/gate.ts';
@@ -38,16 +53,32 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
   mount(app, 'pass', (c, signal) => pass(c, deps, signal));
   mount(app, 'invitations', async (c, signal) => {
     const open = await readRows(deps, signal, (view) => view.get(invitationsFact, 'only')?.open ?? []);
-    const invitations = open.filter(({ ends }) => !hasEnded(ends, nowOf(deps))).map(({ role, name, ends }) => ({ role, name, endsMs: ends.wallMs }));
+    const invitations = open
+      .filter(({ ends }) => !hasEnded(ends, nowOf(deps)))
+      .map(({ role, name, ends }) => ({ role, name, endsMs: ends.wallMs }));
     return answerJson(c, { invitations } satisfies InvitationsAnswer);
   });
   mount(app, 'withdraw', async (c, signal) => {
-    await change(c, deps, { kind: 'withdraw', ...(await readJson(c, withdrawRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    await change(
+      c,
+      deps,
+      { kind: 'withdraw', ...(await readJson(c, withdrawRequest, limits.jsonBodyBytesMax, signal)) },
+      signal,
+    );
     return answerJson(c, {});
   });
-  mount(app, 'nodes', async (c, signal) => answerJson(c, { nodes: await readRows(deps, signal, (view) => view.get(nodesFact, 'only') ?? []) } satisfies NodesAnswer));
+  mount(app, 'nodes', async (c, signal) =>
+    answerJson(c, {
+      nodes: await readRows(deps, signal, (view) => view.get(nodesFact, 'only') ?? []),
+    } satisfies NodesAnswer),
+  );
   mount(app, 'removeNode', async (c, signal) => {
-    await change(c, deps, { kind: 'remove-node', ...(await readJson(c, removeNodeRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    await change(
+      c,
+      deps,
+      { kind: 'remove-node', ...(await readJson(c, removeNodeRequest, limits.jsonBodyBytesMax, signal)) },
+      signal,
+    );
     await deps.custodian.tidy(signal);
     return answerJson(c, {});
   });
@@ -61,7 +92,10 @@ async function invite(c: Context, deps: NodesApiDeps, signal: AbortSignal): Prom
   const ends = later(nowOf(deps), lastsMs);
   await change(c, deps, { kind: 'invite', invitation: { hash: hashOfSecret(token), role, name, ends } }, signal);
   const trackers = deps.raft.status().members.map(({ name: tracker, url }) => ({ name: tracker, url }));
-  return answerJson(c, { invitation: invitationString.format({ role, name, trackers, authority, token }), endsMs: ends.wallMs } satisfies InviteAnswer);
+  return answerJson(c, {
+    invitation: invitationString.format({ role, name, trackers, authority, token }),
+    endsMs: ends.wallMs,
+  } satisfies InviteAnswer);
 }
 
 async function join(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
@@ -76,7 +110,12 @@ async function join(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
   const admission = holdsSecret
     ? ({ kind: 'holds-secret', number: peer.authority.number } as const)
     : admissionOf({ ...request, token: token ?? '', isRepeated: peer.standing === 'listed' }, deps);
-  await change(c, deps, { kind: 'join', admission, node: { ...request, key: keyName(certificate.point), state: 'joined' } }, signal);
+  await change(
+    c,
+    deps,
+    { kind: 'join', admission, node: { ...request, key: keyName(certificate.point), state: 'joined' } },
+    signal,
+  );
   deps.log.info('access.joined', { role: request.role, name: request.name, address });
   return answerJson(c, { trust: presentTrust(deps) } satisfies JoinAnswer);
 }
@@ -100,7 +139,10 @@ async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
 /** A ticket ends no later than its key. */
 function ticketFor({ peer, actor, by, parties }: Caller, now: Moment, { raft }: NodesApiDeps): Ticket {
   const key = by?.kind === 'key' ? metaMachine(raft).rows.get(keyTable, by.id) : undefined;
-  const leftMs = key?.ends === undefined ? limits.ticketMs : Math.min(limits.ticketMs, key.ends.age - now.age, key.ends.wallMs - now.wallMs);
+  const leftMs =
+    key?.ends === undefined
+      ? limits.ticketMs
+      : Math.min(limits.ticketMs, key.ends.age - now.age, key.ends.wallMs - now.wallMs);
   const times = { made: now.age, ends: later(now, Math.max(0, leftMs)).age };
   if (peer !== undefined) return { name: peer.name, key: peer.key, party: 'seeder', chunks: 'write', ...times };
   const user = mustExist(actor, 'a caller with a pass is a node or a user');
@@ -109,21 +151,37 @@ function ticketFor({ peer, actor, by, parties }: Caller, now: Moment, { raft }: 
 }
 
 function mayWrite({ scopes, link }: Actor): boolean {
-  return (scopes.length === 0 || scopes.some(({ rights }) => rights.includes('write'))) && (link?.rights.includes('write') ?? true);
+  return (
+    (scopes.length === 0 || scopes.some(({ rights }) => rights.includes('write'))) &&
+    (link?.rights.includes('write') ?? true)
+  );
 }
 
-function ownPart(c: Context, { secret, now, certified }: { readonly secret: ClusterSecret; readonly now: Moment; readonly certified: number | undefined }, { raft }: NodesApiDeps): NonNullable<PassAnswer['own']> {
+function ownPart(
+  c: Context,
+  {
+    secret,
+    now,
+    certified,
+  }: { readonly secret: ClusterSecret; readonly now: Moment; readonly certified: number | undefined },
+  { raft }: NodesApiDeps,
+): NonNullable<PassAnswer['own']> {
   const { role, name, key } = mustExist(frameOf(c).caller.peer, 'only nodes get keys');
   const { rows } = metaMachine(raft);
   const today = dayOf(now.age);
-  const ticketKeys = [today - 1, today, today + 1].filter((day) => day >= 0).map((day) => ({ day, key: secret.ticketKey(key, day).toString('hex') }));
+  const ticketKeys = [today - 1, today, today + 1]
+    .filter((day) => day >= 0)
+    .map((day) => ({ day, key: secret.ticketKey(key, day).toString('hex') }));
   const metricsKeys = (rows.get(accessFact, 'only')?.metricsKeys ?? []).flatMap((id) => {
     const row = liveKey(rows, id, now);
     return row !== undefined && rows.get(userTable, row.user)?.state === 'on' ? [{ id, hash: row.hash }] : [];
   });
   const { number } = secret.authority;
   const [shown] = knockOf(c).connection.certificate?.chain ?? [];
-  const certificate = certified === number || shown === undefined ? {} : { certificate: { number, pem: toPem(secret.issue({ role, name }, new X509Certificate(shown).publicKey)) } };
+  const certificate =
+    certified === number || shown === undefined
+      ? {}
+      : { certificate: { number, pem: toPem(secret.issue({ role, name }, new X509Certificate(shown).publicKey)) } };
   return { age: now.age, ticketKeys, metricsKeys, ...certificate };
 }
 

@@ -7,8 +7,18 @@ import { later, type Scope } from '../../../model/access.ts';
 import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import {
-  type AddKeyAnswer, addKeyRequest, type DeedsAnswer, deedsQuery, type KeysAnswer, keysQuery, loginRequest, type MeAnswer, noteUseRequest, removeKeyRequest,
-  type UsersAnswer, userChangeRequest,
+  type AddKeyAnswer,
+  addKeyRequest,
+  type DeedsAnswer,
+  deedsQuery,
+  type KeysAnswer,
+  keysQuery,
+  loginRequest,
+  type MeAnswer,
+  noteUseRequest,
+  removeKeyRequest,
+  type UsersAnswer,
+  userChangeRequest,
 } from '../../../protocol/access-api.ts';
 import { deeds, keysOfUser, shownScopes } from '../../../storage/meta/access/lists.ts';
 import { accessFact, keyTable, peopleFact, userTable } from '../../../storage/meta/core/access/records.ts';
@@ -35,13 +45,23 @@ export function mountPeopleApi(app: Hono, deps: PeopleApiDeps): void {
   mount(app, 'addKey', (c, signal) => addKey(c, deps, signal));
   mount(app, 'login', (c, signal) => login(c, deps, signal));
   mount(app, 'removeKey', async (c, signal) => {
-    await change(c, deps, { kind: 'remove-key', ...(await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal)) }, signal);
+    await change(
+      c,
+      deps,
+      { kind: 'remove-key', ...(await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal)) },
+      signal,
+    );
     return answerJson(c, {});
   });
   mount(app, 'noteUse', async (c, signal) => {
     const { kind, id } = await readJson(c, noteUseRequest, limits.jsonBodyBytesMax, signal);
     if (kind !== 'backup') await change(c, deps, { kind: 'note-use', used: { kind, id } }, signal);
-    else await deps.proposer.one({ kind: 'access', by: { kind: 'key', id }, change: { kind: 'deed', what: 'tracker backup' } }, signal, 'frees');
+    else
+      await deps.proposer.one(
+        { kind: 'access', by: { kind: 'key', id }, change: { kind: 'deed', what: 'tracker backup' } },
+        signal,
+        'frees',
+      );
     return answerJson(c, {});
   });
   mount(app, 'deeds', async (c, signal) => {
@@ -54,7 +74,17 @@ function me(c: Context, view: PinnedView): MeAnswer {
   const { actor, by } = frameOf(c).caller;
   if (actor === undefined || by === undefined) return {};
   const { name, uid, gid, groups, scopes } = actor;
-  return { user: { name, uid, gid, groups, key: by.id, scopes: shownScopes(view, scopes), isFirstKey: view.get(accessFact, 'only')?.firstKey === by.id } };
+  return {
+    user: {
+      name,
+      uid,
+      gid,
+      groups,
+      key: by.id,
+      scopes: shownScopes(view, scopes),
+      isFirstKey: view.get(accessFact, 'only')?.firstKey === by.id,
+    },
+  };
 }
 
 function users(view: PinnedView): UsersAnswer {
@@ -63,7 +93,17 @@ function users(view: PinnedView): UsersAnswer {
   return {
     users: all.flatMap(({ name }) => {
       const user = view.get(userTable, name);
-      return user === undefined ? [] : [{ name, uid: user.uid, groups: user.groups.map((gid) => groupNames.get(gid) ?? String(gid)), state: user.state, keys: user.keys.length }];
+      return user === undefined
+        ? []
+        : [
+            {
+              name,
+              uid: user.uid,
+              groups: user.groups.map((gid) => groupNames.get(gid) ?? String(gid)),
+              state: user.state,
+              keys: user.keys.length,
+            },
+          ];
     }),
     groups: groups.map(({ name, id }) => ({ name, gid: id })),
   };
@@ -89,21 +129,34 @@ async function makeHome(c: Context, name: string, deps: PeopleApiDeps, signal: A
     { kind: 'set-attributes', path, change: { uid, gid: uid }, follow: 'never' },
   ];
   const { by } = frameOf(c).caller;
-  const batch = { kind: 'batch', operation: deps.drawSecret().slice(0, 32) as OperationId, user: mustActorOf(c).name, operations: [{ kind: 'together', operations }] } as const;
+  const batch = {
+    kind: 'batch',
+    operation: deps.drawSecret().slice(0, 32) as OperationId,
+    user: mustActorOf(c).name,
+    operations: [{ kind: 'together', operations }],
+  } as const;
   await deps.recalls.change(by === undefined ? batch : { ...batch, by }, signal, 'ordinary');
 }
 
 async function keys(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
   const actor = mustActorOf(c);
   const { user = actor.name } = readQuery(c, keysQuery);
-  if (user !== actor.name && !isAlmighty(actor)) throw new OffshoreError('permission-denied', { hint: "Only root sees other users' keys." });
+  if (user !== actor.name && !isAlmighty(actor))
+    throw new OffshoreError('permission-denied', { hint: "Only root sees other users' keys." });
   const own = frameOf(c).caller.by?.id;
   const answer = await readRows(deps, signal, (view): KeysAnswer => {
     if (view.get(userTable, user) === undefined) throw new OffshoreError('no-such-user', { user });
     const seen = keysOfUser(view, user, nowOf(deps)).filter(([id]) => actor.scopes.length === 0 || id === own);
     return {
       keys: seen.map(([id, { name, use, scopes, madeMs, ends, usedMs }]) => ({
-        id, user, name, use, scopes: shownScopes(view, scopes), madeMs, ...(ends === undefined ? {} : { endsMs: ends.wallMs }), ...(usedMs === undefined ? {} : { usedMs }),
+        id,
+        user,
+        name,
+        use,
+        scopes: shownScopes(view, scopes),
+        madeMs,
+        ...(ends === undefined ? {} : { endsMs: ends.wallMs }),
+        ...(usedMs === undefined ? {} : { usedMs }),
       })),
     };
   });
@@ -111,14 +164,29 @@ async function keys(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promi
 }
 
 async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
-  const { lastsMs, user = mustActorOf(c).name, scopes: named, ...key } = await readJson(c, addKeyRequest, limits.jsonBodyBytesMax, signal);
+  const {
+    lastsMs,
+    user = mustActorOf(c).name,
+    scopes: named,
+    ...key
+  } = await readJson(c, addKeyRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
   const scopes: Scope[] = [];
   for (const { path, rights } of named) {
     const reach = { looks: [{ path, follow: 'final-symlink', extent: 'itself' } as const] };
-    scopes.push({ ino: (await deps.recalls.read({ holder: undefined, reach }, signal, (queries) => seenBy(c, queries).directoryAt(path))).value, rights });
+    scopes.push({
+      ino: (
+        await deps.recalls.read({ holder: undefined, reach }, signal, (queries) => seenBy(c, queries).directoryAt(path))
+      ).value,
+      rights,
+    });
   }
-  await change(c, deps, { kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) }, signal);
+  await change(
+    c,
+    deps,
+    { kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) },
+    signal,
+  );
   return answerJson(c, wayIn({ user, id: key.key.id }, deps));
 }
 
@@ -132,7 +200,15 @@ async function login(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Prom
   return answerJson(c, wayIn({ user: request.user, id: request.key.id }, deps));
 }
 
-function wayIn({ user, id }: { readonly user: string; readonly id: string }, { raft, custodian }: PeopleApiDeps): AddKeyAnswer {
+function wayIn(
+  { user, id }: { readonly user: string; readonly id: string },
+  { raft, custodian }: PeopleApiDeps,
+): AddKeyAnswer {
   const endsMs = metaMachine(raft).rows.get(keyTable, id)?.ends?.wallMs;
-  return { user, authority: custodian.mustSecret().authority, trackers: raft.status().members.map(({ url }) => url), ...(endsMs === undefined ? {} : { endsMs }) };
+  return {
+    user,
+    authority: custodian.mustSecret().authority,
+    trackers: raft.status().members.map(({ url }) => url),
+    ...(endsMs === undefined ? {} : { endsMs }),
+  };
 }

@@ -4,7 +4,13 @@ import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import {
-  type AccessAnswer, type AuthorityAnswer, checkSecretRequest, rotateRequest, type SecretAnswer, type SecretsAnswer, setAccessRequest,
+  type AccessAnswer,
+  type AuthorityAnswer,
+  checkSecretRequest,
+  rotateRequest,
+  type SecretAnswer,
+  type SecretsAnswer,
+  setAccessRequest,
 } from '../../../protocol/access-api.ts';
 import type { TrackerClient } from '../../../rpc/tracker-client.ts';
 import { toPem } from '../../../security/certificate.ts';
@@ -33,7 +39,8 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
   mount(app, 'authority', (c) => {
     const secret = deps.identity?.secrets.newest;
     if (secret === undefined) return answerJson(c, {});
-    if (!roots.has(secret)) roots.set(secret, { authority: secret.authority, certificate: toPem(secret.endorse(secret)) });
+    if (!roots.has(secret))
+      roots.set(secret, { authority: secret.authority, certificate: toPem(secret.endorse(secret)) });
     return answerJson(c, roots.get(secret));
   });
   mount(app, 'access', async (c, signal) => answerJson(c, await survey(deps, signal)));
@@ -46,7 +53,12 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
     const { key } = await readJson(c, checkSecretRequest, limits.jsonBodyBytesMax, signal);
     mustLead(deps.raft);
     const { number, key: right } = deps.custodian.mustSecret().authority;
-    if (key !== right) throw new OffshoreError('precondition-failed', { number, hint: 'To see the right one: `secret show`.' }, { message: `This is not the cluster's secret number ${number}` });
+    if (key !== right)
+      throw new OffshoreError(
+        'precondition-failed',
+        { number, hint: 'To see the right one: `secret show`.' },
+        { message: `This is not the cluster's secret number ${number}` },
+      );
     await change(c, deps, { kind: 'note-saved', number }, signal);
     return answerJson(c, {});
   });
@@ -57,12 +69,16 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
   });
   mount(app, 'secrets', (c) => {
     // A removed tracker can make itself any certificate with the old secret, but no row.
-    if (frameOf(c).caller.peer?.standing !== 'listed') throw new OffshoreError('starting', { reason: 'the caller is not on the list of nodes' });
+    if (frameOf(c).caller.peer?.standing !== 'listed')
+      throw new OffshoreError('starting', { reason: 'the caller is not on the list of nodes' });
     return answerJson(c, { secrets: (deps.identity?.secrets.all ?? []).map(revealed) } satisfies SecretsAnswer);
   });
   mount(app, 'fetchSecrets', async (c, signal) => {
     const { peer } = frameOf(c).caller;
-    const from = peer?.standing === 'listed' ? deps.raft.status().members.find(({ incarnation }) => incarnation === peer.incarnation) : undefined;
+    const from =
+      peer?.standing === 'listed'
+        ? deps.raft.status().members.find(({ incarnation }) => incarnation === peer.incarnation)
+        : undefined;
     if (from === undefined) throw new OffshoreError('starting', { reason: 'the caller is no member' });
     await deps.keeper.fetchSecrets(deps.clientOf([from.url]), signal);
     return answerJson(c, {});
@@ -72,11 +88,21 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
 async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): Promise<Response> {
   const { access } = await readJson(c, setAccessRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
-  const keyless = access === 'open' ? [] : (await survey(deps, signal)).nodes.filter(({ identity }) => identity !== 'listed');
+  const keyless =
+    access === 'open' ? [] : (await survey(deps, signal)).nodes.filter(({ identity }) => identity !== 'listed');
   const [first] = keyless;
   if (first !== undefined) {
-    const hint = first.role === 'tracker' ? `Put the secret into the data folder of ${first.name}, and restart it.` : `Restart it with an invitation: offshore invite ${first.role} ${first.name}`;
-    throw new OffshoreError('unsafe-change', { hint }, { message: `The cluster would lock out ${keyless.map(({ role, name }) => `${role} ${name}`).join(', ')}: no key yet` });
+    const hint =
+      first.role === 'tracker'
+        ? `Put the secret into the data folder of ${first.name}, and restart it.`
+        : `Restart it with an invitation: offshore invite ${first.role} ${first.name}`;
+    throw new OffshoreError(
+      'unsafe-change',
+      { hint },
+      {
+        message: `The cluster would lock out ${keyless.map(({ role, name }) => `${role} ${name}`).join(', ')}: no key yet`,
+      },
+    );
   }
   await change(c, deps, { kind: 'set-access', access }, signal);
   return answerJson(c, {});
@@ -84,18 +110,43 @@ async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): 
 
 /** Gateways without a key are unknown to the cluster. */
 async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessAnswer> {
-  const { fact, rows, stores } = await readRows(deps, signal, (view) => ({ fact: view.get(accessFact, 'only'), rows: view.get(nodesFact, 'only') ?? [], stores: seeders(view) }));
+  const { fact, rows, stores } = await readRows(deps, signal, (view) => ({
+    fact: view.get(accessFact, 'only'),
+    rows: view.get(nodesFact, 'only') ?? [],
+    stores: seeders(view),
+  }));
   const present = rows.filter(({ state }) => state !== 'removed');
   const isListed = (role: string, node: { readonly name: string; readonly incarnation: string }): boolean =>
     present.some((row) => row.role === role && row.name === node.name && row.incarnation === node.incarnation);
-  const trackers = (await seeTrackers(deps, signal)).map(({ member, self }) => ({
-    role: 'tracker', name: member.name, identity: isListed('tracker', member) ? 'listed' : (member.id === deps.raft.status().id ? deps.identity?.secrets.newest : self?.authority) === undefined ? 'keyless' : 'has-secret',
-  }) as const);
+  const trackers = (await seeTrackers(deps, signal)).map(
+    ({ member, self }) =>
+      ({
+        role: 'tracker',
+        name: member.name,
+        identity: isListed('tracker', member)
+          ? 'listed'
+          : (member.id === deps.raft.status().id ? deps.identity?.secrets.newest : self?.authority) === undefined
+            ? 'keyless'
+            : 'has-secret',
+      }) as const,
+  );
   const others = [
-    ...stores.filter(({ state }) => state !== 'removed').map((seeder) => ({ role: 'seeder', name: seeder.name, identity: isListed('seeder', seeder) ? 'listed' : 'keyless' }) as const),
-    ...present.filter(({ role }) => role === 'gateway').map(({ name }) => ({ role: 'gateway', name, identity: 'listed' }) as const),
+    ...stores
+      .filter(({ state }) => state !== 'removed')
+      .map(
+        (seeder) =>
+          ({ role: 'seeder', name: seeder.name, identity: isListed('seeder', seeder) ? 'listed' : 'keyless' }) as const,
+      ),
+    ...present
+      .filter(({ role }) => role === 'gateway')
+      .map(({ name }) => ({ role: 'gateway', name, identity: 'listed' }) as const),
   ];
-  return { access: fact?.access ?? 'open', ...(fact === undefined ? {} : { secret: fact.authority.number }), nodes: [...trackers, ...others], keylessClients: deps.gate.keylessClients() };
+  return {
+    access: fact?.access ?? 'open',
+    ...(fact === undefined ? {} : { secret: fact.authority.number }),
+    nodes: [...trackers, ...others],
+    keylessClients: deps.gate.keylessClients(),
+  };
 }
 
 function revealed(secret: ClusterSecret): SecretAnswer {

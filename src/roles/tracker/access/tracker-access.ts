@@ -33,13 +33,19 @@ export interface TrackerAccess {
   mount(app: Hono): void;
 }
 
-export function trackerAccess(options: Pick<TrackerOptions, 'id' | 'advertise' | 'data' | 'peers' | 'chunks'>, deps: TrackerAccessDeps): TrackerAccess {
+export function trackerAccess(
+  options: Pick<TrackerOptions, 'id' | 'advertise' | 'data' | 'peers' | 'chunks'>,
+  deps: TrackerAccessDeps,
+): TrackerAccess {
   const { raft, identity } = deps;
   const list = identity?.node.list;
-  const clientOf = (trackers: readonly string[]): TrackerClient => new TrackerClient({ trackers, timeoutMs: limits.trackerMutationMs }, { ...deps, identity: new ClusterIdentity() });
+  const clientOf = (trackers: readonly string[]): TrackerClient =>
+    new TrackerClient({ trackers, timeoutMs: limits.trackerMutationMs }, { ...deps, identity: new ClusterIdentity() });
   const trackers = (): TrackerClient => {
     const { leader, members } = raft.status();
-    return clientOf(leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url]);
+    return clientOf(
+      leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url],
+    );
   };
   const gate: TrackerGate = new TrackerGate({ ...deps, list, used: (credential) => keeper.noteUse(credential) });
   const keeper = new Keeper(options, { ...deps, fact: () => gate.fact(), trackers });

@@ -13,7 +13,14 @@ import { isSecretOf, parseBearer } from '../../../security/key-pair.ts';
 import { type LinkToken, parseLinkToken } from '../../../security/link-token.ts';
 import type { Peer } from '../../../security/peers.ts';
 import { liveKey, liveLink, mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { type AccessFact, accessFact, keyTable, type LinkRow, linkTable, userTable } from '../../../storage/meta/core/access/records.ts';
+import {
+  type AccessFact,
+  accessFact,
+  keyTable,
+  type LinkRow,
+  linkTable,
+  userTable,
+} from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/tables.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';
@@ -100,7 +107,8 @@ export class TrackerGate implements Gate {
 
   #user(key: KeyPair | undefined, as: string | undefined): Caller | undefined {
     if (key === undefined) throw new OffshoreError('key-refused');
-    if (as !== undefined && !/^\d{1,10}$/.test(as)) throw new OffshoreError('bad-request', { field: headerNames.as, problem: 'is a uid' });
+    if (as !== undefined && !/^\d{1,10}$/.test(as))
+      throw new OffshoreError('bad-request', { field: headerNames.as, problem: 'is a uid' });
     const rows = this.#rows();
     if (rows?.get(keyTable, key.id) === undefined) return undefined;
     const now = this.#now();
@@ -112,7 +120,12 @@ export class TrackerGate implements Gate {
     if (row.use === 'metrics') return { parties: ['metrics'] };
     const by: Asker = { kind: 'key', id: key.id, ...(as === undefined ? {} : { as: Number(as) }) };
     const actor = mustActor(rows, by, now);
-    return { parties: partiesOf[isAlmighty(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'], user: actor.name, by, actor };
+    return {
+      parties: partiesOf[isAlmighty(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'],
+      user: actor.name,
+      by,
+      actor,
+    };
   }
 
   #link(token: LinkToken | undefined, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
@@ -126,7 +139,8 @@ export class TrackerGate implements Gate {
   }
 
   #noteUse(credential: Asker, usedMs: number | undefined): void {
-    if (usedMs === undefined || Math.abs(this.#deps.clock.wallMs() - usedMs) > limits.useNotedMs) this.#deps.used(credential);
+    if (usedMs === undefined || Math.abs(this.#deps.clock.wallMs() - usedMs) > limits.useNotedMs)
+      this.#deps.used(credential);
   }
 
   #now(): Moment {

@@ -19,7 +19,10 @@ export interface TrackerIdentity {
 }
 
 /** Undefined for a tracker without secret and invitation. */
-export function openTrackerIdentity({ data, id, start, invitation }: Pick<TrackerOptions, 'data' | 'id' | 'start' | 'invitation'>, deps: { readonly log: Logger }): TrackerIdentity | undefined {
+export function openTrackerIdentity(
+  { data, id, start, invitation }: Pick<TrackerOptions, 'data' | 'id' | 'start' | 'invitation'>,
+  deps: { readonly log: Logger },
+): TrackerIdentity | undefined {
   const secrets = new SecretFolder(data);
   const secret = secrets.newest;
   const isEmpty = !existsSync(`${data}/identity`);
@@ -39,10 +42,19 @@ export function openTrackerIdentity({ data, id, start, invitation }: Pick<Tracke
 /** With the endorsements, a client that knows an earlier authority can follow. */
 export function certify(node: NodeIdentity, secret: ClusterSecret, endorsements: readonly string[]): void {
   const own = secret.issue({ role: 'tracker', name: node.name }, node.publicKey);
-  node.certify({ number: secret.authority.number, pem: [own, ...endorsements.map((each) => Buffer.from(each, 'base64'))].map(toPem).join('') });
+  node.certify({
+    number: secret.authority.number,
+    pem: [own, ...endorsements.map((each) => Buffer.from(each, 'base64'))].map(toPem).join(''),
+  });
 }
 
 export function withoutSecret(data: string, number?: number): OffshoreError {
   const hint = `Copy the folder secrets of another tracker there, or write the secret that you saved to ${data}/secrets/${number ?? 'NUMBER'} (mode 600).`;
-  return new OffshoreError('permission-denied', { hint }, { message: `The cluster of ${data} is closed, and its secret${number === undefined ? '' : ` number ${number}`} is missing` });
+  return new OffshoreError(
+    'permission-denied',
+    { hint },
+    {
+      message: `The cluster of ${data} is closed, and its secret${number === undefined ? '' : ` number ${number}`} is missing`,
+    },
+  );
 }

@@ -32,19 +32,33 @@ export abstract class AccessCommand extends ShellCommand {
     if (verb === undefined) throw new UsageProblem(`${this.run.name} is followed by ${verbs.map(nameOf).join(', ')}`);
     const slots = verb.form.split(' ').slice(1);
     const needed = slots.filter((slot) => !slot.startsWith('[')).length;
-    if (operands.length < needed || operands.length > slots.length) throw new UsageProblem(`write it as: ${this.run.name} ${verb.form}`);
+    if (operands.length < needed || operands.length > slots.length)
+      throw new UsageProblem(`write it as: ${this.run.name} ${verb.form}`);
     const status = await verb.run(...operands);
     return typeof status === 'number' ? status : exitStatus.ok;
   }
 
   /** As JSON lines of this type, or as a table. */
-  protected async table<Row extends object>(type: string, rows: readonly Row[], heads: readonly string[], cells: (row: Row) => readonly string[]): Promise<void> {
+  protected async table<Row extends object>(
+    type: string,
+    rows: readonly Row[],
+    heads: readonly string[],
+    cells: (row: Row) => readonly string[],
+  ): Promise<void> {
     if (this.json) for (const row of rows) await this.jsonLine({ type, ...row });
     else if (rows.length === 0) await this.note(`There are no ${type}s`);
-    else for (const line of toTable([heads, ...rows.map(cells)], heads.map(() => 'left'))) await this.line(this.safe(line));
+    else
+      for (const line of toTable(
+        [heads, ...rows.map(cells)],
+        heads.map(() => 'left'),
+      ))
+        await this.line(this.safe(line));
   }
 
-  protected async done(fields: { readonly type: string } & Readonly<Record<string, unknown>>, text: string): Promise<void> {
+  protected async done(
+    fields: { readonly type: string } & Readonly<Record<string, unknown>>,
+    text: string,
+  ): Promise<void> {
     await (this.json ? this.jsonLine(fields) : this.note(text));
   }
 
@@ -55,7 +69,8 @@ export abstract class AccessCommand extends ShellCommand {
   protected mustTime(option: string, typed: string, msMax: number): number {
     if (isBareNumber(typed)) throw new UsageProblem(`${option} ${typed}: add a unit, such as ${typed}h or ${typed}d`);
     const ms = parseDuration(typed);
-    if (ms === undefined || ms < 1 || ms > msMax) throw new UsageProblem(`${option} is a time up to ${exactMillis(msMax)}, such as 1h or 30d`);
+    if (ms === undefined || ms < 1 || ms > msMax)
+      throw new UsageProblem(`${option} is a time up to ${exactMillis(msMax)}, such as 1h or 30d`);
     return ms;
   }
 
@@ -64,7 +79,8 @@ export abstract class AccessCommand extends ShellCommand {
     const { stdin } = this.run;
     const input = stdin.isTerminal ? this.session.options.stdin : stdin;
     const line = await input.nextLine({ prompt: `Paste ${what}: `, signal: this.signal });
-    if (line === undefined || line.trim() === '') throw new OffshoreError('bad-option', {}, { message: `Standard input ended before ${what}` });
+    if (line === undefined || line.trim() === '')
+      throw new OffshoreError('bad-option', {}, { message: `Standard input ended before ${what}` });
     return line.trim();
   }
 

@@ -29,14 +29,21 @@ On the new machine: offshore join, or for a service of systemd: offshore service
   execute(): Promise<number> {
     return this.runVerb([
       { form: 'ls', run: () => this.#list() },
-      ...guestRoles.map((role) => ({ form: `${role} NAME`, run: (name: string) => this.#invite(role, mustNodeName(name)) })),
+      ...guestRoles.map((role) => ({
+        form: `${role} NAME`,
+        run: (name: string) => this.#invite(role, mustNodeName(name)),
+      })),
       { form: 'remove NAME', run: (name) => this.#withdraw(mustNodeName(name)) },
     ]);
   }
 
   async #list(): Promise<void> {
     const open = await (await this.access()).invitations(this.signal);
-    await this.table('invitation', open, ['ROLE', 'NAME', 'ENDS'], ({ role, name, endsMs }) => [role, name, this.timeText(endsMs)]);
+    await this.table('invitation', open, ['ROLE', 'NAME', 'ENDS'], ({ role, name, endsMs }) => [
+      role,
+      name,
+      this.timeText(endsMs),
+    ]);
   }
 
   async #invite(role: GuestRole, name: string): Promise<void> {
@@ -45,7 +52,9 @@ On the new machine: offshore join, or for a service of systemd: offshore service
     const { invitation, endsMs } = await (await this.access()).invite({ role, name, lastsMs }, this.signal);
     if (this.json) return this.jsonLine({ type: 'invitation', role, name, invitation, endsMs });
     await this.line(invitation);
-    await this.note(`It works once, until ${this.timeText(endsMs)}. On the other machine: offshore ${role === 'user' ? 'login' : 'join'}`);
+    await this.note(
+      `It works once, until ${this.timeText(endsMs)}. On the other machine: offshore ${role === 'user' ? 'login' : 'join'}`,
+    );
   }
 
   async #withdraw(name: string): Promise<void> {
@@ -77,14 +86,26 @@ node remove NAME   ends the key of a gateway, of a stolen seeder, or of a node t
 
   async #list(): Promise<void> {
     const nodes = (await (await this.access()).nodes(this.signal)).filter(({ state }) => state !== 'removed');
-    const rows = nodes.map(({ role, name, key, url }) => ({ role, name, key, url })).sort((left, right) => nodeRoles.indexOf(left.role) - nodeRoles.indexOf(right.role) || left.name.localeCompare(right.name));
-    await this.table('node', rows, ['ROLE', 'NAME', 'KEY', 'URL'], ({ role, name, key, url }) => [role, name, key.slice(0, 12), url]);
+    const rows = nodes
+      .map(({ role, name, key, url }) => ({ role, name, key, url }))
+      .sort(
+        (left, right) =>
+          nodeRoles.indexOf(left.role) - nodeRoles.indexOf(right.role) || left.name.localeCompare(right.name),
+      );
+    await this.table('node', rows, ['ROLE', 'NAME', 'KEY', 'URL'], ({ role, name, key, url }) => [
+      role,
+      name,
+      key.slice(0, 12),
+      url,
+    ]);
   }
 
   async #remove(name: string): Promise<number> {
     const role = nodeRoles.find((each) => each === this.role);
-    if (this.role !== undefined && role === undefined) throw new UsageProblem(`--role is one of ${nodeRoles.join(', ')}`);
-    if (!(await this.isAgreed(`End the key of ${name}? Only a new invitation lets it in again.`, this.yes))) return exitStatus.failed;
+    if (this.role !== undefined && role === undefined)
+      throw new UsageProblem(`--role is one of ${nodeRoles.join(', ')}`);
+    if (!(await this.isAgreed(`End the key of ${name}? Only a new invitation lets it in again.`, this.yes)))
+      return exitStatus.failed;
     await leaveFirstKey(this.session, this.signal);
     await (await this.access()).removeNode({ name, ...(role === undefined ? {} : { role }) }, this.signal);
     await this.done({ type: 'node-removed', name }, `The key of ${name} has ended`);
@@ -93,6 +114,7 @@ node remove NAME   ends the key of a gateway, of a stolen seeder, or of a node t
 }
 
 function mustNodeName(name: string): string {
-  if (!/^[a-z0-9][a-z0-9._-]{0,62}$/.test(name)) throw new UsageProblem('a name is 1 to 63 of a-z, 0-9, ".", "_" and "-", and begins with a letter or digit');
+  if (!/^[a-z0-9][a-z0-9._-]{0,62}$/.test(name))
+    throw new UsageProblem('a name is 1 to 63 of a-z, 0-9, ".", "_" and "-", and begins with a letter or digit');
   return name;
 }

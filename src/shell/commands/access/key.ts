@@ -25,7 +25,9 @@ A key can only narrow what its user may. --rights takes read, list, write and re
     ],
   } as const;
 
-  pathOptions = Option.Array('--path', [], { description: 'add: only this directory and what is below it; may be given several times' });
+  pathOptions = Option.Array('--path', [], {
+    description: 'add: only this directory and what is below it; may be given several times',
+  });
   rights = Option.String('--rights', { description: 'add: what the key may do (read,list,write,remove)' });
   expires = Option.String('--expires', { description: 'add: how long it works, such as 30d (for ever)' });
   user = Option.String('--user', { description: 'ls, add: of this user; for root' });
@@ -41,7 +43,12 @@ A key can only narrow what its user may. --rights takes read, list, write and re
   async #list(): Promise<void> {
     const keys = await (await this.access()).keys(this.#user, this.signal);
     await this.table('key', keys, ['ID', 'NAME', 'MADE', 'ENDS', 'LAST USED', 'MAY'], (key) => [
-      key.id, key.name, this.timeText(key.madeMs), this.timeOrDash(key.endsMs), this.timeOrDash(key.usedMs), reachOf(key),
+      key.id,
+      key.name,
+      this.timeText(key.madeMs),
+      this.timeOrDash(key.endsMs),
+      this.timeOrDash(key.usedMs),
+      reachOf(key),
     ]);
   }
 
@@ -49,16 +56,25 @@ A key can only narrow what its user may. --rights takes read, list, write and re
     const use = this.rights === 'metrics' ? 'metrics' : 'files';
     if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('a key for metrics takes no --path');
     const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);
-    const paths = this.pathOptions.length === 0 && given !== undefined ? ['/'] : this.pathOptions.map((path) => this.remotePath(this.literal(path)));
-    const lasts = this.expires === undefined ? {} : { lastsMs: this.mustTime('--expires', this.expires, limits.keyMsMax) };
+    const paths =
+      this.pathOptions.length === 0 && given !== undefined
+        ? ['/']
+        : this.pathOptions.map((path) => this.remotePath(this.literal(path)));
+    const lasts =
+      this.expires === undefined ? {} : { lastsMs: this.mustTime('--expires', this.expires, limits.keyMsMax) };
     const { id, secret, hash } = await this.session.deps.logins.drawKey();
     const owner = this.#user === undefined ? {} : { user: this.#user };
     const scopes = paths.map((path) => ({ path, rights: given ?? rights }));
-    const { user, authority, trackers, endsMs } = await (await this.access()).addKey({ key: { id, hash }, ...owner, name, use, scopes, ...lasts }, this.signal);
+    const { user, authority, trackers, endsMs } = await (await this.access()).addKey(
+      { key: { id, hash }, ...owner, name, use, scopes, ...lasts },
+      this.signal,
+    );
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
     if (this.json) return this.jsonLine({ type: 'key', id, user, name, key, endsMs });
     await this.line(key);
-    await this.note(`Key ${id} of ${user}${endsMs === undefined ? '' : `, until ${this.timeText(endsMs)}`}. It is shown only this once.`);
+    await this.note(
+      `Key ${id} of ${user}${endsMs === undefined ? '' : `, until ${this.timeText(endsMs)}`}. It is shown only this once.`,
+    );
   }
 
   async #remove(id: string): Promise<void> {
@@ -75,11 +91,14 @@ A key can only narrow what its user may. --rights takes read, list, write and re
 function rightsIn(text: string): readonly Right[] {
   const words = text.split(',');
   const known = rights.filter((right) => words.includes(right));
-  if (known.length !== new Set(words).size) throw new UsageProblem(`--rights takes ${rights.join(', ')} with commas between them, or metrics alone`);
+  if (known.length !== new Set(words).size)
+    throw new UsageProblem(`--rights takes ${rights.join(', ')} with commas between them, or metrics alone`);
   return known;
 }
 
 export function reachOf({ use, scopes }: Pick<KeyInfo, 'use' | 'scopes'>): string {
   if (use === 'metrics') return 'metrics';
-  return scopes.length === 0 ? 'all that the user may' : scopes.map(({ path = '(removed)', rights: given }) => `${given.join(',')} in ${path}`).join('; ');
+  return scopes.length === 0
+    ? 'all that the user may'
+    : scopes.map(({ path = '(removed)', rights: given }) => `${given.join(',')} in ${path}`).join('; ');
 }

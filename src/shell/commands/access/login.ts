@@ -22,20 +22,29 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
     ],
   } as const;
 
-  data = Option.String('--data', { description: "The data folder of a tracker: log in as root with the secret that is there" });
+  data = Option.String('--data', {
+    description: 'The data folder of a tracker: log in as root with the secret that is there',
+  });
   name = Option.String('--name', { description: 'Name of the new key (the host name)' });
 
   async execute(): Promise<number> {
     const [given, ...more] = this.words.map((word) => this.literal(word));
-    if (more.length > 0 || (given !== undefined && this.data !== undefined)) throw new UsageProblem('login takes one invitation or key, or --data');
-    if (given !== undefined && secretString.parse(given) !== undefined) throw new UsageProblem('the secret is no operand, because ps shows those. Run login alone, and paste it');
+    if (more.length > 0 || (given !== undefined && this.data !== undefined))
+      throw new UsageProblem('login takes one invitation or key, or --data');
+    if (given !== undefined && secretString.parse(given) !== undefined)
+      throw new UsageProblem('the secret is no operand, because ps shows those. Run login alone, and paste it');
     const { logins } = this.session.deps;
-    const credential = await (this.data === undefined ? this.#credentialOf(given ?? (await this.readSecret('the invitation'))) : this.#fromFolder(this.data));
+    const credential = await (this.data === undefined
+      ? this.#credentialOf(given ?? (await this.readSecret('the invitation')))
+      : this.#fromFolder(this.data));
     const user = await logins.check(credential, this.signal);
     const file = await logins.keep(credential);
     await this.#useTrackers(credential.trackers);
     await leaveFirstKey(this.session, this.signal);
-    await this.done({ type: 'login', user, trackers: credential.trackers, file }, `You are ${user}. The key is in ${file}`);
+    await this.done(
+      { type: 'login', user, trackers: credential.trackers, file },
+      `You are ${user}. The key is in ${file}`,
+    );
     return exitStatus.ok;
   }
 
@@ -43,18 +52,27 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
     const { logins } = this.session.deps;
     const invitation = invitationString.parse(text);
     if (invitation?.role === 'user') return logins.accept(invitation, this.name ?? logins.machine, this.signal);
-    if (invitation !== undefined) throw new UsageProblem(`this invitation is for the ${invitation.role} ${invitation.name}. Start it with: offshore join`);
+    if (invitation !== undefined)
+      throw new UsageProblem(
+        `this invitation is for the ${invitation.role} ${invitation.name}. Start it with: offshore join`,
+      );
     const key = keyString.parse(text);
     if (key !== undefined) return key;
     // Its number is unknown here. The key that takes the place of root's first one has the right one.
     const secret = await logins.openSecret(text, 0);
-    if (secret === undefined) throw new OffshoreError('bad-option', { hint: 'An invitation begins with OFSJ1., a key with OFSK1. Check that you copied all of it.' }, { message: 'This is no invitation and no key' });
+    if (secret === undefined)
+      throw new OffshoreError(
+        'bad-option',
+        { hint: 'An invitation begins with OFSJ1., a key with OFSK1. Check that you copied all of it.' },
+        { message: 'This is no invitation and no key' },
+      );
     return { ...secret.firstKey, authority: secret.authority, trackers: await this.session.trackers() };
   }
 
   async #fromFolder(typed: string): Promise<Credential> {
     const key = await this.session.deps.logins.firstKeyIn(this.localPath(this.literal(typed)));
-    if (key === undefined) throw new OffshoreError('not-found', {}, { message: `There is no secret in ${typed}/secrets` });
+    if (key === undefined)
+      throw new OffshoreError('not-found', {}, { message: `There is no secret in ${typed}/secrets` });
     return { ...key, trackers: await this.session.trackers() };
   }
 
@@ -64,7 +82,8 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
     const known = await this.session.trackers();
     await this.session.useTrackers(trackers);
     if (known.some((url) => trackers.includes(url)) && configuration.options.has('tracker')) return;
-    if (configuration.options.has('tracker')) await this.note(`Your profile names another cluster. For this one: --tracker ${trackers.join(',')}`);
+    if (configuration.options.has('tracker'))
+      await this.note(`Your profile names another cluster. For this one: --tracker ${trackers.join(',')}`);
     else await configuration.change('tracker', trackers.join(','));
   }
 }
@@ -81,14 +100,21 @@ export class Logout extends AccessCommand {
     if (this.words.length > 0) throw new UsageProblem('logout takes no operand');
     const wasKept = await this.session.deps.logins.forget(await this.session.trackers());
     await this.session.close();
-    await this.done({ type: 'logout', wasKept }, wasKept ? 'This machine has no key for the cluster any more' : 'This machine kept no key for the cluster');
+    await this.done(
+      { type: 'logout', wasKept },
+      wasKept ? 'This machine has no key for the cluster any more' : 'This machine kept no key for the cluster',
+    );
     return exitStatus.ok;
   }
 }
 
 export class Whoami extends AccessCommand {
   static override readonly names = ['whoami'];
-  static readonly help = { category: 'Access', description: 'Show as which user the cluster knows you', details: 'With -v also your groups, your key, and what it may do.' } as const;
+  static readonly help = {
+    category: 'Access',
+    description: 'Show as which user the cluster knows you',
+    details: 'With -v also your groups, your key, and what it may do.',
+  } as const;
 
   async execute(): Promise<number> {
     if (this.words.length > 0) throw new UsageProblem('whoami takes no operand');
@@ -100,7 +126,12 @@ export class Whoami extends AccessCommand {
     else await this.line(me?.name ?? 'anyone');
     if (this.json || me === undefined || this.verbose === 0) return exitStatus.ok;
     const { groups } = await access.users(this.signal);
-    await this.line(`uid ${me.uid}, groups ${groups.filter(({ gid }) => me.groups.includes(gid)).map(({ name }) => name).join(', ')}`);
+    await this.line(
+      `uid ${me.uid}, groups ${groups
+        .filter(({ gid }) => me.groups.includes(gid))
+        .map(({ name }) => name)
+        .join(', ')}`,
+    );
     await this.line(this.safe(`key ${me.key}: ${reachOf({ use: 'files', scopes: me.scopes })}`));
     return exitStatus.ok;
   }

@@ -30,7 +30,10 @@ After a theft: secret rotate --stolen. All keys, links and invitations end, and 
   execute(): Promise<number> {
     return this.runVerb([
       { form: 'status', run: () => this.#status() },
-      { form: 'make', run: async () => this.#print({ number: 1, secret: await this.session.deps.logins.drawSecret() }) },
+      {
+        form: 'make',
+        run: async () => this.#print({ number: 1, secret: await this.session.deps.logins.drawSecret() }),
+      },
       { form: 'show', run: async () => this.#print(await (await this.access()).secret(this.signal)) },
       { form: 'check', run: () => this.#check() },
       { form: 'rotate', run: () => this.#rotate() },
@@ -46,7 +49,10 @@ After a theft: secret rotate --stolen. All keys, links and invitations end, and 
   async #status(): Promise<void> {
     const { number, copy } = await this.#present();
     if (this.json) await this.jsonLine({ type: 'secret', number, copy });
-    else await this.line(`secret number ${number}: ${copy === 'saved' ? 'you have shown a copy' : 'not saved (secret show, then secret check)'}`);
+    else
+      await this.line(
+        `secret number ${number}: ${copy === 'saved' ? 'you have shown a copy' : 'not saved (secret show, then secret check)'}`,
+      );
   }
 
   async #print({ number, secret }: { readonly number: number; readonly secret: string }): Promise<void> {
@@ -55,20 +61,32 @@ After a theft: secret rotate --stolen. All keys, links and invitations end, and 
 
   async #check(): Promise<void> {
     const copy = await this.session.deps.logins.openSecret(await this.readSecret('your copy of the secret'), 0);
-    if (copy === undefined) throw new OffshoreError('bad-option', { hint: 'A secret is one line that begins with OFS1.' }, { message: 'This is no secret' });
+    if (copy === undefined)
+      throw new OffshoreError(
+        'bad-option',
+        { hint: 'A secret is one line that begins with OFS1.' },
+        { message: 'This is no secret' },
+      );
     await (await this.access()).checkSecret(copy.authority.key, this.signal);
     await this.done({ type: 'secret-checked' }, 'Your copy is right');
   }
 
   async #rotate(): Promise<number> {
     const { number: replaces } = await this.#present();
-    if (this.stolen && !(await this.isAgreed('End all keys, links and invitations? Remove the stolen tracker first.', this.yes))) return exitStatus.failed;
+    if (
+      this.stolen &&
+      !(await this.isAgreed('End all keys, links and invitations? Remove the stolen tracker first.', this.yes))
+    )
+      return exitStatus.failed;
     if (!this.stolen) await leaveFirstKey(this.session, this.signal);
     const next = await (await this.access()).rotate({ replaces, why: this.stolen ? 'stolen' : 'planned' }, this.signal);
     await this.#print(next);
     if (this.stolen) {
       const { logins } = this.session.deps;
-      const { authority, firstKey } = mustExist(await logins.openSecret(next.secret, next.number), 'trackers answer a secret');
+      const { authority, firstKey } = mustExist(
+        await logins.openSecret(next.secret, next.number),
+        'trackers answer a secret',
+      );
       await logins.keep({ ...firstKey, authority, trackers: await this.session.trackers() });
       await this.session.close();
     }

@@ -44,9 +44,15 @@ The cluster runs all the time. docs/security.md has the steps.`,
       const { usual, rules } = await remote.retentions(undefined, this.signal);
       await this.note(`Nodes: ${survey.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);
       await this.note(`Users: ${users.map(({ name }) => name).join(', ')}`);
-      await this.note(`The past is kept: ${[retentionText(usual), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`);
-      await this.note(`Machines that changed files without a key in the last hour: ${survey.keylessClients}. They and gateways without a key will be refused.`);
-      await this.note('Most files belong to root with mode 644: every user reads them, only root writes. To give them away: chown -R USER PATH');
+      await this.note(
+        `The past is kept: ${[retentionText(usual), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`,
+      );
+      await this.note(
+        `Machines that changed files without a key in the last hour: ${survey.keylessClients}. They and gateways without a key will be refused.`,
+      );
+      await this.note(
+        'Most files belong to root with mode 644: every user reads them, only root writes. To give them away: chown -R USER PATH',
+      );
       if (!(await this.isAgreed('Close the cluster? All links end.', this.yes))) return exitStatus.failed;
     }
     await remote.access.setAccess('closed', this.signal);
@@ -55,7 +61,13 @@ The cluster runs all the time. docs/security.md has the steps.`,
   }
 
   async #open(): Promise<number> {
-    if (!(await this.isAgreed('Open the cluster? Every machine that reaches it may then read, change and delete everything.', this.yes))) return exitStatus.failed;
+    if (
+      !(await this.isAgreed(
+        'Open the cluster? Every machine that reaches it may then read, change and delete everything.',
+        this.yes,
+      ))
+    )
+      return exitStatus.failed;
     await (await this.access()).setAccess('open', this.signal);
     await this.done({ type: 'access', access: 'open' }, 'The cluster is open');
     return exitStatus.ok;
@@ -65,13 +77,32 @@ The cluster runs all the time. docs/security.md has the steps.`,
 function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
   if (access === 'closed') return ['closed: the cluster asks for keys'];
   const open = 'OPEN: every machine that reaches these addresses may do anything.';
-  const keyless = (role: string): string => nodes.filter((node) => node.role === role && node.identity === 'keyless').map(({ name }) => name).join(', ');
+  const keyless = (role: string): string =>
+    nodes
+      .filter((node) => node.role === role && node.identity === 'keyless')
+      .map(({ name }) => name)
+      .join(', ');
   if (keyless('tracker') !== '') {
-    const first = nodes.some(({ role, identity }) => role === 'tracker' && identity !== 'keyless') ? [] : ['Make a secret, and keep a copy: offshore secret make'];
-    return [open, ...first, `Write the secret to secrets/1 in the data folders of ${keyless('tracker')}, and restart them one after the other.`];
+    const first = nodes.some(({ role, identity }) => role === 'tracker' && identity !== 'keyless')
+      ? []
+      : ['Make a secret, and keep a copy: offshore secret make'];
+    return [
+      open,
+      ...first,
+      `Write the secret to secrets/1 in the data folders of ${keyless('tracker')}, and restart them one after the other.`,
+    ];
   }
-  if (secret === undefined) return [open, 'All trackers have a secret, and the leader is comparing them. If this stays so, they differ, or a tracker runs an older program.'];
+  if (secret === undefined)
+    return [
+      open,
+      'All trackers have a secret, and the leader is comparing them. If this stays so, they differ, or a tracker runs an older program.',
+    ];
   const login = 'Log in as root, if you have not: offshore login (paste the secret).';
-  if (keyless('seeder') === '') return [open, login, 'Invite the gateways, and add users: offshore user add NAME. Then: offshore secure on'];
-  return [open, login, `Restart ${keyless('seeder')}, each with an invitation in the file "invitation" of its data folder: offshore invite seeder NAME`];
+  if (keyless('seeder') === '')
+    return [open, login, 'Invite the gateways, and add users: offshore user add NAME. Then: offshore secure on'];
+  return [
+    open,
+    login,
+    `Restart ${keyless('seeder')}, each with an invitation in the file "invitation" of its data folder: offshore invite seeder NAME`,
+  ];
 }

@@ -38,15 +38,27 @@ Members of the group operators may restart and drain nodes, run jobs and change 
 
   async #list(): Promise<void> {
     const { users } = await (await this.access()).users(this.signal);
-    await this.table('user', users, ['NAME', 'UID', 'STATE', 'KEYS', 'GROUPS'], ({ name, uid, state, keys, groups }) => [name, String(uid), state, String(keys), groups.join(',')]);
+    await this.table(
+      'user',
+      users,
+      ['NAME', 'UID', 'STATE', 'KEYS', 'GROUPS'],
+      ({ name, uid, state, keys, groups }) => [name, String(uid), state, String(keys), groups.join(',')],
+    );
   }
 
   async #add(name: string): Promise<void> {
-    if (this.uid !== undefined && !/^[1-9]\d{0,8}$/.test(this.uid)) throw new UsageProblem('--uid is a number from 1 on');
+    if (this.uid !== undefined && !/^[1-9]\d{0,8}$/.test(this.uid))
+      throw new UsageProblem('--uid is a number from 1 on');
     const access = await this.access();
     const groups = namesIn(this.groups.map((each) => this.literal(each)));
-    await access.changeUser({ kind: 'add', name, groups, ...(this.uid === undefined ? {} : { uid: Number(this.uid) }) }, this.signal);
-    const { invitation, endsMs } = await access.invite({ role: 'user', name, lastsMs: limits.userInvitationMsDefault }, this.signal);
+    await access.changeUser(
+      { kind: 'add', name, groups, ...(this.uid === undefined ? {} : { uid: Number(this.uid) }) },
+      this.signal,
+    );
+    const { invitation, endsMs } = await access.invite(
+      { role: 'user', name, lastsMs: limits.userInvitationMsDefault },
+      this.signal,
+    );
     if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, endsMs });
     await this.line(invitation);
     await this.note(`${name} gets in with this invitation, once, until ${this.timeText(endsMs)}: offshore login`);
@@ -54,20 +66,30 @@ Members of the group operators may restart and drain nodes, run jobs and change 
 
   async #setGroups(name: string, groups: readonly string[]): Promise<void> {
     await (await this.access()).changeUser({ kind: 'groups', name, groups }, this.signal);
-    await this.done({ type: 'user', name, groups }, groups.length === 0 ? `${name} is in no further group` : `${name} is in ${groups.join(', ')}`);
+    await this.done(
+      { type: 'user', name, groups },
+      groups.length === 0 ? `${name} is in no further group` : `${name} is in ${groups.join(', ')}`,
+    );
   }
 
   async #switch(name: string, state: 'on' | 'off'): Promise<void> {
     await (await this.access()).changeUser({ kind: 'state', name, state }, this.signal);
-    await this.done({ type: 'user', name, state }, state === 'on' ? `${name} is on` : `${name} is off: at trackers now, at seeders within 15 minutes`);
+    await this.done(
+      { type: 'user', name, state },
+      state === 'on' ? `${name} is on` : `${name} is off: at trackers now, at seeders within 15 minutes`,
+    );
   }
 }
 
 function namesIn(lists: readonly string[]): readonly string[] {
-  return lists.flatMap((list) => list.split(',')).filter((name) => name !== '').map(mustName);
+  return lists
+    .flatMap((list) => list.split(','))
+    .filter((name) => name !== '')
+    .map(mustName);
 }
 
 export function mustName(name: string): string {
-  if (!userNameForm.test(name)) throw new UsageProblem('names of users and groups are 1 to 32 of a-z, 0-9, "_" and "-", and begin with a letter');
+  if (!userNameForm.test(name))
+    throw new UsageProblem('names of users and groups are 1 to 32 of a-z, 0-9, "_" and "-", and begin with a letter');
   return name;
 }

@@ -37,7 +37,7 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
   async execute(): Promise<number> {
     const { history } = await this.remote();
     const target = this.#target();
-    const plan = target === undefined ? await planLast(history, this.session.origin, this.signal) : await history.plan(target, this.signal);
+    const plan = target === undefined ? await planLast(history, { ...this.session.origin, user: (await (await this.remote()).access.me(this.signal))?.name }, this.signal) : await history.plan(target, this.signal);
     const isBlocked = plan.conflicting > 0 && !this.force;
     if (this.json && (this.dryRun || isBlocked)) await this.jsonLine({ type: 'undo', dryRun: true, ...plan });
     else if (!this.json) await this.#tell(plan);

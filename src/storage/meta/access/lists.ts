@@ -3,7 +3,16 @@
 import { limits } from '../../../base/limits.ts';
 import type { Moment, Scope, Trust } from '../../../model/access.ts';
 import { liveKey, liveLink } from '../core/access/actor.ts';
-import { type AccessFact, type DeedRow, deedTable, type KeyRow, type LinkRow, linkTable, nodesFact, userTable } from '../core/access/records.ts';
+import {
+  type AccessFact,
+  type DeedRow,
+  deedTable,
+  type KeyRow,
+  type LinkRow,
+  linkTable,
+  nodesFact,
+  userTable,
+} from '../core/access/records.ts';
 import { hex, readHex, readU64, u64 } from '../core/key.ts';
 import type { Rows } from '../core/tables.ts';
 import { bodyBehind, type PinnedView } from '../pinned-view.ts';
@@ -22,7 +31,10 @@ export function keysOfUser(rows: Rows, user: string, now: Moment): readonly (rea
 }
 
 /** A scope whose directory was removed has no path. */
-export function shownScopes(view: PinnedView, scopes: readonly Scope[]): readonly { readonly path?: string; readonly rights: Scope['rights'] }[] {
+export function shownScopes(
+  view: PinnedView,
+  scopes: readonly Scope[],
+): readonly { readonly path?: string; readonly rights: Scope['rights'] }[] {
   return scopes.map(({ ino, rights }) => {
     const path = pathOf(view, ino);
     return { ...(path === undefined ? {} : { path }), rights };
@@ -35,7 +47,11 @@ export interface LinkPage {
 }
 
 export async function linkPage(view: PinnedView, after: string | undefined, now: Moment): Promise<LinkPage> {
-  const rows = await view.scan(linkTable, after === undefined ? {} : { from: bodyBehind(hex(after)) }, limits.listPageMax);
+  const rows = await view.scan(
+    linkTable,
+    after === undefined ? {} : { from: bodyBehind(hex(after)) },
+    limits.listPageMax,
+  );
   const links = rows.map(({ body, row }) => {
     const id = readHex(body, 0, body.length);
     return { id, row, state: liveLink(view, id, now) === undefined ? 'ended' : 'live' } as const;
@@ -44,13 +60,24 @@ export async function linkPage(view: PinnedView, after: string | undefined, now:
   return { links, ...(next === undefined ? {} : { next }) };
 }
 
-export async function endedLinks(view: PinnedView, after: string | undefined, now: Moment): Promise<{ readonly ids: readonly string[]; readonly next: string | undefined }> {
+export async function endedLinks(
+  view: PinnedView,
+  after: string | undefined,
+  now: Moment,
+): Promise<{ readonly ids: readonly string[]; readonly next: string | undefined }> {
   const { links, next } = await linkPage(view, after, now);
   return { ids: links.filter(({ state }) => state === 'ended').map(({ id }) => id), next };
 }
 
 /** Newest first. */
-export async function deeds(view: PinnedView, before: number | undefined): Promise<readonly (DeedRow & { readonly number: number })[]> {
-  const rows = await view.scan(deedTable, { ...(before === undefined ? {} : { to: u64(before) }), order: 'descending' }, limits.listPageDefault);
+export async function deeds(
+  view: PinnedView,
+  before: number | undefined,
+): Promise<readonly (DeedRow & { readonly number: number })[]> {
+  const rows = await view.scan(
+    deedTable,
+    { ...(before === undefined ? {} : { to: u64(before) }), order: 'descending' },
+    limits.listPageDefault,
+  );
   return rows.map(({ body, row }) => ({ number: readU64(body, 0), ...row }));
 }

@@ -35,7 +35,9 @@ export class Sight {
 
   /** The node without what only a reader may know. */
   shown(node: NodeInfo, place: Place): NodeInfo {
-    return this.canRead(node, place) || (owns(this.may.actor, node) && this.may.grants(place, rightFor(node))) ? node : withoutContents(node);
+    return this.canRead(node, place) || (owns(this.may.actor, node) && this.may.grants(place, rightFor(node)))
+      ? node
+      : withoutContents(node);
   }
 
   /** Walks the path as it was. Throws `permission-denied` where it is closed then or now. */
@@ -44,7 +46,8 @@ export class Sight {
     const ino = await resolveAt(past, path, follow, async (parent, name, found) => {
       const isOpen = may.has((await mustInodeAt(past, parent)).row, 'x') && may.has(await this.#last(parent), 'x');
       const isOpenNow = may.inode(parent) === undefined || may.canEnter(parent);
-      if (!isOpen || !isOpenNow || !may.sees({ parent, name, ...(found === undefined ? {} : { ino: found }) })) throw denied(path);
+      if (!isOpen || !isOpenNow || !may.sees({ parent, name, ...(found === undefined ? {} : { ino: found }) }))
+        throw denied(path);
     });
     if (may.inode(ino) !== undefined && !may.canReach(ino)) throw denied(path);
     return ino;
@@ -54,7 +57,9 @@ export class Sight {
   async canReadOld(node: NodeInfo): Promise<boolean> {
     const { may } = this;
     if (!may.has(node, 'r') || !may.has(await this.#last(node.ino), 'r')) return false;
-    return may.inode(node.ino) === undefined ? may.actor.scopes.length === 0 && may.actor.link === undefined : may.canReach(node.ino, rightFor(node));
+    return may.inode(node.ino) === undefined
+      ? may.actor.scopes.length === 0 && may.actor.link === undefined
+      : may.canReach(node.ino, rightFor(node));
   }
 
   async shownOld(node: NodeInfo): Promise<NodeInfo> {
@@ -62,10 +67,16 @@ export class Sight {
   }
 
   /** For a version that is named by its number: it is the user's own, or the node's path led to it while it was the present one. */
-  async wasOpen(ino: Ino, version: Pick<Inode, 'uid'>, { from, through }: { readonly from: LogIndex; readonly through: LogIndex }): Promise<boolean> {
+  async wasOpen(
+    ino: Ino,
+    version: Pick<Inode, 'uid'>,
+    { from, through }: { readonly from: LogIndex; readonly through: LogIndex },
+  ): Promise<boolean> {
     if (owns(this.may.actor, version)) return true;
     const path = this.#pathOf(ino);
-    const kept = (this.#view.get(snapshotsFact, 'only') ?? []).map(({ index }) => index).filter((index) => index >= from && index <= through);
+    const kept = (this.#view.get(snapshotsFact, 'only') ?? [])
+      .map(({ index }) => index)
+      .filter((index) => index >= from && index <= through);
     for (const at of path === undefined ? [] : [through, ...kept]) {
       const found = await this.#reachOrNothing(at, path ?? '/');
       if (found === ino) return true;
@@ -78,7 +89,10 @@ export class Sight {
     const { may } = this;
     if (user === may.actor.name && may.actor.scopes.length === 0 && may.actor.link === undefined) return true;
     const isTouchedOpen = records.every((record) =>
-      record.kind === 'dirent' ? this.#canList(record.parent) : record.ino === rootIno || may.namesOf(record.ino).some(({ parent }) => this.#canList(parent)));
+      record.kind === 'dirent'
+        ? this.#canList(record.parent)
+        : record.ino === rootIno || may.namesOf(record.ino).some(({ parent }) => this.#canList(parent)),
+    );
     return isTouchedOpen && paths.every((path) => this.seesPath(path));
   }
 
@@ -88,7 +102,9 @@ export class Sight {
     return this.#remembered(directory, () => {
       try {
         const found = this.may.reach(directory, 'final-symlink');
-        return this.#canList(found.kind === 'root' ? rootIno : found.kind === 'entry' ? found.dirent.ino : found.parent);
+        return this.#canList(
+          found.kind === 'root' ? rootIno : found.kind === 'entry' ? found.dirent.ino : found.parent,
+        );
       } catch (error) {
         if (isOffshoreError(error) && error.row.status < 500) return false;
         throw error;
@@ -136,7 +152,11 @@ export class Sight {
   async #last(ino: Ino): Promise<Inode | undefined> {
     const present = this.may.inode(ino);
     if (present !== undefined) return present;
-    const [newest] = await this.#view.scan(historyTable, { ...below(historyPrefix({ kind: 'inode', ino })), order: 'descending' }, 1);
+    const [newest] = await this.#view.scan(
+      historyTable,
+      { ...below(historyPrefix({ kind: 'inode', ino })), order: 'descending' },
+      1,
+    );
     return newest === undefined ? undefined : inodeTable.decode(newest.row);
   }
 }
@@ -147,7 +167,15 @@ function rightFor({ kind }: NodeInfo): Right {
 
 /** A mount needs its own attribute to tell a pipe from a file. */
 function withoutContents(node: NodeInfo): NodeInfo {
-  const { contentId: _id, target: _target, extended, children: _children, treeBytes: _bytes, treeInodes: _inodes, ...rest } = node;
+  const {
+    contentId: _id,
+    target: _target,
+    extended,
+    children: _children,
+    treeBytes: _bytes,
+    treeInodes: _inodes,
+    ...rest
+  } = node;
   const kept = extended?.filter(({ name }) => name.startsWith('offshore.')) ?? [];
   return kept.length === 0 ? rest : { ...rest, extended: kept };
 }

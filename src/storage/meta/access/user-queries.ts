@@ -27,7 +27,16 @@ import * as names from '../query-names.ts';
 import * as past from '../query-past.ts';
 import { quotas } from '../query-quotas.ts';
 import { retentions } from '../query-retention.ts';
-import type { ChangesPage, ContentMatch, FileManifest, FileTarget, Listing, ListPage, ManifestRange, Usage } from '../query-types.ts';
+import type {
+  ChangesPage,
+  ContentMatch,
+  FileManifest,
+  FileTarget,
+  Listing,
+  ListPage,
+  ManifestRange,
+  Usage,
+} from '../query-types.ts';
 import { planUndo } from '../query-undo.ts';
 import { type WatchRequest, watched } from '../query-watch.ts';
 import { Sight } from './sight.ts';
@@ -66,14 +75,21 @@ export class UserQueries {
   list(path: string, page: ListPage, at?: LogIndex): Promise<Listing> {
     const follow = page.follow ?? 'final-symlink';
     return this.#at(async (view, sight) => {
-      if (sight === undefined) return at === undefined ? names.list(view, path, page) : past.list(pastView(view, at), path, page);
+      if (sight === undefined)
+        return at === undefined ? names.list(view, path, page) : past.list(pastView(view, at), path, page);
       const { may } = sight;
       if (at === undefined) {
         const place = placeOf(may.reach(path, follow));
         const listing = await names.list(view, path, page);
         const parent = listing.directory.ino;
         if (!may.has(listing.directory, 'rx') || !may.grants(place, 'list')) throw denied(path);
-        return { ...listing, entries: listing.entries.map(({ name, node }) => ({ name, node: sight.shown(node, { parent, name, ino: node.ino }) })) };
+        return {
+          ...listing,
+          entries: listing.entries.map(({ name, node }) => ({
+            name,
+            node: sight.shown(node, { parent, name, ino: node.ino }),
+          })),
+        };
       }
       await sight.reachAt(pastView(view, at), path, follow);
       const listing = await past.list(pastView(view, at), path, page);
@@ -86,17 +102,20 @@ export class UserQueries {
 
   manifest(target: FileTarget, range: ManifestRange, at?: LogIndex): Promise<SeenManifest> {
     return this.#at(async (view, sight) => {
-      const read = (): Promise<FileManifest> => (at === undefined ? names.manifest(view, target, range) : past.manifest(pastView(view, at), target, range));
+      const read = (): Promise<FileManifest> =>
+        at === undefined ? names.manifest(view, target, range) : past.manifest(pastView(view, at), target, range);
       if (sight === undefined) return { ...(await read()), bundles: 'named' };
       const path = target.kind === 'path' ? target.path : '';
       const follow = target.kind === 'path' ? (target.follow ?? 'final-symlink') : 'never';
       if (target.kind === 'ino' && (at !== undefined || !sight.may.canReach(target.ino))) throw denied(path);
-      if (target.kind === 'path') await (at === undefined ? sight.may.reach(path, follow) : sight.reachAt(pastView(view, at), path, follow));
+      if (target.kind === 'path')
+        await (at === undefined ? sight.may.reach(path, follow) : sight.reachAt(pastView(view, at), path, follow));
       const manifest = await read();
       const { node } = manifest;
       if (!(await sight.canReadOld(node))) throw denied(path);
       const isReplaced = at === undefined && sight.may.inode(node.ino)?.since.index !== node.version;
-      if (isReplaced && !(await sight.wasOpen(node.ino, node, { from: node.version, through: node.version }))) throw new OffshoreError('changed', { path });
+      if (isReplaced && !(await sight.wasOpen(node.ino, node, { from: node.version, through: node.version })))
+        throw new OffshoreError('changed', { path });
       return { ...manifest, bundles: 'hidden' };
     });
   }
@@ -104,11 +123,19 @@ export class UserQueries {
   /** For `copy-node`: throws `permission-denied` for a replaced version whose directories were closed to the user at its time. */
   mustHaveBeenOpen({ ino, until }: NodeVersion): Promise<void> {
     return this.#at(async (view, sight) => {
-      const stored = sight === undefined || until === undefined ? undefined : view.get(historyTable, { of: { kind: 'inode', ino }, until });
+      const stored =
+        sight === undefined || until === undefined
+          ? undefined
+          : view.get(historyTable, { of: { kind: 'inode', ino }, until });
       if (sight === undefined || until === undefined) return;
       // A version that is replaced a moment from now must not pass unseen.
       const version = stored === undefined ? undefined : inodeTable.decode(stored);
-      if (version === undefined ? until.index > view.index : !(await sight.wasOpen(ino, version, { from: version.since.index, through: (until.index - 1) as LogIndex }))) throw denied('');
+      if (
+        version === undefined
+          ? until.index > view.index
+          : !(await sight.wasOpen(ino, version, { from: version.since.index, through: (until.index - 1) as LogIndex }))
+      )
+        throw denied('');
     });
   }
 
@@ -116,14 +143,23 @@ export class UserQueries {
     return this.#at(async (view, sight) => {
       const found = sight?.may.reach(path, 'never');
       const node = await names.stat(view, path, 'never');
-      if (found !== undefined && node.kind === 'directory' && sight?.canRead(node, placeOf(found)) === false) throw denied(path);
+      if (found !== undefined && node.kind === 'directory' && sight?.canRead(node, placeOf(found)) === false)
+        throw denied(path);
       return names.usage(view, path);
     });
   }
 
   findContent(prefix: string, limit: number): Promise<readonly ContentMatch[]> {
     return this.#at((view, sight) =>
-      names.findContent(view, prefix, limit, sight && (({ node, path }) => sight.may.has(node, 'r') && sight.may.canReach(node.ino, 'read') && sight.seesPath(path))));
+      names.findContent(
+        view,
+        prefix,
+        limit,
+        sight &&
+          (({ node, path }) =>
+            sight.may.has(node, 'r') && sight.may.canReach(node.ino, 'read') && sight.seesPath(path)),
+      ),
+    );
   }
 
   quotas(path: string | undefined): Promise<readonly QuotaUse[]> {
@@ -145,8 +181,13 @@ export class UserQueries {
     return this.#at(async (view, sight) =>
       (await locks(view, path)).filter((lock) => {
         const ino = lockedIno(lock.path);
-        return sight === undefined || lock.user === sight.may.actor.name || (ino === undefined ? sight.seesPath(lock.path) : sight.may.canReach(ino));
-      }));
+        return (
+          sight === undefined ||
+          lock.user === sight.may.actor.name ||
+          (ino === undefined ? sight.seesPath(lock.path) : sight.may.canReach(ino))
+        );
+      }),
+    );
   }
 
   log(query: LogQuery): Promise<LogPage> {
@@ -161,7 +202,13 @@ export class UserQueries {
       sight?.may.reach(request.path, 'never');
       const page = await watched(view, request);
       if (sight === undefined) return page;
-      return { ...page, changes: page.changes.filter((change) => { const row = view.get(changeTable, change); return row !== undefined && sight.seesChange(row); }) };
+      return {
+        ...page,
+        changes: page.changes.filter((change) => {
+          const row = view.get(changeTable, change);
+          return row !== undefined && sight.seesChange(row);
+        }),
+      };
     });
   }
 
@@ -173,7 +220,8 @@ export class UserQueries {
       const seen: PathVersion[] = [];
       for (const version of all.versions) {
         const { node, index } = version;
-        if ((await sight.canReadOld(node)) && (await sight.wasOpen(node.ino, node, { from: index, through: index }))) seen.push(version);
+        if ((await sight.canReadOld(node)) && (await sight.wasOpen(node.ino, node, { from: index, through: index })))
+          seen.push(version);
       }
       return { ...all, versions: seen };
     });
@@ -182,7 +230,12 @@ export class UserQueries {
   removed(page: { readonly before?: string; readonly limit: number }): Promise<RemovedPage> {
     return this.#at(async (view, sight) => {
       const all = await removed(view, page);
-      return { ...all, nodes: all.nodes.filter(({ ino, path }) => sight === undefined || (sight.seesRemoved(ino) && sight.seesPath(path))) };
+      return {
+        ...all,
+        nodes: all.nodes.filter(
+          ({ ino, path }) => sight === undefined || (sight.seesRemoved(ino) && sight.seesPath(path)),
+        ),
+      };
     });
   }
 
@@ -193,11 +246,21 @@ export class UserQueries {
       const actor = this.#actorIn(view);
       const user = actor?.name ?? anyone;
       const who = by === undefined ? { user } : { user, by };
-      const plan = await planUndo(view, { target, user, ...(by === undefined ? {} : { key: askerName(by) }) }, (operations) => rehearse({ ...who, operations }, this.#wallMs));
+      const plan = await planUndo(
+        view,
+        { target, user, ...(by === undefined ? {} : { key: askerName(by) }) },
+        (operations) => rehearse({ ...who, operations }, this.#wallMs),
+      );
       if (actor === undefined || isAlmighty(actor)) return plan;
       const sight = new Sight(view, actor);
-      const isSeen = plan.user === user && plan.changes.every((change) => { const row = view.get(changeTable, change); return row !== undefined && sight.seesChange(row); });
-      if (!isSeen) throw new OffshoreError('permission-denied', { hint: 'Only root takes back what another user did.' });
+      const isSeen =
+        plan.user === user &&
+        plan.changes.every((change) => {
+          const row = view.get(changeTable, change);
+          return row !== undefined && sight.seesChange(row);
+        });
+      if (!isSeen)
+        throw new OffshoreError('permission-denied', { hint: 'Only root takes back what another user did.' });
       return plan;
     });
   }

@@ -17,7 +17,8 @@ import { accessFact, type KeyRow, keyTable, type LinkRow, linkTable, peopleFact,
  */
 export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment): Actor | undefined {
   if (asker !== undefined) return mustActor(rows, asker, now);
-  if (rows.get(accessFact, 'only')?.access === 'closed') throw refusal('permission-denied', { reason: 'the cluster is closed' });
+  if (rows.get(accessFact, 'only')?.access === 'closed')
+    throw refusal('permission-denied', { reason: 'the cluster is closed' });
   return undefined;
 }
 
@@ -27,7 +28,8 @@ export function mustActor(rows: Rows, asker: Asker, now: Moment): Actor {
   const actor = key?.use === 'files' ? actorNamed(rows, key.user, key.scopes) : undefined;
   if (actor === undefined) throw refusal('key-refused', { key: asker.id });
   if (asker.as === undefined) return actor;
-  if (!isAlmighty(actor)) throw refusal('permission-denied', { reason: 'only the key of root may ask for another user' });
+  if (!isAlmighty(actor))
+    throw refusal('permission-denied', { reason: 'only the key of root may ask for another user' });
   return actorWithUid(rows, asker.as === 0 ? nobody.uid : asker.as);
 }
 
@@ -42,7 +44,8 @@ export function liveKey(rows: Rows, id: string, now: Moment): KeyRow | undefined
 /** Undefined for a link that is unknown or has ended, by itself or with the key that made it. */
 export function liveLink(rows: Rows, id: string, now: Moment): LinkRow | undefined {
   const link = rows.get(linkTable, id);
-  if (link === undefined || hasEnded(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0)) return undefined;
+  if (link === undefined || hasEnded(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
+    return undefined;
   return link.key === undefined || liveKey(rows, link.key, now) !== undefined ? link : undefined;
 }
 
@@ -75,10 +78,16 @@ function scopeOf(rows: Rows, share: Share): Scope {
   try {
     const found = resolve(rows, share.path, share.kind === 'write' ? 'never' : 'final-symlink');
     switch (found.kind) {
-      case 'root': return { ino: rootIno, rights };
-      case 'entry': return found.dirent.kind === 'directory' && share.kind !== 'write' ? { ino: found.dirent.ino, rights } : { ino: found.parent, name: found.name, rights };
-      case 'vacant': return { ino: found.parent, name: found.name, rights: found.rest.length === 0 ? rights : [] };
-      default: return unreachable(found);
+      case 'root':
+        return { ino: rootIno, rights };
+      case 'entry':
+        return found.dirent.kind === 'directory' && share.kind !== 'write'
+          ? { ino: found.dirent.ino, rights }
+          : { ino: found.parent, name: found.name, rights };
+      case 'vacant':
+        return { ino: found.parent, name: found.name, rights: found.rest.length === 0 ? rights : [] };
+      default:
+        return unreachable(found);
     }
   } catch (error) {
     if (error instanceof Refusal) return { ino: 0 as Ino, rights: [] };

@@ -4,7 +4,15 @@
 import { unreachable } from '../../../../base/assert.ts';
 import type { LogIndex } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
-import { type Actor, type Asker, askerName, isLoopbackUrl, nobody, operators, rootUser } from '../../../../model/access.ts';
+import {
+  type Actor,
+  type Asker,
+  askerName,
+  isLoopbackUrl,
+  nobody,
+  operators,
+  rootUser,
+} from '../../../../model/access.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { shareKeyFact } from '../shares.ts';
@@ -18,7 +26,10 @@ import { join, markTracker, removeNode } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './people.ts';
 import { accessFact, deedsFact, deedTable, invitationsFact, nodesFact, peopleFact, userTable } from './records.ts';
 
-export function applyAccess(context: Context, { by, change }: { readonly by?: Asker; readonly change: AccessChange }): CommandResult {
+export function applyAccess(
+  context: Context,
+  { by, change }: { readonly by?: Asker; readonly change: AccessChange },
+): CommandResult {
   if (change.kind !== 'begin') mustFact(context);
   const actor = by === undefined ? undefined : mustActor(context.draft, by, momentOf(context));
   const what = deedText(context.draft, change);
@@ -28,31 +39,79 @@ export function applyAccess(context: Context, { by, change }: { readonly by?: As
   return { kind: 'done' };
 }
 
-function perform(context: Context, change: AccessChange, { actor, by }: { readonly actor: Actor | undefined; readonly by: Asker | undefined }): void {
+function perform(
+  context: Context,
+  change: AccessChange,
+  { actor, by }: { readonly actor: Actor | undefined; readonly by: Asker | undefined },
+): void {
   switch (change.kind) {
-    case 'begin': return begin(context, change);
-    case 'set-access': return setAccess(context, change);
-    case 'set-chunks': return setChunks(context, change);
-    case 'note-saved': return noteSaved(context, change);
-    case 'rotate': return rotate(context, change);
-    case 'close-restored': return closeRestored(context, change);
-    case 'add-user': return addUser(context, change);
-    case 'change-user': return changeUser(context, change);
-    case 'add-key': return addKey(context, change, { actor, by });
-    case 'remove-key': return removeKey(context, change, { actor, by });
-    case 'invite': return invite(context, change);
-    case 'withdraw': return withdraw(context, change);
-    case 'log-in': return logIn(context, change);
-    case 'join': return join(context, change);
-    case 'remove-node': return removeNode(context, change);
-    case 'mark-tracker': return markTracker(context, change);
-    case 'add-link': return addLink(context, change, { actor, by });
-    case 'remove-link': return removeLink(context, change, { actor, by });
-    case 'end-links': return changeFact(context, { linksFrom: context.index });
-    case 'forget-links': return forgetLinks(context, change);
-    case 'note-use': return noteUse(context, change);
-    case 'deed': return;
-    default: return unreachable(change);
+    case 'begin':
+      begin(context, change);
+      return;
+    case 'set-access':
+      setAccess(context, change);
+      return;
+    case 'set-chunks':
+      setChunks(context, change);
+      return;
+    case 'note-saved':
+      noteSaved(context, change);
+      return;
+    case 'rotate':
+      rotate(context, change);
+      return;
+    case 'close-restored':
+      closeRestored(context, change);
+      return;
+    case 'add-user':
+      addUser(context, change);
+      return;
+    case 'change-user':
+      changeUser(context, change);
+      return;
+    case 'add-key':
+      addKey(context, change, { actor, by });
+      return;
+    case 'remove-key':
+      removeKey(context, change, { actor, by });
+      return;
+    case 'invite':
+      invite(context, change);
+      return;
+    case 'withdraw':
+      withdraw(context, change);
+      return;
+    case 'log-in':
+      logIn(context, change);
+      return;
+    case 'join':
+      join(context, change);
+      return;
+    case 'remove-node':
+      removeNode(context, change);
+      return;
+    case 'mark-tracker':
+      markTracker(context, change);
+      return;
+    case 'add-link':
+      addLink(context, change, { actor, by });
+      return;
+    case 'remove-link':
+      removeLink(context, change, { actor, by });
+      return;
+    case 'end-links':
+      changeFact(context, { linksFrom: context.index });
+      return;
+    case 'forget-links':
+      forgetLinks(context, change);
+      return;
+    case 'note-use':
+      noteUse(context, change);
+      return;
+    case 'deed':
+      return;
+    default:
+      unreachable(change);
   }
 }
 
@@ -61,11 +120,21 @@ function begin(context: Context, { access, chunks, authority, firstKey }: Change
   if (draft.get(accessFact, 'only') !== undefined) throw refusal('exists');
   const none = 0 as LogIndex;
   draft.put(accessFact, 'only', {
-    access, chunks, changed: index, authority, endorsements: [], secret: 'unsaved', firstKey: firstKey.id, keysFrom: none, linksFrom: none, metricsKeys: [],
+    access,
+    chunks,
+    changed: index,
+    authority,
+    endorsements: [],
+    secret: 'unsaved',
+    firstKey: firstKey.id,
+    keysFrom: none,
+    linksFrom: none,
+    metricsKeys: [],
   });
   const users = [rootUser, nobody].map(({ name, uid }) => ({ name, id: uid }));
   draft.put(peopleFact, 'only', { users, groups: [...users, { name: operators.name, id: operators.gid }] });
-  for (const { name, id } of users) draft.put(userTable, name, { uid: id, groups: [], state: 'on', keys: [], links: 0 });
+  for (const { name, id } of users)
+    draft.put(userTable, name, { uid: id, groups: [], state: 'on', keys: [], links: 0 });
   draft.put(nodesFact, 'only', []);
   draft.put(invitationsFact, 'only', { open: [], spent: [] });
   putFirstKey(context, firstKey);
@@ -86,8 +155,14 @@ function endLinks(context: Context): void {
 }
 
 function setChunks(context: Context, { chunks }: ChangeOf<'set-chunks'>): void {
-  const far = context.draft.get(nodesFact, 'only')?.find(({ role, state, url }) => role !== 'gateway' && state !== 'removed' && url !== '' && !isLoopbackUrl(url));
-  if (chunks === 'local' && far !== undefined) throw refusal('unsafe-change', { node: far.name, hint: `${far.name} is at ${far.url}: chunks=local is for nodes on 127.0.0.1.` });
+  const far = context.draft
+    .get(nodesFact, 'only')
+    ?.find(({ role, state, url }) => role !== 'gateway' && state !== 'removed' && url !== '' && !isLoopbackUrl(url));
+  if (chunks === 'local' && far !== undefined)
+    throw refusal('unsafe-change', {
+      node: far.name,
+      hint: `${far.name} is at ${far.url}: chunks=local is for nodes on 127.0.0.1.`,
+    });
   changeFact(context, { chunks, changed: context.index });
 }
 
@@ -100,8 +175,10 @@ function noteSaved(context: Context, { number }: ChangeOf<'note-saved'>): void {
 function rotate(context: Context, { replaces, authority, endorsement, firstKey, why }: ChangeOf<'rotate'>): void {
   const { draft, index } = context;
   const fact = mustFact(context);
-  if (fact.authority.number !== replaces || authority.number <= replaces) throw refusal('precondition-failed', { number: fact.authority.number });
-  const endorsements = endorsement === undefined ? [] : [endorsement, ...fact.endorsements].slice(0, limits.endorsementsMax);
+  if (fact.authority.number !== replaces || authority.number <= replaces)
+    throw refusal('precondition-failed', { number: fact.authority.number });
+  const endorsements =
+    endorsement === undefined ? [] : [endorsement, ...fact.endorsements].slice(0, limits.endorsementsMax);
   dropKey(context, fact.firstKey);
   changeFact(context, { authority, endorsements, secret: 'unsaved', firstKey: firstKey.id, changed: index });
   // The old secret lets no guest in any more, so its spent invitations need not be remembered.
@@ -113,14 +190,19 @@ function rotate(context: Context, { replaces, authority, endorsement, firstKey, 
 /** The trackers of the backup's time are gone, and so is the knowledge of which invitations and links were used or ended since. */
 function closeRestored(context: Context, { keys }: ChangeOf<'close-restored'>): void {
   const { draft, index } = context;
-  draft.update(nodesFact, 'only', (nodes) => nodes.map((node) => (node.role === 'tracker' ? { ...node, state: 'removed' as const } : node)));
+  draft.update(nodesFact, 'only', (nodes) =>
+    nodes.map((node) => (node.role === 'tracker' ? { ...node, state: 'removed' as const } : node)),
+  );
   draft.update(invitationsFact, 'only', ({ spent }) => ({ open: [], spent }));
   changeFact(context, { access: 'closed', changed: index, ...(keys === 'root' ? { keysFrom: index } : {}) });
   endLinks(context);
 }
 
 /** A client that repeats a request, or asks how far a change is, leaves one deed. */
-function noteDeed(context: Context, deed: { readonly user: string; readonly key: string; readonly what: string }): void {
+function noteDeed(
+  context: Context,
+  deed: { readonly user: string; readonly key: string; readonly what: string },
+): void {
   const { draft } = context;
   const { wallMs } = momentOf(context);
   const count = draft.get(deedsFact, 'only') ?? 0;

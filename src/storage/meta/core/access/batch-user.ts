@@ -24,17 +24,23 @@ export function actorOfBatch(context: Context, batch: BatchCommand): Actor | und
   const { draft } = context;
   const actor = actorOf(draft, batch.by, momentOf(context));
   const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
-  if (session !== undefined && session.user !== sessionOwner(batch.by)) throw refusal('permission-denied', { reason: 'the session belongs to another key' });
+  if (session !== undefined && session.user !== sessionOwner(batch.by))
+    throw refusal('permission-denied', { reason: 'the session belongs to another key' });
   if (actor === undefined) return undefined;
   const last = draft.get(operationTable, batch.operation)?.last;
   const user = last === undefined ? undefined : draft.get(changeTable, last)?.user;
-  if (user !== undefined && user !== batch.user) throw refusal('permission-denied', { reason: 'the operation id belongs to another user' });
+  if (user !== undefined && user !== batch.user)
+    throw refusal('permission-denied', { reason: 'the operation id belongs to another user' });
   return actor;
 }
 
 /** The leader stages pages without a key when it converts a file. Such a batch changes no file, and the gate lets no client send one. */
 function isLeadersOwn({ by, session, operations }: BatchCommand): boolean {
-  return by === undefined && session === undefined && operations.every(({ kind }) => kind === 'open-upload' || kind === 'stage' || kind === 'close-upload');
+  return (
+    by === undefined &&
+    session === undefined &&
+    operations.every(({ kind }) => kind === 'open-upload' || kind === 'stage' || kind === 'close-upload')
+  );
 }
 
 /** `named`: the node keeps its group if its maker is a member. */

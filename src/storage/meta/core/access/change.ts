@@ -2,11 +2,32 @@
 // looks at everything else again.
 
 import { count, hexOf, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
-import { type Access, type Asker, type Authority, type ChunkTransport, type Moment, type NodeRole, nodeRoles, type Scope, type TrustedNode } from '../../../../model/access.ts';
+import {
+  type Access,
+  type Asker,
+  type Authority,
+  type ChunkTransport,
+  type Moment,
+  type NodeRole,
+  nodeRoles,
+  type Scope,
+  type TrustedNode,
+} from '../../../../model/access.ts';
 import { authorityShape } from '../../../../model/access-strings.ts';
 import type { Share } from '../../../../model/share.ts';
 import {
-  accessShape, hashShape, type InvitationRow, invitationShape, type KeyRow, keyUseShape, momentShape, nodeShape, scopesShape, shareShape, transportShape, userStateShape,
+  accessShape,
+  hashShape,
+  type InvitationRow,
+  invitationShape,
+  type KeyRow,
+  keyUseShape,
+  momentShape,
+  nodeShape,
+  scopesShape,
+  shareShape,
+  transportShape,
+  userStateShape,
 } from './records.ts';
 
 /** A key's id, and the SHA-256 of its secret. */
@@ -23,26 +44,64 @@ export type Admission =
 
 export type AccessChange =
   /** The first secret: makes root, nobody and the group of operators. */
-  | { readonly kind: 'begin'; readonly access: Access; readonly chunks: ChunkTransport; readonly authority: Authority; readonly firstKey: HashedKey }
+  | {
+      readonly kind: 'begin';
+      readonly access: Access;
+      readonly chunks: ChunkTransport;
+      readonly authority: Authority;
+      readonly firstKey: HashedKey;
+    }
   | { readonly kind: 'set-access'; readonly access: Access }
   | { readonly kind: 'set-chunks'; readonly chunks: ChunkTransport }
   | { readonly kind: 'note-saved'; readonly number: number }
   /** `stolen` ends all keys, links and invitations, and the old authority vouches for nothing. */
-  | { readonly kind: 'rotate'; readonly replaces: number; readonly authority: Authority; readonly endorsement?: string; readonly firstKey: HashedKey; readonly why: 'planned' | 'stolen' }
+  | {
+      readonly kind: 'rotate';
+      readonly replaces: number;
+      readonly authority: Authority;
+      readonly endorsement?: string;
+      readonly firstKey: HashedKey;
+      readonly why: 'planned' | 'stolen';
+    }
   /** The state came from a backup. `keys: 'root'` ends all keys but root's first one. */
   | { readonly kind: 'close-restored'; readonly keys: 'all' | 'root' }
   | { readonly kind: 'add-user'; readonly name: string; readonly uid?: number; readonly groups: readonly string[] }
-  | { readonly kind: 'change-user'; readonly name: string; readonly state?: 'on' | 'off'; readonly groups?: readonly string[] }
-  | { readonly kind: 'add-key'; readonly key: HashedKey; readonly user: string; readonly name: string; readonly use: KeyRow['use']; readonly scopes: readonly Scope[]; readonly ends?: Moment }
+  | {
+      readonly kind: 'change-user';
+      readonly name: string;
+      readonly state?: 'on' | 'off';
+      readonly groups?: readonly string[];
+    }
+  | {
+      readonly kind: 'add-key';
+      readonly key: HashedKey;
+      readonly user: string;
+      readonly name: string;
+      readonly use: KeyRow['use'];
+      readonly scopes: readonly Scope[];
+      readonly ends?: Moment;
+    }
   | { readonly kind: 'remove-key'; readonly id: string }
   | { readonly kind: 'invite'; readonly invitation: InvitationRow }
   | { readonly kind: 'withdraw'; readonly name: string }
-  | { readonly kind: 'log-in'; readonly admission: Admission; readonly user: string; readonly key: HashedKey; readonly name: string }
+  | {
+      readonly kind: 'log-in';
+      readonly admission: Admission;
+      readonly user: string;
+      readonly key: HashedKey;
+      readonly name: string;
+    }
   | { readonly kind: 'join'; readonly admission: Admission; readonly node: TrustedNode }
   | { readonly kind: 'remove-node'; readonly name: string; readonly role?: NodeRole }
   /** What became of the tracker with this incarnation. */
   | { readonly kind: 'mark-tracker'; readonly incarnation: string; readonly state: 'seated' | 'erased' | 'removed' }
-  | { readonly kind: 'add-link'; readonly id: string; readonly hash: string; readonly share: Share; readonly ends: Moment }
+  | {
+      readonly kind: 'add-link';
+      readonly id: string;
+      readonly hash: string;
+      readonly share: Share;
+      readonly ends: Moment;
+    }
   | { readonly kind: 'remove-link'; readonly id: string }
   | { readonly kind: 'end-links' }
   /** Removes the rows of those links that have ended. */
@@ -54,18 +113,35 @@ export const askerShape = kinds<Asker>({ key: { id: text, as: maybe(count()) }, 
 
 const hashedKey = struct<HashedKey>({ id: text, hash: hashShape });
 const linkId = hexOf(8);
-const admission = kinds<Admission>({ invitation: { hash: hashShape }, 'made-from-secret': { hash: hashShape, number: count() }, 'holds-secret': { number: count() } });
+const admission = kinds<Admission>({
+  invitation: { hash: hashShape },
+  'made-from-secret': { hash: hashShape, number: count() },
+  'holds-secret': { number: count() },
+});
 
 export const accessChangeShape = kinds<AccessChange>({
   begin: { access: accessShape, chunks: transportShape, authority: authorityShape, firstKey: hashedKey },
   'set-access': { access: accessShape },
   'set-chunks': { chunks: transportShape },
   'note-saved': { number: count() },
-  rotate: { replaces: count(), authority: authorityShape, endorsement: maybe(text), firstKey: hashedKey, why: oneOf(['planned', 'stolen']) },
+  rotate: {
+    replaces: count(),
+    authority: authorityShape,
+    endorsement: maybe(text),
+    firstKey: hashedKey,
+    why: oneOf(['planned', 'stolen']),
+  },
   'close-restored': { keys: oneOf(['all', 'root']) },
   'add-user': { name: text, uid: maybe(count()), groups: listOf(text) },
   'change-user': { name: text, state: maybe(userStateShape), groups: maybe(listOf(text)) },
-  'add-key': { key: hashedKey, user: text, name: text, use: keyUseShape, scopes: scopesShape, ends: maybe(momentShape) },
+  'add-key': {
+    key: hashedKey,
+    user: text,
+    name: text,
+    use: keyUseShape,
+    scopes: scopesShape,
+    ends: maybe(momentShape),
+  },
   'remove-key': { id: text },
   invite: { invitation: invitationShape },
   withdraw: { name: text },

@@ -8,31 +8,52 @@ import { keyTable, nodesFact } from './records.ts';
 /** As the state is before the change. Undefined for what is no deed: links, and the cluster's own bookkeeping. */
 export function deedText(rows: Rows, change: AccessChange): string | undefined {
   switch (change.kind) {
-    case 'begin': return `took secret ${change.authority.number}; the cluster is ${change.access}`;
-    case 'set-access': return change.access === 'closed' ? 'secure on' : 'secure off';
-    case 'set-chunks': return `config set chunks ${change.chunks}`;
-    case 'note-saved': return `secret check: number ${change.number}`;
-    case 'rotate': return `secret rotate${change.why === 'stolen' ? ' --stolen' : ''}: number ${change.authority.number}`;
-    case 'close-restored': return `restored from a backup, with ${change.keys === 'root' ? "root's first key only" : 'all its keys'}`;
-    case 'add-user': return ['user add', change.name, ...change.groups.map((group) => `--group ${group}`)].join(' ');
-    case 'change-user': return change.state === undefined ? `user groups ${change.name} ${change.groups?.join(',') ?? ''}` : `user ${change.state} ${change.name}`;
-    case 'add-key': return `key add ${change.key.id} (${change.name}) for ${change.user}`;
-    case 'remove-key': return `key remove ${change.id} of ${rows.get(keyTable, change.id)?.user ?? 'no user'}`;
-    case 'invite': return `invite ${change.invitation.role} ${change.invitation.name}`;
-    case 'withdraw': return `invite remove ${change.name}`;
-    case 'log-in': return `login: key ${change.key.id} (${change.name})`;
-    case 'join': return `${change.node.role} ${change.node.name} joined at ${change.node.url}`;
-    case 'remove-node': return `node remove ${change.name}`;
+    case 'begin':
+      return `took secret ${change.authority.number}; the cluster is ${change.access}`;
+    case 'set-access':
+      return change.access === 'closed' ? 'secure on' : 'secure off';
+    case 'set-chunks':
+      return `config set chunks ${change.chunks}`;
+    case 'note-saved':
+      return `secret check: number ${change.number}`;
+    case 'rotate':
+      return `secret rotate${change.why === 'stolen' ? ' --stolen' : ''}: number ${change.authority.number}`;
+    case 'close-restored':
+      return `restored from a backup, with ${change.keys === 'root' ? "root's first key only" : 'all its keys'}`;
+    case 'add-user':
+      return ['user add', change.name, ...change.groups.map((group) => `--group ${group}`)].join(' ');
+    case 'change-user':
+      return change.state === undefined
+        ? `user groups ${change.name} ${change.groups?.join(',') ?? ''}`
+        : `user ${change.state} ${change.name}`;
+    case 'add-key':
+      return `key add ${change.key.id} (${change.name}) for ${change.user}`;
+    case 'remove-key':
+      return `key remove ${change.id} of ${rows.get(keyTable, change.id)?.user ?? 'no user'}`;
+    case 'invite':
+      return `invite ${change.invitation.role} ${change.invitation.name}`;
+    case 'withdraw':
+      return `invite remove ${change.name}`;
+    case 'log-in':
+      return `login: key ${change.key.id} (${change.name})`;
+    case 'join':
+      return `${change.node.role} ${change.node.name} joined at ${change.node.url}`;
+    case 'remove-node':
+      return `node remove ${change.name}`;
     case 'mark-tracker': {
       const name = rows.get(nodesFact, 'only')?.find(({ incarnation }) => incarnation === change.incarnation)?.name;
       return change.state === 'removed' && name !== undefined ? `ended the key of tracker ${name}` : undefined;
     }
-    case 'end-links': return 'share --revoke-all';
-    case 'deed': return change.what;
+    case 'end-links':
+      return 'share --revoke-all';
+    case 'deed':
+      return change.what;
     case 'add-link':
     case 'remove-link':
     case 'forget-links':
-    case 'note-use': return undefined;
-    default: return unreachable(change);
+    case 'note-use':
+      return undefined;
+    default:
+      return unreachable(change);
   }
 }

@@ -12,10 +12,12 @@ import { type InvitationsFact, invitationsFact, userTable } from './records.ts';
 /** A new invitation takes the place of an earlier one for the same guest. */
 export function invite(context: Context, { invitation }: ChangeOf<'invite'>): void {
   const { role, name } = invitation;
-  if (role === 'user' && context.draft.get(userTable, name) === undefined) throw refusal('no-such-user', { user: name });
+  if (role === 'user' && context.draft.get(userTable, name) === undefined)
+    throw refusal('no-such-user', { user: name });
   const { open, spent } = present(context);
   const others = open.filter((each) => each.role !== role || each.name !== name);
-  if (others.length >= limits.invitationsMax) throw refusal('too-many', { hint: `At most ${limits.invitationsMax} invitations may be open.` });
+  if (others.length >= limits.invitationsMax)
+    throw refusal('too-many', { hint: `At most ${limits.invitationsMax} invitations may be open.` });
   context.draft.put(invitationsFact, 'only', { open: [...others, invitation], spent });
 }
 
@@ -25,23 +27,33 @@ export function withdraw(context: Context, { name }: ChangeOf<'withdraw'>): void
 }
 
 /** Uses the invitation up. Throws `invitation-refused`, and says no more: the caller has proved nothing. */
-export function admit(context: Context, admission: Admission, guest: { readonly role: GuestRole; readonly name: string }): void {
+export function admit(
+  context: Context,
+  admission: Admission,
+  guest: { readonly role: GuestRole; readonly name: string },
+): void {
   const { open, spent } = present(context);
   const { authority, secret } = mustFact(context);
   const isCurrent = (number: number): boolean => number === authority.number && secret !== 'exposed';
   switch (admission.kind) {
     case 'invitation': {
-      const row = open.find(({ hash, role, name }) => hash === admission.hash && role === guest.role && name === guest.name);
+      const row = open.find(
+        ({ hash, role, name }) => hash === admission.hash && role === guest.role && name === guest.name,
+      );
       if (row === undefined) throw refusal('invitation-refused');
-      return context.draft.put(invitationsFact, 'only', { open: open.filter((each) => each !== row), spent });
+      context.draft.put(invitationsFact, 'only', { open: open.filter((each) => each !== row), spent });
+      return;
     }
     case 'made-from-secret':
-      if (!isCurrent(admission.number) || spent.includes(admission.hash) || spent.length >= limits.nodesMax) throw refusal('invitation-refused');
-      return context.draft.put(invitationsFact, 'only', { open, spent: [...spent, admission.hash] });
+      if (!isCurrent(admission.number) || spent.includes(admission.hash) || spent.length >= limits.nodesMax)
+        throw refusal('invitation-refused');
+      context.draft.put(invitationsFact, 'only', { open, spent: [...spent, admission.hash] });
+      return;
     case 'holds-secret':
       if (!isCurrent(admission.number) || guest.role !== 'tracker') throw refusal('invitation-refused');
       return;
-    default: return unreachable(admission);
+    default:
+      unreachable(admission);
   }
 }
 

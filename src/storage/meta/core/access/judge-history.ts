@@ -18,33 +18,50 @@ export function judgeTakeBack(context: Context, may: May, { change }: Of<'take-b
   const row = context.draft.get(changeTable, change);
   if (row === undefined) return true;
   if (row.user !== may.actor.name && may.actor.uid !== 0) return false;
-  return row.records.every((record) => (record.kind === 'inode' ? mayRevert(context, may, record.ino, change) : mayPutBack(context, may, record, change)));
+  return row.records.every((record) =>
+    record.kind === 'inode' ? mayRevert(context, may, record.ino, change) : mayPutBack(context, may, record, change),
+  );
 }
 
 /** Whether the directories above the version were open at its time is for the leader to check: apply cannot search history. */
 export function judgeCopyNode({ draft }: Context, may: May, { source, into }: Of<'copy-node'>): boolean {
-  const stored = source.until === undefined ? undefined : draft.get(historyTable, { of: { kind: 'inode', ino: source.ino }, until: source.until });
+  const stored =
+    source.until === undefined
+      ? undefined
+      : draft.get(historyTable, { of: { kind: 'inode', ino: source.ino }, until: source.until });
   const present = may.inode(source.ino);
   const version = stored === undefined ? present : inodeTable.decode(stored);
   if (version === undefined) return true;
-  const isOpenNow = present === undefined || (may.has(present, 'r') && may.canReach(source.ino, present.kind === 'directory' ? 'list' : 'read'));
+  const isOpenNow =
+    present === undefined ||
+    (may.has(present, 'r') && may.canReach(source.ino, present.kind === 'directory' ? 'list' : 'read'));
   if (!may.has(version, 'r') || !isOpenNow) return false;
   const top = into === undefined ? undefined : topOf(draft, into.directory);
-  return into === undefined || top === undefined || (may.isOwn(into.directory) && may.isOwn(top) && may.namesOf(top).length === 0);
+  return (
+    into === undefined ||
+    top === undefined ||
+    (may.isOwn(into.directory) && may.isOwn(top) && may.namesOf(top).length === 0)
+  );
 }
 
 export function judgeAttach(may: May, { ino, path, follow, replace }: Of<'attach'>): boolean {
   const found = may.reach(path, follow ?? 'never');
   if (may.inode(ino) !== undefined && !mayFetch(may, ino)) return false;
   if (found.kind === 'vacant') return found.rest.length > 0 || may.canMake(found);
-  return found.kind === 'root' || replace === 'never' || (may.canMoveAway(found, found.dirent.ino) && may.canMake(found));
+  return (
+    found.kind === 'root' || replace === 'never' || (may.canMoveAway(found, found.dirent.ino) && may.canMake(found))
+  );
 }
 
 /** Whether the user may take the node from where it is, or was last. A tree that was built out of sight is its builder's. */
 function mayFetch(may: May, ino: Ino): boolean {
   const [name] = may.namesOf(ino);
   if (name === undefined) return may.isOwn(ino);
-  return may.canEnter(name.parent) && may.grants(name, 'read') && (may.isOwn(ino) ? may.canUnlink(name, ino, 'remove') : may.canMoveAway(name, ino));
+  return (
+    may.canEnter(name.parent) &&
+    may.grants(name, 'read') &&
+    (may.isOwn(ino) ? may.canUnlink(name, ino, 'remove') : may.canMoveAway(name, ino))
+  );
 }
 
 function mayRevert({ draft }: Context, may: May, ino: Ino, until: Since): boolean {
@@ -62,7 +79,9 @@ function mayRevert({ draft }: Context, may: May, ino: Ino, until: Since): boolea
 
 /** Quota and retention: taking a change of them back may shorten the past, which only root does. */
 function boundsOf(inode: Inode): string {
-  return inode.kind === 'directory' ? [inode.quota?.bytes, inode.quota?.inodes, inode.retention?.ageMs, inode.retention?.versions].join() : '';
+  return inode.kind === 'directory'
+    ? [inode.quota?.bytes, inode.quota?.inodes, inode.retention?.ageMs, inode.retention?.versions].join()
+    : '';
 }
 
 function mayPutBack({ draft }: Context, may: May, { parent, name }: DirentName, until: Since): boolean {
@@ -72,6 +91,10 @@ function mayPutBack({ draft }: Context, may: May, { parent, name }: DirentName, 
   const present = draft.get(direntTable, place)?.ino;
   if (before === present || draft.get(standingTable, parent) === undefined) return true;
   if (!may.canEnter(parent)) return false;
-  if (present !== undefined && !(may.isOwn(present) ? may.canUnlink(place, present, 'remove') : may.canMoveAway(place, present))) return false;
+  if (
+    present !== undefined &&
+    !(may.isOwn(present) ? may.canUnlink(place, present, 'remove') : may.canMoveAway(place, present))
+  )
+    return false;
   return before === undefined || may.inode(before) === undefined || (may.canMake(place) && mayFetch(may, before));
 }

@@ -6,7 +6,15 @@ import type { Ino } from '../../../../base/ids.ts';
 import { rights } from '../../../../model/access.ts';
 import { lockedIno } from '../../../../model/lock.ts';
 import type { AttributeChange, Follow, SingleOperation } from '../../../../model/operation.ts';
-import { isAlmighty, isOperator, mayChange, mayLink, modeGiven, owns, withoutSetIds } from '../../../../model/permission.ts';
+import {
+  isAlmighty,
+  isOperator,
+  mayChange,
+  mayLink,
+  modeGiven,
+  owns,
+  withoutSetIds,
+} from '../../../../model/permission.ts';
 import type { Retention } from '../../../../model/retention.ts';
 import { type Context, Refusal } from '../context.ts';
 import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records-names.ts';
@@ -24,7 +32,11 @@ export function judge(context: Context, may: May, operation: SingleOperation): S
   throw denied('path' in operation ? operation.path : 'to' in operation ? operation.to : '');
 }
 
-function isAllowed(context: Context, may: May, operation: Exclude<SingleOperation, { kind: 'publish' | 'set-attributes' }>): boolean {
+function isAllowed(
+  context: Context,
+  may: May,
+  operation: Exclude<SingleOperation, { kind: 'publish' | 'set-attributes' }>,
+): boolean {
   const { actor } = may;
   switch (operation.kind) {
     case 'make-directory':
@@ -33,37 +45,83 @@ function isAllowed(context: Context, may: May, operation: Exclude<SingleOperatio
       const found = may.reach(operation.path, operation.follow ?? (follows ? 'final-symlink' : 'never'));
       return found.kind !== 'vacant' || (found.rest.length > 0 && !follows) || may.canMake(found);
     }
-    case 'remove': return mayRemove(context, may, operation);
-    case 'rename': return mayRename(may, operation);
-    case 'copy': return mayCopy(may, operation);
+    case 'remove':
+      return mayRemove(context, may, operation);
+    case 'rename':
+      return mayRename(may, operation);
+    case 'copy':
+      return mayCopy(may, operation);
     case 'link': {
       const follow = operation.follow ?? 'never';
       // Another name for a file outside the scopes would bring it inside.
-      const isUsable = (node: Inode, found: Found): boolean => mayLink(actor, node) && may.grants(placeOf(found), 'read') && may.grants(placeOf(found), 'write');
-      return atNode(may, operation.from, follow, isUsable) && mayTakeName(may, may.reach(operation.to, follow), operation.replace);
+      const isUsable = (node: Inode, found: Found): boolean =>
+        mayLink(actor, node) && may.grants(placeOf(found), 'read') && may.grants(placeOf(found), 'write');
+      return (
+        atNode(may, operation.from, follow, isUsable) &&
+        mayTakeName(may, may.reach(operation.to, follow), operation.replace)
+      );
     }
-    case 'set-extended': return atNode(may, operation.path, operation.follow, (node, found) => may.grants(placeOf(found), 'write') && mayLabel(may, node, operation.name));
-    case 'set-policy': return atNode(may, operation.path, operation.follow ?? 'final-symlink', (node, found) => owns(actor, node) && may.grants(placeOf(found), 'write'));
+    case 'set-extended':
+      return atNode(
+        may,
+        operation.path,
+        operation.follow,
+        (node, found) => may.grants(placeOf(found), 'write') && mayLabel(may, node, operation.name),
+      );
+    case 'set-policy':
+      return atNode(
+        may,
+        operation.path,
+        operation.follow ?? 'final-symlink',
+        (node, found) => owns(actor, node) && may.grants(placeOf(found), 'write'),
+      );
     case 'set-retention':
-      return atNode(may, operation.path, operation.follow ?? 'final-symlink', (node, found) =>
-        owns(actor, node) && may.grants(placeOf(found), 'write') && keepsAsLong(context, placeOf(found).ino ?? rootIno, operation.retention));
+      return atNode(
+        may,
+        operation.path,
+        operation.follow ?? 'final-symlink',
+        (node, found) =>
+          owns(actor, node) &&
+          may.grants(placeOf(found), 'write') &&
+          keepsAsLong(context, placeOf(found).ino ?? rootIno, operation.retention),
+      );
     case 'set-quota':
-    case 'drop-snapshot': return isAlmighty(actor);
+    case 'drop-snapshot':
+      return isAlmighty(actor);
     // A snapshot keeps the files of all users from being deleted.
-    case 'make-snapshot': return isOperator(actor);
-    case 'take-lease': return atNode(may, operation.path, 'none', (node, found) => may.has(node, 'rwx') && rights.every((right) => may.grants(placeOf(found), right)));
-    case 'take-lock': return mayLock(may, operation.path);
+    case 'make-snapshot':
+      return isOperator(actor);
+    case 'take-lease':
+      return atNode(
+        may,
+        operation.path,
+        'none',
+        (node, found) => may.has(node, 'rwx') && rights.every((right) => may.grants(placeOf(found), right)),
+      );
+    case 'take-lock':
+      return mayLock(may, operation.path);
     case 'open-upload':
-    case 'stage': return [...actor.scopes, ...(actor.link === undefined ? [] : [actor.link])].some((scope) => scope.rights.includes('write')) || (actor.scopes.length === 0 && actor.link === undefined);
+    case 'stage':
+      return (
+        [...actor.scopes, ...(actor.link === undefined ? [] : [actor.link])].some((scope) =>
+          scope.rights.includes('write'),
+        ) ||
+        (actor.scopes.length === 0 && actor.link === undefined)
+      );
     // The client names these by random numbers that only it knows.
     case 'close-upload':
     case 'drop-lock':
     case 'renew-lease':
-    case 'drop-lease': return true;
-    case 'take-back': return judgeTakeBack(context, may, operation);
-    case 'copy-node': return judgeCopyNode(context, may, operation);
-    case 'attach': return judgeAttach(may, operation);
-    default: return unreachable(operation);
+    case 'drop-lease':
+      return true;
+    case 'take-back':
+      return judgeTakeBack(context, may, operation);
+    case 'copy-node':
+      return judgeCopyNode(context, may, operation);
+    case 'attach':
+      return judgeAttach(may, operation);
+    default:
+      return unreachable(operation);
   }
 }
 
@@ -92,16 +150,22 @@ function mayRemove({ draft }: Context, may: May, { path, follow, what }: Of<'rem
 
 function mayRename(may: May, { from, to, follow, replace }: Of<'rename'>): boolean {
   const [source, target] = [may.reach(from, follow ?? 'never'), may.reach(to, follow ?? 'never')];
-  if (source.kind !== 'entry' || target.kind === 'root' || (target.kind === 'vacant' && target.rest.length > 0)) return true;
+  if (source.kind !== 'entry' || target.kind === 'root' || (target.kind === 'vacant' && target.rest.length > 0))
+    return true;
   if (target.kind === 'entry' && target.dirent.ino === source.dirent.ino) return true;
   const mayLeave = (entry: typeof source, there: typeof target): boolean => {
     const { ino } = entry.dirent;
     // A key that may not read a file must not move it to a scope where it may.
     const gains = may.grants({ parent: there.parent, name: there.name }, 'read') && !may.grants(placeOf(entry), 'read');
-    return !gains && (entry.parent === there.parent ? may.canUnlink(entry, ino, 'remove') : may.canMoveAway(entry, ino));
+    return (
+      !gains && (entry.parent === there.parent ? may.canUnlink(entry, ino, 'remove') : may.canMoveAway(entry, ino))
+    );
   };
   if (replace !== 'exchange') return mayLeave(source, target) && mayTakeName(may, target, replace);
-  return target.kind === 'vacant' || (mayLeave(source, target) && mayLeave(target, source) && may.canMake(source) && may.canMake(target));
+  return (
+    target.kind === 'vacant' ||
+    (mayLeave(source, target) && mayLeave(target, source) && may.canMake(source) && may.canMake(target))
+  );
 }
 
 function mayCopy(may: May, { from, to, follow, replace }: Of<'copy'>): boolean {
@@ -114,14 +178,21 @@ function mayCopy(may: May, { from, to, follow, replace }: Of<'copy'>): boolean {
 }
 
 function mayWriteInPlace(may: May, found: Found): boolean {
-  return found.kind === 'entry' && found.dirent.kind === 'file' && may.has(may.inode(found.dirent.ino), 'w') && may.grants(placeOf(found), 'write');
+  return (
+    found.kind === 'entry' &&
+    found.dirent.kind === 'file' &&
+    may.has(may.inode(found.dirent.ino), 'w') &&
+    may.grants(placeOf(found), 'write')
+  );
 }
 
 function judgePublish(may: May, operation: Of<'publish'>): Of<'publish'> {
   const { path, follow = 'final-symlink', parents, expect } = operation;
   const found = may.reach(path, follow);
   const isMade = found.kind === 'vacant' && parents === 'make';
-  const isAllowedThere = isMade ? may.canMake(found) : mayWriteInPlace(may, found) || mayTakeName(may, found, expect?.kind === 'absent' ? 'never' : 'allowed');
+  const isAllowedThere = isMade
+    ? may.canMake(found)
+    : mayWriteInPlace(may, found) || mayTakeName(may, found, expect?.kind === 'absent' ? 'never' : 'allowed');
   if (!isAllowedThere) throw denied(path);
   const { actor } = may;
   if (actor.uid === 0) return operation;
@@ -131,8 +202,14 @@ function judgePublish(may: May, operation: Of<'publish'>): Of<'publish'> {
   const isOwner = old === undefined || owns(actor, old);
   const { uid: _uid, gid: wished, mode: given, ...rest } = operation.attributes;
   const gid = isOwner && wished !== undefined && actor.groups.includes(wished) ? wished : undefined;
-  const mode = isOwner && given !== undefined ? modeGiven(actor, given, gid ?? old?.gid ?? actor.gid) : old && withoutSetIds(old.mode);
-  return { ...operation, attributes: { ...rest, ...(gid === undefined ? {} : { gid }), ...(mode === undefined ? {} : { mode }) } };
+  const mode =
+    isOwner && given !== undefined
+      ? modeGiven(actor, given, gid ?? old?.gid ?? actor.gid)
+      : old && withoutSetIds(old.mode);
+  return {
+    ...operation,
+    attributes: { ...rest, ...(gid === undefined ? {} : { gid }), ...(mode === undefined ? {} : { mode }) },
+  };
 }
 
 function judgeAttributes({ enteredMs }: Context, may: May, operation: Of<'set-attributes'>): Of<'set-attributes'> {
@@ -145,7 +222,8 @@ function judgeAttributes({ enteredMs }: Context, may: May, operation: Of<'set-at
   if (!may.grants(placeOf(found), 'write') || !mayChange(actor, node, change, enteredMs)) throw denied(operation.path);
   const { gid = node.gid } = change;
   // chown(2): a program does not go on running as its old group.
-  const mode = change.mode ?? (gid !== node.gid && node.kind === 'file' && actor.uid !== 0 ? withoutSetIds(node.mode) : undefined);
+  const mode =
+    change.mode ?? (gid !== node.gid && node.kind === 'file' && actor.uid !== 0 ? withoutSetIds(node.mode) : undefined);
   return { ...operation, change: mode === undefined ? change : { ...change, mode: modeGiven(actor, mode, gid) } };
 }
 
@@ -177,13 +255,19 @@ function keepsAsLong({ draft, settings }: Context, directory: Ino, wished: Reten
     return undefined;
   };
   const own = (draft.get(inodeTable, directory) as DirectoryInode | undefined)?.retention;
-  const above = { ageMs: inherited('ageMs') ?? settings.historyAgeMs, versions: inherited('versions') ?? settings.historyVersions };
-  return (['ageMs', 'versions'] as const).every((field) => (wished?.[field] ?? above[field]) >= (own?.[field] ?? above[field]));
+  const above = {
+    ageMs: inherited('ageMs') ?? settings.historyAgeMs,
+    versions: inherited('versions') ?? settings.historyVersions,
+  };
+  return (['ageMs', 'versions'] as const).every(
+    (field) => (wished?.[field] ?? above[field]) >= (own?.[field] ?? above[field]),
+  );
 }
 
 /** As with flock(2), a user locks a file that this user can open; a name without a file, where the user could make one. */
 function mayLock(may: May, path: string): boolean {
-  const canOpen = (node: Inode | undefined): boolean => may.has(node, 'r') || may.has(node, 'w') || (node !== undefined && owns(may.actor, node));
+  const canOpen = (node: Inode | undefined): boolean =>
+    may.has(node, 'r') || may.has(node, 'w') || (node !== undefined && owns(may.actor, node));
   const ino = lockedIno(path);
   // A mount may lock a file before it has told the trackers of it.
   if (ino !== undefined) return may.inode(ino) === undefined || (canOpen(may.inode(ino)) && may.canReach(ino));

@@ -9,14 +9,29 @@ import { isRoot, mustUser } from './people.ts';
 import { keyTable, type LinkRow, linkTable, userTable } from './records.ts';
 
 /** What the link allows is judged at each use, by what its maker may do then. */
-export function addLink(context: Context, { id, hash, share, ends }: ChangeOf<'add-link'>, { actor, by }: Asking): void {
+export function addLink(
+  context: Context,
+  { id, hash, share, ends }: ChangeOf<'add-link'>,
+  { actor, by }: Asking,
+): void {
   const { draft } = context;
   if (actor === undefined || by?.kind !== 'key' || by.as !== undefined) throw refusal('permission-denied');
   if (draft.get(linkTable, id) !== undefined) throw refusal('exists');
   const user = mustUser(context, actor.name);
-  if (user.links >= limits.linksPerUserMax) throw refusal('too-many', { hint: `A user has at most ${limits.linksPerUserMax} links. To see them: share --list` });
+  if (user.links >= limits.linksPerUserMax)
+    throw refusal('too-many', {
+      hint: `A user has at most ${limits.linksPerUserMax} links. To see them: share --list`,
+    });
   const key = by.id === mustFact(context).firstKey ? {} : { key: by.id };
-  draft.put(linkTable, id, { user: actor.name, ...key, hash, share, ends, made: context.index, madeMs: momentOf(context).wallMs });
+  draft.put(linkTable, id, {
+    user: actor.name,
+    ...key,
+    hash,
+    share,
+    ends,
+    made: context.index,
+    madeMs: momentOf(context).wallMs,
+  });
   draft.put(userTable, actor.name, { ...user, links: user.links + 1 });
 }
 
@@ -37,8 +52,10 @@ export function forgetLinks(context: Context, { ids }: ChangeOf<'forget-links'>)
 export function noteUse(context: Context, { used: { kind, id } }: ChangeOf<'note-use'>): void {
   const { draft } = context;
   const usedMs = momentOf(context).wallMs;
-  if (kind === 'key' && draft.get(keyTable, id) !== undefined) draft.update(keyTable, id, (row) => ({ ...row, usedMs }));
-  if (kind === 'link' && draft.get(linkTable, id) !== undefined) draft.update(linkTable, id, (row) => ({ ...row, usedMs }));
+  if (kind === 'key' && draft.get(keyTable, id) !== undefined)
+    draft.update(keyTable, id, (row) => ({ ...row, usedMs }));
+  if (kind === 'link' && draft.get(linkTable, id) !== undefined)
+    draft.update(linkTable, id, (row) => ({ ...row, usedMs }));
 }
 
 function dropLink({ draft }: Context, id: string, link: LinkRow): void {

@@ -8,7 +8,15 @@ import type { Follow } from '../../../../model/operation.ts';
 import { type Need, type Owned, owns, passesSticky, permits } from '../../../../model/permission.ts';
 import { type Refusal, refusal } from '../context.ts';
 import { changeTable } from '../records-change.ts';
-import { type DirentName, direntTable, historyTable, type Inode, inodeTable, namesTable, standingTable } from '../records-names.ts';
+import {
+  type DirentName,
+  direntTable,
+  historyTable,
+  type Inode,
+  inodeTable,
+  namesTable,
+  standingTable,
+} from '../records-names.ts';
 import { type Found, resolve, rootIno } from '../resolve.ts';
 import type { Rows, Table } from '../tables.ts';
 
@@ -47,7 +55,10 @@ export class May {
   }
 
   has(node: Owned | undefined, need: Need): boolean {
-    return node !== undefined && (permits(this.actor, node, need) || (this.#owners === 'unhindered' && owns(this.actor, node)));
+    return (
+      node !== undefined &&
+      (permits(this.actor, node, need) || (this.#owners === 'unhindered' && owns(this.actor, node)))
+    );
   }
 
   /** Like `resolve`, and throws `permission-denied` at the first directory that the user may not search. What lies outside the key's scopes is never told. */
@@ -87,7 +98,9 @@ export class May {
   canUnlink({ parent, name }: DirentName, ino: Ino, right: 'remove' | 'write'): boolean {
     const [directory, node] = [this.inode(parent), this.inode(ino)];
     if (directory === undefined || node === undefined) return false;
-    return this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.grants({ parent, name }, right);
+    return (
+      this.has(directory, 'wx') && passesSticky(this.actor, directory, node) && this.grants({ parent, name }, right)
+    );
   }
 
   /** A directory that leaves its parent must be writable itself (rename(2)). */
@@ -107,7 +120,11 @@ export class May {
   }
 
   canList(directory: Ino): boolean {
-    return this.has(this.inode(directory), 'r') && this.canEnter(directory) && this.grants({ ...this.namesOf(directory)[0], ino: directory }, 'list');
+    return (
+      this.has(this.inode(directory), 'r') &&
+      this.canEnter(directory) &&
+      this.grants({ ...this.namesOf(directory)[0], ino: directory }, 'list')
+    );
   }
 
   /** For requests that name a node by its number: one way to it must be open. Without a right it is enough that the scopes show the node. */
@@ -132,8 +149,10 @@ export class May {
     if (standing.parent !== 0) return listed ?? [{ parent: standing.parent as Ino, name: standing.name }];
     const until = standing.removed;
     for (const of of until === undefined ? [] : (this.#rows.get(changeTable, until)?.records ?? [])) {
-      const stored = of.kind === 'dirent' && until !== undefined ? this.#rows.get(historyTable, { of, until }) : undefined;
-      if (of.kind === 'dirent' && stored !== undefined && direntTable.decode(stored).ino === ino) return [{ parent: of.parent, name: of.name }, ...(listed ?? [])];
+      const stored =
+        of.kind === 'dirent' && until !== undefined ? this.#rows.get(historyTable, { of, until }) : undefined;
+      if (of.kind === 'dirent' && stored !== undefined && direntTable.decode(stored).ino === ino)
+        return [{ parent: of.parent, name: of.name }, ...(listed ?? [])];
     }
     return listed ?? [];
   }
@@ -158,6 +177,9 @@ export class May {
 
   #touches(scopes: readonly Scope[], place: Place): boolean {
     const { ino } = place;
-    return scopes.length === 0 || scopes.some((scope) => this.#covers(scope, place) || (ino !== undefined && this.#isWithin(scope.ino, ino)));
+    return (
+      scopes.length === 0 ||
+      scopes.some((scope) => this.#covers(scope, place) || (ino !== undefined && this.#isWithin(scope.ino, ino)))
+    );
   }
 }

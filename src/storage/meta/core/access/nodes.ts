@@ -19,7 +19,8 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
   if (known !== undefined) throw refusal('invitation-refused');
   admit(context, admission, node);
   mustFitTransport(context, node);
-  if (nodes.filter(isPresent).length >= limits.nodesMax) throw refusal('too-many', { hint: `A cluster has at most ${limits.nodesMax} nodes.` });
+  if (nodes.filter(isPresent).length >= limits.nodesMax)
+    throw refusal('too-many', { hint: `A cluster has at most ${limits.nodesMax} nodes.` });
   const others = nodes.map((other): TrustedNode => {
     const isNamesake = other.role === node.role && other.name === node.name;
     // A node that lost its key, or a gateway that lost its folder, takes its own place.
@@ -36,31 +37,53 @@ export function removeNode(context: Context, { name, role }: ChangeOf<'remove-no
   const named = nodesOf(context).filter((node) => node.name === name && (role === undefined || node.role === role));
   if (named.length === 0) throw refusal('no-such-node', { name });
   const going = named.filter(({ state }) => state === 'joined');
-  if (going.length === 0 && named.some(isPresent)) throw refusal('unsafe-change', { name, hint: `${name} is a tracker of the cluster. Remove it with: tracker remove ${name}` });
+  if (going.length === 0 && named.some(isPresent))
+    throw refusal('unsafe-change', {
+      name,
+      hint: `${name} is a tracker of the cluster. Remove it with: tracker remove ${name}`,
+    });
   takeOff(context, (node) => going.some(({ key }) => key === node.key));
 }
 
 export function markTracker(context: Context, { incarnation, state }: ChangeOf<'mark-tracker'>): void {
-  const isMeant = (node: TrustedNode): boolean => node.role === 'tracker' && node.incarnation === incarnation && isPresent(node);
+  const isMeant = (node: TrustedNode): boolean =>
+    node.role === 'tracker' && node.incarnation === incarnation && isPresent(node);
   if (state === 'removed') takeOff(context, isMeant);
-  else context.draft.put(nodesFact, 'only', nodesOf(context).map((node) => (isMeant(node) ? { ...node, state } : node)));
+  else
+    context.draft.put(
+      nodesFact,
+      'only',
+      nodesOf(context).map((node) => (isMeant(node) ? { ...node, state } : node)),
+    );
 }
 
 /** When a seeder leaves the cluster for good. */
-export function endKeyOfSeeder(context: Context, { name, incarnation }: Pick<TrustedNode, 'name' | 'incarnation'>): void {
-  if (context.level >= 4) takeOff(context, (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation);
+export function endKeyOfSeeder(
+  context: Context,
+  { name, incarnation }: Pick<TrustedNode, 'name' | 'incarnation'>,
+): void {
+  if (context.level >= 4)
+    takeOff(context, (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation);
 }
 
 /** When a seeder registers. It takes no address from a tracker, or from a seeder that is up. */
-export function noteAddress(context: Context, { name, incarnation, url }: Pick<TrustedNode, 'name' | 'incarnation' | 'url'>): void {
+export function noteAddress(
+  context: Context,
+  { name, incarnation, url }: Pick<TrustedNode, 'name' | 'incarnation' | 'url'>,
+): void {
   const nodes = context.level < 4 ? [] : nodesOf(context);
-  const own = nodes.find((node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation && isPresent(node));
+  const own = nodes.find(
+    (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation && isPresent(node),
+  );
   if (own === undefined || own.url === url) return;
   mustFitTransport(context, { ...own, url });
   const isThere = (node: TrustedNode): boolean => node.url === url && isPresent(node) && node.role !== 'gateway';
   const other = nodes.find((node) => isThere(node) && (node.role === 'tracker' || isUp(context, node)));
   if (other !== undefined) throw addressTaken(other);
-  keep(context, nodes.map((node) => (node === own ? { ...node, url } : isThere(node) ? { ...node, url: '' } : node)));
+  keep(
+    context,
+    nodes.map((node) => (node === own ? { ...node, url } : isThere(node) ? { ...node, url: '' } : node)),
+  );
 }
 
 function isUp({ draft }: Context, { name }: TrustedNode): boolean {
@@ -75,7 +98,10 @@ function addressTaken({ name, url }: TrustedNode): Error {
 
 function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
   if (mustFact(context).chunks !== 'local' || role === 'gateway' || isLoopbackUrl(url)) return;
-  throw refusal('unsafe-change', { url, hint: 'Chunks of this cluster travel unencrypted, on 127.0.0.1 only. First: offshore config set chunks tls' });
+  throw refusal('unsafe-change', {
+    url,
+    hint: 'Chunks of this cluster travel unencrypted, on 127.0.0.1 only. First: offshore config set chunks tls',
+  });
 }
 
 /** A tracker's disk has the secret, unless the administrator said that it is erased. */
@@ -83,13 +109,21 @@ function takeOff(context: Context, isMeant: (node: TrustedNode) => boolean): voi
   const nodes = nodesOf(context);
   const going = nodes.filter((node) => isPresent(node) && isMeant(node));
   if (going.length === 0) return;
-  keep(context, [...nodes.filter((node) => !going.includes(node)), ...going.map((node) => ({ ...node, state: 'removed' as const }))]);
-  if (going.some(({ role, state }) => role === 'tracker' && state !== 'erased')) changeFact(context, { secret: 'exposed' });
+  keep(context, [
+    ...nodes.filter((node) => !going.includes(node)),
+    ...going.map((node) => ({ ...node, state: 'removed' as const })),
+  ]);
+  if (going.some(({ role, state }) => role === 'tracker' && state !== 'erased'))
+    changeFact(context, { secret: 'exposed' });
 }
 
 function keep(context: Context, nodes: readonly TrustedNode[]): void {
   const forgotten = new Set(nodes.filter((node) => !isPresent(node)).slice(0, -limits.removedNodesMax));
-  context.draft.put(nodesFact, 'only', nodes.filter((node) => !forgotten.has(node)));
+  context.draft.put(
+    nodesFact,
+    'only',
+    nodes.filter((node) => !forgotten.has(node)),
+  );
   changeFact(context, { changed: context.index });
 }
 

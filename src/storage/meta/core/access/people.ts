@@ -17,7 +17,8 @@ type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends'>;
 export function addUser(context: Context, { name, uid: wished, groups }: ChangeOf<'add-user'>): void {
   const { draft } = context;
   const people = peopleOf(context);
-  if (people.groups.some((group) => group.name === name)) throw refusal('exists', { user: name, hint: `There is a user or group ${name} already.` });
+  if (people.groups.some((group) => group.name === name))
+    throw refusal('exists', { user: name, hint: `There is a user or group ${name} already.` });
   const other = people.groups.find(({ id }) => id === wished);
   if (other !== undefined) throw refusal('exists', { uid: wished, hint: `${other.name} has the number ${other.id}.` });
   const user = { name, id: wished ?? freeId(people) };
@@ -27,8 +28,13 @@ export function addUser(context: Context, { name, uid: wished, groups }: ChangeO
 
 export function changeUser(context: Context, { name, state, groups }: ChangeOf<'change-user'>): void {
   const user = mustUser(context, name);
-  if (user.uid === 0 && state === 'off') throw refusal('permission-denied', { hint: 'root cannot be switched off. To end its keys: key remove ID' });
-  context.draft.put(userTable, name, { ...user, state: state ?? user.state, groups: groups === undefined ? user.groups : groupIds(context, groups) });
+  if (user.uid === 0 && state === 'off')
+    throw refusal('permission-denied', { hint: 'root cannot be switched off. To end its keys: key remove ID' });
+  context.draft.put(userTable, name, {
+    ...user,
+    state: state ?? user.state,
+    groups: groups === undefined ? user.groups : groupIds(context, groups),
+  });
 }
 
 /** A key cannot make one that may do more, or lasts longer, than itself. */
@@ -37,7 +43,13 @@ export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-k
   if (!isOwn && !isRoot(actor)) throw refusal('permission-denied');
   const bound = by === undefined ? undefined : context.draft.get(keyTable, by.id)?.ends;
   const end = earlier(ends, bound);
-  putKey(context, key, { user: wish.user, name: wish.name, use: wish.use, scopes: wish.scopes, ...(end === undefined ? {} : { ends: end }) });
+  putKey(context, key, {
+    user: wish.user,
+    name: wish.name,
+    use: wish.use,
+    scopes: wish.scopes,
+    ...(end === undefined ? {} : { ends: end }),
+  });
 }
 
 /** A key with scopes may end itself and no other. */
@@ -45,7 +57,8 @@ export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { ac
   const row = context.draft.get(keyTable, id);
   const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
   if (row === undefined || (!isOwn && !isRoot(actor))) throw refusal('no-such-key', { key: id });
-  if (id === mustFact(context).firstKey) throw refusal('permission-denied', { hint: 'The secret makes this key. It ends with: secret rotate' });
+  if (id === mustFact(context).firstKey)
+    throw refusal('permission-denied', { hint: 'The secret makes this key. It ends with: secret rotate' });
   dropKey(context, id);
 }
 
@@ -67,7 +80,8 @@ export function dropKey(context: Context, id: string): void {
   if (row === undefined) return;
   draft.remove(keyTable, id);
   draft.update(userTable, row.user, (user) => ({ ...user, keys: user.keys.filter((each) => each !== id) }));
-  if (row.use === 'metrics') changeFact(context, { metricsKeys: mustFact(context).metricsKeys.filter((each) => each !== id) });
+  if (row.use === 'metrics')
+    changeFact(context, { metricsKeys: mustFact(context).metricsKeys.filter((each) => each !== id) });
 }
 
 export function mustUser({ draft }: Context, name: string): UserRow {
@@ -87,11 +101,15 @@ function putKey(context: Context, { id, hash }: HashedKey, wish: NewKey): void {
   const known = draft.get(keyTable, id);
   if (known?.hash === hash && known.user === wish.user) return;
   if (known !== undefined || hasEnded(wish.ends, now)) throw refusal('exists', { key: id });
-  for (const each of mustUser(context, wish.user).keys) if (liveKey(draft, each, now) === undefined) dropKey(context, each);
+  for (const each of mustUser(context, wish.user).keys)
+    if (liveKey(draft, each, now) === undefined) dropKey(context, each);
   const user = mustUser(context, wish.user);
   const { metricsKeys, firstKey } = mustFact(context);
-  const isFull = user.keys.length >= limits.keysPerUserMax || (wish.use === 'metrics' && metricsKeys.length >= limits.keysPerUserMax);
-  if (isFull && id !== firstKey) throw refusal('too-many', { hint: `A user has at most ${limits.keysPerUserMax} keys. To end one: key remove ID` });
+  const isFull =
+    user.keys.length >= limits.keysPerUserMax ||
+    (wish.use === 'metrics' && metricsKeys.length >= limits.keysPerUserMax);
+  if (isFull && id !== firstKey)
+    throw refusal('too-many', { hint: `A user has at most ${limits.keysPerUserMax} keys. To end one: key remove ID` });
   draft.put(keyTable, id, { ...wish, hash, made: context.index, madeMs: now.wallMs });
   draft.put(userTable, wish.user, { ...user, keys: [...user.keys, id] });
   if (wish.use === 'metrics') changeFact(context, { metricsKeys: [...metricsKeys, id] });
@@ -99,7 +117,10 @@ function putKey(context: Context, { id, hash }: HashedKey, wish: NewKey): void {
 
 function earlier(left: Moment | undefined, right: Moment | undefined): Moment | undefined {
   if (left === undefined || right === undefined) return left ?? right;
-  return { age: left.age < right.age ? left.age : right.age, wallMs: left.wallMs < right.wallMs ? left.wallMs : right.wallMs };
+  return {
+    age: Math.min(left.age, right.age) as Moment['age'],
+    wallMs: Math.min(left.wallMs, right.wallMs) as Moment['wallMs'],
+  };
 }
 
 /** Makes the groups that are new. */
@@ -112,7 +133,8 @@ function groupIds(context: Context, names: readonly string[]): readonly number[]
     context.draft.put(peopleFact, 'only', { ...people, groups: [...people.groups, { name, id }] });
     return id;
   });
-  if (peopleOf(context).groups.length > limits.usersAndGroupsMax) throw refusal('too-many', { hint: `A cluster has at most ${limits.usersAndGroupsMax} users and groups.` });
+  if (peopleOf(context).groups.length > limits.usersAndGroupsMax)
+    throw refusal('too-many', { hint: `A cluster has at most ${limits.usersAndGroupsMax} users and groups.` });
   return ids;
 }
 

@@ -3,7 +3,16 @@
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
 import { count, hexOf, kinds, listOf, maybe, oneOf, type Shape, struct, text } from '../../../../base/shape.ts';
-import { type Access, type Authority, type ChunkTransport, type Moment, nodeRoles, rights, type Scope, type TrustedNode } from '../../../../model/access.ts';
+import {
+  type Access,
+  type Authority,
+  type ChunkTransport,
+  type Moment,
+  nodeRoles,
+  rights,
+  type Scope,
+  type TrustedNode,
+} from '../../../../model/access.ts';
 import { authorityShape, type GuestRole, guestRoles } from '../../../../model/access-strings.ts';
 import type { Share } from '../../../../model/share.ts';
 import { hex, u64, utf8 } from '../key.ts';
@@ -106,43 +115,104 @@ export const transportShape = oneOf(['tls', 'local']);
 export const keyUseShape = oneOf(['files', 'metrics']);
 export const userStateShape = oneOf(['on', 'off']);
 export const momentShape = struct<Moment>({ age: count(), wallMs: count() });
-export const scopesShape = listOf(struct<Scope>({ ino: count<Ino>(), name: maybe(text), rights: listOf(oneOf(rights)) }));
-export const invitationShape = struct<InvitationRow>({ hash: hashShape, role: oneOf(guestRoles), name: text, ends: momentShape });
+export const scopesShape = listOf(
+  struct<Scope>({ ino: count<Ino>(), name: maybe(text), rights: listOf(oneOf(rights)) }),
+);
+export const invitationShape = struct<InvitationRow>({
+  hash: hashShape,
+  role: oneOf(guestRoles),
+  name: text,
+  ends: momentShape,
+});
 export const shareShape = kinds<Share>({
   read: { path: text, contentId: maybe(hashShape as unknown as Shape<ContentId>) },
   write: { path: text, replaces: maybe(count<LogIndex>()) },
   add: { path: text },
 });
 export const nodeShape = struct<TrustedNode>({
-  key: hashShape, role: oneOf(nodeRoles), name: text, incarnation: text, url: text, state: oneOf(['joined', 'seated', 'erased', 'removed']),
+  key: hashShape,
+  role: oneOf(nodeRoles),
+  name: text,
+  incarnation: text,
+  url: text,
+  state: oneOf(['joined', 'seated', 'erased', 'removed']),
 });
 const namedIds = listOf(struct<NamedId>({ name: text, id: count() }));
 
-export const accessFact = fact(14, struct<AccessFact>({
-  access: accessShape, chunks: transportShape, changed: count(), authority: authorityShape, endorsements: listOf(text), secret: oneOf(['unsaved', 'saved', 'exposed']),
-  firstKey: text, keysFrom: count(), linksFrom: count(), metricsKeys: listOf(text),
-}));
+export const accessFact = fact(
+  14,
+  struct<AccessFact>({
+    access: accessShape,
+    chunks: transportShape,
+    changed: count(),
+    authority: authorityShape,
+    endorsements: listOf(text),
+    secret: oneOf(['unsaved', 'saved', 'exposed']),
+    firstKey: text,
+    keysFrom: count(),
+    linksFrom: count(),
+    metricsKeys: listOf(text),
+  }),
+);
 export const nodesFact = fact(15, listOf(nodeShape));
 export const peopleFact = fact(16, struct<PeopleFact>({ users: namedIds, groups: namedIds }));
-export const invitationsFact = fact(17, struct<InvitationsFact>({ open: listOf(invitationShape), spent: listOf(hashShape) }));
+export const invitationsFact = fact(
+  17,
+  struct<InvitationsFact>({ open: listOf(invitationShape), spent: listOf(hashShape) }),
+);
 /** How many deeds there have been. */
 export const deedsFact = fact(18, count());
 
-export const userTable = table<string, UserRow>(tableNumbers.user, utf8, struct<UserRow>({
-  uid: count(), groups: listOf(count()), state: userStateShape, keys: listOf(text), links: count(),
-}));
+export const userTable = table<string, UserRow>(
+  tableNumbers.user,
+  utf8,
+  struct<UserRow>({
+    uid: count(),
+    groups: listOf(count()),
+    state: userStateShape,
+    keys: listOf(text),
+    links: count(),
+  }),
+);
 
-export const keyTable = table<string, KeyRow>(tableNumbers.key, utf8, struct<KeyRow>({
-  user: text, name: text, hash: hashShape, use: keyUseShape, scopes: scopesShape, ends: maybe(momentShape), made: count(), madeMs: count(), usedMs: maybe(count<WallMillis>()),
-}));
+export const keyTable = table<string, KeyRow>(
+  tableNumbers.key,
+  utf8,
+  struct<KeyRow>({
+    user: text,
+    name: text,
+    hash: hashShape,
+    use: keyUseShape,
+    scopes: scopesShape,
+    ends: maybe(momentShape),
+    made: count(),
+    madeMs: count(),
+    usedMs: maybe(count<WallMillis>()),
+  }),
+);
 
 /** By 16 hex digits. */
-export const linkTable = table<string, LinkRow>(tableNumbers.link, hex, struct<LinkRow>({
-  user: text, key: maybe(text), hash: hashShape, share: shareShape, ends: momentShape, made: count(), madeMs: count(), usedMs: maybe(count<WallMillis>()),
-}));
+export const linkTable = table<string, LinkRow>(
+  tableNumbers.link,
+  hex,
+  struct<LinkRow>({
+    user: text,
+    key: maybe(text),
+    hash: hashShape,
+    share: shareShape,
+    ends: momentShape,
+    made: count(),
+    madeMs: count(),
+    usedMs: maybe(count<WallMillis>()),
+  }),
+);
 
 /** By their number, from 1. */
-export const deedTable = table<number, DeedRow>(tableNumbers.deed, u64, struct<DeedRow>({ wallMs: count(), user: text, key: text, what: text }));
+export const deedTable = table<number, DeedRow>(
+  tableNumbers.deed,
+  u64,
+  struct<DeedRow>({ wallMs: count(), user: text, key: text, what: text }),
+);
 
 function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
   return factTable(id, shape.write, shape.read);
