@@ -26,7 +26,7 @@ const steps = [
   { name: 'build', run: () => build().then(() => problems([])) },
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
-  { name: 'simulation', run: () => sum(counted('sim', ['--minutes', '0.25']), counted('sim', ['--minutes', '0.25', '--trackers-only'])) },
+  { name: 'simulation', run: () => [[], ['--closed'], ['--trackers-only']].map((world) => counted('sim', ['--minutes', '0.2', ...world])).reduce(sum) },
   { name: 'tests', run: () => runTests() },
 ];
 

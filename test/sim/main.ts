@@ -9,13 +9,13 @@ import { worlds, type WorldName } from './worlds.ts';
 const options = toldOptions({ name: 'sim', about: 'Plays seeds in a simulated world, and shows those that broke a rule.' }, {
   seeds: whole(undefined, 'so many: 100, or all that --minutes allows'), first: whole(1, 'the first of them'), minutes: amount(undefined, 'no new seed after these'), jobs: whole(2, 'seeds at once'),
   seed: whole(undefined, 'play this one alone'), trace: flag('with --seed: everything that happens'), 'trackers-only': flag('trackers without seeders, under more and harsher faults of their own'),
-  record: flag('add the figures to docs/evidence/sim.jsonl'), worker: text(undefined, 'what the program tells its own helpers'),
+  closed: flag('a cluster whose trackers ask for keys'), record: flag('add the figures to docs/evidence/sim.jsonl'), worker: text(undefined, 'what the program tells its own helpers'),
 });
 
-const world: WorldName = options['trackers-only'] ? 'trackers' : 'cluster';
+const world: WorldName = options['trackers-only'] ? 'trackers' : options.closed ? 'closed' : 'cluster';
 const trackerTier = ['base', 'async', 'model', 'protocol', 'raft', 'storage/kv', 'storage/meta', 'client', 'roles/http', 'roles/tracker'];
 /** The code that seeds play. */
-const sources = { trackers: trackerTier, cluster: [...trackerTier, 'storage/chunks', 'roles/seeder'] }[world].map((folder) => `src/${folder}`);
+const sources = (world === 'trackers' ? trackerTier : [...trackerTier, 'storage/chunks', 'roles/seeder']).map((folder) => `src/${folder}`);
 /** Failing seeds after which a run is not worth going on. */
 const failuresMax = 20;
 

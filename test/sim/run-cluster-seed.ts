@@ -24,6 +24,8 @@ import { strikeAtRandom } from './strikes.ts';
 import { Trace } from './trace.ts';
 import { TreeClient } from './tree-client.ts';
 import { World } from './world.ts';
+import type { Access } from '../../src/model/access.ts';
+import { Credentials } from './credentials.ts';
 
 const faultyMs = 20_000;
 const healedMsMax = 120_000;
@@ -34,9 +36,10 @@ const trackerFaults: readonly string[] = [
   'kill', 'power-loss', 'pause', 'wall-clock-jump', 'partition', 'leader-alone', 'loss', 'duplicates', 'reordering', 'delay', 'transfer', 'slow-disk', 'hung-disk', 'lost-wake-ups', 'lost-reports',
 ];
 
-export async function runClusterSeed(seed: number, print?: (line: string) => void): Promise<SeedResult> {
+export async function runClusterSeed(seed: number, print?: (line: string) => void, access: Access = 'open'): Promise<SeedResult> {
   const trace = new Trace(print);
-  const run = new ClusterRun(seed, trace);
+  using credentials = access === 'closed' ? new Credentials(seed) : undefined;
+  const run = new ClusterRun(seed, trace, credentials);
   const violation = await run.run().then(() => undefined, (error: unknown) => (error instanceof Error ? (error.stack ?? error.message) : messageOf(error)));
   const operations = run.clients.reduce((sum, client) => sum + client.operations, 0);
   return { seed, hash: trace.hash, events: trace.events, simulatedMs: run.world.nowMs, operations, verdict: 'linearizable', faults: run.struck, ...(violation === undefined ? {} : { violation }) };
@@ -65,10 +68,10 @@ class ClusterRun {
   readonly struck: Record<string, number> = {};
   readonly #rng;
 
-  constructor(seed: number, trace: Trace) {
+  constructor(seed: number, trace: Trace, credentials: Credentials | undefined) {
     this.#rng = seededRng(seed ^ 0xc1a5);
     const rng = this.#rng;
-    this.world = new World({ seed, trace, clockDrift: rng() < 0.5 ? 0 : 0.05 * rng() });
+    this.world = new World({ seed, trace, credentials, clockDrift: rng() < 0.5 ? 0 : 0.05 * rng() });
     const size = [1, 1, 3, 3][randomInt(rng, 0, 3)] as number;
     const initial = Array.from({ length: size }, (_, at) => ({ name: `t${at + 1}` as NodeName, url: `http://t${at + 1}` }));
     const timing = { tickMs: 200, heartbeatTicks: 1, electionTicks: 10 };

@@ -23,6 +23,8 @@ import { SimDisk } from './disk.ts';
 import type { Machine, MachineState, Server } from './machine.ts';
 import { quickMsMax, type SimProcess } from './process.ts';
 import type { World } from './world.ts';
+import { ClusterIdentity } from '../../src/rpc/cluster-identity.ts';
+import { TrackerClient } from '../../src/rpc/tracker-client.ts';
 
 export interface SeederSettings {
   readonly name: string;
@@ -104,7 +106,10 @@ export class SimSeeder implements Machine, Holder {
       });
       this.seeder = seeder;
       seeder.failed.then((error) => this.#failed(process, error), () => undefined);
-      seeder.begin().catch(() => undefined);
+      const begin = (): Promise<unknown> => seeder.begin().catch(() => undefined);
+      const node = { name: this.name as NodeName, incarnation: seeder.incarnation, url: this.url };
+      if (world.credentials === undefined) void begin();
+      else world.credentials.join(node, process, () => this.#trackers(process)).then(begin, (error: unknown) => world.violated(error));
     } catch (error) {
       this.#failed(process, error);
     }
@@ -162,6 +167,11 @@ export class SimSeeder implements Machine, Holder {
     this.kill('process');
     this.state = 'retired';
     this.#world.seeders.splice(this.#world.seeders.indexOf(this), 1);
+  }
+
+  #trackers(process: SimProcess): TrackerClient {
+    const deps = { send: this.#world.requests.sendFrom(process), clock: process, rng: this.#rng, identity: new ClusterIdentity() };
+    return new TrackerClient({ trackers: this.#world.trackers.map(({ url }) => url), timeoutMs: 10_000 }, deps);
   }
 
   #restartSoon(process: SimProcess): void {

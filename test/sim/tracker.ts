@@ -106,7 +106,7 @@ export class SimTracker implements Machine {
         clock: process, rng: seededRng(this.#rng() * 2 ** 32), log, metrics: { ...noMetrics, text: async () => '', contentType: 'text/plain' }, logs: new LogMemory(), program: { version: '0', revision: 'sim', runtime: 'sim' },
         files, openKv, drawIncarnation: () => this.#drawDigits(32) as Incarnation, drawSecret: () => this.#drawDigits(64), sha256: sha256Of,
         defer: (call) => { process.run('turn', 0, call); },
-        dial: world.streams.dialFrom(process), send: world.requests.sendFrom(process),
+        dial: world.streams.dialFrom(process), send: world.requests.sendFrom(process), identity: world.credentials?.trackerIdentity(this.name, log),
       });
       this.tracker = tracker;
       watchRequests(tracker.raft, { name: this.name, entries: world.entries, applied: () => world.applied.last, check: (look) => world.check(look) });

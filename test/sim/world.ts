@@ -25,12 +25,15 @@ import { SimSeeder, type SeederSettings } from './seeder.ts';
 import { Streams } from './streams.ts';
 import type { Trace } from './trace.ts';
 import { SimTracker, type TrackerSettings } from './tracker.ts';
+import type { Credentials } from './credentials.ts';
 
 export interface WorldOptions {
   readonly seed: number;
   readonly trace: Trace;
   /** Clocks of processes run at 1 ± this. */
   readonly clockDrift: number;
+  /** Of a closed cluster. */
+  readonly credentials?: Credentials | undefined;
 }
 
 export class World {
@@ -70,13 +73,17 @@ export class World {
     const machineAt = (url: string): Machine | undefined => [...this.trackers, ...this.seeders].find((each) => each.url === url);
     const isDark = (url: string): boolean => machineAt(url)?.state === 'dark';
     this.streams = new Streams({ links: this.links, isDark, listenerAt: (url) => this.trackers.find((each) => each.url === url)?.server, sent: (from, frame) => this.#sent(from, frame), arrived: (frame) => this.promises.arrived(frame) });
-    this.requests = new Requests({ links: this.links, isDark, serverAt: (url) => machineAt(url)?.server });
+    this.requests = new Requests({ links: this.links, isDark, serverAt: (url) => machineAt(url)?.server, credentials: options.credentials });
     this.links.onHeal = () => this.streams.healed();
     this.applied = new AppliedBook({ logOf: (id) => this.logs.get(id) });
   }
 
   get clockDrift(): number {
     return this.#options.clockDrift;
+  }
+
+  get credentials(): Credentials | undefined {
+    return this.#options.credentials;
   }
 
   get nowMs(): number {

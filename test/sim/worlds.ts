@@ -3,7 +3,7 @@
 import { runClusterSeed } from './run-cluster-seed.ts';
 import { runSeed } from './run-seed.ts';
 
-/** `trackers`: they alone, whose clients fight over one small tree. `cluster`: seeders too, and clients with real files. */
-export const worlds = { trackers: runSeed, cluster: runClusterSeed } as const;
+/** `trackers`: they alone, whose clients fight over one small tree. `cluster`: seeders too, and clients with real files. `closed`: the same with keys. */
+export const worlds = { trackers: runSeed, cluster: runClusterSeed, closed: (seed: number, print?: (line: string) => void) => runClusterSeed(seed, print, 'closed') } as const;
 
 export type WorldName = keyof typeof worlds;

@@ -1,0 +1,94 @@
+// What makes a simulated cluster closed: its secret, the keys of its nodes, and root's key for its clients. Trackers run their real gate, list of nodes and
+// judgement. There is no TLS here: a request arrives with the certificate that a handshake would have proved. Seeders ask for no tickets.
+
+import { createECDH, createHash, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { mustExist } from '../../src/base/assert.ts';
+import { isOffshoreError } from '../../src/base/errors.ts';
+import type { Logger } from '../../src/observe/log.ts';
+import { writePrivate } from '../../src/platform/private-files.ts';
+import type { Connection } from '../../src/platform/tls/both-protocols.ts';
+import { type JoinRequest, joinAnswer } from '../../src/protocol/access-api.ts';
+import { headerNames } from '../../src/protocol/headers.ts';
+import { openTrackerIdentity, type TrackerIdentity } from '../../src/roles/tracker/access/tracker-identity.ts';
+import type { TrackerClient } from '../../src/rpc/tracker-client.ts';
+import { curve, pointOf } from '../../src/security/certificate.ts';
+import { ClusterSecret } from '../../src/security/cluster-secret.ts';
+import { toBearer } from '../../src/security/key-pair.ts';
+import type { PeerCertificate } from '../../src/security/peers.ts';
+import type { NodeName } from '../../src/base/ids.ts';
+import type { SimProcess } from './process.ts';
+
+const restMs = 500;
+
+export class Credentials implements Disposable {
+  readonly #seed: number;
+  readonly #secret: ClusterSecret;
+  readonly #bearer: string;
+  /** Trackers keep their keys in real files, which no fault strikes. */
+  readonly #folder = mkdtempSync(join(tmpdir(), 'offshore-sim-'));
+  /** By the names of nodes. */
+  readonly #certificates = new Map<string, PeerCertificate>();
+  readonly #joined = new Set<string>();
+
+  constructor(seed: number) {
+    this.#seed = seed;
+    this.#secret = new ClusterSecret(1, this.#drawn('secret').toString('hex'));
+    this.#bearer = toBearer(this.#secret.firstKey());
+  }
+
+  /** What a request of this process shows. Each process that is no node is a client of root. */
+  shownBy(name: string): { readonly connection: Connection; readonly headers: Record<string, string> } {
+    const certificate = this.#certificates.get(name);
+    const connection = { protocol: 'tls', certificate, address: name, prove: () => undefined } as const;
+    return { connection, headers: certificate === undefined ? { [headerNames.key]: this.#bearer } : {} };
+  }
+
+  /** At each start of a founding tracker. */
+  trackerIdentity(name: string, log: Logger): TrackerIdentity {
+    const data = join(this.#folder, name);
+    if (!this.#certificates.has(name)) {
+      writePrivate(`${data}/secrets/1`, this.#secret.reveal());
+      writePrivate(`${data}/node.key`, String(this.#privateKey(name).export({ type: 'pkcs8', format: 'pem' })));
+    }
+    const identity = mustExist(openTrackerIdentity({ data, id: name as NodeName, start: 'found' }, { log }), 'it has a secret');
+    const { raw } = new X509Certificate(String(identity.node.serverTls.options().cert));
+    this.#certificates.set(name, { point: pointOf(identity.node.publicKey), chain: [raw] });
+    return identity;
+  }
+
+  /** At each start of a seeder; a new disk has a new key. Resolves when that key is on the list of nodes. */
+  async join(node: Omit<JoinRequest, 'role'>, process: SimProcess, trackers: () => TrackerClient): Promise<void> {
+    const disk = `${node.name} ${node.incarnation}`;
+    this.#certificates.set(node.name, { point: pointOf(createPublicKey(this.#privateKey(disk))), chain: [] });
+    const request = { ...node, role: 'seeder', token: this.#secret.invite({ role: 'seeder', name: node.name }) } as const;
+    while (!this.#joined.has(disk)) {
+      try {
+        await trackers().ask('joinNode', request, joinAnswer, new AbortController().signal);
+        this.#joined.add(disk);
+      } catch (error) {
+        if (!isOffshoreError(error)) throw error;
+        await process.wait('rest', restMs);
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    rmSync(this.#folder, { recursive: true });
+  }
+
+  /** From the seed, so that a run can be played again. */
+  #drawn(purpose: string): Buffer {
+    return createHash('sha256').update(`${this.#seed} ${purpose}`).digest();
+  }
+
+  #privateKey(purpose: string) {
+    const [pair, d] = [createECDH(curve), this.#drawn(purpose)];
+    pair.setPrivateKey(d);
+    const point = pair.getPublicKey();
+    const [x, y] = [point.toString('base64url', 1, 33), point.toString('base64url', 33)];
+    return createPrivateKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', d: d.toString('base64url'), x, y } });
+  }
+}
