@@ -51,12 +51,12 @@ test('a seeder has defaults for what is not given', () => {
   });
 });
 
-test('a gateway keeps nothing, and says by which address people reach it', () => {
+test('a gateway needs no folder, and says by which address people reach it', () => {
   const flags = ['--role=gateway', '--id=g1', '--trackers=http://h:1'];
   const read = readRoleOptions([...flags, '--listen=127.0.0.1:7201'], {});
   assert.equal(read.ok && read.value.roles, [{ role: 'gateway', options: { id: 'g1', listen: { host: '127.0.0.1', port: 7201 }, advertise: 'http://127.0.0.1:7201', trackers: ['http://h:1'] } }]);
   assert.equal(problemsOf([...flags, '--listen=:7201']), ['--advertise is needed: others cannot reach a gateway by http://0.0.0.0:7201']);
-  assert.match(problemsOf([...flags, '--listen=:1', '--data=/d']).join(), '--data is no option here');
+  assert.match(problemsOf([...flags, '--listen=:1', '--zone=z']).join(), '--zone is no option here');
 });
 
 test('of three roles in one process every two are compared', () => {

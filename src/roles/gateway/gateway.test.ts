@@ -90,7 +90,7 @@ test('links that are altered, over, of the other kind, or of a file that changed
   assert.equal(await statusAndCode(await fetch(url)), [410, 'link-over']);
   const page = await fetch(url, { headers: { accept: 'text/html,*/*' } });
   assert.equal([page.status, /revoked/.test(await page.text())], [410, true]);
-  assert.equal(logged, []);
+  assert.equal([...new Set(logged.map(({ event }) => event))], ['access.refused']);
 }));
 
 test('an upload is published whole, and once: who uses the link again changes nothing', () => withGateway(async ({ link, files }) => {

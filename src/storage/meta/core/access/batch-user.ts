@@ -24,7 +24,7 @@ export function actorOfBatch(context: Context, batch: BatchCommand): Actor | und
   const { draft } = context;
   const actor = actorOf(draft, batch.by, momentOf(context));
   const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
-  if (session !== undefined && session.user !== sessionOwner(batch.by))
+  if (session !== undefined && session.user !== (batch.by === undefined ? batch.user : sessionOwner(batch.by)))
     throw refusal('permission-denied', { reason: 'the session belongs to another key' });
   if (actor === undefined) return undefined;
   const last = draft.get(operationTable, batch.operation)?.last;
