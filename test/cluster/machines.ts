@@ -79,7 +79,7 @@ export class Machines {
   async untilHealthy(): Promise<void> {
     await until('all is well', 90, async () => {
       const { code, stdout } = await this.run(['status']);
-      return (code === 0 && stdout.startsWith('OK')) || stdout;
+      return (code === 0 && /^OK/m.test(stdout)) || stdout;
     });
   }
 }

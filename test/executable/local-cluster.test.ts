@@ -43,7 +43,7 @@ test('a local cluster lives: up, status, kill, start, down', async () => {
   assert.is(up.code, 0, up.stderr);
   assert.is(up.stdout, `OFFSHORE_TRACKER=${[1, 2, 3].map((i) => `http://127.0.0.1:${basePort + i}`).join(',')}\n`);
   assert.equal(file().nodes.map(({ name, port }) => `${name} ${port - basePort}`), ['tracker-1 1', 'tracker-2 2', 'tracker-3 3', 'seeder-1 101', 'seeder-2 102', 'gateway-1 200']);
-  assert.ok(file().nodes.every((node) => runs(node) && existsSync(node.data) === !node.name.startsWith('gateway') && existsSync(node.log)));
+  assert.ok(file().nodes.every((node) => runs(node) && existsSync(node.data) && existsSync(node.log)));
 
   const status = await cluster('status', '--json');
   assert.is(status.code, 0);

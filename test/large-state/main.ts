@@ -24,7 +24,7 @@ const asMemory = ({ peakMiB, mappedMiB }: Memory): string => `${peakMiB.toFixed(
 const asText = ({ operations, medianMs, p99Ms, slowestMs }: Latencies): string =>
   `median ${medianMs.toFixed(0)} ms, p99 ${p99Ms.toFixed(0)} ms, slowest ${slowestMs.toFixed(0)} ms, ${operations} writes`;
 
-await withCluster({ seeders: 0, ...(dir === undefined ? {} : { folder: resolve(dir) }) }, async (cluster) => {
+await withCluster({ seeders: 0, access: 'open', ...(dir === undefined ? {} : { folder: resolve(dir) }) }, async (cluster) => {
   const filled = await fill(cluster.trackerUrls, inodes, say);
   say(`filled: ${filled.inodes} inodes`);
   const load = new Load(cluster.trackerUrls);

@@ -56,7 +56,7 @@ async function found(owner: Machine): Promise<void> {
   assert.match(started, /^root$/m);
   say("the README's command founds a closed cluster, and its shell is root's");
   await owner.must(`offshore cluster up --detach --dir /root/disks
-offshore config local set tracker http://${address}:7000
+offshore config local set tracker http://${address}:7001
 offshore mkdir /public /private
 offshore chmod 700 /private
 echo ${hidden.small} | offshore put - /public/${hidden.name}
@@ -77,7 +77,7 @@ systemd-analyze verify /etc/systemd/system/offshore-seeder-attic.service`);
 }
 
 async function addUser(owner: Machine, laptop: Machine): Promise<void> {
-  await mustRefuse(laptop, `offshore --tracker http://${address}:7000 ls /`);
+  await mustRefuse(laptop, `offshore --tracker http://${address}:7001 ls /`);
   await laptop.must(`offshore login <<< ${(await owner.must('offshore user add alice 2>/dev/null')).trim()}`);
   await mustPrint(laptop, `offshore whoami; offshore cat /public/${hidden.name}`, `alice\n${hidden.small}\n`);
   await mustPrint(laptop, `offshore cat /public/four | grep -cx ${hidden.large}2`, '500000\n');

@@ -16,11 +16,14 @@ import { argumentsOf, planLaterNode, planNodes, settleShape, urlsOf, type Cluste
 import type { Send } from '../../protocol/send.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import type { ClusterSecret } from '../../security/cluster-secret.ts';
-import { toBearer } from '../../security/key-pair.ts';
+import { toBearer, drawKeyPair, hashOfSecret } from '../../security/key-pair.ts';
 import { clientSend } from '../access/client-send.ts';
 import type { KeptKeys } from '../access/kept-keys.ts';
 import { firstTrust, PeerList } from '../access/peer-list.ts';
 import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
+import { type AddKeyRequest, addKeyAnswer } from '../../protocol/access-api.ts';
+import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
+import { TrackerClient } from '../../rpc/tracker-client.ts';
 
 export interface LocalClusterDeps {
   readonly clock: Clock;
@@ -79,8 +82,9 @@ export class LocalCluster {
         return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.map((node) => node.name), started, how, secret);
       });
       await this.#waitUntilReady(taking(file.nodes), timeoutMs, signal);
+      await this.#giveRootOwnKey(file, signal);
       const to = file.nodes.find(({ role }) => role === 'gateway')?.url;
-      if (leftOut.length > 0) await this.#moveLinks(file, { from: leftOut, to }, signal);
+      if (leftOut.length > 0) await this.#asRoot(file, (trackers) => moveLinks({ from: leftOut, to }, trackers, signal));
       return { file: this.#mustRead(), started };
     } catch (error) {
       if (started.length > 0) {
@@ -199,11 +203,27 @@ export class LocalCluster {
     }
   }
 
-  async #moveLinks({ trackerUrls: trackers, nodes }: ClusterFile, move: { readonly from: readonly string[]; readonly to: string | undefined }, signal: AbortSignal): Promise<void> {
+  /** The first key ends when the secret is rotated, as by `tracker replace`; root's mounts and shells must not end with it. A failure leaves the first key. */
+  async #giveRootOwnKey(file: ClusterFile, signal: AbortSignal): Promise<void> {
+    const { keys } = this.#deps;
+    try {
+      const kept = keys.forTrackers(file.trackerUrls)?.credential;
+      if (kept === undefined || kept.id !== secretOf(taking(file.nodes))?.firstKey().id) return;
+      const pair = drawKeyPair();
+      const request: AddKeyRequest = { key: { id: pair.id, hash: hashOfSecret(pair.secret) }, name: 'cluster up', use: 'files', scopes: [] };
+      await this.#asRoot(file, (trackers) => trackers.ask('addKey', request, addKeyAnswer, signal));
+      keys.keep({ ...kept, ...pair });
+    } catch (error) {
+      if (!isOffshoreError(error) || signal.aborted) throw error;
+    }
+  }
+
+  async #asRoot<Result>({ trackerUrls: trackers, nodes }: ClusterFile, ask: (client: TrackerClient) => Promise<Result>): Promise<Result> {
     const secret = secretOf(taking(nodes));
     const credential = secret && { [headerNames.key]: toBearer(secret.firstKey()) };
     const send = secret && credential && clientSend({ trackers, credential }, { ...this.#deps, plain: this.#deps.send, list: new PeerList(firstTrust(secret.authority, 'closed')) });
-    await moveLinks({ trackers, ...move }, { ...this.#deps, send: send ?? this.#deps.send }, signal).finally(() => send?.close());
+    const client = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...this.#deps, send: send ?? this.#deps.send, identity: new ClusterIdentity() });
+    return ask(client).finally(() => send?.close());
   }
 
   #putAside(node: ClusterNode): void {
