@@ -1,4 +1,4 @@
-# 3 trackers, 3 seeders and a gateway on one machine, each in a container of its own, data in .disks/<node>.
+# 3 trackers, 3 seeders, a gateway and an S3 role on one machine, each in a container of its own, data in .disks/<node>.
 #   docker-compose up -d              start (Compose v2: docker compose …); .env names this file; --build after a change
 #   docker-compose run --rm shell     the prompt; the project's folder is /host there
 #   docker-compose run --rm shell put notes.txt /
@@ -73,6 +73,7 @@ services:
       - ./.disks/seeder-2:/disks/seeder-2
       - ./.disks/seeder-3:/disks/seeder-3
       - ./.disks/gateway-1:/disks/gateway-1
+      - ./.disks/s3-1:/disks/s3-1
       - ./.disks/shell:/shell
       - ./:/project:ro
 
@@ -125,6 +126,18 @@ services:
     environment: { <<: *seeder-environment, OFFSHORE_ID: gateway-1, OFFSHORE_ADVERTISE: "http://127.0.0.1:7200" }
     ports: ["127.0.0.1:7200:7000"]
     networks: { offshore: { ipv4_address: 11.56.1.61 } }
+
+  # Serves the directories in /s3 to S3 programs, at http://127.0.0.1:7100 of this machine: docker-compose run --rm shell key add --s3
+  # Disks that are open have no keys: it ends at once then, and stays off.
+  s3-1:
+    <<: *node
+    restart: on-failure:3
+    hostname: s3-1
+    command: ["--role=s3", "--listen=0.0.0.0:7000", "--data=/disk"]
+    volumes: ["./.disks/s3-1:/disk"]
+    environment: { <<: *seeder-environment, OFFSHORE_ID: s3-1, OFFSHORE_ADVERTISE: "http://127.0.0.1:7100" }
+    ports: ["127.0.0.1:7100:7000"]
+    networks: { offshore: { ipv4_address: 11.56.1.62 } }
 
   # Only by "run": the shell, or one command. It becomes the owner of the project's folder, so that what it gets belongs to them.
   shell:

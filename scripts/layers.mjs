@@ -26,6 +26,7 @@ export const layers = {
   rpc: { imports: [...ground, 'core', 'protocol', 'async'], node: [] },
   client: { imports: [...ground, 'core', 'protocol', 'async', 'observe', 'erasure', 'rpc'], node: [] },
   gateway: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'observe'], node: ['crypto'] },
+  s3: { imports: [...ground, 'core', 'client', 'gateway', 'protocol', 'security', 'async', 'observe', 'src/gateway/core/'], node: ['crypto', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
   shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
@@ -35,7 +36,7 @@ export const layers = {
   },
   // Trackers and seeders serve clients; they are none.
   nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
-  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'gateway', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
+  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'gateway', 's3', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },
 };
@@ -49,6 +50,7 @@ export const packageHomes = {
   '@hono/node-server': ['src/platform/http-server.ts'],
   pino: ['src/platform/log-sink.ts'],
   'prom-client': ['src/observe/metrics.ts'],
+  saxes: ['src/s3/read-xml.ts'],
   valibot: ['src/protocol/', 'src/roles/'],
 };
 

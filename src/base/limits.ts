@@ -581,6 +581,60 @@ export const limits = {
   /** What a form says of one file before its bytes, its name above all (refused with `bad-request`). */
   gatewayFormHeadBytesMax: 8 * KiB,
 
+  // S3. The bounds of keys, objects, parts, pages and tags are AWS's.
+  s3KeyBytesMax: 1024,
+  /** Of one PUT, and of one part. */
+  s3PutBytesMax: 5 * 1024 * MiB,
+  s3PartBytesMin: 5 * MiB,
+  s3PartsMax: 10_000,
+  s3PageMax: 1000,
+  /** Of the headers that an object keeps; more is `MetadataTooLarge`. */
+  s3HeadersBytesMax: 8 * KiB,
+  /** Runs of equal parts, and checksums of parts, that an object remembers. With more, its parts cannot be asked for by their numbers. */
+  s3PartsKeptMax: 100,
+  /** Open uploads of one bucket; one more is refused. */
+  s3UploadsMax: 10_000,
+  /** An upload that got no part for so long is removed. */
+  s3UploadIdleMs: 7 * day,
+  /** A list of 10,000 parts with their checksums fits. */
+  s3XmlBytesMax: 4 * MiB,
+  s3XmlDepthMax: 6,
+  s3XmlElementsMax: 100_000,
+  /** Of the fields of a form before its file. */
+  s3FormFieldsBytesMax: 20 * KiB,
+  s3ClockSkewMsMax: 15 * minute,
+  s3PresignedMsMax: 7 * day,
+  /** How long the role checks signatures with a signing key before it asks a tracker again, and how many it keeps. */
+  s3TicketMs: minute,
+  s3TicketsMax: 4096,
+  /** What the role has read about a bucket, or about users, is read again after so long. */
+  s3LookMsMax: second,
+  /** Requests at once; one more gets `SlowDown`. */
+  s3RequestsMax: 1000,
+  /** A body of up to this size is read whole before it is stored. */
+  s3SmallBodyBytesMax: 256 * KiB,
+  /** Bytes of XML bodies under way; beyond it requests get `SlowDown`. */
+  s3XmlBudgetBytes: 64 * MiB,
+  /** Downloads that read whole chunks ahead. Further ones read `s3SmallBodyBytesMax` at a time. */
+  s3FastReadsMax: 40,
+  s3ChunksAhead: 3,
+  s3CacheBytes: 256 * MiB,
+  /** Tries of a change whose key others change at the same time; then it is `OperationAborted`. */
+  s3TriesMax: 40,
+  /** Operations that make directories in one step; a longer way takes several. */
+  s3WayOperationsMax: 100,
+  /** Requests to trackers at once, for one S3 request that has many parts or keys. */
+  s3LooksAtOnce: 16,
+  /** A request that takes longer gets its status, and then a space so often. */
+  s3KeepAliveMs: 10 * second,
+  /** Entries that a tracker looks at for one page of keys; then it says where to go on. */
+  s3KeyStepsMax: 10_000,
+  /** How often the leader looks through a bucket for what has fallen due, and its rest between two looks at the buckets. */
+  s3SweepMs: 6 * hour,
+  s3SweepRestMs: 10 * second,
+  s3RemovalsAtOnce: 200,
+  s3RemovalsInEntry: 8,
+
   // client
   /** A client that no tracker ever answered gives up after this long; once one has, it waits for its whole time-out. */
   firstContactMsMax: 4 * second,

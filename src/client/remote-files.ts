@@ -5,7 +5,7 @@
 import type { ChunkId, ContentId, Ino, LogIndex, NodeName } from '../base/ids.ts';
 import type { ManifestEntry } from '../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
-import type { AttributeChange, Expect, ExtendedChange, Follow, Operation, Outcome } from '../model/operation.ts';
+import type { AttributeChange, Expect, ExtendedChange, Follow, Operation, Outcome, FileContent } from '../model/operation.ts';
 import type { Retentions } from '../model/retention.ts';
 import type { QuotaUse } from '../model/tree-quota.ts';
 import type { FindQuestion, FoundNode } from '../protocol/find-api.ts';
@@ -91,6 +91,11 @@ export interface UploadOptions extends TransferOptions {
   readonly operationId?: string;
   /** Waits after the publish until so many copies of every chunk are durable, within the client's time-out. The receipt says how many there are. */
   readonly durability?: number;
+  /** For `upload`: the size that this file is cut at, at most the client's; and its class, where the caller knows it. */
+  readonly chunkBytes?: number;
+  readonly storageClass?: string;
+  /** For `upload`: publishes the stored bytes in place of the client, such as in a `together`. After `reupload` it is called again. */
+  readonly publish?: (content: FileContent) => Promise<Outcome>;
 }
 
 /** A change of part of a file. A missing file is made; what lies between its end and the first new byte is a hole. */

@@ -3,8 +3,9 @@
 import { isOffshoreError } from '../base/errors.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { RemoteFiles } from './remote-files.ts';
+import type { Follow } from '../model/operation.ts';
 
-export async function statIfThere(files: Pick<RemoteFiles, 'stat'>, path: string, follow: 'final-symlink' | 'never', signal: AbortSignal): Promise<NodeInfo | undefined> {
+export async function statIfThere(files: Pick<RemoteFiles, 'stat'>, path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo | undefined> {
   try {
     return await files.stat(path, follow, signal);
   } catch (error) {

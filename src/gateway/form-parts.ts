@@ -5,6 +5,7 @@ import { limits } from '../base/limits.ts';
 import { BodyRefusal } from './sent-body.ts';
 
 export interface FormPart {
+  readonly name: string;
   /** Of a file, as its sender calls it; empty where the person chose none, undefined for what is no file. */
   readonly fileName: string | undefined;
   /** Read it before the next part is asked for: what is left is passed over. */
@@ -28,7 +29,9 @@ async function* partsOf(body: FormBody): AsyncGenerator<FormPart, void, undefine
   // What comes before the first part means nothing.
   await body.passOver();
   while (!(await body.isOver())) {
-    yield { fileName: fileNameIn(await body.head()), content: body.content() };
+    const head = await body.head();
+    const [, quoted, plain] = /^content-disposition: *form-data *; *name=(?:"([^"]*)"|([^;\s]*))/im.exec(head) ?? [];
+    yield { name: quoted ?? plain ?? '', fileName: fileNameIn(head), content: body.content() };
     await body.passOver();
   }
 }

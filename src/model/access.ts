@@ -9,8 +9,13 @@ export type Access = 'open' | 'closed';
 /** How chunks travel: by TLS, or by HTTP on 127.0.0.1 with a ticket. */
 export type ChunkTransport = 'tls' | 'local';
 
-export const nodeRoles = ['tracker', 'seeder', 'gateway'] as const;
+export const nodeRoles = ['tracker', 'seeder', 'gateway', 's3'] as const;
 export type NodeRole = (typeof nodeRoles)[number];
+
+/** Gateways and S3 roles store nothing, and no other node sends to them: their addresses may be any. */
+export function isFront(role: string): boolean {
+  return role === 'gateway' || role === 's3';
+}
 
 export const rights = ['read', 'list', 'write', 'remove'] as const;
 export type Right = (typeof rights)[number];
@@ -24,7 +29,12 @@ export interface Scope {
 
 /** The credential of a request, as the log names it. `as`: root's key asks for the user with this uid. */
 export type Asker =
-  { readonly kind: 'key'; readonly id: string; readonly as?: number } | { readonly kind: 'link'; readonly id: string };
+  { readonly kind: 'key'; readonly id: string; readonly as?: number } | { readonly kind: 'link'; readonly id: string }
+  /**
+   * The S3 role, for the key `id`; that is empty for a request without a signature. `owner`: by the policy of the bucket. `upkeep`: the leader itself, as
+   * the owner of the bucket, or without a bucket as root.
+   */
+  | { readonly kind: 's3'; readonly id: string; readonly as: 'caller' | 'owner' | 'upkeep'; readonly bucket?: Ino };
 
 /** The user that a request acts for, and what narrows that user's rights. */
 export interface Actor {
@@ -96,5 +106,6 @@ export function isLoopbackUrl(url: string): boolean {
 
 /** Names a credential in sessions and changes. */
 export function askerName(asker: Asker): string {
-  return asker.kind === 'key' ? asker.id : `link-${asker.id}`;
+  if (asker.kind === 'link') return `link-${asker.id}`;
+  return asker.kind === 's3' && asker.id === '' ? `s3-${asker.as}-${asker.bucket ?? 0}` : asker.id;
 }

@@ -28,6 +28,8 @@ export interface HttpServerOptions {
   readonly bodies?: 'endless';
   /** Takes over the socket of a request for a stream between nodes. Whatever else a request offers by `Upgrade`, it is answered like any other. */
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, head: Buffer) => void;
+  /** Sees each request before the app, and answers whether it has taken it. */
+  readonly first?: (incoming: IncomingMessage, outgoing: ServerResponse) => boolean;
   /** With it the port speaks TLS as well. */
   readonly tls?: ServerTls | undefined;
 }
@@ -61,7 +63,7 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
     ...serverOptions, ...(options.bodies === 'endless' ? { requestTimeout: 0 } : {}), ...(options.onUpgrade === undefined ? {} : { IncomingMessage: UpgradableMessage }),
   });
   traffic.watch(server);
-  server.on('request', (incoming, outgoing) => void listener(incoming, outgoing));
+  server.on('request', (incoming, outgoing) => void (options.first?.(incoming, outgoing) === true || listener(incoming, outgoing)));
   server.on('checkContinue', (incoming, outgoing: ServerResponse) => {
     waiting.add(outgoing);
     server.emit('request', incoming, outgoing);

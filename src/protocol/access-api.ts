@@ -105,6 +105,7 @@ const keyInfo = v.object({
   user: v.string(),
   name: v.string(),
   use: v.picklist(['files', 'metrics']),
+  s3: v.exactOptional(flag),
   scopes: v.array(shownScope),
   madeMs: wallMs,
   endsMs: v.exactOptional(wallMs),
@@ -122,6 +123,8 @@ export const addKeyRequest = v.object({
   use: v.picklist(['files', 'metrics']),
   scopes: v.pipe(v.array(v.object({ path, rights: rightsGiven })), v.maxLength(limits.scopesPerKeyMax)),
   lastsMs: v.exactOptional(lasting(limits.keyMsMax)),
+  /** Of a key for S3, whose signatures cannot be checked with a hash. */
+  s3Secret: v.exactOptional(v.pipe(v.string(), v.regex(/^[\w-]{40}$/, 'is 40 letters and digits'))),
 });
 export type AddKeyRequest = TypeOf<typeof addKeyRequest>;
 

@@ -29,6 +29,8 @@ export const headerNames = {
   as: 'offshore-as',
   /** The token of the link that a gateway asks for. */
   link: 'offshore-link',
+  /** The S3 role asks for a user. */
+  s3: 'offshore-s3',
   /** `TICKET.PROOF`, for seeders and gateways. */
   ticket: 'offshore-ticket',
   /** On answers of trackers: the entry that last changed the list of nodes. A node or client with an older list fetches it. */

@@ -1,9 +1,9 @@
 // Every HTTP route of every role, once. Servers mount from it, clients build paths from it, docs/http-api.md is made from it.
 
-export type Role = 'tracker' | 'seeder' | 'gateway';
+export type Role = 'tracker' | 'seeder' | 'gateway' | 's3';
 
-/** Kinds of callers. Root counts as an operator too, and an operator as a user. `link`: a gateway that asks for a link. `metrics`: a key for that alone. */
-export type Party = 'anyone' | 'user' | 'operator' | 'root' | 'link' | 'metrics' | Role;
+/** Kinds of callers. Root counts as an operator too, and an operator as a user. `link`: a gateway that asks for a link. `s3-user`: an S3 role that asks for a user. `metrics`: a key for that alone. */
+export type Party = 'anyone' | 'user' | 'operator' | 'root' | 'link' | 's3-user' | 'metrics' | Role;
 
 export interface Route {
   readonly roles: readonly Role[];
@@ -18,7 +18,7 @@ export interface Route {
   readonly about: string;
 }
 
-const all: readonly Role[] = ['tracker', 'seeder', 'gateway'];
+const all: readonly Role[] = ['tracker', 'seeder', 'gateway', 's3'];
 const stores: readonly Role[] = ['tracker', 'seeder'];
 const tracker: readonly Role[] = ['tracker'];
 const seeder: readonly Role[] = ['seeder'];
@@ -29,7 +29,7 @@ const users = ['user'] as const;
 const operators = ['operator'] as const;
 const root = ['root'] as const;
 const trackers = ['tracker'] as const;
-const files = ['user', 'link'] as const;
+const files = ['user', 'link', 's3-user'] as const;
 const chunks = ['user', 'link', 'seeder'] as const;
 
 export const routes = {
@@ -45,7 +45,7 @@ export const routes = {
   batch: { roles: tracker, who: files, method: 'POST', pattern: '/v1/batch', about: 'Up to 1,000 operations, each with an outcome of its own; leader only.' },
   node: { roles: tracker, who: files, method: 'GET', pattern: '/v1/node', about: 'One node: `path`, `follow=final-symlink|never|none`; here and in the next two `follow=none` refuses a path through a symbolic link, and `at` is an index of the log: as it was then.' },
   list: { roles: tracker, who: files, method: 'GET', pattern: '/v1/list', about: 'A page of a directory in name order, attributes included: `path`, `after`, `limit`; with `prefix` only names that begin so.' },
-  find: { roles: tracker, who: users, method: 'GET', pattern: '/v1/find', about: 'Looks through a part of a tree for what passes the tests of `question` (JSON), and says where to go on: `path`, `after`, `at`.' },
+  find: { roles: tracker, who: ['user', 's3-user'], method: 'GET', pattern: '/v1/find', about: 'Looks through a part of a tree for what passes the tests of `question` (JSON), and says where to go on: `path`, `after`, `at`.' },
   manifest: { roles: tracker, who: files, method: 'GET', pattern: '/v1/manifest', about: 'Where the bytes of a file are: `path`, `page`, `pages`; `version` pins the version read before. With `bundled=too` a small file is named by its place in the chunk that it shares; without it its bytes are in the answer.' },
   moment: { roles: tracker, who: users, method: 'GET', pattern: '/v1/moment', about: 'Which index of the log a moment of the past is: `index`, `time` in milliseconds since 1970, or the name of a `snapshot`; without them it is now.' },
   log: { roles: tracker, who: users, method: 'GET', pattern: '/v1/log', about: 'Who changed what, newest first: `path`, `operation`, `each=operation|change`, `before=INDEX.POSITION`, `limit`.' },
@@ -61,7 +61,7 @@ export const routes = {
   quotas: { roles: tracker, who: users, method: 'GET', pattern: '/v1/quotas', about: 'Trees with a quota and what they use; with `path` those that bound what is there.' },
   locks: { roles: tracker, who: users, method: 'GET', pattern: '/v1/locks', about: 'Who holds which advisory lock; `path` names one.' },
   lease: { roles: tracker, who: users, method: 'GET', pattern: '/v1/lease', about: 'Whether the client that the header `offshore-holder` names still has its lease on the tree at the inode `top`: `held`, `recalled` or `gone`. Waits a while for anything but `held`.' },
-  layout: { roles: tracker, who: ['user', 'link', 'seeder'], method: 'GET', pattern: '/v1/layout', about: 'Layout and the stamp for writes; `known=N` answers without lists when nothing changed since version N. With `class` it also does what the next one does, for clients of 0.1.0: they name their protocol, which no web page can.' },
+  layout: { roles: tracker, who: ['user', 'link', 's3-user', 'seeder'], method: 'GET', pattern: '/v1/layout', about: 'Layout and the stamp for writes; `known=N` answers without lists when nothing changed since version N. With `class` it also does what the next one does, for clients of 0.1.0: they name their protocol, which no web page can.' },
   openClass: { roles: tracker, who: files, method: 'POST', pattern: '/v1/layout', about: 'Gives a storage class its first lists, if it has none: `class`; leader only.' },
 
   feed: { roles: tracker, who: ['seeder', 'root'], method: 'GET', pattern: '/v1/feed', about: 'Liveness events for one seeder after its cursor: `seeder`, `after`; with `known`, a layout version, the answer waits up to 4 s for an event or a newer layout.' },
@@ -78,7 +78,7 @@ export const routes = {
   changeSeeder: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/seeders/change', about: 'Drains, labels, excuses or removes a seeder, or says what that would mean; leader only.' },
 
   trackerSelf: { roles: tracker, who: ['operator', 'tracker'], method: 'GET', pattern: '/v1/tracker', about: 'What this tracker knows of itself, without asking anybody.' },
-  leader: { roles: tracker, who: ['user', 'link', 'tracker', 'seeder', 'gateway'], method: 'GET', pattern: '/v1/leader', about: 'Who leads, as far as this tracker knows.' },
+  leader: { roles: tracker, who: ['user', 'link', 's3-user', 'tracker', 'seeder', 'gateway', 's3'], method: 'GET', pattern: '/v1/leader', about: 'Who leads, as far as this tracker knows.' },
   changeTrackers: { roles: tracker, who: root, method: 'POST', pattern: '/v1/trackers/change', about: 'Adds, removes or replaces a tracker, or says what that would mean; leader only.' },
   transferLeader: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/trackers/transfer', about: 'Hands leadership over; leader only.' },
   compactLogs: { roles: tracker, who: ['operator', 'tracker'], method: 'POST', pattern: '/v1/trackers/compact', about: 'Forgets the part of the log that the state holds, on this tracker or on all.' },
@@ -96,7 +96,7 @@ export const routes = {
 
   authority: { roles: tracker, who: anyone, method: 'GET', pattern: '/v1/authority', about: 'The certificate authority of the cluster\'s nodes.' },
   me: { roles: tracker, who: users, method: 'GET', pattern: '/v1/me', about: 'The caller\'s user, groups and scopes.' },
-  users: { roles: tracker, who: users, method: 'GET', pattern: '/v1/users', about: 'All users and groups.' },
+  users: { roles: tracker, who: ['user', 's3'], method: 'GET', pattern: '/v1/users', about: 'All users and groups.' },
   changeUser: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/users', about: 'Adds a user, switches one on or off, or sets the groups; leader only.' },
   keys: { roles: tracker, who: users, always: true, method: 'GET', pattern: '/v1/keys', about: 'The caller\'s keys; root may name another `user`.' },
   addKey: { roles: tracker, who: users, always: true, method: 'POST', pattern: '/v1/keys', about: 'Adds a key whose secret the client drew; leader only.' },
@@ -109,7 +109,7 @@ export const routes = {
   joinNode: { roles: tracker, who: anyone, method: 'POST', pattern: '/v1/nodes/join', about: 'Turns an invitation into a row on the list of nodes, for the key of the TLS connection; leader only.' },
   nodes: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/nodes', about: 'The list of nodes.' },
   removeNode: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/nodes/remove', about: 'Takes a node\'s key off the list; leader only.' },
-  pass: { roles: tracker, who: ['user', 'link', 'seeder', 'gateway'], always: true, method: 'POST', pattern: '/v1/tickets', about: 'A ticket for 15 minutes with a proof for each seeder and gateway, and the list of nodes; leader only.' },
+  pass: { roles: tracker, who: ['user', 'link', 's3-user', 'seeder', 'gateway', 's3'], always: true, method: 'POST', pattern: '/v1/tickets', about: 'A ticket for 15 minutes with a proof for each seeder and gateway, and the list of nodes; leader only.' },
   access: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/access', about: 'Whether the cluster is closed, and which nodes have no key yet.' },
   setAccess: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/access', about: 'Closes or opens the cluster; leader only.' },
   secret: { roles: tracker, who: root, always: true, method: 'POST', pattern: '/v1/secret/show', about: 'The cluster\'s secret; leader only.' },
@@ -118,6 +118,10 @@ export const routes = {
   secrets: { roles: tracker, who: trackers, always: true, method: 'GET', pattern: '/v1/secrets', about: 'The secrets of this tracker, for one that is on the list of nodes.' },
   fetchSecrets: { roles: tracker, who: trackers, always: true, method: 'POST', pattern: '/v1/secrets/fetch', about: 'The leader has drawn a secret: this tracker fetches it before the log names it.' },
   deeds: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/deeds', about: 'Commands of administrators, newest first: `before`.' },
+
+  s3Ticket: { roles: tracker, who: ['s3'], always: true, method: 'POST', pattern: '/v1/s3/tickets', about: 'Checks the signature of an S3 request, and answers its user, scopes and the signing key of its day; leader only.' },
+  s3Place: { roles: tracker, who: ['s3', 's3-user'], always: true, method: 'GET', pattern: '/v1/s3/place', about: 'A bucket, and what stands at one key of it: `bucket`, `key`, `version`.' },
+  s3Keys: { roles: tracker, who: ['s3-user'], always: true, method: 'GET', pattern: '/v1/s3/keys', about: 'A page of keys in the order of S3: `bucket`, `prefix`, `delimiter`, `after`, `afterVersion`, `from`, `versions=all`, `limit`.' },
 
   jobs: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/jobs', about: 'Long actions of administrators, ended ones included.' },
   startJob: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/jobs', about: 'Starts a job, or finds the one that does the same already; leader only.' },

@@ -59,6 +59,11 @@ export class ClusterSecret {
     return this.issue(next.#issuer.subject, createPublicKey(next.#issuer.privateKey));
   }
 
+  /** Encrypts secrets in the state. */
+  stateKey(): Buffer {
+    return this.#derive('state', 32);
+  }
+
   firstKey(): KeyPair {
     return keyPairOf(this.#derive('first key', keyPairBytes));
   }

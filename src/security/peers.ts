@@ -2,7 +2,7 @@
 // A tracker that is not on the list yet counts when the newest known authority vouches for it, or a later one that this authority has endorsed.
 
 import { X509Certificate } from 'node:crypto';
-import type { Authority, NodeRole, Trust, TrustedNode } from '../model/access.ts';
+import { type Authority, type NodeRole, type Trust, type TrustedNode, isFront } from '../model/access.ts';
 import { compress, expand, keyName } from './certificate.ts';
 
 /** What a handshake proved: the other end has the private key of `point`. */
@@ -44,7 +44,7 @@ export class Peers {
     // A gateway's address is where links lead, and may be any.
     const present = trust.nodes.filter(({ state }) => state !== 'removed');
     this.#byUrl = new Map(
-      [...present.filter(({ role }) => role === 'gateway'), ...present.filter(({ role }) => role !== 'gateway')].map(
+      [...present.filter(({ role }) => isFront(role)), ...present.filter(({ role }) => !isFront(role))].map(
         (node) => [node.url, node],
       ),
     );

@@ -53,6 +53,7 @@ export interface ClusterOptions {
   readonly seeders?: number;
   /** Default: none. */
   readonly gateways?: number;
+  readonly s3?: 0 | 1;
   /** Of each seeder, as `--capacity` takes it: small ones write small segments. */
   readonly capacity?: string;
   /** Where it lives, and stays afterwards; a cluster that is there is started again. Default: a temporary folder, removed at the end. */
@@ -82,7 +83,7 @@ export class LiveCluster {
     await options.prepare?.(cluster.dir);
     const up = await startOffshore([
       'cluster', 'up', '--detach', '--dir', cluster.dir, '--base-port', String(cluster.#basePort),
-      '--trackers', String(options.trackers ?? 3), '--seeders', String(options.seeders ?? 3), '--gateways', String(options.gateways ?? 0), ...(options.capacity === undefined ? [] : ['--capacity', options.capacity]),
+      '--trackers', String(options.trackers ?? 3), '--seeders', String(options.seeders ?? 3), '--gateways', String(options.gateways ?? 0), '--s3', String(options.s3 ?? 0), ...(options.capacity === undefined ? [] : ['--capacity', options.capacity]),
       ...(options.access === 'open' ? ['--open'] : []),
       // What is there already may be large: every tracker checks all of it first.
       ...(options.folder === undefined ? [] : ['--timeout', '600s']),
@@ -221,7 +222,7 @@ export async function withCluster<T>(options: ClusterOptions, use: (cluster: Liv
 }
 
 function lastLogLines(dir: string): string {
-  return nodeNames.map((name) => {
+  return [...nodeNames, 's3-1'].map((name) => {
     try {
       return `--- ${name}\n${readFileSync(join(dir, 'logs', `${name}.log`), 'utf8').split('\n').slice(-12).join('\n')}\n`;
     } catch {

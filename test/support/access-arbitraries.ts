@@ -20,6 +20,7 @@ function record(fields: Record<string, fc.Arbitrary<unknown>>, ...optional: stri
 export const asker: fc.Arbitrary<Asker> = fc.oneof(
   of<Asker>('key', { id: text, as: number }, 'as'),
   of<Asker>('link', { id: hex(8) }),
+  of<Asker>('s3', { id: text, as: oneOf('caller', 'owner', 'upkeep'), bucket: number }, 'bucket'),
 );
 
 const hash = hex(32);
@@ -76,6 +77,8 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'forget-links': of('forget-links', { ids: list(hex(8)) }),
   'note-use': of('note-use', { used: asker }),
   deed: of('deed', { what: text }),
+  'keep-s3-key': of('keep-s3-key', { authority: text, sealed: text }),
+  'keep-s3-secret': of('keep-s3-secret', { key, sealed: text }),
 };
 
 export const accessChange: fc.Arbitrary<AccessChange> = fc.oneof(...Object.values<fc.Arbitrary<AccessChange>>(changes));

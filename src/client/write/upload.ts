@@ -25,7 +25,8 @@ import { TouchQueue } from './touch-queue.ts';
 import type { UploadContext } from './upload-context.ts';
 import { UploadPage } from './upload-page.ts';
 
-export async function upload(source: UploadSource, path: string, options: UploadOptions, context: UploadContext): Promise<Receipt> {
+export async function upload(source: UploadSource, path: string, options: UploadOptions, shared: UploadContext): Promise<Receipt> {
+  const context = options.chunkBytes === undefined ? shared : { ...shared, chunkBytes: Math.min(options.chunkBytes, shared.chunkBytes) };
   const budget = new BudgetShare(context.budget);
   const settled = new Set<number>();
   const pieces = cut(source, { path, chunkBytes: context.chunkBytes, settled, memory: context.memory }, budget, options.signal);
@@ -55,7 +56,7 @@ export function publishOperation(
 async function publishInline(bytes: Uint8Array, path: string, options: UploadOptions, context: UploadContext): Promise<Receipt> {
   const operation = publishOperation(path, { kind: 'inline', bytes }, { ...options, extended: await options.extended });
   const operationId = (options.operationId ?? randomId(context.rng)) as OperationId;
-  const [outcome] = await publishFiles([operation], { operationId, signal: options.signal }, context);
+  const outcome = await options.publish?.(operation.content) ?? (await publishFiles([operation], { operationId, signal: options.signal }, context))[0];
   const { index, contentId } = mustBeDone(outcome, { path });
   if (contentId === undefined) throw new OffshoreError('bad-answer', { path, reason: 'no content id' });
   options.onProgress?.({ path, bytesTotal: bytes.length, bytesDone: bytes.length, bytesShared: 0, chunksDone: 0 });
@@ -90,7 +91,7 @@ class Upload {
   async run(pieces: AsyncGenerator<Piece>, settled: Set<number>, budget: BudgetShare): Promise<Receipt> {
     const { signal } = this.#options;
     try {
-      const storageClass = await this.#context.classes.of(this.#path, signal);
+      const storageClass = this.#options.storageClass ?? await this.#context.classes.of(this.#path, signal);
       this.#grant = await this.#context.layouts.grant(storageClass, signal);
       await this.#recall(settled, budget, signal);
       // Twice the chunks in flight: as many wait for hash and touch as travel.
@@ -144,9 +145,7 @@ class Upload {
     for (let round = 0; ; round += 1) {
       if (this.#hasPages()) for (const page of this.#pages) if (page.staged === undefined) await this.#stage(page, budget, signal);
       const content = this.#content();
-      const closing: Operation[] = this.#upload === undefined ? [] : [{ kind: 'close-upload', upload: this.#upload }];
-      const operation = publishOperation(this.#path, content, { ...this.#options, extended: await this.#options.extended });
-      const [outcome] = await publishFiles([operation], { operationId: this.#operationId, signal, after: closing }, this.#context);
+      const outcome = await this.#commit(content, signal);
       if (outcome?.ok === true) return this.#receipt(content, outcome);
       if (outcome?.code !== 'reupload' || round >= this.#context.retries) mustBeDone(outcome, { path: this.#path });
       await this.#renewGrant(signal);
@@ -154,6 +153,19 @@ class Upload {
       this.#upload = undefined;
       for (const page of this.#pages) await this.#redo(page, budget, signal);
     }
+  }
+
+  /** Closes the upload session too. */
+  async #commit(content: FileContent, signal: AbortSignal): Promise<Outcome | undefined> {
+    const { publish } = this.#options;
+    if (publish !== undefined) {
+      const outcome = await publish(content);
+      if (this.#upload !== undefined) await closeUpload(this.#upload, this.#operationId, this.#context);
+      return outcome;
+    }
+    const closing: Operation[] = this.#upload === undefined ? [] : [{ kind: 'close-upload', upload: this.#upload }];
+    const operation = publishOperation(this.#path, content, { ...this.#options, extended: await this.#options.extended });
+    return (await publishFiles([operation], { operationId: this.#operationId, signal, after: closing }, this.#context))[0];
   }
 
   /** Hands a page to the trackers ahead of the publish; each one opens the upload session or renews its lease. */

@@ -2,7 +2,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { wrapWords } from '../../base/wrap-words.ts';
-import { clusterTable, envName, gatewayTable, processTable, seederTable, trackerTable, type OptionRow, type OptionTable } from './option-table.ts';
+import { clusterTable, envName, gatewayTable, processTable, s3Table, seederTable, trackerTable, type OptionRow, type OptionTable } from './option-table.ts';
 import type { RoleName } from './role-options.ts';
 
 export const generalHelp = `offshore: a distributed file system
@@ -17,6 +17,7 @@ Usage:
   offshore --role=tracker …          run a tracker
   offshore --role=seeder …           run a seeder
   offshore --role=gateway …          run a gateway, which links of share need
+  offshore --role=s3 …               serve the folder /s3 to S3 programs
   offshore --role=tracker,seeder …   run several of them in one process
   offshore health [--url URL]        exit 0 if a node is ready, else 5
   offshore version [--json]
@@ -78,6 +79,15 @@ Examples:
   offshore config set gateway https://files.example.org     where links lead, if a proxy with TLS stands before it
   offshore share /report.pdf --expires 2d
 ${commonNotes}`;
+    case 's3': return `offshore --role=s3: the directories in /s3 as buckets, for programs that speak S3
+
+${describe({ ...s3Table, ...processTable })}
+
+Examples:
+  offshore invite s3 s3-1     as root; then, with that string in OFFSHORE_INVITE:
+  offshore --role=s3 --listen=127.0.0.1:7100 --data=/var/lib/offshore/s3-1
+  offshore key add --s3       the key that a program signs with
+${commonNotes}`;
     default: return unreachable(role);
   }
 }
@@ -88,10 +98,10 @@ OFFSHORE_LOG_LEVEL); a flag wins. SIGTERM stops cleanly. Logs are JSON lines on
 standard error.
 
 One process may have several roles: --role=tracker,seeder. They share the
-options. With --listen=10.0.0.1:7000 the tracker uses port 7000, the seeder 7001
-and the gateway 7002, of those that run here. Each has its own folder in --data.
-Without --trackers they use the trackers in --peers. --tracker-NAME,
---seeder-NAME and --gateway-NAME give an option to one role:
+options. With --listen=10.0.0.1:7000 the tracker uses port 7000, the seeder 7001,
+the gateway 7002 and S3 7003, of those that run here. Each has its own folder in
+--data. Without --trackers they use the trackers in --peers. --tracker-NAME,
+--seeder-NAME, --gateway-NAME and --s3-NAME give an option to one role:
 --seeder-data=/disk.
 `;
 

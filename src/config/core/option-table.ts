@@ -132,12 +132,23 @@ export const gatewayTable = {
   'access-log': { value: 'FILE', about: 'write a JSON line for each request by a link', parse: parsePath, need: optional },
 } as const satisfies OptionTable;
 
+export const s3Table = {
+  ...gatewayTable,
+  id: { value: 'NAME', about: 'name of this S3 role', parse: parseName, need: required },
+  advertise: { value: 'URL', about: 'base URL that "offshore node ls" shows (default: the address listened on)', parse: parseUrl, need: optional },
+  data: { value: 'DIR', about: 'small folder for the key of this role', parse: parsePath, need: required },
+  certificate: { value: 'FILE', about: 'certificate with its chain (PEM) for https; read again when it changes', parse: parsePath, need: optional },
+  'access-log': { value: 'FILE', about: 'write a JSON line for each request', parse: parsePath, need: optional },
+  domain: { value: 'NAME', about: 'also take the bucket from host names such as BUCKET.NAME', parse: parser((text) => (/^[a-z0-9.-]{1,200}$/.test(text) ? text : undefined), 'is a host name such as s3.example.org'), need: optional },
+} as const satisfies OptionTable;
+
 export const clusterTable = {
   dir: { value: 'DIR', about: 'folder of the cluster: data, logs and cluster.json', parse: parsePath, need: withDefault('.disks') },
-  'base-port': { value: 'PORT', about: 'trackers listen on PORT+1, +2, …, seeders on PORT+101, …, gateways on PORT+201, …, or one on PORT+200 without --gateways (default: as before, else 7000)', parse: parseCount(1, 65_000), need: optional },
+  'base-port': { value: 'PORT', about: 'trackers listen on PORT+1, +2, …, seeders on PORT+101, …, gateways on PORT+201, …, or one on PORT+200 without --gateways, and S3 on PORT+100 (default: as before, else 7000)', parse: parseCount(1, 65_000), need: optional },
   trackers: { value: 'N', about: 'number of trackers (default: as before, else 3)', parse: parseCount(1, 9), need: optional },
   seeders: { value: 'N', about: 'number of seeders (default: as before, else 3)', parse: parseCount(0, 99), need: optional },
   gateways: { value: 'N', about: 'number of gateways for the links of share; 0 for none (default: as before, else 1)', parse: parseCount(0, 9), need: optional },
+  s3: { value: 'N', about: '1 for an S3 role, 0 for none; an open cluster has none (default: as before, else 1)', parse: parseCount(0, 1), need: optional },
   capacity: { value: 'SIZE', about: 'bytes that each seeder uses at most, from its next start on (default: as before, else the whole disk)', parse: parser(parseBytes, 'is a size such as 500G'), need: optional },
   timeout: { value: 'TIME', about: 'how long to wait for nodes', parse: parser(parseMillis, 'is a duration such as 30s'), need: withDefault('60s') },
   detach: { value: '', about: 'up: return when all are ready instead of staying until Ctrl-C', parse: parseSwitch, need: withDefault('false') },

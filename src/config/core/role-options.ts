@@ -3,7 +3,7 @@
 import { unreachable } from '../../base/assert.ts';
 import type { NodeName } from '../../base/ids.ts';
 import { isWildcard, parseBaseUrl, toBaseUrl, type HostPort } from './address.ts';
-import { envName, gatewayTable, processTable, seederTable, trackerTable, type Peer } from './option-table.ts';
+import { envName, gatewayTable, s3Table, processTable, seederTable, trackerTable, type Peer } from './option-table.ts';
 import { readTable, splitArguments, switchesOf, unknownFlags, type Arguments, type Env, type OptionProblem, type ValuesOf } from './parse.ts';
 import type { ChunkTransport } from '../../model/access.ts';
 import { type Invitation, invitationString } from '../../model/access-strings.ts';
@@ -54,10 +54,16 @@ export interface GatewayOptions extends Invited {
   readonly accessLog?: string;
 }
 
+export interface S3Options extends GatewayOptions {
+  readonly data: string;
+  readonly domain?: string;
+}
+
 export type RoleOptions =
   | { readonly role: 'tracker'; readonly options: TrackerOptions }
   | { readonly role: 'seeder'; readonly options: SeederOptions }
-  | { readonly role: 'gateway'; readonly options: GatewayOptions };
+  | { readonly role: 'gateway'; readonly options: GatewayOptions }
+  | { readonly role: 's3'; readonly options: S3Options };
 
 export interface ProcessOptions {
   readonly logLevel: ValuesOf<typeof processTable>['log-level'];
@@ -69,9 +75,9 @@ export interface ProcessOptions {
 
 export type RoleName = RoleOptions['role'];
 /** In the order in which one process starts them; it stops them the other way round, so that each still has the ones that it needs. */
-export const roleNames: readonly RoleName[] = ['tracker', 'seeder', 'gateway'];
+export const roleNames: readonly RoleName[] = ['tracker', 'seeder', 'gateway', 's3'];
 const portMax = 65_535;
-const roleTables = { tracker: trackerTable, seeder: seederTable, gateway: gatewayTable } as const;
+const roleTables = { tracker: trackerTable, seeder: seederTable, gateway: gatewayTable, s3: s3Table } as const;
 
 export type ReadRoles = { readonly ok: true; readonly value: ProcessOptions } | { readonly ok: false; readonly problems: readonly OptionProblem[] };
 
@@ -165,7 +171,7 @@ function readRole(role: RoleName, asked: Asked): ReadRole {
   switch (role) {
     case 'tracker': return readTracker(asked);
     case 'seeder': return readSeeder(asked);
-    case 'gateway': return readGateway(asked);
+    case 'gateway': case 's3': return readFront(role, asked);
     default: return unreachable(role);
   }
 }
@@ -207,22 +213,23 @@ function readSeeder(asked: Asked): ReadRole {
   return { ok: true, value: { role: 'seeder', options } };
 }
 
-function readGateway(asked: Asked): ReadRole {
+function readFront(role: 'gateway' | 's3', asked: Asked): ReadRole {
   const { given, env } = asked;
-  const { values, problems } = readTable(gatewayTable, given, env, 'gateway-');
+  const { values, problems } = readTable(role === 's3' ? s3Table : { ...gatewayTable, domain: s3Table.domain }, given, env, `${role}-`);
   const { id, trackers } = values;
   if (problems.length > 0 || id === undefined || values.listen === undefined || trackers === undefined) return { ok: false, problems };
-  const place = ownPlace('gateway', { ...values, listen: values.listen }, asked);
+  const place = ownPlace(role, { ...values, listen: values.listen }, asked);
   if ('ok' in place) return place;
   const { data, certificate: chain, 'certificate-key': key, 'access-log': accessLog } = values;
   if ((chain === undefined) !== (key === undefined)) return refuse('--certificate', 'and --certificate-key are given together');
   const options: GatewayOptions = {
     id: id as NodeName, ...place, trackers,
-    ...(data === undefined ? {} : { data: ownFolder('gateway', data, asked) }),
+    ...(data === undefined ? {} : { data: ownFolder(role, data, asked) }),
     ...(chain === undefined || key === undefined ? {} : { certificate: { chain, key } }),
     ...(accessLog === undefined ? {} : { accessLog }),
   };
-  return { ok: true, value: { role: 'gateway', options } };
+  if (role === 'gateway') return { ok: true, value: { role, options } };
+  return { ok: true, value: { role, options: { ...options, data: options.data ?? '', ...(values.domain === undefined ? {} : { domain: values.domain }) } } };
 }
 
 interface Place {

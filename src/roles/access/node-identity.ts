@@ -5,7 +5,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import type { SecureContext } from 'node:tls';
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
-import type { NodeRole, Trust } from '../../model/access.ts';
+import { type NodeRole, type Trust, isFront } from '../../model/access.ts';
 import { type Invitation, invitationString } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import { readPrivate, removePrivate, writePrivate } from '../../platform/private-files.ts';
@@ -155,7 +155,7 @@ export class NodeIdentity {
   readonly serverTls: ServerTls = {
     isClosed: () => this.isClosed,
     options: () => {
-      this.#serverOptions ??= { ...contextOptions(this.#own()), requestCert: this.role !== 'gateway' };
+      this.#serverOptions ??= { ...contextOptions(this.#own()), requestCert: !isFront(this.role) };
       return this.#serverOptions;
     },
   };

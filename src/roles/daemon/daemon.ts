@@ -108,6 +108,7 @@ async function startRole(each: RoleOptions, deps: RoleDeps): Promise<RunningRole
     case 'tracker': return (await import('../tracker/run-tracker.ts')).runTracker(each.options, deps);
     case 'seeder': return (await import('../seeder/run-seeder.ts')).runSeeder(each.options, deps);
     case 'gateway': return (await import('../gateway/run-gateway.ts')).runGateway(each.options, deps);
+    case 's3': return (await import('../s3/run-s3.ts')).runS3(each.options, deps);
     default: return unreachable(each);
   }
 }

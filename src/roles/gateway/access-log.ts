@@ -1,4 +1,4 @@
-// `--access-log FILE` of a gateway: one JSON line for each request by a link. A line has neither the link's secret nor a query.
+// `--access-log FILE` of a gateway or an S3 role: one JSON line for each request. A line has neither a link's secret nor a query.
 
 import { createWriteStream, openSync, type WriteStream } from 'node:fs';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
@@ -10,7 +10,9 @@ export interface AccessLine {
   readonly method: string;
   /** The id that `share --list` shows; absent for a signed link, and for a wrong one. */
   readonly link?: string | undefined;
-  /** Below the link. */
+  /** Of a request to S3 that is signed. */
+  readonly user?: string | undefined;
+  /** Below the link; of S3 with the bucket. */
   readonly path: string;
   readonly status: number;
   readonly ms: number;

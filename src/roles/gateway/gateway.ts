@@ -21,14 +21,14 @@ import type { RoleDeps } from '../role.ts';
 import { parseLinkToken } from '../../security/link-token.ts';
 import type { Gate } from '../http/gate.ts';
 import type { AccessLog } from './access-log.ts';
-import type { LinkClients } from './link-clients.ts';
+import type { ClientPool } from '../access/client-pool.ts';
 import { RefusalLog } from '../http/refusal-log.ts';
 
 export interface GatewayDeps extends RoleDeps {
   /** Asks as the gateway itself. */
   readonly files: RemoteFiles;
   /** These two are absent for a gateway without a key. */
-  readonly links?: Pick<LinkClients, 'use'> | undefined;
+  readonly links?: Pick<ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>, 'take'> | undefined;
   readonly gate?: Gate | undefined;
   readonly accessLog?: Pick<AccessLog, 'write'> | undefined;
 }
@@ -111,7 +111,8 @@ export class Gateway {
   /** Signed links are from an open cluster, where the gateway may read everything. */
   #asLink(token: string, work: (files: RemoteFiles) => Promise<Response>): Promise<Response> {
     const { files, links } = this.#deps;
-    return links === undefined || parseLinkToken(token) === undefined ? work(files) : links.use(token, work);
+    const taken = parseLinkToken(token) === undefined ? undefined : links?.take(token);
+    return work(taken?.client.files ?? files).finally(taken?.release);
   }
 
   /** The frame around requests would log what it does not know together with the URL, which is a secret. */

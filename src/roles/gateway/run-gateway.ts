@@ -16,7 +16,7 @@ import { NodeIdentity } from '../access/node-identity.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { AccessLog } from './access-log.ts';
 import { Gateway } from './gateway.ts';
-import { LinkClients } from './link-clients.ts';
+import { ClientPool } from '../access/client-pool.ts';
 import { OwnerCertificate } from './owner-certificate.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
@@ -28,7 +28,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
   const clientOn = (send: Send): RemoteFiles => createOffshoreClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
   const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
-  const links = identity && lifecycle.own('clients of links', new LinkClients({
+  const links = identity && lifecycle.own('clients of links', new ClientPool({
     make: (token) => {
       const send = clientSend({ trackers, credential: { [headerNames.link]: token } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
       const client = clientOn(send);

@@ -20,7 +20,7 @@ export interface NewNode {
   readonly options: ProcessOptions;
 }
 
-const usualPorts: Readonly<Record<NodeRole, number>> = { tracker: 7000, seeder: 7101, gateway: 7200 };
+const usualPorts: Readonly<Record<NodeRole, number>> = { tracker: 7000, seeder: 7101, gateway: 7200, s3: 7100 };
 const portsTried = 64;
 
 /** `given`: options of the role, which win over what is worked out here. Throws `bad-option`. */

@@ -24,6 +24,7 @@ import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
 import { type AddKeyRequest, addKeyAnswer } from '../../protocol/access-api.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
+import { isFront } from '../../model/access.ts';
 
 export interface LocalClusterDeps {
   readonly clock: Clock;
@@ -71,12 +72,14 @@ export class LocalCluster {
     try {
       const file = await this.#locked(signal, async () => {
         const existing = readClusterFile(this.#dir);
-        const shape = await this.#withRoomForGateway(settleShape(existing, asked), asked, existing?.nodes ?? []);
-        const planned = this.#plan(shape, asked);
+        const wanted = await this.#withRoomForGateway(settleShape(existing, asked), asked, existing?.nodes ?? []);
+        let planned = this.#plan(wanted, asked);
         // Before a restore puts the trackers' folders aside.
         const known = secretOf(taking(existing?.nodes ?? planned));
         if (access === 'open' && known !== undefined) throw new OffshoreError('bad-option', {}, { message: '--open is for a new cluster, and this one has a secret. To open it: offshore secure off' });
         const secret = known ?? (access === 'closed' && how.kind === 'again' ? drawIfNew([...planned, ...existing?.nodes ?? []]) : undefined);
+        const shape = await this.#withRoomForS3(wanted, { asked, secret }, existing?.nodes ?? []);
+        planned = this.#plan(shape, asked);
         const nodes = this.#nodesOf(planned, existing?.nodes ?? [], how);
         leftOut = await this.#endSurplus(existing?.nodes ?? [], nodes, signal);
         return this.#startAll({ version: 1, dir: this.#dir, ...shape, trackerUrls: urlsOf(nodes), nodes }, nodes.map((node) => node.name), started, how, secret);
@@ -136,7 +139,7 @@ export class LocalCluster {
   async end(names: readonly string[], how: 'SIGTERM' | 'SIGKILL', signal: AbortSignal): Promise<{ readonly killed: readonly NodeName[] }> {
     const killed: NodeName[] = [];
     const nodes = this.#named(names);
-    for (const role of ['gateway', 'seeder', 'tracker'] as const) {
+    for (const role of ['s3', 'gateway', 'seeder', 'tracker'] as const) {
       const group = nodes.filter((node) => node.role === role);
       await Promise.all(group.map(async (node) => {
         if (await this.#endOne(node, how, signal)) killed.push(node.name);
@@ -172,10 +175,23 @@ export class LocalCluster {
     return rest;
   }
 
-  /** Ends gateways that are not wanted any more; answers their URLs. */
+  /** The same for S3, which also needs users. */
+  async #withRoomForS3(shape: ClusterShape, { asked, secret }: { readonly asked: Partial<ClusterShape>; readonly secret: ClusterSecret | undefined }, present: readonly ClusterNode[]): Promise<ClusterShape> {
+    const node = this.#plan(shape, asked).find(({ role }) => role === 's3');
+    const { s3: _, ...rest } = shape;
+    if (node === undefined) return shape;
+    if (secret === undefined && asked.s3 !== undefined) throw new OffshoreError('bad-option', {}, { message: '--s3 needs a cluster with users. To see how this one gets them: offshore secure' });
+    if (secret === undefined) return rest;
+    if (asked.s3 !== undefined || present.some((each) => each.name === node.name && processOf(each) !== undefined) || (await isPortFree(node.port, shape.address))) return shape;
+    this.#deps.say(`no S3 role is started, because another program has port ${node.port}`);
+    return rest;
+  }
+
+  /** Ends gateways and S3 roles that are not wanted any more; answers the URLs of the gateways. */
   async #endSurplus(present: readonly ClusterNode[], wanted: readonly ClusterNode[], signal: AbortSignal): Promise<readonly string[]> {
-    const surplus = present.filter((node) => node.role === 'gateway' && !wanted.some(({ name }) => name === node.name));
-    await Promise.all(surplus.map((node) => this.#endOne(node, 'SIGTERM', signal)));
+    const fronts = present.filter((node) => isFront(node.role) && !wanted.some(({ name }) => name === node.name));
+    await Promise.all(fronts.map((node) => this.#endOne(node, 'SIGTERM', signal)));
+    const surplus = fronts.filter(({ role }) => role === 'gateway');
     if (surplus.length > 0) this.#deps.say(`left out: ${surplus.map(({ name }) => name).join(', ')}. Links that lead there do not work`);
     return surplus.map(({ url }) => url);
   }
@@ -183,7 +199,7 @@ export class LocalCluster {
   /** Those planned, and those that came later. A restored cluster has its founding trackers only, and they begin anew. */
   #nodesOf(planned: readonly ClusterNode[], present: readonly ClusterNode[], how: StartMode): readonly ClusterNode[] {
     const known = planned.map((node) => ({ ...present.find((each) => each.name === node.name) ?? node, ...(node.capacityBytes === undefined ? {} : { capacityBytes: node.capacityBytes }) }));
-    const later = present.filter((node) => node.role !== 'gateway' && !planned.some((each) => each.name === node.name));
+    const later = present.filter((node) => !isFront(node.role) && !planned.some((each) => each.name === node.name));
     if (how.kind !== 'restore') return [...known, ...later];
     const trackers = [...known, ...later].filter((node) => node.role === 'tracker');
     for (const tracker of trackers) mustNotRun(tracker);

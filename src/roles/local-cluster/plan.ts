@@ -2,6 +2,7 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
+import { isFront } from '../../model/access.ts';
 
 export interface ClusterShape {
   /** Absent: 127.0.0.1. */
@@ -11,13 +12,15 @@ export interface ClusterShape {
   readonly seeders: number;
   /** Absent where there is none yet: the next start begins one. */
   readonly gateways?: number;
+  /** The same for the S3 role, of which there is one at most. */
+  readonly s3?: number;
   /** Of each seeder; the whole disk when absent. */
   readonly capacityBytes?: number;
 }
 
 export interface PlannedNode {
   readonly name: NodeName;
-  readonly role: 'tracker' | 'seeder' | 'gateway';
+  readonly role: 'tracker' | 'seeder' | 'gateway' | 's3';
   readonly port: number;
   readonly url: string;
   readonly data: string;
@@ -27,10 +30,10 @@ export interface PlannedNode {
   readonly fate?: 'later' | 'gone';
 }
 
-export const defaultShape: ClusterShape = { basePort: 7000, trackers: 3, seeders: 3, gateways: 1 };
+export const defaultShape: ClusterShape = { basePort: 7000, trackers: 3, seeders: 3, gateways: 1, s3: 1 };
 
 /** How far above the first port each role listens. */
-const portOffsets = { tracker: 0, seeder: 100, gateway: 200 } as const;
+const portOffsets = { tracker: 0, seeder: 100, gateway: 200, s3: 99 } as const;
 const loopback = '127.0.0.1';
 
 /**
@@ -63,6 +66,7 @@ export function planNodes(shape: ClusterShape, dir: string, gateways: 'asked-for
     ...Array.from({ length: shape.trackers }, (_, i) => planNode('tracker', i + 1, shape, dir)),
     ...Array.from({ length: shape.seeders }, (_, i) => planNode('seeder', i + 1, shape, dir)),
     ...Array.from({ length: shape.gateways ?? 0 }, (_, i) => planNode('gateway', i + 1, shape, dir, offset)),
+    ...Array.from({ length: shape.s3 ?? 0 }, (_, i) => planNode('s3', i + 1, shape, dir)),
   ];
 }
 
@@ -89,7 +93,7 @@ export type StartMode = { readonly kind: 'again' | 'join' } | { readonly kind: '
 export function argumentsOf(node: PlannedNode, all: readonly PlannedNode[], how: StartMode = { kind: 'again' }, keys: 'with-keys' | 'keyless' = 'keyless'): string[] {
   const trackers = all.filter((each) => each.role === 'tracker');
   const address = [`--role=${node.role}`, `--id=${node.name}`, `--listen=${node.url.slice('http://'.length)}`];
-  if (node.role === 'gateway') return [...address, `--trackers=${urlsOf(trackers).join(',')}`, ...(keys === 'keyless' ? [] : [`--data=${node.data}`])];
+  if (isFront(node.role)) return [...address, `--trackers=${urlsOf(trackers).join(',')}`, ...(keys === 'keyless' ? [] : [`--data=${node.data}`])];
   const common = [...address, `--data=${node.data}`];
   if (node.role === 'seeder') return [...common, `--trackers=${urlsOf(trackers).join(',')}`, `--host=${node.name}`, ...(node.capacityBytes === undefined ? [] : [`--capacity=${node.capacityBytes}`])];
   const joins = how.kind === 'join' || node.fate === 'later';

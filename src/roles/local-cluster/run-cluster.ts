@@ -97,6 +97,7 @@ async function up(values: Values, cluster: LocalCluster, signal: AbortSignal): P
     ...(values.trackers === undefined ? {} : { trackers: values.trackers }),
     ...(values.seeders === undefined ? {} : { seeders: values.seeders }),
     ...(values.gateways === undefined ? {} : { gateways: values.gateways }),
+    ...(values.s3 === undefined ? {} : { s3: values.s3 }),
     ...(values.capacity === undefined ? {} : { capacityBytes: values.capacity }),
   };
   const how = values.restore === undefined ? { kind: 'again' as const } : { kind: 'restore' as const, file: resolve(values.restore), keys: values.keys };
@@ -126,7 +127,7 @@ function ended({ killed }: { readonly killed: readonly string[] }): number {
 function printUp({ file, started }: BroughtUp, values: Values): void {
   const trackers = file.trackerUrls.join(',');
   const gateways = file.nodes.filter(({ role }) => role === 'gateway').map(({ url }) => url);
-  process.stdout.write(values.json ? `${JSON.stringify({ type: 'up', dir: file.dir, trackers: file.trackerUrls, gateways, started })}\n` : `OFFSHORE_TRACKER=${trackers}\n`);
+  process.stdout.write(values.json ? `${JSON.stringify({ type: 'up', dir: file.dir, trackers: file.trackerUrls, gateways, s3: file.nodes.find(({ role }) => role === 's3')?.url, started })}\n` : `OFFSHORE_TRACKER=${trackers}\n`);
 }
 
 /** 0 when all are ready, 1 otherwise. */

@@ -65,6 +65,7 @@ import { TreeRecalls } from './tree-recalls.ts';
 import { trackerAccess } from './access/tracker-access.ts';
 import type { TrackerIdentity } from './access/tracker-identity.ts';
 import type { Gate } from '../http/gate.ts';
+import { BucketSweeper } from './s3/bucket-sweeper.ts';
 
 /** What only a process or a simulated one can give. */
 export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawIncarnation' | 'defer' | 'dial'> & {
@@ -136,7 +137,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
-    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian,
+    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }),
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });

@@ -21,9 +21,13 @@ import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
 import { levelOf, seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
+import { changeAll } from './desk.ts';
+import type { S3Secrets } from './s3-secrets.ts';
 
 export interface CustodianDeps extends TrackerViewDeps {
-  readonly proposer: Pick<Proposer, 'one' | 'clusterAge'>;
+  readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
+  readonly s3Secrets: S3Secrets;
+  readonly drawSecret: () => string;
   readonly identity: TrackerIdentity | undefined;
   readonly clock: Clock;
 }
@@ -98,6 +102,18 @@ export class Custodian implements Duty {
     });
   }
 
+  /** Encrypts the secret of a key for S3. The first one draws the key for that. */
+  sealS3Secret(id: string, secret: string, signal: AbortSignal): Promise<string> {
+    const { s3Secrets, drawSecret } = this.#deps;
+    return this.#alone.run(signal, async () => {
+      const first = s3Secrets.sealed(this.#rows(), id, secret) === undefined ? s3Secrets.keptUnder(this.#rows(), this.mustSecret(), drawSecret()) : undefined;
+      if (first !== undefined) await this.#propose(first, signal);
+      const sealed = s3Secrets.sealed(this.#rows(), id, secret);
+      if (sealed === undefined) throw new OffshoreError('starting', { reason: 'the secret has just changed' });
+      return sealed;
+    });
+  }
+
   /** Throws `starting` while this tracker is fetching it. */
   mustSecret(): ClusterSecret {
     const fact = this.#fact();
@@ -157,22 +173,12 @@ export class Custodian implements Duty {
     return next;
   }
 
-  #name(
-    next: ClusterSecret,
-    { fact, by, ...rest }: Rotation & { readonly endorsement?: string },
-    signal: AbortSignal,
-  ): Promise<void> {
-    return this.#propose(
-      {
-        kind: 'rotate',
-        replaces: fact.authority.number,
-        authority: next.authority,
-        firstKey: firstKeyOf(next),
-        ...rest,
-      },
-      signal,
-      by,
-    );
+  /** The keys for S3 go on only where the old secret vouches for the new one. */
+  async #name(next: ClusterSecret, { fact, by, ...rest }: Rotation & { readonly endorsement?: string }, signal: AbortSignal): Promise<void> {
+    const { proposer, s3Secrets } = this.#deps;
+    const change: AccessChange = { kind: 'rotate', replaces: fact.authority.number, authority: next.authority, firstKey: firstKeyOf(next), ...rest };
+    const kept = rest.endorsement === undefined ? undefined : s3Secrets.keptUnder(this.#rows(), next);
+    await changeAll(proposer, { by, changes: kept === undefined ? [change] : [change, kept] }, signal);
   }
 
   /** The tracker fetches the secret itself, so that only a key on the list gets it. */
@@ -196,8 +202,8 @@ export class Custodian implements Duty {
     return next === undefined ? undefined : limits.heartbeatMs;
   }
 
-  async #propose(change: AccessChange, signal: AbortSignal, by?: Asker): Promise<void> {
-    await this.#deps.proposer.one({ kind: 'access', change, ...(by === undefined ? {} : { by }) }, signal, 'frees');
+  async #propose(change: AccessChange, signal: AbortSignal): Promise<void> {
+    await this.#deps.proposer.one({ kind: 'access', change }, signal, 'frees');
   }
 
   #fact(): AccessFact | undefined {

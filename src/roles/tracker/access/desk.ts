@@ -5,7 +5,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import type { Actor, Moment } from '../../../model/access.ts';
+import type { Actor, Moment, Asker } from '../../../model/access.ts';
 import { UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
@@ -33,6 +33,12 @@ export async function change(
     signal,
     wanted.kind === 'add-link' ? 'ordinary' : 'frees',
   );
+}
+
+/** In one entry of the log. Throws when one of them is refused. */
+export async function changeAll(proposer: Pick<Proposer, 'propose'>, { by, changes }: { readonly by: Asker | undefined; readonly changes: readonly AccessChange[] }, signal: AbortSignal): Promise<void> {
+  const commands = changes.map((each, at) => ({ kind: 'access', ...(by === undefined || at > 0 ? {} : { by }), change: each }) as const);
+  for (const result of (await proposer.propose(commands, signal, 'frees')).results) if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
 }
 
 /** Before a command of an administrator runs, so that none runs unrecorded. Callers without a key leave no deed. */

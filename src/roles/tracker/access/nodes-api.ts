@@ -138,7 +138,7 @@ async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
 
 /** A ticket ends no later than its key. */
 function ticketFor({ peer, actor, by, parties }: Caller, now: Moment, { raft }: NodesApiDeps): Ticket {
-  const key = by?.kind === 'key' ? metaMachine(raft).rows.get(keyTable, by.id) : undefined;
+  const key = by !== undefined && by.kind !== 'link' ? metaMachine(raft).rows.get(keyTable, by.id) : undefined;
   const leftMs =
     key?.ends === undefined
       ? limits.ticketMs

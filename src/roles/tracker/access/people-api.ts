@@ -6,32 +6,26 @@ import { limits } from '../../../base/limits.ts';
 import { later, type Scope } from '../../../model/access.ts';
 import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
 import { isAlmighty } from '../../../model/permission.ts';
-import {
-  type AddKeyAnswer,
-  addKeyRequest,
-  type DeedsAnswer,
-  deedsQuery,
-  type KeysAnswer,
-  keysQuery,
-  loginRequest,
-  type MeAnswer,
-  noteUseRequest,
-  removeKeyRequest,
-  type UsersAnswer,
-  userChangeRequest,
-} from '../../../protocol/access-api.ts';
+import { type AddKeyAnswer, addKeyRequest, type DeedsAnswer, deedsQuery, type KeysAnswer, keysQuery, loginRequest, type MeAnswer, noteUseRequest, removeKeyRequest, type UsersAnswer, userChangeRequest } from '../../../protocol/access-api.ts';
 import { deeds, keysOfUser, shownScopes } from '../../../storage/meta/access/lists.ts';
-import { accessFact, keyTable, peopleFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import { accessFact, keyTable, peopleFact, userTable, s3SecretTable } from '../../../storage/meta/core/access/records.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
-import { change, type DeskDeps, mustActorOf, nowOf, readRows, seenBy } from './desk.ts';
+import { change, type DeskDeps, mustActorOf, nowOf, readRows, seenBy, changeAll } from './desk.ts';
+import { isSecretOf } from '../../../security/key-pair.ts';
+import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
+import type { Proposer } from '../proposer.ts';
+import { makeBucketsDirectory } from '../s3/s3-api.ts';
+import type { Custodian } from './custodian.ts';
 
 export interface PeopleApiDeps extends DeskDeps, GuestDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
+  readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
+  readonly custodian: Pick<Custodian, 'mustSecret' | 'sealS3Secret'>;
   readonly drawSecret: () => string;
 }
 
@@ -153,6 +147,7 @@ async function keys(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promi
         user,
         name,
         use,
+        ...(view.get(s3SecretTable, id) === undefined ? {} : { s3: true }),
         scopes: shownScopes(view, scopes),
         madeMs,
         ...(ends === undefined ? {} : { endsMs: ends.wallMs }),
@@ -168,9 +163,11 @@ async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Pro
     lastsMs,
     user = mustActorOf(c).name,
     scopes: named,
+    s3Secret,
     ...key
   } = await readJson(c, addKeyRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
+  if (s3Secret !== undefined) await makeBucketsDirectory(deps, signal);
   const scopes: Scope[] = [];
   for (const { path, rights } of named) {
     const reach = { looks: [{ path, follow: 'final-symlink', extent: 'itself' } as const] };
@@ -181,12 +178,12 @@ async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Pro
       rights,
     });
   }
-  await change(
-    c,
-    deps,
-    { kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) },
-    signal,
-  );
+  const changes: AccessChange[] = [{ kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) }];
+  if (s3Secret !== undefined) {
+    if (!isSecretOf(key.key.hash, s3Secret)) throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'is not the secret of the key' });
+    changes.push({ kind: 'keep-s3-secret', key: key.key, sealed: await deps.custodian.sealS3Secret(key.key.id, s3Secret, signal) });
+  }
+  await changeAll(deps.proposer, { by: frameOf(c).caller.by, changes }, signal);
   return answerJson(c, wayIn({ user, id: key.key.id }, deps));
 }
 

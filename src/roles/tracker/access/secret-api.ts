@@ -25,6 +25,7 @@ import { change, type DeskDeps, noteDeed, readRows } from './desk.ts';
 import type { Keeper } from './keeper.ts';
 import type { TrackerGate } from './tracker-gate.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
+import { isFront } from '../../../model/access.ts';
 
 export interface SecretApiDeps extends DeskDeps, TrackerViewDeps {
   readonly identity: TrackerIdentity | undefined;
@@ -138,8 +139,8 @@ async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessA
           ({ role: 'seeder', name: seeder.name, identity: isListed('seeder', seeder) ? 'listed' : 'keyless' }) as const,
       ),
     ...present
-      .filter(({ role }) => role === 'gateway')
-      .map(({ name }) => ({ role: 'gateway', name, identity: 'listed' }) as const),
+      .filter(({ role }) => isFront(role))
+      .map(({ role, name }) => ({ role, name, identity: 'listed' }) as const),
   ];
   return {
     access: fact?.access ?? 'open',

@@ -16,6 +16,8 @@ import { mountPeopleApi } from './people-api.ts';
 import { mountSecretApi } from './secret-api.ts';
 import { TrackerGate } from './tracker-gate.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
+import { mountS3Api } from '../s3/s3-api.ts';
+import { S3Secrets } from './s3-secrets.ts';
 
 export interface TrackerAccessDeps extends RoleDeps {
   readonly raft: TrackerRaft;
@@ -47,12 +49,14 @@ export function trackerAccess(
       leader === undefined ? [...new Set([...members, ...options.peers].map(({ url }) => url))] : [leader.url],
     );
   };
-  const gate: TrackerGate = new TrackerGate({ ...deps, list, used: (credential) => keeper.noteUse(credential) });
+  const s3Secrets = new S3Secrets({ secrets: identity?.secrets });
+  const gate: TrackerGate = new TrackerGate({ ...deps, list, s3Secrets, used: (credential) => keeper.noteUse(credential) });
   const keeper = new Keeper(options, { ...deps, fact: () => gate.fact(), trackers });
-  const custodian = new Custodian({ chunks: options.chunks ?? 'tls' }, deps);
+  const custodian = new Custodian({ chunks: options.chunks ?? 'tls' }, { ...deps, s3Secrets });
   const mount = (app: Hono): void => {
     mountPeopleApi(app, { ...deps, custodian });
     mountNodesApi(app, { ...deps, custodian, list });
+    mountS3Api(app, { ...deps, s3Secrets });
     mountSecretApi(app, { ...deps, custodian, keeper, gate, clientOf });
   };
   return { gate, keeper, custodian, mount };

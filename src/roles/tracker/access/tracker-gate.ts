@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
-import type { WallMillis } from '../../../base/ids.ts';
+import type { WallMillis, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Asker, Moment } from '../../../model/access.ts';
 import type { KeyPair } from '../../../model/access-strings.ts';
@@ -13,23 +13,18 @@ import { isSecretOf, parseBearer } from '../../../security/key-pair.ts';
 import { type LinkToken, parseLinkToken } from '../../../security/link-token.ts';
 import type { Peer } from '../../../security/peers.ts';
 import { liveKey, liveLink, mustActor } from '../../../storage/meta/core/access/actor.ts';
-import {
-  type AccessFact,
-  accessFact,
-  keyTable,
-  type LinkRow,
-  linkTable,
-  userTable,
-} from '../../../storage/meta/core/access/records.ts';
+import { type AccessFact, accessFact, keyTable, type LinkRow, linkTable, userTable } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/tables.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
+import type { S3Secrets } from './s3-secrets.ts';
 
 export interface TrackerGateDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'readBarrier' | 'status'>;
   /** Absent where the tracker has no secret. */
   readonly list: Pick<PeerList, 'peers' | 'trust'> | undefined;
+  readonly s3Secrets: Pick<S3Secrets, 'keyOf'>;
   readonly clock: Clock;
   /** Told of a key or link whose last use is not written down yet. */
   readonly used: (credential: Asker) => void;
@@ -79,7 +74,7 @@ export class TrackerGate implements Gate {
     if (this.fact() === undefined && this.isClosed()) throw new OffshoreError('starting');
     const caller = this.#callerOf(knock);
     if (caller !== undefined) return caller;
-    if (knock.header(headerNames.key) !== undefined) throw new OffshoreError('key-refused');
+    if ((knock.header(headerNames.key) ?? knock.header(headerNames.s3)) !== undefined) throw new OffshoreError('key-refused');
     if (knock.header(headerNames.link) !== undefined) throw new OffshoreError('link-over');
     return stranger;
   }
@@ -101,6 +96,8 @@ export class TrackerGate implements Gate {
     if (peer === undefined) return stranger;
     if (peer.standing === 'unknown') return undefined;
     if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
+    const forS3 = header(headerNames.s3);
+    if (forS3 !== undefined) return this.#s3(forS3, peer);
     const token = header(headerNames.link);
     return token === undefined ? { parties: [peer.role], peer } : this.#link(parseLinkToken(token), peer);
   }
@@ -136,6 +133,25 @@ export class TrackerGate implements Gate {
     const by: Asker = { kind: 'link', id: token.id };
     const actor = mustActor(rows, by, this.#now());
     return { parties: ['link'], user: actor.name, by, actor };
+  }
+
+  /** `AS BUCKET PROOF`: 0 stands for no bucket, and `-` for a request without a signature. */
+  #s3(credential: string, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
+    const [, as, bucket, proof = ''] = /^(caller|owner) (\d{1,15}) (\S+)$/.exec(credential) ?? [];
+    if ((as !== 'caller' && as !== 'owner') || peer.role !== 's3') throw new OffshoreError('key-refused');
+    const [rows, now] = [this.#rows(), this.#now()];
+    const id = proof === '-' ? '' : rows && this.#deps.s3Secrets.keyOf(rows, proof, now.wallMs);
+    if (rows === undefined || id === undefined) return undefined;
+    const by: Asker = { kind: 's3', id, as, ...(bucket === '0' ? {} : { bucket: Number(bucket) as Ino }) };
+    try {
+      const actor = mustActor(rows, by, now);
+      if (id !== '') this.#noteUse({ kind: 'key', id }, rows.get(keyTable, id)?.usedMs);
+      return { parties: ['s3-user'], user: actor.name, by, actor };
+    } catch (error) {
+      // This tracker may not have applied the policy, or the bucket, yet.
+      if (isOffshoreError(error) && error.row.status < 500) return undefined;
+      throw error;
+    }
   }
 
   #noteUse(credential: Asker, usedMs: number | undefined): void {

@@ -29,7 +29,7 @@ async function desk() {
     secrets.push(String(secrets.length + 1).repeat(64).slice(0, 64));
     return secrets.at(-1) ?? '';
   };
-  const gate = new TrackerGate({ raft: world.raft, list: undefined, clock: world.clock, used: () => undefined });
+  const gate = new TrackerGate({ raft: world.raft, list: undefined, s3Secrets: { keyOf: () => undefined }, clock: world.clock, used: () => undefined });
   mountShareApi(app, { gate, raft: world.raft, proposer: world.proposer, clock: world.clock, drawSecret });
   network.connect('http://t1', app);
   const texts: string[] = [];

@@ -13,7 +13,7 @@ export class Invite extends AccessCommand {
   static readonly help = {
     category: 'Access',
     description: 'Let a machine or a person in',
-    details: `invite seeder NAME   prints an invitation that works once, for an hour; also for a tracker or a gateway
+    details: `invite seeder NAME   prints an invitation that works once, for an hour; also for a tracker, a gateway or s3
 invite user NAME     the same for a further machine of a user, for a day
 invite [ls]          lists the invitations that are open
 invite remove NAME   ends those for a name

@@ -20,6 +20,7 @@ key remove ID   ends a key and the links that it made: at trackers at once, at s
 A key can only narrow what its user may. --rights takes read, list, write and remove; or metrics alone, which prints the bearer token for Prometheus.`,
     examples: [
       ['for a backup program', 'key add backup --path /backups --rights list,write'],
+      ['for restic, rclone or aws', 'key add restic --s3'],
       ['to look at photos for a month', 'key add --path /photos --rights read,list --expires 30d'],
       ['the keys of another user, as root', 'key ls --user alice'],
     ],
@@ -31,6 +32,8 @@ A key can only narrow what its user may. --rights takes read, list, write and re
   rights = Option.String('--rights', { description: 'add: what the key may do (read,list,write,remove)' });
   expires = Option.String('--expires', { description: 'add: how long it works, such as 30d (for ever)' });
   user = Option.String('--user', { description: 'ls, add: of this user; for root' });
+
+  s3 = Option.Boolean('--s3', false, { description: 'add: for S3 programs; prints the two variables that they read' });
 
   execute(): Promise<number> {
     return this.runVerb([
@@ -48,13 +51,14 @@ A key can only narrow what its user may. --rights takes read, list, write and re
       this.timeText(key.madeMs),
       this.timeOrDash(key.endsMs),
       this.timeOrDash(key.usedMs),
-      reachOf(key),
+      reachOf(key) + (key.s3 === true ? ', also by S3' : ''),
     ]);
   }
 
   async #add(name: string): Promise<void> {
     const use = this.rights === 'metrics' ? 'metrics' : 'files';
     if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('a key for metrics takes no --path');
+    if (use === 'metrics' && this.s3) throw new UsageProblem('a key for metrics is not for S3');
     const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);
     const paths =
       this.pathOptions.length === 0 && given !== undefined
@@ -66,12 +70,12 @@ A key can only narrow what its user may. --rights takes read, list, write and re
     const owner = this.#user === undefined ? {} : { user: this.#user };
     const scopes = paths.map((path) => ({ path, rights: given ?? rights }));
     const { user, authority, trackers, endsMs } = await (await this.access()).addKey(
-      { key: { id, hash }, ...owner, name, use, scopes, ...lasts },
+      { key: { id, hash }, ...owner, name, use, scopes, ...lasts, ...(this.s3 ? { s3Secret: secret } : {}) },
       this.signal,
     );
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
-    if (this.json) return this.jsonLine({ type: 'key', id, user, name, key, endsMs });
-    await this.line(key);
+    if (this.json) return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 ? { secret } : {}), endsMs });
+    for (const line of this.s3 ? [`AWS_ACCESS_KEY_ID=${id}`, `AWS_SECRET_ACCESS_KEY=${secret}`] : [key]) await this.line(line);
     await this.note(
       `Key ${id} of ${user}${endsMs === undefined ? '' : `, until ${this.timeText(endsMs)}`}. It is shown only this once.`,
     );

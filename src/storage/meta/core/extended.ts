@@ -10,6 +10,8 @@ import { mustInode, putInode } from './history.ts';
 import { utf8 } from './key.ts';
 import { isWellFormed } from '../../../base/utf8.ts';
 import { inoOf, mustResolve } from './resolve.ts';
+import { afterLabel } from './s3/labels.ts';
+import { checkLabels } from './s3/object-lock.ts';
 
 type Attributes = readonly ExtendedAttribute[];
 
@@ -21,7 +23,9 @@ export function setExtended(context: Context, operation: Extract<Operation, { ki
   const { extended = [], ...rest } = inode;
   if (value === undefined && !extended.some((each) => each.name === name)) throw refusal('no-attribute', { path, name });
   const next = changed(context, extended, { path, changes: [operation] });
+  checkLabels(context, ino, { before: inode, after: { extended: next } });
   putInode(context, ino, { ...rest, ...(next.length === 0 ? {} : { extended: next }), ctimeMs: context.wallMs }, 'shared');
+  afterLabel(context, ino, name);
   return { ok: true, index: context.index, ino, version: context.index };
 }
 

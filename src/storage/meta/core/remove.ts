@@ -10,6 +10,7 @@ import { contentIndexTable, detachedTable, type DirentName, namesTable, standing
 import { isLive, otherNames, saveNames } from './names.ts';
 import { type FoundEntry, mustResolve } from './resolve.ts';
 import { growTree, standingOf } from './tree.ts';
+import { checkLeaving } from './s3/object-lock.ts';
 
 export function remove(context: Context, operation: Extract<Operation, { kind: 'remove' }>): Outcome {
   const { path, what, follow = 'never' } = operation;
@@ -39,6 +40,7 @@ export function childrenOf(context: Context, found: FoundEntry): number {
 export function detachNode(context: Context, found: FoundEntry): number {
   const { draft } = context;
   const { ino } = found.dirent;
+  checkLeaving(context, ino, found);
   const inode = mustInode(context, ino);
   const standing = standingOf(draft, ino);
   const bytes = inode.kind === 'file' ? inode.bytes : standing.tally?.treeBytes ?? 0;

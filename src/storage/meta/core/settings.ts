@@ -32,6 +32,8 @@ export interface Settings {
   readonly balance: 'on' | 'off';
   /** Where links to files lead: the base URL that people reach a gateway by, or `none`. */
   readonly gateway: string;
+  /** Whether S3 requests without a signature are the user `nobody` in every bucket. */
+  readonly s3Public: 'on' | 'off';
 }
 
 /** Stands for the missing address, so that every setting has a word. */
@@ -51,6 +53,7 @@ export const defaultSettings: Settings = {
   restFactor: limits.restFactor,
   balance: 'on',
   gateway: noGateway,
+  s3Public: 'off',
 };
 
 /** What a setting takes: a whole number between two bounds, one of some words, a storage class, or a base URL that may be missing. */
@@ -88,6 +91,7 @@ export const settingRows = {
   'balance': { field: 'balance', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether chunks move for balance alone' },
   'gateway': { field: 'gateway', form: { kind: 'url' }, about: 'where the links of share lead' },
   'history-thinning': { field: 'historyThinning', form: { kind: 'thinning' }, about: 'what stays of versions made within moments: AGE/DISTANCE, …', level: 2 },
+  's3-public': { field: 's3Public', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether S3 requests without a signature reach every bucket', level: 4 },
 } as const satisfies Record<string, SettingRow>;
 
 export type ConfigName = keyof typeof settingRows;

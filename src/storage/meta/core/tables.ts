@@ -49,6 +49,7 @@ export const tableNumbers = {
   key: 47,
   link: 48,
   deed: 49,
+  s3Secret: 50,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

@@ -13,6 +13,8 @@ import { type Dirent, type DirentName, direntTable, historyTable, inodeTable, is
 import { attachNode, childrenOf, detachNode } from './remove.ts';
 import { rootIno } from './resolve.ts';
 import { checkDepth, topOf, touchDirectory } from './tree.ts';
+import { hasAttribute, s3Attributes } from '../../../model/s3.ts';
+import { checkLabels } from './s3/object-lock.ts';
 
 /** The change to take back, and who does: what both of them did is nobody else's. */
 interface Task {
@@ -50,6 +52,7 @@ function revert(context: Context, task: Task, ino: Ino): void {
   if (isGivenUp(before)) throw refusal('pruned', { path: task.row.paths.at(-1) ?? '', index: task.change.index });
   // How many names a node has is no matter of its versions.
   const version = { ...before, links: present.links, ctimeMs: context.wallMs };
+  checkLabels(context, ino, { before: present, after: version });
   if (version.kind === 'file' && present.kind === 'file') replaceContent(context, { ino, inode: present }, version, 'shared');
   else putInode(context, ino, version, 'shared');
   if (version.kind === 'directory' && version.mtimeMs !== present.mtimeMs) touchDirectory(context, ino, version.mtimeMs);
@@ -73,6 +76,8 @@ function clear(context: Context, task: Task, { name, present }: Place): void {
   const found = { kind: 'entry', ...name, dirent: present } as const;
   if (!isOurs(context, task, { kind: 'dirent', ...name }, present.since)) refuse(task, 'something else has its name now');
   const isMade = task.row.records.some((record) => record.kind === 'inode' && record.ino === present.ino);
+  // Other keys of S3 have come to live in a directory that was made on the way to this one.
+  if (isMade && context.level >= 4 && childrenOf(context, found) > 0 && hasAttribute(mustInode(context, present.ino), s3Attributes.implied)) return;
   if (isMade && !isOurs(context, task, { kind: 'inode', ino: present.ino }, mustInode(context, present.ino).since)) refuse(task, 'it was changed since');
   if (isMade && childrenOf(context, found) > 0) refuse(task, 'something was put into it since');
   detachNode(context, found);

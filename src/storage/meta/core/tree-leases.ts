@@ -16,6 +16,7 @@ import { endOf, type NumberRange, type TreeLease, treeLeasesFact } from './recor
 import { quotaTable } from './records-names.ts';
 import { inoOf, mustResolve } from './resolve.ts';
 import { above, treesBelow, treesChanged } from './tree-reach.ts';
+import { isNearLocks } from './s3/object-lock.ts';
 
 /** Ends a batch that comes into trees of other clients. No refusal: nobody is told, because it is tried again. */
 export class TreesLeased extends Error {
@@ -46,6 +47,7 @@ export function takeLease(
   const top = inoOf(found);
   if ([...above(draft, top)].some((ino) => draft.get(quotaTable, ino) !== undefined))
     throw refusal('locked', { path, reason: 'a quota counts there' });
+  if (isNearLocks(context, top)) throw refusal('locked', { path, reason: 'a bucket has object lock' });
   const left = makeRoom(context, { top, holder, path });
   if (!hasNumbers(draft)) throw refusal('locked', { path, reason: 'too many numbers were reserved' });
   const numbers = reserveNumbers(draft);

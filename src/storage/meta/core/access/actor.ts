@@ -10,6 +10,7 @@ import { Refusal, refusal } from '../context.ts';
 import { resolve, rootIno } from '../resolve.ts';
 import type { Rows } from '../tables.ts';
 import { accessFact, type KeyRow, keyTable, type LinkRow, linkTable, peopleFact, userTable } from './records.ts';
+import { s3Actor } from '../s3/actor.ts';
 
 /**
  * Undefined when nothing needs to be judged: for a request without a key in an open cluster. Throws `key-refused`, `link-over`, and `permission-denied` for
@@ -24,6 +25,10 @@ export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment): Acto
 
 export function mustActor(rows: Rows, asker: Asker, now: Moment): Actor {
   if (asker.kind === 'link') return actorOfLink(rows, asker.id, now);
+  if (asker.kind === 's3') {
+    const caller = asker.id === '' ? undefined : mustActor(rows, { kind: 'key', id: asker.id }, now);
+    return s3Actor(rows, asker, { caller, owner: (uid) => actorWithUid(rows, uid) });
+  }
   const key = liveKey(rows, asker.id, now);
   const actor = key?.use === 'files' ? actorNamed(rows, key.user, key.scopes) : undefined;
   if (actor === undefined) throw refusal('key-refused', { key: asker.id });

@@ -4,15 +4,7 @@
 import { unreachable } from '../../../../base/assert.ts';
 import type { LogIndex } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
-import {
-  type Actor,
-  type Asker,
-  askerName,
-  isLoopbackUrl,
-  nobody,
-  operators,
-  rootUser,
-} from '../../../../model/access.ts';
+import { type Actor, type Asker, askerName, isLoopbackUrl, nobody, operators, rootUser, isFront } from '../../../../model/access.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { shareKeyFact } from '../shares.ts';
@@ -24,7 +16,7 @@ import { invite, withdraw } from './invitations.ts';
 import { addLink, forgetLinks, noteUse, removeLink } from './links.ts';
 import { join, markTracker, removeNode } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './people.ts';
-import { accessFact, deedsFact, deedTable, invitationsFact, nodesFact, peopleFact, userTable } from './records.ts';
+import { accessFact, deedsFact, deedTable, invitationsFact, nodesFact, peopleFact, userTable, keyTable, s3KeyFact, s3SecretTable } from './records.ts';
 
 export function applyAccess(
   context: Context,
@@ -110,6 +102,12 @@ function perform(
       return;
     case 'deed':
       return;
+    case 'keep-s3-key':
+      if (change.authority === mustFact(context).authority.key) context.draft.put(s3KeyFact, 'only', { authority: change.authority, sealed: change.sealed });
+      return;
+    case 'keep-s3-secret':
+      if (context.draft.get(keyTable, change.key.id)?.hash === change.key.hash) context.draft.put(s3SecretTable, change.key.id, change.sealed);
+      return;
     default:
       unreachable(change);
   }
@@ -157,7 +155,7 @@ function endLinks(context: Context): void {
 function setChunks(context: Context, { chunks }: ChangeOf<'set-chunks'>): void {
   const far = context.draft
     .get(nodesFact, 'only')
-    ?.find(({ role, state, url }) => role !== 'gateway' && state !== 'removed' && url !== '' && !isLoopbackUrl(url));
+    ?.find(({ role, state, url }) => !isFront(role) && state !== 'removed' && url !== '' && !isLoopbackUrl(url));
   if (chunks === 'local' && far !== undefined)
     throw refusal('unsafe-change', {
       node: far.name,

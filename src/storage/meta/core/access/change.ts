@@ -29,6 +29,7 @@ import {
   transportShape,
   userStateShape,
 } from './records.ts';
+import type { Ino } from '../../../../base/ids.ts';
 
 /** A key's id, and the SHA-256 of its secret. */
 export interface HashedKey {
@@ -107,9 +108,13 @@ export type AccessChange =
   /** Removes the rows of those links that have ended. */
   | { readonly kind: 'forget-links'; readonly ids: readonly string[] }
   | { readonly kind: 'note-use'; readonly used: Asker }
-  | { readonly kind: 'deed'; readonly what: string };
+  | { readonly kind: 'deed'; readonly what: string }
+  /** The key that encrypts the secrets of S3's keys, itself encrypted by the secret with this authority. */
+  | { readonly kind: 'keep-s3-key'; readonly authority: string; readonly sealed: string }
+  /** The encrypted secret of a key, which the same entry has added. */
+  | { readonly kind: 'keep-s3-secret'; readonly key: HashedKey; readonly sealed: string };
 
-export const askerShape = kinds<Asker>({ key: { id: text, as: maybe(count()) }, link: { id: hexOf(8) } });
+export const askerShape = kinds<Asker>({ key: { id: text, as: maybe(count()) }, link: { id: hexOf(8) }, s3: { id: text, as: oneOf(['caller', 'owner', 'upkeep']), bucket: maybe(count<Ino>()) } });
 
 const hashedKey = struct<HashedKey>({ id: text, hash: hashShape });
 const linkId = hexOf(8);
@@ -155,6 +160,8 @@ export const accessChangeShape = kinds<AccessChange>({
   'forget-links': { ids: listOf(linkId) },
   'note-use': { used: askerShape },
   deed: { what: text },
+  'keep-s3-key': { authority: text, sealed: text },
+  'keep-s3-secret': { key: hashedKey, sealed: text },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

@@ -52,6 +52,8 @@ export function deedText(rows: Rows, change: AccessChange): string | undefined {
     case 'remove-link':
     case 'forget-links':
     case 'note-use':
+    case 'keep-s3-key':
+    case 'keep-s3-secret':
       return undefined;
     default:
       return unreachable(change);

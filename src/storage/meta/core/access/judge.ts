@@ -21,6 +21,7 @@ import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../r
 import { type Found, rootIno } from '../resolve.ts';
 import { judgeAttach, judgeCopyNode, judgeTakeBack } from './judge-history.ts';
 import { denied, type May, placeOf } from './may.ts';
+import { s3Attributes } from '../../../../model/s3.ts';
 
 type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
 
@@ -66,7 +67,10 @@ function isAllowed(
         may,
         operation.path,
         operation.follow,
-        (node, found) => may.grants(placeOf(found), 'write') && mayLabel(may, node, operation.name),
+        (node, found) =>
+          may.grants(placeOf(found), 'write') &&
+          mayLabel(may, node, operation.name) &&
+          (!rulesBucket(node, operation.name) || (owns(actor, node) && rights.every((right) => may.grants(placeOf(found), right)))),
       );
     case 'set-policy':
       return atNode(
@@ -232,6 +236,11 @@ function withoutCopiedOwner({ actor }: May, change: AttributeChange): AttributeC
   if (change.mode === undefined && change.mtimeMs === undefined) return change;
   const { uid: _uid, gid, ...rest } = change;
   return gid !== undefined && actor.groups.includes(gid) ? { ...rest, gid } : rest;
+}
+
+/** A policy lets others act as the bucket's owner, and lifecycle rules remove files. */
+function rulesBucket(node: Inode, name: string): boolean {
+  return node.kind === 'directory' && (name === s3Attributes.bucket || name === s3Attributes.lock);
 }
 
 function isRootsAttribute(name: string): boolean {

@@ -2,7 +2,7 @@
 // An address belongs to one node, so that a client knows which key it must find there.
 
 import { limits } from '../../../../base/limits.ts';
-import { isLoopbackUrl, type TrustedNode } from '../../../../model/access.ts';
+import { isLoopbackUrl, type TrustedNode, isFront } from '../../../../model/access.ts';
 import { type Context, refusal } from '../context.ts';
 import { seederNameTable, seederTable } from '../records-cluster.ts';
 import type { ChangeOf } from './change.ts';
@@ -25,7 +25,7 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
     const isNamesake = other.role === node.role && other.name === node.name;
     // A node that lost its key, or a gateway that lost its folder, takes its own place.
     if (isNamesake && other.incarnation === node.incarnation) return { ...other, state: 'removed' };
-    if (isNamesake || other.url !== node.url || !isPresent(other) || node.role === 'gateway') return other;
+    if (isNamesake || other.url !== node.url || !isPresent(other) || isFront(node.role)) return other;
     if (other.role === 'tracker' && node.role !== 'tracker') throw addressTaken(other);
     return { ...other, url: '' };
   });
@@ -77,7 +77,7 @@ export function noteAddress(
   );
   if (own === undefined || own.url === url) return;
   mustFitTransport(context, { ...own, url });
-  const isThere = (node: TrustedNode): boolean => node.url === url && isPresent(node) && node.role !== 'gateway';
+  const isThere = (node: TrustedNode): boolean => node.url === url && isPresent(node) && !isFront(node.role);
   const other = nodes.find((node) => isThere(node) && (node.role === 'tracker' || isUp(context, node)));
   if (other !== undefined) throw addressTaken(other);
   keep(
@@ -97,7 +97,7 @@ function addressTaken({ name, url }: TrustedNode): Error {
 }
 
 function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
-  if (mustFact(context).chunks !== 'local' || role === 'gateway' || isLoopbackUrl(url)) return;
+  if (mustFact(context).chunks !== 'local' || isFront(role) || isLoopbackUrl(url)) return;
   throw refusal('unsafe-change', {
     url,
     hint: 'Chunks of this cluster travel unencrypted, on 127.0.0.1 only. First: offshore config set chunks tls',

@@ -10,7 +10,7 @@ import { liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
 import { type Asking, changeFact, momentOf, mustFact } from './fact.ts';
 import { admit } from './invitations.ts';
-import { type KeyRow, keyTable, type PeopleFact, peopleFact, type UserRow, userTable } from './records.ts';
+import { type KeyRow, keyTable, type PeopleFact, peopleFact, type UserRow, userTable, s3SecretTable } from './records.ts';
 
 type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends'>;
 
@@ -79,6 +79,7 @@ export function dropKey(context: Context, id: string): void {
   const row = draft.get(keyTable, id);
   if (row === undefined) return;
   draft.remove(keyTable, id);
+  if (draft.get(s3SecretTable, id) !== undefined) draft.remove(s3SecretTable, id);
   draft.update(userTable, row.user, (user) => ({ ...user, keys: user.keys.filter((each) => each !== id) }));
   if (row.use === 'metrics')
     changeFact(context, { metricsKeys: mustFact(context).metricsKeys.filter((each) => each !== id) });

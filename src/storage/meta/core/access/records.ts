@@ -1,5 +1,5 @@
 // Rows of access, format level 4: how the cluster is closed, its nodes, users, keys, invitations, links, and the deeds of administrators.
-// They hold hashes of secrets, never a secret, so that a backup gives nobody the right to act.
+// They hold secrets as hashes, or encrypted, so that a backup gives nobody the right to act.
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
 import { count, hexOf, kinds, listOf, maybe, oneOf, type Shape, struct, text } from '../../../../base/shape.ts';
@@ -162,6 +162,12 @@ export const invitationsFact = fact(
 );
 /** How many deeds there have been. */
 export const deedsFact = fact(18, count());
+
+/** It counts while `authority` is that of the cluster's secret. */
+export const s3KeyFact = fact(19, struct<{ readonly authority: string; readonly sealed: string }>({ authority: text, sealed: text }));
+
+/** By the id of the key; encrypted. */
+export const s3SecretTable = table<string, string>(tableNumbers.s3Secret, utf8, text);
 
 export const userTable = table<string, UserRow>(
   tableNumbers.user,

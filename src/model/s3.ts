@@ -1,0 +1,166 @@
+// How buckets and objects lie in the tree (docs/s3.md): the names and extended attributes that trackers, the S3 role and the shell agree on.
+// Data only.
+
+import type { ExtendedAttribute } from './extended-attribute.ts';
+import { fromBase64, toBase64 } from '../base/base64.ts';
+import { decodeUtf8, encodeUtf8 } from '../base/utf8.ts';
+
+export const bucketsName = 's3';
+export const bucketsPath = `/${bucketsName}`;
+
+/** Names that begin so are never keys. */
+export const reservedPrefix = '.s3~';
+
+export const reserved = {
+  /** In the directory `a`: the object `a`. In the tree of versions: the directory with the older versions of `a`. */
+  self: '.s3~self',
+  /** Stands for the empty segment of `a//b`. */
+  empty: '.s3~empty',
+  versions: '.s3~versions',
+  uploads: '.s3~uploads',
+} as const;
+
+export const s3Attributes = {
+  /** Of an object, a part or an upload: JSON. */
+  object: 'offshore.s3',
+  /** Of a bucket: JSON. Only its owner changes it. */
+  bucket: 'offshore.bucket',
+  /** Of a directory that S3 made on the way to a key. */
+  implied: 'offshore.implied',
+  /** Of a locked object, of a bucket with object lock, and of `/s3` once it has held such a bucket. */
+  lock: 'offshore.lock',
+} as const;
+
+export const cannedAcls = ['private', 'authenticated-read', 'public-read', 'public-read-write'] as const;
+export type CannedAcl = (typeof cannedAcls)[number];
+
+export const checksumAlgorithms = ['CRC32', 'CRC32C', 'CRC64NVME', 'SHA1', 'SHA256'] as const;
+export type ChecksumAlgorithm = (typeof checksumAlgorithms)[number];
+
+export interface Checksum {
+  readonly algorithm: ChecksumAlgorithm;
+  readonly type: 'FULL_OBJECT' | 'COMPOSITE';
+  /** Base64; a composite one ends with `-N`. Empty while an upload is open. */
+  readonly value: string;
+}
+
+export type Pairs = readonly (readonly [string, string])[];
+
+/** An element with its text, or with the elements in it. */
+export type Xml = readonly [name: string, content: string | readonly Xml[]];
+
+/** What the writer of an object said about it. It stays when a program changes the file. */
+export interface ObjectLabels {
+  /** Content type and the like, and `x-amz-meta-*`; names in lower case. */
+  readonly headers?: Pairs | undefined;
+  readonly tags?: Pairs | undefined;
+  readonly acl?: CannedAcl | undefined;
+}
+
+/** The fields beside the labels count only while the file has the content that `content` names. */
+export interface ObjectRecord extends ObjectLabels {
+  readonly content?: string | undefined;
+  /** Without quotes. */
+  readonly etag?: string | undefined;
+  readonly checksum?: Checksum | undefined;
+  /** Runs of parts: their length, and how many have it. */
+  readonly parts?: readonly (readonly [number, number])[] | undefined;
+  readonly partChecksums?: readonly string[] | undefined;
+  /** The multipart upload, or the SDK's request, that wrote it: a repeat of that gets the same answer. */
+  readonly writer?: string | undefined;
+  /** Its name among the versions of its key. */
+  readonly version?: string | undefined;
+  /** Of a key that ends with a slash: its bytes in base64, and when they were written. */
+  readonly body?: string | undefined;
+  readonly writtenMs?: number | undefined;
+  /** Of an open upload: the key, and the lock of the object to be. */
+  readonly key?: string | undefined;
+  readonly lock?: string | undefined;
+}
+
+export interface BucketRecord {
+  readonly createdMs?: number | undefined;
+  readonly region?: string | undefined;
+  readonly acl?: CannedAcl | undefined;
+  /** Requests without a signature are the user `nobody` here. */
+  readonly open?: true | undefined;
+  readonly etag?: 'fast' | undefined;
+  /** `since`: files of this entry of the log and earlier ones have the version id `null`. */
+  readonly versioning?: { readonly status: 'Enabled' | 'Suspended'; readonly since: number } | undefined;
+  readonly policy?: string | undefined;
+  /** The users that the policy names, or `*`. Trackers let them act as the bucket's owner in it. */
+  readonly readers?: readonly string[] | undefined;
+  readonly writers?: readonly string[] | undefined;
+  readonly tags?: Pairs | undefined;
+  readonly cors?: Xml | undefined;
+  readonly lifecycle?: Xml | undefined;
+  readonly publicBlock?: Xml | undefined;
+  readonly lock?: Xml | undefined;
+}
+
+export interface ObjectLock {
+  readonly mode: 'GOVERNANCE' | 'COMPLIANCE' | 'NONE';
+  readonly untilMs: number;
+  readonly hold: 'ON' | 'OFF' | 'NONE';
+}
+
+export const noLock: ObjectLock = { mode: 'NONE', untilMs: 0, hold: 'NONE' };
+
+export interface Labelled {
+  readonly extended?: readonly ExtendedAttribute[];
+}
+
+export function attributeText({ extended }: Labelled, name: string): string | undefined {
+  const value = extended?.find((each) => each.name === name)?.value;
+  const bytes = value === undefined ? undefined : fromBase64(value);
+  return bytes === undefined ? undefined : decodeUtf8(bytes);
+}
+
+/** Undefined also for a value that is no JSON. */
+export function attributeJson(node: Labelled, name: string): unknown {
+  const text = attributeText(node, name);
+  try {
+    return text === undefined ? undefined : JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+export function hasAttribute({ extended }: Labelled, name: string): boolean {
+  return extended?.some((each) => each.name === name) === true;
+}
+
+export function toAttribute(name: string, text: string): ExtendedAttribute {
+  return { name, value: toBase64(encodeUtf8(text)) };
+}
+
+export function parseLock(text: string | undefined): ObjectLock {
+  const [, mode, until, hold] = /^(GOVERNANCE|COMPLIANCE|NONE) (\d{1,15}) (ON|OFF|NONE)$/.exec(text ?? '') ?? [];
+  return mode === undefined ? noLock : ({ mode, untilMs: Number(until), hold } as ObjectLock);
+}
+
+export function formatLock({ mode, untilMs, hold }: ObjectLock): string {
+  return `${mode} ${untilMs} ${hold}`;
+}
+
+export function lockOf(node: Labelled): ObjectLock {
+  return parseLock(attributeText(node, s3Attributes.lock));
+}
+
+export function isRetained({ mode, untilMs }: ObjectLock, nowMs: number): boolean {
+  return mode !== 'NONE' && untilMs > nowMs;
+}
+
+export function isLocked(lock: ObjectLock, nowMs: number): boolean {
+  return lock.hold === 'ON' || isRetained(lock, nowMs);
+}
+
+/** Whether the second lock ends earlier, or is of another mode, while the first one holds. */
+export function isWeakened(before: ObjectLock, after: ObjectLock, nowMs: number): boolean {
+  return isRetained(before, nowMs) && (after.mode !== before.mode || after.untilMs < before.untilMs);
+}
+
+/** S3's rules. */
+export function isBucketName(name: string): boolean {
+  return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
+}

@@ -1,0 +1,149 @@
+// The routes by which the S3 role asks trackers, and the records that it keeps in extended attributes. A user can write anything into those attributes:
+// a record of another form counts as none.
+
+import * as v from 'valibot';
+import { limits } from '../base/limits.ts';
+import { rights } from '../model/access.ts';
+import { keyIdForm } from '../model/access-strings.ts';
+import type { NodeInfo } from '../model/node-info.ts';
+import {
+  attributeJson, type BucketRecord, cannedAcls, checksumAlgorithms, type Labelled, type ObjectRecord, s3Attributes, type Xml,
+} from '../model/s3.ts';
+import { nodeInfo } from './schema/node-info.ts';
+import { queryLimit } from './schema/query.ts';
+import type { TypeOf } from './schema/typed.ts';
+import { flag, hex, logIndex, path, text, wallMs, whole } from './schema/values.ts';
+
+const user = v.object({ name: v.string(), uid: whole, gid: whole, groups: v.array(whole) });
+const bucketName = v.pipe(v.string(), v.regex(/^[a-z0-9.-]{3,63}$/, 'is the name of a bucket'));
+const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'is a version id'));
+
+/** `text` is what was signed, one character a byte. Without `day` the signature is of version 2. */
+export const s3TicketRequest = v.object({
+  id: v.pipe(v.string(), v.regex(keyIdForm)),
+  day: v.exactOptional(v.object({ date: v.pipe(v.string(), v.regex(/^\d{8}$/)), region: v.pipe(text, v.maxLength(64)) })),
+  text: v.string(),
+  signature: v.pipe(v.string(), v.maxLength(128)),
+});
+export type S3TicketRequest = TypeOf<typeof s3TicketRequest>;
+
+const s3Ticket = v.object({
+  user,
+  /** Empty: the key narrows nothing. */
+  scopes: v.array(v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) })),
+  /** With the certificate of an S3 role it stands for the key, today and tomorrow. */
+  proof: v.string(),
+  signingKey: v.exactOptional(hex(64)),
+});
+export type S3Ticket = TypeOf<typeof s3Ticket>;
+
+/** Without a ticket the signature was wrong. */
+export const s3TicketAnswer = v.object({ ticket: v.exactOptional(s3Ticket) });
+export type S3TicketAnswer = TypeOf<typeof s3TicketAnswer>;
+
+export const s3PlaceQuery = v.object({ bucket: bucketName, key: v.optional(path), version: v.optional(versionId) });
+export type S3PlaceQuery = TypeOf<typeof s3PlaceQuery>;
+
+export const s3Place = v.object({
+  index: logIndex,
+  bucket: nodeInfo,
+  /** The setting `s3-public`. */
+  allOpen: flag,
+  /** Of new files at the key. */
+  storageClass: v.string(),
+  /** Absent for the S3 role itself, and where a directory on the way is closed to the caller. */
+  user: v.exactOptional(user),
+  /** The nodes on the path of the key and then `.s3~self`, as far as there are any. */
+  way: v.array(nodeInfo),
+  /** The same in the tree of older versions, beginning with its top. */
+  olderWay: v.array(nodeInfo),
+  /** Newest first: the two newest, the one that was asked for, and in a bucket whose versioning is suspended the one with the id `null`. */
+  older: v.array(v.object({ name: v.string(), node: nodeInfo })),
+});
+export type S3Place = TypeOf<typeof s3Place>;
+
+export const s3KeysQuery = v.object({
+  bucket: bucketName,
+  prefix: v.optional(path, ''),
+  delimiter: v.optional(path, ''),
+  /** Keys behind this one; with `afterVersion`, also its older versions. */
+  after: v.optional(path),
+  afterVersion: v.optional(versionId),
+  /** `next` of the answer before. */
+  from: v.optional(v.pipe(v.string(), v.regex(/^[\w-]{0,8192}$/))),
+  versions: v.optional(v.literal('all')),
+  limit: queryLimit,
+});
+export type S3KeysQuery = v.InferOutput<typeof s3KeysQuery>;
+
+/** Without `object` it is a common prefix. */
+const keyRow = v.object({
+  key: v.string(),
+  object: v.exactOptional(v.object({ bytes: whole, etag: v.string(), modifiedMs: wallMs, uid: whole })),
+  /** `name`: among the versions of its key. */
+  version: v.exactOptional(v.object({ name: v.string(), isLatest: flag })),
+});
+export type KeyRow = TypeOf<typeof keyRow>;
+
+/** `next`: the tracker has looked at enough entries for one request, and the page is not full. */
+export const s3KeysAnswer = v.object({ rows: v.array(keyRow), next: v.exactOptional(v.string()) });
+export type S3KeysAnswer = TypeOf<typeof s3KeysAnswer>;
+
+const maybe = v.optional;
+const texts = v.array(text);
+const pairs = v.array(v.tuple([text, text]));
+const headerPairs = v.array(
+  v.tuple([v.pipe(v.string(), v.regex(/^[a-z0-9!#$%&'*+.^_`|~-]+$/)), v.pipe(v.string(), v.regex(/^[\t -~\x80-\xff]*$/))]),
+);
+const plain = v.pipe(v.string(), v.regex(/^[\w+/=.-]*$/));
+const xmlOf = (depth: number): v.GenericSchema<Xml> =>
+  v.tuple([plain, depth === 0 ? text : v.union([text, v.array(xmlOf(depth - 1))])]) as v.GenericSchema<Xml>;
+const xml = xmlOf(limits.s3XmlDepthMax);
+
+const objectRecord = v.object({
+  headers: maybe(headerPairs),
+  tags: maybe(pairs),
+  acl: maybe(v.picklist(cannedAcls)),
+  content: maybe(plain),
+  etag: maybe(plain),
+  checksum: maybe(v.object({ algorithm: v.picklist(checksumAlgorithms), type: v.picklist(['FULL_OBJECT', 'COMPOSITE']), value: plain })),
+  parts: maybe(v.array(v.tuple([whole, v.pipe(whole, v.maxValue(limits.s3PartsMax))]))),
+  partChecksums: maybe(v.array(plain)),
+  writer: maybe(text),
+  version: maybe(v.pipe(v.string(), v.regex(/^[0-9a-f]{20}(?:\.null)?$/))),
+  body: maybe(plain),
+  writtenMs: maybe(v.pipe(whole, v.maxValue(8e15))),
+  key: maybe(text),
+  lock: maybe(text),
+});
+
+const bucketRecord = v.object({
+  createdMs: maybe(v.pipe(whole, v.maxValue(8e15))),
+  region: maybe(plain),
+  acl: maybe(v.picklist(cannedAcls)),
+  open: maybe(v.literal(true)),
+  etag: maybe(v.literal('fast')),
+  versioning: maybe(v.object({ status: v.picklist(['Enabled', 'Suspended']), since: whole })),
+  policy: maybe(text),
+  readers: maybe(texts),
+  writers: maybe(texts),
+  tags: maybe(pairs),
+  cors: maybe(xml),
+  lifecycle: maybe(xml),
+  publicBlock: maybe(xml),
+  lock: maybe(xml),
+});
+
+/** Of a file that was changed since, only the labels. Undefined for a node that S3 never wrote. */
+export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
+  const json = attributeJson(node, s3Attributes.object);
+  const read = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
+  if (read?.success !== true) return undefined;
+  const { content, headers, tags, acl } = read.output;
+  return content === node.contentId ? read.output : { headers, tags, acl };
+}
+
+export function bucketRecordOf(node: Labelled): BucketRecord {
+  const read = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
+  return read.success ? read.output : {};
+}

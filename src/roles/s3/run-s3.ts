@@ -1,0 +1,60 @@
+// The story of an S3 role: its key, its clients of the cluster, a server that strangers may talk to, and how it stops. It stores nothing but its key, so any
+// number of them may run.
+
+import { OffshoreError } from '../../base/errors.ts';
+import type { S3Options } from '../../config/core/role-options.ts';
+import { healthy, unhealthy } from '../../observe/health.ts';
+import { errorFields } from '../../observe/log.ts';
+import { hashPool } from '../../platform/hash-pool.ts';
+import { startHttpServer } from '../../platform/http-server.ts';
+import { S3Service } from '../../s3/s3-service.ts';
+import { NodeAccess } from '../access/node-access.ts';
+import { NodeIdentity } from '../access/node-identity.ts';
+import { AccessLog } from '../gateway/access-log.ts';
+import { OwnerCertificate } from '../gateway/owner-certificate.ts';
+import { createApi } from '../http/api.ts';
+import { mountNodeRoutes } from '../http/node-routes.ts';
+import { Lifecycle } from '../../platform/lifecycle.ts';
+import type { RoleDeps, RunningRole } from '../role.ts';
+import { ClusterForS3 } from './s3-cluster.ts';
+import { s3Listener } from './s3-listener.ts';
+
+export async function runS3(options: S3Options, deps: RoleDeps): Promise<RunningRole> {
+  const { clock, log } = deps;
+  const { id: name, data, invitation, domain } = options;
+  const identity = NodeIdentity.open({ folder: data, role: 's3', name, invitation }, deps);
+  if (identity === undefined) {
+    const hint = `Root makes one: offshore invite s3 ${name}. A cluster without users has no keys for S3: offshore secure`;
+    throw new OffshoreError('invitation-refused', { hint }, { message: 'An S3 role needs an invitation' });
+  }
+  const lifecycle = new Lifecycle({ clock });
+  const access = lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
+  const cluster = lifecycle.own('clients', new ClusterForS3(options, { ...deps, access, hasher }), (each) => each.close());
+  const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
+  let fail: (error: Error) => void = () => undefined;
+  const bug = new Promise<Error>((resolve) => {
+    fail = resolve;
+  });
+  const onBug = (error: Error): void => {
+    log.error('bug', errorFields(error));
+    fail(error);
+  };
+  const app = createApi({ ...deps, cluster: () => undefined, gate: access, onBug: fail });
+  mountNodeRoutes(app, { ...deps, name, role: 's3', live: [], ready: [{ name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('it has not joined the cluster yet')) }] });
+  const first = s3Listener(domain, { ...deps, service: new S3Service({ domain }, { ...deps, cluster }), accessLog, onBug });
+  const tls = options.certificate === undefined ? identity.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
+  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app, first, bodies: 'endless', tls }, { clock }), (each) => each.close());
+  log.info('role.listening', { role: 's3', url: server.url });
+  const startMs = clock.monotonicMs();
+  const { entered, failed } = access.run({ incarnation: '', url: options.advertise });
+  return {
+    name,
+    url: options.advertise,
+    ready: entered.then(() => log.info('role.ready', { role: 's3', ms: Math.round(clock.monotonicMs() - startMs) }), () => undefined),
+    failed: Promise.race([bug, failed]),
+    stop: async () => {
+      for (const each of await lifecycle.stop()) log.error('process.stop-failed', { resource: each.resource, error: each.reason });
+    },
+  };
+}

@@ -1,0 +1,64 @@
+// The secrets of keys for S3. Its signatures cannot be checked with a hash, so the state has these secrets themselves: encrypted by one random key, which the
+// cluster's secret encrypts in turn. A rotation encrypts that one key anew; after a theft it does not, and all keys for S3 end.
+
+import { OffshoreError } from '../../../base/errors.ts';
+import { day } from '../../../base/limits.ts';
+import type { ClusterSecret } from '../../../security/cluster-secret.ts';
+import { dayProofOf, isSameSecret } from '../../../security/s3-signature.ts';
+import { seal, unseal } from '../../../security/sealed-text.ts';
+import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
+import { accessFact, s3KeyFact, s3SecretTable } from '../../../storage/meta/core/access/records.ts';
+import type { Rows } from '../../../storage/meta/core/tables.ts';
+import type { SecretFolder } from '../../access/secret-folder.ts';
+
+const keyName = 'key of S3 secrets';
+
+export class S3Secrets {
+  readonly #secrets: Pick<SecretFolder, 'of'> | undefined;
+  #opened: { readonly sealed: string; readonly key: Buffer } | undefined;
+
+  constructor(deps: { readonly secrets: Pick<SecretFolder, 'of'> | undefined }) {
+    this.#secrets = deps.secrets;
+  }
+
+  /** Undefined for a key that is not for S3. Throws `starting` while this tracker lacks the cluster's secret. */
+  secretOf(rows: Rows, id: string): string | undefined {
+    const sealed = rows.get(s3SecretTable, id);
+    const key = sealed === undefined ? undefined : this.#key(rows);
+    return key === undefined || sealed === undefined ? undefined : unseal(key, id, sealed);
+  }
+
+  /** Undefined while the state has no key to do it with. */
+  sealed(rows: Rows, id: string, secret: string): string | undefined {
+    const key = this.#key(rows);
+    return key && seal(key, id, secret);
+  }
+
+  /** The change that makes `key`, or the present one, the key under this secret of the cluster. Undefined when there is none to keep. */
+  keptUnder(rows: Rows, secret: ClusterSecret, key = this.#key(rows)?.toString('hex')): AccessChange | undefined {
+    return key === undefined ? undefined : { kind: 'keep-s3-key', authority: secret.authority.key, sealed: seal(secret.stateKey(), keyName, key) };
+  }
+
+  proofFor(id: string, secret: string, nowMs: number): string {
+    const today = Math.floor(nowMs / day);
+    return `${id}.${today}.${dayProofOf(secret, today)}`;
+  }
+
+  /** The id of the key that a proof of today or yesterday stands for. */
+  keyOf(rows: Rows, proof: string, nowMs: number): string | undefined {
+    const [, id, digits, mac = ''] = /^([A-Z2-7]{20})\.(\d{1,9})\.([\w-]{43})$/.exec(proof) ?? [];
+    const secret = id === undefined || Math.abs(Number(digits) - Math.floor(nowMs / day)) > 1 ? undefined : this.secretOf(rows, id);
+    return secret !== undefined && isSameSecret(mac, dayProofOf(secret, Number(digits))) ? id : undefined;
+  }
+
+  #key(rows: Rows): Buffer | undefined {
+    const [kept, fact] = [rows.get(s3KeyFact, 'only'), rows.get(accessFact, 'only')];
+    if (kept === undefined || kept.authority !== fact?.authority.key) return undefined;
+    if (this.#opened?.sealed === kept.sealed) return this.#opened.key;
+    const secret = this.#secrets?.of(fact.authority);
+    const key = secret && unseal(secret.stateKey(), keyName, kept.sealed);
+    if (key === undefined) throw new OffshoreError('starting', { reason: 'this tracker lacks the secret' });
+    this.#opened = { sealed: kept.sealed, key: Buffer.from(key, 'hex') };
+    return this.#opened.key;
+  }
+}

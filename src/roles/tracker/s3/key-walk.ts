@@ -1,0 +1,119 @@
+// Walks a tree in the order of S3's keys, which compares whole keys by their bytes: the directory `a` sorts as `a/`, behind `a-b` and `a.txt`.
+// Keys are binary strings here, one character a byte. It holds one page of each directory on the way, and the directories that wait for their turn.
+
+import type { Ino } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { NodeInfo } from '../../../model/node-info.ts';
+import { hasAttribute, reserved, reservedPrefix, s3Attributes } from '../../../model/s3.ts';
+import { isKeyDirectory } from '../../../s3/core/keys.ts';
+import { describe } from '../../../storage/meta/core/describe.ts';
+import { readUtf8, u64 } from '../../../storage/meta/core/key.ts';
+import { direntTable } from '../../../storage/meta/core/records-names.ts';
+import { bodyAfter, bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
+
+export interface WalkPlan {
+  readonly view: PinnedView;
+  /** `older`: the tree of older versions, where a key is the directory that has them. */
+  readonly tree: 'objects' | 'older';
+  readonly prefix: string;
+  /** The smallest key that is still wanted. The reader may raise it while it walks. */
+  readonly cursor: { from: string };
+  /** A directory below the prefix that surely holds a key is one step. */
+  readonly foldsDirectories: boolean;
+  readonly mayList: (directory: NodeInfo) => boolean;
+}
+
+/** `folded`: there are keys that begin so. `passed`: the walk is here, and has found nothing. */
+export type Step =
+  | { readonly kind: 'key'; readonly key: string; readonly node: NodeInfo }
+  | { readonly kind: 'folded'; readonly key: string }
+  | { readonly kind: 'passed'; readonly key: string };
+
+interface Waiting {
+  /** Ends with a slash. */
+  readonly key: string;
+  readonly ino: Ino;
+}
+
+/** `base`: what the keys in this directory begin with. */
+export async function* walkKeys(plan: WalkPlan, directory: Ino, base = ''): AsyncGenerator<Step, void, undefined> {
+  const { view, prefix, cursor } = plan;
+  const head = u64(directory);
+  const rest = (): string => (cursor.from.startsWith(base) ? cursor.from.slice(base.length) : '');
+  const end = bodyAfter(head + (prefix.startsWith(base) ? prefix.slice(base.length) : ''));
+  const waiting = waitingAt(view, directory, { base, rest: rest() });
+  let from = head;
+  for (let size = 16; !isPast(cursor.from, base); size = Math.min(4 * size, limits.listPageDefault)) {
+    if (from < head + rest()) from = head + rest();
+    const page = end !== undefined && from >= end ? [] : await view.scan(direntTable, { from, ...(end === undefined ? {} : { to: end }) }, size);
+    for (const { body, row } of page) {
+      const name = body.slice(head.length);
+      const key = base + name;
+      while (waiting[0] !== undefined && waiting[0].key < key) yield* below(plan, waiting.shift() as Waiting);
+      if (isPast(cursor.from, base)) return;
+      const isHidden = name.startsWith(reservedPrefix) || key.length > limits.s3KeyBytesMax;
+      if (!isHidden && row.kind === 'directory') waiting.splice(placeFor(waiting, `${key}/`), 0, { key: `${key}/`, ino: row.ino });
+      if (key < cursor.from) continue;
+      const ino = isHidden ? undefined : objectAt(plan, row);
+      yield ino === undefined ? { kind: 'passed', key } : { kind: 'key', key, node: describe(view, ino) };
+    }
+    const last = page.at(-1);
+    if (last === undefined || page.length < size) break;
+    from = bodyBehind(last.body);
+  }
+  for (const each of waiting) yield* below(plan, each);
+}
+
+async function* below(plan: WalkPlan, { key, ino }: Waiting): AsyncGenerator<Step, void, undefined> {
+  const { view, tree, prefix, cursor } = plan;
+  if (isPast(cursor.from, key) || !(key.startsWith(prefix) || prefix.startsWith(key)) || key.length > limits.s3KeyBytesMax) return;
+  const node = describe(view, ino);
+  const isWanted = key >= cursor.from;
+  if (isWanted) yield tree === 'objects' && isKeyDirectory(node) ? { kind: 'key', key, node } : { kind: 'passed', key };
+  if (isWanted && plan.foldsDirectories && key.length > prefix.length && !isPast(cursor.from, key) && surelyHasKeys(plan, node)) yield { kind: 'folded', key };
+  if (node.children !== 0 && plan.mayList(node)) yield* walkKeys(plan, ino, key);
+}
+
+/** Bytes are in files, and files are keys. A directory that a user made is at least a prefix. */
+function surelyHasKeys({ view, tree }: WalkPlan, directory: NodeInfo): boolean {
+  const own = view.get(direntTable, { parent: directory.ino, name: reserved.self });
+  const self = own === undefined ? undefined : describe(view, own.ino);
+  return (directory.treeBytes ?? 0) > (self?.treeBytes ?? self?.bytes ?? 0) || (tree === 'objects' && hasAttribute(directory, s3Attributes.object));
+}
+
+function objectAt({ view, tree }: WalkPlan, entry: { readonly ino: Ino; readonly kind: NodeInfo['kind'] }): Ino | undefined {
+  if (entry.kind !== 'directory') return tree === 'objects' && entry.kind === 'file' ? entry.ino : undefined;
+  const self = view.get(direntTable, { parent: entry.ino, name: reserved.self });
+  return self?.kind === (tree === 'objects' ? 'file' : 'directory') ? self.ino : undefined;
+}
+
+/** The directories whose names sort before `rest` and whose keys may not: beginnings of it, and the one that stands for an empty segment. */
+function waitingAt(view: PinnedView, parent: Ino, { base, rest }: { readonly base: string; readonly rest: string }): Waiting[] {
+  const segmentEnd = rest.includes('/') ? rest.indexOf('/') : rest.length - 1;
+  const waiting: Waiting[] = [];
+  for (let length = 0; length <= Math.min(Math.max(0, segmentEnd), limits.nameBytesMax); length += 1) {
+    if ((rest[length] ?? '') > '/') continue;
+    const name = length === 0 ? reserved.empty : nameIn(rest, length);
+    const found = name === undefined ? undefined : view.get(direntTable, { parent, name });
+    const key = `${base}${rest.slice(0, length)}/`;
+    if (found?.kind === 'directory') waiting.splice(placeFor(waiting, key), 0, { key, ino: found.ino });
+  }
+  return waiting;
+}
+
+function nameIn(rest: string, length: number): string | undefined {
+  try {
+    return rest.startsWith(reservedPrefix) ? undefined : readUtf8(rest, 0, length);
+  } catch {
+    return undefined;
+  }
+}
+
+function placeFor(waiting: readonly Waiting[], key: string): number {
+  return waiting.filter((each) => each.key < key).length;
+}
+
+/** Whether all keys that begin with `start` are before `from`. */
+function isPast(from: string, start: string): boolean {
+  return from > start && !from.startsWith(start);
+}

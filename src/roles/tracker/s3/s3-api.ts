@@ -1,0 +1,82 @@
+// The routes of the S3 role: tickets for signed requests, the place of one key, and pages of keys.
+
+import type { Context, Hono } from 'hono';
+import { OffshoreError } from '../../../base/errors.ts';
+import { limits } from '../../../base/limits.ts';
+import type { Actor } from '../../../model/access.ts';
+import type { OperationId } from '../../../model/operation.ts';
+import { bucketsName, bucketsPath } from '../../../model/s3.ts';
+import { s3KeysQuery, s3PlaceQuery, type S3TicketAnswer, type S3TicketRequest, s3TicketRequest } from '../../../protocol/s3-api.ts';
+import { isKey, namesOf, pathIn } from '../../../s3/core/keys.ts';
+import { isSameSecret, signingKeyOf, signV2, signV4 } from '../../../security/s3-signature.ts';
+import { shownScopes } from '../../../storage/meta/access/lists.ts';
+import { mustActor } from '../../../storage/meta/core/access/actor.ts';
+import { denied, May } from '../../../storage/meta/core/access/may.ts';
+import { direntTable } from '../../../storage/meta/core/records-names.ts';
+import { rootIno } from '../../../storage/meta/core/resolve.ts';
+import type { Look } from '../../../storage/meta/core/tree-reach.ts';
+import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
+import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { type DeskDeps, nowOf, readRows } from '../access/desk.ts';
+import type { S3Secrets } from '../access/s3-secrets.ts';
+import { metaMachine } from '../tracker-raft.ts';
+import { mustLead } from '../must-lead.ts';
+import type { TreeRecalls } from '../tree-recalls.ts';
+import { listKeys } from './key-list.ts';
+import { mustBucket, placeOf } from './place.ts';
+
+export interface S3ApiDeps extends DeskDeps {
+  readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
+  readonly s3Secrets: S3Secrets;
+  readonly drawSecret: () => string;
+}
+
+export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
+  mount(app, 's3Ticket', async (c, signal) => {
+    const request = await readJson(c, s3TicketRequest, 8 * limits.headersBytesMax, signal);
+    mustLead(deps.raft);
+    const answer = await readRows(deps, signal, (view) => ticketFor(view, request, deps));
+    if (answer.ticket !== undefined) await makeBucketsDirectory(deps, signal);
+    return answerJson(c, answer);
+  });
+  mount(app, 's3Place', async (c, signal) => {
+    const query = readQuery(c, s3PlaceQuery);
+    const path = pathIn(query.bucket, query.key !== undefined && isKey(query.key) ? namesOf(query.key) : []);
+    return answerJson(c, await readAs(c, deps, { path, extent: 'itself' }, signal, (view, actor) => placeOf(view, query, actor)));
+  });
+  mount(app, 's3Keys', async (c, signal) => {
+    const query = readQuery(c, s3KeysQuery);
+    const path = pathIn(query.bucket);
+    return answerJson(c, await readAs(c, deps, { path, extent: 'tree' }, signal, (view, actor) => {
+      const bucket = mustBucket(view, query.bucket);
+      const may = actor && new May(view, actor);
+      if (may?.canList(bucket.ino) !== true) throw denied(path);
+      return listKeys(view, bucket, query, (directory) => may.has(directory, 'rx'));
+    }));
+  });
+}
+
+/** Like `/tmp`: every user may make buckets in it. One that is there stays as it is. */
+export async function makeBucketsDirectory({ raft, recalls, drawSecret }: Omit<S3ApiDeps, 's3Secrets'>, signal: AbortSignal): Promise<void> {
+  if (metaMachine(raft).rows.get(direntTable, { parent: rootIno, name: bucketsName }) !== undefined) return;
+  const operations = [{ kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'must-exist' } as const];
+  const operation = drawSecret().slice(0, 32) as OperationId;
+  await recalls.change({ kind: 'batch', operation, user: 'cluster', operations, by: { kind: 's3', id: '', as: 'upkeep' } }, signal, 'ordinary');
+}
+
+function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketRequest, deps: S3ApiDeps): S3TicketAnswer {
+  const now = nowOf(deps);
+  const { scopes, name, uid, gid, groups } = mustActor(view, { kind: 'key', id }, now);
+  const secret = deps.s3Secrets.secretOf(view, id);
+  if (secret === undefined) throw new OffshoreError('key-refused', { key: id });
+  const signingKey = day && signingKeyOf(secret, day);
+  if (!isSameSecret(signature, signingKey === undefined ? signV2(secret, text) : signV4(signingKey, text))) return {};
+  const proof = deps.s3Secrets.proofFor(id, secret, now.wallMs);
+  return { ticket: { user: { name, uid, gid, groups }, scopes: shownScopes(view, scopes), proof, ...(signingKey === undefined ? {} : { signingKey }) } };
+}
+
+async function readAs<Value>(c: Context, deps: S3ApiDeps, look: Omit<Look, 'follow'>, signal: AbortSignal, read: (view: PinnedView, actor: Actor | undefined) => Promise<Value>): Promise<Value> {
+  const { by } = frameOf(c).caller;
+  const looking = { holder: undefined, reach: { looks: [{ ...look, follow: 'none' as const }] } };
+  return (await deps.recalls.read(looking, signal, (queries) => queries.pinned((view) => read(view, by && mustActor(view, by, nowOf(deps)))))).value;
+}

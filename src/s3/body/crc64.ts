@@ -1,0 +1,48 @@
+// CRC-64/NVME, the checksum that aws-cli sends by default. It runs in WebAssembly, which has numbers of 64 bits.
+
+import { KiB } from '../../base/limits.ts';
+import { wasm } from './crc64.wat';
+
+interface Kernel {
+  readonly memory: { readonly buffer: ArrayBuffer };
+  update(crc: bigint, at: number, end: number): bigint;
+}
+
+/** What is used of the global, which the types of Node leave out. */
+declare const WebAssembly: {
+  readonly Module: new (bytes: Uint8Array) => object;
+  readonly Instance: new (module: object) => { readonly exports: unknown };
+};
+
+/** Reflected. */
+export const crc64Polynomial = 0x9a6c9329ac4bc9b5n;
+const inputAt = 16 * KiB;
+const inputBytes = 64 * KiB;
+
+let kernel: Kernel | undefined;
+
+/** `seed` is the result over the bytes before. */
+export function crc64(bytes: Uint8Array, seed = 0n): bigint {
+  kernel ??= start();
+  const input = new Uint8Array(kernel.memory.buffer, inputAt, inputBytes);
+  let crc = ~seed;
+  for (let at = 0; at < bytes.length; at += inputBytes) {
+    const part = bytes.subarray(at, at + inputBytes);
+    input.set(part);
+    crc = kernel.update(crc, inputAt, inputAt + part.length);
+  }
+  return BigInt.asUintN(64, ~crc);
+}
+
+function start(): Kernel {
+  const made = new WebAssembly.Instance(new WebAssembly.Module(wasm)).exports as Kernel;
+  const tables = new DataView(made.memory.buffer);
+  for (let byte = 0; byte < 256; byte += 1) {
+    let crc = BigInt(byte);
+    for (let table = 0; table < 8; table += 1) {
+      for (let bit = 0; bit < 8; bit += 1) crc = (crc >> 1n) ^ ((crc & 1n) * crc64Polynomial);
+      tables.setBigUint64(8 * (256 * table + byte), crc, true);
+    }
+  }
+  return made;
+}

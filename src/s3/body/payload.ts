@@ -1,0 +1,86 @@
+// The body of a request, without its frames. It throws at its end when its length or a checksum is not what the request said, before anything is published.
+
+import { createHash } from 'node:crypto';
+import { type Checksum, type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
+import { S3Error } from '../core/errors.ts';
+import { countIn } from '../core/request.ts';
+import { algorithmNamed, checksumHeader, startDigest } from './checksums.ts';
+import { type FrameSigning, unframed } from './frames.ts';
+
+export interface SentBody {
+  readonly headers: ReadonlyMap<string, string>;
+  readonly body: AsyncIterable<Uint8Array>;
+  readonly signing: FrameSigning | undefined;
+}
+
+export interface PayloadOptions {
+  readonly bytesMax: number;
+  readonly md5?: 'always';
+  /** Computed also when the request sends none. `other`: the checksum in the headers is not that of the body. */
+  readonly checksum?: ChecksumAlgorithm | 'other' | undefined;
+}
+
+export class Payload {
+  /** Absent where the request does not say. */
+  readonly bytes: number | undefined;
+  /** These two are there when the body has ended. */
+  md5: string | undefined;
+  checksum: Checksum | undefined;
+  readonly #sent: SentBody;
+  readonly #options: PayloadOptions;
+  readonly #isFramed: boolean;
+  readonly #algorithm: ChecksumAlgorithm | undefined;
+
+  /** Throws for headers that no body can satisfy. */
+  constructor(sent: SentBody, options: PayloadOptions) {
+    const { headers } = sent;
+    this.#sent = sent;
+    this.#options = options;
+    const sha256 = headers.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD';
+    if (!/^(?:[0-9a-fA-F]{64}|UNSIGNED-PAYLOAD|STREAMING-UNSIGNED-PAYLOAD-TRAILER|STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?)$/.test(sha256))
+      throw new S3Error('InvalidArgument', 'x-amz-content-sha256 is not understood');
+    const decoded = countIn(headers.get('x-amz-decoded-content-length'), 'x-amz-decoded-content-length');
+    this.#isFramed = sha256.startsWith('STREAMING-') || (decoded !== undefined && /aws-chunked/.test(headers.get('content-encoding') ?? ''));
+    this.bytes = this.#isFramed ? decoded : countIn(headers.get('content-length'), 'Content-Length');
+    if ((this.bytes ?? 0) > options.bytesMax) throw new S3Error('EntityTooLarge');
+    if (!/^[A-Za-z0-9+/]{22}==$/.test(headers.get('content-md5') ?? `${'A'.repeat(22)}==`)) throw new S3Error('InvalidDigest');
+    const named = checksumAlgorithms.filter((each) => headers.has(checksumHeader(each)) || headers.get('x-amz-trailer')?.toLowerCase() === checksumHeader(each));
+    const { checksum } = options;
+    if (checksum !== 'other' && new Set([...named, ...(checksum === undefined ? [] : [checksum])]).size > 1) throw new S3Error('InvalidRequest', 'A request has one checksum, and a part has that of its upload');
+    this.#algorithm = checksum === 'other' ? undefined : (named[0] ?? checksum ?? algorithmNamed(headers.get('x-amz-sdk-checksum-algorithm')));
+  }
+
+  async *parts(): AsyncGenerator<Uint8Array, void, undefined> {
+    const { headers, body, signing } = this.#sent;
+    const algorithm = this.#algorithm;
+    const promised = headers.get('x-amz-content-sha256') ?? '';
+    const sha256 = promised.length === 64 ? createHash('sha256') : undefined;
+    const md5 = this.#options.md5 === 'always' || headers.has('content-md5') ? createHash('md5') : undefined;
+    const checksum = algorithm && startDigest(algorithm);
+    const trailer = new Map<string, string>();
+    let bytes = 0;
+    for await (const part of this.#isFramed ? unframed(body, promised.startsWith('STREAMING-AWS4') ? signing : undefined, trailer) : body) {
+      bytes += part.length;
+      if (bytes > this.#options.bytesMax) throw new S3Error('EntityTooLarge');
+      if (bytes > (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
+      for (const digest of [sha256, md5, checksum]) digest?.update(part);
+      yield part;
+    }
+    if (bytes !== (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
+    if (sha256 !== undefined && sha256.digest('hex') !== promised.toLowerCase()) throw new S3Error('XAmzContentSHA256Mismatch');
+    this.md5 = md5?.digest('hex');
+    const given = headers.get('content-md5');
+    if (given !== undefined && Buffer.from(given, 'base64').toString('hex') !== this.md5) throw new S3Error('BadDigest', 'Content-MD5 is not that of the body');
+    if (algorithm === undefined || checksum === undefined) return;
+    const value = checksum.digest().toString('base64');
+    const name = checksumHeader(algorithm);
+    if ((headers.get(name) ?? trailer.get(name) ?? (headers.has('x-amz-trailer') ? '' : value)) !== value) throw new S3Error('BadDigest', `The ${algorithm} is not that of the body`);
+    this.checksum = { algorithm, type: 'FULL_OBJECT', value };
+  }
+
+  async whole(): Promise<Buffer> {
+    const parts: Uint8Array[] = [];
+    for await (const part of this.parts()) parts.push(part);
+    return Buffer.concat(parts);
+  }
+}

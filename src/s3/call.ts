@@ -1,0 +1,91 @@
+// One request on its way through an operation: who asks, what it has taken, and the small things that all operations do with it.
+
+import type { Semaphore } from '../async/semaphore.ts';
+import { sleep } from '../async/sleep.ts';
+import type { Clock } from '../base/clock.ts';
+import { limits } from '../base/limits.ts';
+import type { Rng } from '../base/rng.ts';
+import { encodeUtf8 } from '../base/utf8.ts';
+import type { BlockCache } from '../client/read/block-cache.ts';
+import type { Xml } from '../model/s3.ts';
+import type { S3Ticket } from '../protocol/s3-api.ts';
+import { Payload, type SentBody } from './body/payload.ts';
+import type { Acting, S3Client, S3Cluster } from './cluster.ts';
+import { S3Error } from './core/errors.ts';
+import type { S3Reply, S3Request } from './core/request.ts';
+import { type Element, toDocument, xmlHead } from './core/xml.ts';
+import type { KeyTurns } from './key-turns.ts';
+import { readXml } from './read-xml.ts';
+import type { Signatures } from './signatures.ts';
+
+/** What all requests of a role share. */
+export interface Shared {
+  readonly cluster: S3Cluster;
+  readonly signatures: Signatures;
+  readonly turns: KeyTurns;
+  readonly cache: BlockCache;
+  /** Bytes of XML bodies, and downloads that read ahead. */
+  readonly xmlBudget: Semaphore;
+  readonly fastReads: Semaphore;
+  readonly clock: Clock;
+  readonly rng: Rng;
+}
+
+export interface Call extends Shared {
+  readonly request: S3Request;
+  readonly sent: SentBody;
+  /** Absent for a request without a signature. */
+  readonly ticket: S3Ticket | undefined;
+  /** 32 hex digits; names the request in its answer, and its changes in the log. */
+  readonly id: string;
+  readonly signal: AbortSignal;
+  /** Runs when the answer has been sent. */
+  readonly atEnd: (release: () => void) => void;
+  /** Of an error: the document that tells it. */
+  readonly describe: (error: unknown) => string;
+}
+
+export type Operation = (call: Call) => Promise<S3Reply>;
+
+export const noContent: S3Reply = { status: 204 };
+
+export function xmlReply(element: Element, headers: S3Reply['headers'] = {}): S3Reply {
+  return { status: 200, headers: { ...headers, 'content-type': 'application/xml' }, body: toDocument(element) };
+}
+
+export function clientFor(call: Call, acting: Omit<Acting, 'proof'>): S3Client {
+  const { client, release } = call.cluster.take({ ...acting, proof: call.ticket?.proof });
+  call.atEnd(release);
+  return client;
+}
+
+/** `other`: the checksum in the headers is not that of this body. */
+export async function smallBody(call: Call, checksum?: 'other'): Promise<Buffer> {
+  try {
+    const payload = new Payload(call.sent, { bytesMax: limits.s3XmlBytesMax, checksum });
+    const bytes = payload.bytes ?? (call.sent.headers.has('transfer-encoding') ? limits.s3XmlBytesMax : 0);
+    if (bytes > limits.s3SmallBodyBytesMax) call.atEnd(await call.xmlBudget.acquire(call.signal, bytes));
+    return await payload.whole();
+  } catch (error) {
+    throw error instanceof S3Error && error.code === 'EntityTooLarge' ? new S3Error('MaxMessageLengthExceeded') : error;
+  }
+}
+
+export async function xmlBody(call: Call, ...names: readonly string[]): Promise<Xml> {
+  return readXml(await smallBody(call), ...names);
+}
+
+/** Work that takes long gets its 200 at once, then spaces, and at the end its document or that of its error, as on AWS. */
+export async function patiently(call: Call, work: Promise<S3Reply>): Promise<S3Reply> {
+  const over = new AbortController();
+  const ended = work.then((reply) => (typeof reply.body === 'string' ? reply.body : ''), (error: unknown) => ({ error })).finally(() => over.abort());
+  const isOver = (): Promise<boolean> => sleep(limits.s3KeepAliveMs, call.clock, over.signal).then(() => false, () => true);
+  if (await isOver()) return work;
+  async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
+    yield encodeUtf8(xmlHead);
+    while (!(await isOver())) yield encodeUtf8(' ');
+    const end = await ended;
+    yield encodeUtf8((typeof end === 'string' ? end : call.describe(end.error)).slice(xmlHead.length));
+  }
+  return { status: 200, headers: { 'content-type': 'application/xml' }, body: body() };
+}

@@ -1,0 +1,28 @@
+// Port: the cluster as the S3 role uses it. Implementation: roles/s3/s3-cluster.ts. The role's own key reads the settings of buckets, and no file.
+
+import type { Ino } from '../base/ids.ts';
+import type { RemoteFiles } from '../client/remote-files.ts';
+import type { S3KeysAnswer, S3KeysQuery, S3Place, S3PlaceQuery, S3Ticket, S3TicketRequest } from '../protocol/s3-api.ts';
+
+/** `proof`: of the caller's key, absent without a signature. `owner`: by the policy of the bucket. */
+export interface Acting {
+  readonly proof: string | undefined;
+  readonly as: 'caller' | 'owner';
+  readonly bucket?: Ino;
+}
+
+export interface S3Client {
+  readonly files: RemoteFiles;
+  place(query: S3PlaceQuery, signal: AbortSignal): Promise<S3Place>;
+  keys(query: S3KeysQuery, signal: AbortSignal): Promise<S3KeysAnswer>;
+}
+
+export interface S3Cluster {
+  /** Undefined when the signature is wrong. Throws `key-refused`. */
+  ticket(request: S3TicketRequest, signal: AbortSignal): Promise<S3Ticket | undefined>;
+  bucket(name: string, signal: AbortSignal): Promise<S3Place>;
+  /** The number as text where no user has it. */
+  userName(uid: number, signal: AbortSignal): Promise<string>;
+  /** The client stays open until it is released. */
+  take(acting: Acting): { readonly client: S3Client; readonly release: () => void };
+}

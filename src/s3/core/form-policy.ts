@@ -1,0 +1,62 @@
+// The policy of a browser's form: what the signer allows its fields and its file to be. Every field must be named by a condition.
+
+import { fromBase64 } from '../../base/base64.ts';
+import { decodeUtf8 } from '../../base/utf8.ts';
+import { S3Error } from './errors.ts';
+import { parseTime } from './xml.ts';
+
+export interface SizeRange {
+  readonly min: number;
+  readonly max: number;
+}
+
+const unnamed = /^(?:policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*)$/;
+
+/** `fields`: by names in lower case, with `bucket`. Answers the lengths that the file may have. */
+export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: number): SizeRange {
+  const { expiration, conditions } = Object(parse(fields.get('policy') ?? '')) as Record<string, unknown>;
+  const endsMs = typeof expiration === 'string' ? parseTime(expiration) : undefined;
+  if (endsMs === undefined || !Array.isArray(conditions) || conditions.length === 0) throw invalid('It needs an expiration in ISO 8601, and conditions');
+  const all = conditions.flatMap(toTriples);
+  const ranges = all.filter(([kind]) => kind === 'content-length-range').map(([, min, max]) => ({ min: lengthIn(min), max: lengthIn(max) }));
+  if (endsMs <= nowMs) throw denied('Policy expired');
+  const named = new Set<string>();
+  for (const [kind, field, wanted] of all.filter((each) => each[0] !== 'content-length-range')) {
+    if ((kind !== 'eq' && kind !== 'starts-with') || typeof field !== 'string' || !field.startsWith('$')) throw invalid('A condition is not understood');
+    const name = field.slice(1).toLowerCase();
+    const value = fields.get(name) ?? '';
+    if (kind === 'eq' ? value !== String(wanted) : !value.startsWith(String(wanted))) throw denied(`Policy Condition failed: ${name}`);
+    named.add(name);
+  }
+  const extra = [...fields.keys()].find((name) => !named.has(name) && !unnamed.test(name));
+  if (extra !== undefined) throw denied(`Extra input fields: ${extra}`);
+  return { min: Math.max(0, ...ranges.map(({ min }) => min)), max: Math.min(...ranges.map(({ max }) => max)) };
+}
+
+function toTriples(condition: unknown): readonly (readonly unknown[])[] {
+  const isPlain = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
+  const triples = Array.isArray(condition) ? [condition] : Object.entries(Object(condition)).map(([name, value]) => ['eq', `$${name}`, value]);
+  if (typeof condition !== 'object' || triples.length === 0 || triples.some((each) => each.length !== 3 || !each.every(isPlain))) throw invalid('A condition is not understood');
+  return triples.map(([kind, ...rest]) => [String(kind).toLowerCase(), ...rest]);
+}
+
+function lengthIn(value: unknown): number {
+  if (!/^\d{1,15}$/.test(String(value))) throw invalid('content-length-range has two whole numbers');
+  return Number(value);
+}
+
+function parse(base64: string): unknown {
+  try {
+    return JSON.parse(decodeUtf8(fromBase64(base64) ?? new Uint8Array(0)) ?? '');
+  } catch {
+    throw invalid('It is not JSON in base64');
+  }
+}
+
+function invalid(reason: string): S3Error {
+  return new S3Error('InvalidPolicyDocument', `Invalid Policy: ${reason}`);
+}
+
+function denied(reason: string): S3Error {
+  return new S3Error('AccessDenied', `Invalid according to Policy: ${reason}`);
+}

@@ -1,0 +1,66 @@
+// One key as a tracker saw it at one moment: its object, and the older versions that matter for a request.
+
+import type { NodeInfo } from '../../model/node-info.ts';
+import type { BucketRecord, ObjectRecord } from '../../model/s3.ts';
+import { olderNames, pathIn, spotOf } from './keys.ts';
+import { currentVersionName, versionIdOf } from './versions.ts';
+
+export interface Version {
+  readonly name: string;
+  readonly path: string;
+  readonly node: NodeInfo;
+  readonly record: ObjectRecord;
+}
+
+export interface SeenPlace {
+  readonly index: number;
+  readonly bucket: NodeInfo;
+  readonly way: readonly NodeInfo[];
+  readonly olderWay: readonly NodeInfo[];
+  readonly older: readonly { readonly name: string; readonly node: NodeInfo }[];
+}
+
+export interface KeyState {
+  readonly bucket: string;
+  readonly key: string;
+  readonly place: SeenPlace;
+  readonly settings: BucketRecord;
+  /** Absent where the key has no object, or its newest version is a delete marker. */
+  readonly current: Version | undefined;
+  /** Newest first; not all of them. */
+  readonly older: readonly Version[];
+}
+
+export type RecordReader = (node: NodeInfo) => ObjectRecord | undefined;
+
+export function keyStateOf(seen: Pick<KeyState, 'bucket' | 'key' | 'place' | 'settings'>, recordOf: RecordReader): KeyState {
+  const { bucket, key, place, settings } = seen;
+  const { names, node } = spotOf(key, place.way);
+  const record = node && recordOf(node);
+  const current = node && { name: currentVersionName(node, record, settings, place.older[0]?.name), path: pathIn(bucket, names), node, record: record ?? {} };
+  const older = place.older.map((each) => ({ ...each, path: pathIn(bucket, [...olderNames(key), each.name]), record: recordOf(each.node) ?? {} }));
+  return { ...seen, current, older };
+}
+
+export function versionWith({ current, older }: KeyState, id: string): Version | undefined {
+  return [...(current === undefined ? [] : [current]), ...older].find(({ name }) => versionIdOf(name) === id);
+}
+
+/** Without a record, 32 digits of the content id and `-1`, which clients do not take for an MD5. */
+export function etagOf({ node, record }: Pick<Version, 'node' | 'record'>): string {
+  return record.etag ?? (node.contentId === undefined ? emptyEtag : fastEtag(node.contentId));
+}
+
+export function fastEtag(contentId: string): string {
+  return `${contentId.slice(0, 32)}-1`;
+}
+
+export function bytesOf({ node, record }: Pick<Version, 'node' | 'record'>): number {
+  return node.kind === 'file' ? node.bytes : Math.floor(((record.body ?? '').replace(/=+$/, '').length * 3) / 4);
+}
+
+export function modifiedMsOf({ node, record }: Pick<Version, 'node' | 'record'>): number {
+  return node.kind === 'file' ? node.mtimeMs : (record.writtenMs ?? node.mtimeMs);
+}
+
+const emptyEtag = 'd41d8cd98f00b204e9800998ecf8427e';

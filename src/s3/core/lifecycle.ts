@@ -1,0 +1,111 @@
+// The lifecycle rules of a bucket: reads them, and says when a version or an upload falls due. Days end at midnight UTC, as on AWS.
+
+import { day } from '../../base/limits.ts';
+import type { Pairs, Xml } from '../../model/s3.ts';
+import { S3Error } from './errors.ts';
+import { childOf, childrenOf, mustKnow, numberOf, parseTime, textOf } from './xml.ts';
+
+export interface LifecycleRule {
+  readonly id: string;
+  readonly prefix: string;
+  readonly tags: Pairs;
+  readonly largerThan: number;
+  readonly smallerThan: number;
+  readonly days: number | undefined;
+  readonly dateMs: number | undefined;
+  readonly removesMarkers: boolean;
+  readonly olderDays: number | undefined;
+  readonly olderKept: number;
+  readonly uploadDays: number | undefined;
+}
+
+export interface Aging {
+  readonly key: string;
+  readonly bytes: number;
+  readonly tags: Pairs;
+  /** When it was written; of an older version, when the next one was. */
+  readonly sinceMs: number;
+}
+
+const filters = ['Prefix', 'Tag', 'ObjectSizeGreaterThan', 'ObjectSizeLessThan'];
+
+/** Those that are enabled. Throws for a configuration that is wrong, and for transitions. */
+export function readLifecycle(xml: Xml | undefined): readonly LifecycleRule[] {
+  const all = childrenOf(xml, 'Rule');
+  if (xml !== undefined && all.length === 0) throw new S3Error('MalformedXML');
+  const rules = all.map(readRule);
+  if (new Set(rules.map(({ id }) => id)).size < rules.length) throw new S3Error('InvalidArgument', 'Two rules have the same ID');
+  return rules.filter((_, at) => textOf(all[at], 'Status') === 'Enabled');
+}
+
+/** The earliest end that a rule gives the newest version. */
+export function expiryOf(rules: readonly LifecycleRule[], object: Aging): { readonly id: string; readonly atMs: number } | undefined {
+  return rules
+    .filter((rule) => (rule.days ?? rule.dateMs) !== undefined && applies(rule, object))
+    .map(({ id, days = 0, dateMs }) => ({ id, atMs: dateMs ?? dueMs(object.sinceMs, days) }))
+    .sort((left, right) => left.atMs - right.atMs)[0];
+}
+
+/** `newer`: how many older versions of the key are newer than this one. */
+export function isOlderDue(rules: readonly LifecycleRule[], version: Aging & { readonly newer: number }, nowMs: number): boolean {
+  return rules.some((rule) => rule.olderDays !== undefined && version.newer >= rule.olderKept && applies(rule, version) && dueMs(version.sinceMs, rule.olderDays) <= nowMs);
+}
+
+/** Of a delete marker that is the only version of its key. */
+export function isMarkerDue(rules: readonly LifecycleRule[], marker: Aging, nowMs: number): boolean {
+  return rules.some((rule) => applies(rule, marker) && (rule.removesMarkers || (rule.days !== undefined && dueMs(marker.sinceMs, rule.days) <= nowMs)));
+}
+
+export function isUploadDue(rules: readonly LifecycleRule[], { key, sinceMs }: Pick<Aging, 'key' | 'sinceMs'>, nowMs: number): boolean {
+  return rules.some(({ prefix, uploadDays }) => uploadDays !== undefined && key.startsWith(prefix) && dueMs(sinceMs, uploadDays) <= nowMs);
+}
+
+function dueMs(sinceMs: number, days: number): number {
+  return Math.ceil(sinceMs / day + days) * day;
+}
+
+function applies({ prefix, tags, largerThan, smallerThan }: LifecycleRule, object: Aging): boolean {
+  const hasTags = tags.every(([name, value]) => object.tags.some((tag) => tag[0] === name && tag[1] === value));
+  return object.key.startsWith(prefix) && hasTags && object.bytes > largerThan && object.bytes < smallerThan;
+}
+
+function readRule(rule: Xml): LifecycleRule {
+  if ((childOf(rule, 'Transition') ?? childOf(rule, 'NoncurrentVersionTransition')) !== undefined)
+    throw new S3Error('InvalidStorageClass', 'Transitions are not supported. To store a folder by erasure codes: offshore policy');
+  mustKnow(rule, ['ID', 'Status', 'Prefix', 'Filter', 'Expiration', 'NoncurrentVersionExpiration', 'AbortIncompleteMultipartUpload']);
+  if (!['Enabled', 'Disabled'].includes(textOf(rule, 'Status') ?? '')) throw new S3Error('MalformedXML', 'Status is Enabled or Disabled');
+  const id = textOf(rule, 'ID') ?? '';
+  if (id.length > 255) throw new S3Error('InvalidArgument', 'The ID of a rule has at most 255 characters');
+  const outer = childOf(rule, 'Filter');
+  mustKnow(outer, childOf(outer, 'And') === undefined ? filters : ['And']);
+  const filter = childOf(outer, 'And') ?? outer;
+  mustKnow(filter, filters);
+  const [expiration, older] = [childOf(rule, 'Expiration'), childOf(rule, 'NoncurrentVersionExpiration')];
+  mustKnow(expiration, ['Days', 'Date', 'ExpiredObjectDeleteMarker']);
+  mustKnow(older, ['NoncurrentDays', 'NewerNoncurrentVersions']);
+  return {
+    id,
+    prefix: textOf(filter, 'Prefix') ?? textOf(rule, 'Prefix') ?? '',
+    tags: childrenOf(filter, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']),
+    largerThan: numberOf(filter, 'ObjectSizeGreaterThan') ?? -1,
+    smallerThan: numberOf(filter, 'ObjectSizeLessThan') ?? Number.POSITIVE_INFINITY,
+    days: positive(expiration, 'Days'),
+    dateMs: dateOf(textOf(expiration, 'Date')),
+    removesMarkers: textOf(expiration, 'ExpiredObjectDeleteMarker') === 'true',
+    olderDays: positive(older, 'NoncurrentDays'),
+    olderKept: positive(older, 'NewerNoncurrentVersions') ?? 0,
+    uploadDays: positive(childOf(rule, 'AbortIncompleteMultipartUpload'), 'DaysAfterInitiation'),
+  };
+}
+
+function positive(parent: Xml | undefined, name: string): number | undefined {
+  const value = numberOf(parent, name);
+  if (value !== undefined && (value < 1 || value > 1_000_000)) throw new S3Error('InvalidArgument', `${name} is from 1 to 1,000,000`);
+  return value;
+}
+
+function dateOf(text: string | undefined): number | undefined {
+  const ms = text === undefined ? undefined : (parseTime(text) ?? 1);
+  if (ms !== undefined && ms % day !== 0) throw new S3Error('InvalidArgument', 'Date is midnight UTC, such as 2030-01-01T00:00:00Z');
+  return ms;
+}

@@ -1,0 +1,64 @@
+// Object lock as requests name it: the default of a bucket, the headers of a new object, and the retention of a version. Trackers enforce it.
+
+import { day } from '../../base/limits.ts';
+import { formatLock, hasAttribute, noLock, type ObjectLock, s3Attributes, type Xml } from '../../model/s3.ts';
+import { S3Error } from './errors.ts';
+import type { KeyState } from './key-state.ts';
+import { childOf, numberOf, parseTime, textOf, timeText } from './xml.ts';
+
+type Retention = Pick<ObjectLock, 'mode' | 'untilMs'>;
+
+/** Throws for a configuration that is wrong. Undefined when it has no default. */
+export function defaultRetention(configuration: Xml | undefined, nowMs: number): Retention | undefined {
+  if (configuration !== undefined && textOf(configuration, 'ObjectLockEnabled') !== 'Enabled') throw new S3Error('MalformedXML');
+  const rule = childOf(childOf(configuration, 'Rule'), 'DefaultRetention');
+  if (rule === undefined) return undefined;
+  const [mode, days, years] = [textOf(rule, 'Mode'), numberOf(rule, 'Days'), numberOf(rule, 'Years')];
+  if (!isMode(mode) || (days === undefined) === (years === undefined)) throw new S3Error('MalformedXML');
+  const lasts = days ?? Math.ceil(365.25 * (years ?? 0));
+  if (lasts < 1 || lasts > 36_525) throw new S3Error('InvalidRetentionPeriod');
+  return { mode, untilMs: Math.floor(nowMs + lasts * day) };
+}
+
+export function mustHaveLock({ place }: Pick<KeyState, 'place'>): void {
+  if (!hasAttribute(place.bucket, s3Attributes.lock)) throw new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration');
+}
+
+/** As the value of the attribute; undefined for an object without one. */
+export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState, nowMs: number): string | undefined {
+  const [mode, until, hold] = ['mode', 'retain-until-date', 'legal-hold'].map((name) => headers.get(`x-amz-object-lock-${name}`));
+  if ((mode ?? until ?? hold) !== undefined) mustHaveLock(state);
+  if (hold !== undefined && !isHold(hold)) throw new S3Error('InvalidArgument', 'A legal hold is ON or OFF');
+  if ((mode ?? until) !== undefined && !isMode(mode)) throw new S3Error('InvalidArgument', 'The mode of a lock is GOVERNANCE or COMPLIANCE');
+  const retention = isMode(mode) ? { mode, untilMs: mustBeLater(until, nowMs) } : defaultRetention(state.settings.lock, nowMs);
+  return retention === undefined && hold === undefined ? undefined : formatLock({ ...noLock, ...retention, hold: hold ?? 'NONE' });
+}
+
+/** An empty one takes the retention off. */
+export function retentionIn(xml: Xml, nowMs: number): Retention {
+  const [mode, until] = [textOf(xml, 'Mode'), textOf(xml, 'RetainUntilDate')];
+  if ((mode ?? until) === undefined) return { mode: 'NONE', untilMs: 0 };
+  if (!isMode(mode)) throw new S3Error('MalformedXML');
+  return { mode, untilMs: mustBeLater(until, nowMs) };
+}
+
+export function isHold(text: string | undefined): text is 'ON' | 'OFF' {
+  return text === 'ON' || text === 'OFF';
+}
+
+export function lockHeaders({ mode, untilMs, hold }: ObjectLock): Readonly<Record<string, string>> {
+  return {
+    ...(mode === 'NONE' ? {} : { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': timeText(untilMs) }),
+    ...(hold === 'NONE' ? {} : { 'x-amz-object-lock-legal-hold': hold }),
+  };
+}
+
+function isMode(text: string | undefined): text is 'GOVERNANCE' | 'COMPLIANCE' {
+  return text === 'GOVERNANCE' || text === 'COMPLIANCE';
+}
+
+function mustBeLater(text: string | undefined, nowMs: number): number {
+  const ms = parseTime(text ?? '');
+  if (ms === undefined || ms <= nowMs) throw new S3Error('InvalidArgument', 'The retain-until date is a time in the future');
+  return ms;
+}

@@ -1,0 +1,85 @@
+// An S3 request as the operations see it, and how bucket, key and parameters are read from its target. Headers have one character a byte, as Node gives them.
+
+import { fromBinary } from '../../base/bytes.ts';
+import { decodeUtf8 } from '../../base/utf8.ts';
+import type { Pairs } from '../../model/s3.ts';
+import { S3Error } from './errors.ts';
+
+export interface RequestHead {
+  readonly method: string;
+  /** Path and query, as they came. */
+  readonly target: string;
+  /** By names in lower case; the values of a repeated one have commas between them. */
+  readonly headers: ReadonlyMap<string, string>;
+  readonly nowMs: number;
+}
+
+export interface S3Request extends RequestHead {
+  /** As it came. */
+  readonly path: string;
+  /** Decoded, in their order. */
+  readonly parameters: Pairs;
+  readonly query: ReadonlyMap<string, string>;
+  /** Empty where the request names none. */
+  readonly bucket: string;
+  readonly key: string;
+  readonly style: 'path' | 'host';
+}
+
+export interface S3Reply {
+  readonly status: number;
+  /** Those without a value are left out. */
+  readonly headers?: Readonly<Record<string, string | undefined>>;
+  readonly body?: string | AsyncIterable<Uint8Array>;
+}
+
+/** `domain`: below it, the first part of the host name is the bucket. */
+export function readRequest(head: RequestHead, domain: string | undefined): S3Request {
+  const { target, headers } = head;
+  if (!target.startsWith('/')) throw new S3Error('InvalidURI');
+  const [path, rawQuery] = splitAt(target, '?');
+  const parameters = rawQuery.split('&').filter((each) => each !== '').map((each) => {
+    const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
+    return [decode(name), decode(value)] as const;
+  });
+  const host = (headers.get('host') ?? '').replace(/:\d+$/, '').toLowerCase();
+  const hosted = domain !== undefined && host.endsWith(`.${domain}`) ? host.slice(0, -domain.length - 1) : undefined;
+  const [bucket, key] = hosted === undefined ? splitAt(path.slice(1), '/') : [hosted, path.slice(1)];
+  const query = new Map(parameters);
+  // A signature of version 2 does not cover repeats as this map does.
+  if (query.size < parameters.length) throw new S3Error('InvalidArgument', 'A parameter is given twice');
+  return { ...head, path, parameters, query, bucket: decode(bucket), key: decode(key), style: hosted === undefined ? 'path' : 'host' };
+}
+
+export function splitAt(text: string, sign: string): readonly [string, string] {
+  const at = text.indexOf(sign);
+  return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + sign.length)];
+}
+
+/** Throws `InvalidURI` for what is not UTF-8. */
+export function decode(encoded: string): string {
+  if (/^[ -$&-~]*$/.test(encoded)) return encoded;
+  const text = decodeUtf8(fromBinary(encoded.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))));
+  if (text === undefined) throw new S3Error('InvalidURI');
+  return text;
+}
+
+/** All but the unreserved characters of RFC 3986. */
+export function encode(text: string): string {
+  return encodeURIComponent(text).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+}
+
+export function encodePath(text: string): string {
+  return encode(text).replaceAll('%2F', '/');
+}
+
+/** A whole number from 0 on. Throws `InvalidArgument`. */
+export function countIn(text: string | undefined, name: string): number | undefined {
+  if (text !== undefined && !/^\d{1,15}$/.test(text)) throw new S3Error('InvalidArgument', `${name} is a whole number`);
+  return text === undefined ? undefined : Number(text);
+}
+
+export function mustVersionId(text: string | undefined): string | undefined {
+  if (text !== undefined && !/^(?:null|[0-9a-f]{20})$/.test(text)) throw new S3Error('InvalidArgument', 'Invalid version id specified');
+  return text;
+}

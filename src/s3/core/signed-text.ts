@@ -1,0 +1,148 @@
+// What a request claims about its signature, and the text that it must have signed: version 4 and version 2, by header or in the query.
+// It checks forms and times, and no signature.
+
+import { textOfCodes } from '../../base/bytes.ts';
+import { limits } from '../../base/limits.ts';
+import { encodeUtf8 } from '../../base/utf8.ts';
+import { S3Error } from './errors.ts';
+import { decode, encode, encodePath, type S3Request, splitAt } from './request.ts';
+
+export interface Claim {
+  readonly id: string;
+  readonly signature: string;
+  /** Absent in version 2. */
+  readonly day?: { readonly date: string; readonly region: string };
+  /** One of them was signed: clients differ in how they write a path. */
+  readonly texts: readonly string[];
+  /** Of version 4: the two lines with time and scope, which the signatures of a body's frames repeat. */
+  readonly stamp?: string;
+}
+
+type Sha256Hex = (text: string) => string;
+
+const algorithm = 'AWS4-HMAC-SHA256';
+
+/** Undefined for a request without a signature. */
+export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefined {
+  const { headers, query } = request;
+  const header = headers.get('authorization');
+  if (header !== undefined && (query.has('X-Amz-Algorithm') || query.has('Signature'))) throw new S3Error('InvalidArgument', 'A request has one signature');
+  if (header?.startsWith(`${algorithm} `)) return byHeader(request, header, sha256);
+  if (header?.startsWith('AWS ')) return byOldHeader(request, header);
+  if (header !== undefined) throw new S3Error('InvalidArgument', 'Unsupported Authorization Type');
+  if (query.has('X-Amz-Algorithm')) return byQuery(request, sha256);
+  return query.has('AWSAccessKeyId') || query.has('Signature') ? byOldQuery(request) : undefined;
+}
+
+/** A presigned URL may carry headers as parameters. The checksum that some SDKs put there is that of an empty body. */
+export function withQueryHeaders(request: S3Request): S3Request {
+  const lifted = liftedHeaders(request).filter(([name]) => !/^x-amz-(?:checksum-(?!mode)|sdk-checksum)/.test(name));
+  return lifted.length === 0 ? request : { ...request, headers: new Map([...request.headers, ...lifted]) };
+}
+
+export function readCredential(credential: string): Pick<Claim, 'id'> & { readonly day: NonNullable<Claim['day']> } {
+  const [, id, date, region] = /^([^/]*)\/(\d{8})\/([ -.0-~]{0,64})\/s3\/aws4_request$/.exec(credential) ?? [];
+  if (id === undefined || date === undefined || region === undefined) throw new S3Error('AuthorizationHeaderMalformed', 'The credential is not KEY/DATE/REGION/s3/aws4_request');
+  return { id, day: { date, region } };
+}
+
+/** Text as its UTF-8 bytes, one character each. */
+export function asBytes(text: string): string {
+  return textOfCodes(encodeUtf8(text));
+}
+
+function liftedHeaders({ headers, parameters }: S3Request): readonly (readonly [string, string])[] {
+  if (headers.has('authorization')) return [];
+  return parameters.filter(([name]) => /^x-amz-/i.test(name)).map(([name, value]) => [name.toLowerCase(), asBytes(value)] as const);
+}
+
+function byHeader(request: S3Request, header: string, sha256: Sha256Hex): Claim {
+  const fields = new Map(header.slice(algorithm.length).split(',').map((each) => splitAt(each.trim(), '=')));
+  const { headers } = request;
+  const timeMs = mustBeNow(request, headers.get('x-amz-date') ?? headers.get('date'));
+  const payload = headers.get('x-amz-content-sha256');
+  if (payload === undefined) throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256');
+  return claimV4(request, { credential: fields.get('Credential'), signed: fields.get('SignedHeaders'), signature: fields.get('Signature'), timeMs, payload }, sha256);
+}
+
+function byQuery(request: S3Request, sha256: Sha256Hex): Claim {
+  const { query, nowMs } = request;
+  const timeMs = parseSigningTime(query.get('X-Amz-Date'));
+  const lastsMs = /^-?\d{1,12}$/.test(query.get('X-Amz-Expires') ?? '') ? 1000 * Number(query.get('X-Amz-Expires')) : undefined;
+  if (query.get('X-Amz-Algorithm') !== algorithm || timeMs === undefined || lastsMs === undefined) throw new S3Error('AuthorizationQueryParametersError');
+  if (lastsMs > limits.s3PresignedMsMax) throw new S3Error('AccessDenied', 'X-Amz-Expires is at most 604800 seconds');
+  if (nowMs >= timeMs + lastsMs) throw new S3Error('AccessDenied', 'Request has expired');
+  if (timeMs > nowMs + limits.s3ClockSkewMsMax) throw new S3Error('AccessDenied', 'Request is not valid yet');
+  const payload = query.get('X-Amz-Content-Sha256') ?? 'UNSIGNED-PAYLOAD';
+  return claimV4(request, { credential: query.get('X-Amz-Credential'), signed: query.get('X-Amz-SignedHeaders'), signature: query.get('X-Amz-Signature'), timeMs, payload }, sha256);
+}
+
+interface Fields {
+  readonly credential: string | undefined;
+  readonly signed: string | undefined;
+  readonly signature: string | undefined;
+  readonly timeMs: number;
+  readonly payload: string;
+}
+
+function claimV4(request: S3Request, { credential, signed, signature, timeMs, payload }: Fields, sha256: Sha256Hex): Claim {
+  if (credential === undefined || signed === undefined || signature === undefined) throw new S3Error('AuthorizationHeaderMalformed');
+  const { method, path, headers, parameters } = request;
+  const { id, day } = readCredential(credential);
+  const time = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '');
+  if (!time.startsWith(day.date)) throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
+  const names = signed.split(';');
+  // Else the holder of a presigned URL could add an ACL, or a source to copy.
+  const unsigned = ['host', ...headers.keys()].find((name) => /^(?:host$|x-amz-(?!content-sha256$|user-agent$))/.test(name) && !names.includes(name));
+  if (unsigned !== undefined) throw new S3Error('AccessDenied', `The header ${unsigned} is not signed`);
+  const sorted = parameters.filter(([name]) => name !== 'X-Amz-Signature').map(([name, value]) => `${encode(name)}\0${encode(value)}`).sort();
+  const lines = names.map((name) => `${name}:${(headers.get(name) ?? '').trim().replace(/[ \t]+/g, ' ')}\n`).join('');
+  const rest = `${sorted.join('&').replaceAll('\0', '=')}\n${lines}\n${signed}\n${payload}`;
+  const stamp = `${time}\n${day.date}/${day.region}/s3/aws4_request`;
+  const paths = [...new Set([encodePath(decode(path)), path])];
+  return { id, day, signature, stamp, texts: paths.map((each) => `${algorithm}\n${stamp}\n${sha256(`${method}\n${each}\n${rest}`)}`) };
+}
+
+function byOldHeader(request: S3Request, header: string): Claim {
+  const [id, signature] = splitAt(header.slice('AWS '.length), ':');
+  const { headers } = request;
+  mustBeNow(request, headers.get('x-amz-date') ?? headers.get('date'));
+  return { id, signature, texts: oldTexts(request, headers.has('x-amz-date') ? '' : (headers.get('date') ?? '')) };
+}
+
+function byOldQuery(request: S3Request): Claim {
+  const { query, nowMs } = request;
+  const [id, signature, expires = ''] = ['AWSAccessKeyId', 'Signature', 'Expires'].map((name) => query.get(name));
+  if (id === undefined || signature === undefined || !/^\d{1,12}$/.test(expires)) throw new S3Error('AccessDenied', 'The query needs Signature, Expires and AWSAccessKeyId');
+  if (nowMs >= 1000 * Number(expires)) throw new S3Error('AccessDenied', 'Request has expired');
+  if (1000 * Number(expires) > nowMs + limits.s3PresignedMsMax + limits.s3ClockSkewMsMax) throw new S3Error('AccessDenied', 'A presigned URL lasts at most 7 days');
+  return { id, signature, texts: oldTexts(request, expires) };
+}
+
+/** Every parameter that chooses an operation is among them, so that none can be added to a signed request. */
+const oldSigned = /^(?:acl|attributes|cors|delete|encryption|legal-hold|lifecycle|location|logging|notification|object-lock|ownershipControls|partNumber|policy|policyStatus|publicAccessBlock|replication|requestPayment|response-.*|retention|tagging|torrent|uploadId|uploads|versionId|versioning|versions|website)$/;
+
+function oldTexts(request: S3Request, time: string): readonly string[] {
+  const { method, path, parameters, bucket, key, style } = request;
+  const headers = new Map([...request.headers, ...liftedHeaders(request)]);
+  const lines = [...headers].filter(([name]) => name.startsWith('x-amz-')).map(([name, value]) => `${name}\0${value.trim()}\n`).sort().join('').replaceAll('\0', ':');
+  const signed = parameters.filter(([name]) => oldSigned.test(name)).map(([name, value]) => (value === '' ? name : `${name}=${asBytes(value)}`)).sort();
+  const resource = style === 'host' ? `/${bucket}${path}` : path;
+  const resources = key === '' && !resource.endsWith('/') ? [resource, `${resource}/`] : [resource];
+  const head = `${method}\n${headers.get('content-md5') ?? ''}\n${headers.get('content-type') ?? ''}\n${time}\n${lines}`;
+  return resources.map((each) => head + each + (signed.length === 0 ? '' : `?${signed.join('&')}`));
+}
+
+function mustBeNow({ nowMs }: S3Request, text: string | undefined): number {
+  const timeMs = parseSigningTime(text) ?? (/ (?:GMT|UTC|[+-]\d{4})$/.test(text ?? '') ? Date.parse(text ?? '') : Number.NaN);
+  if (!(timeMs >= 0)) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header');
+  if (Math.abs(timeMs - nowMs) > limits.s3ClockSkewMsMax) throw new S3Error('RequestTimeTooSkewed');
+  return timeMs;
+}
+
+/** `20261226T013000Z`. */
+function parseSigningTime(text: string | undefined): number | undefined {
+  const form = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
+  const ms = text !== undefined && form.test(text) ? Date.parse(text.replace(form, '$1-$2-$3T$4:$5:$6Z')) : Number.NaN;
+  return Number.isNaN(ms) ? undefined : ms;
+}

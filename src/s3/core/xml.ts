@@ -1,0 +1,70 @@
+// XML as S3 speaks it: elements with text or with elements, and nothing else. Writes it, and finds things in what was read.
+
+import type { Xml } from '../../model/s3.ts';
+import { S3Error } from './errors.ts';
+
+type Content = string | number | boolean | undefined | readonly (Element | undefined)[];
+/** An element whose content is undefined is left out. Its name may have attributes behind it. */
+export type Element = readonly [name: string, content: Content];
+
+const namespace = 'http://s3.amazonaws.com/doc/2006-03-01/';
+export const xmlHead = '<?xml version="1.0" encoding="UTF-8"?>\n';
+
+export function toDocument([name, content]: Element): string {
+  return xmlHead + write([name === 'Error' ? name : `${name} xmlns="${namespace}"`, content]);
+}
+
+function write(element: Element | undefined): string {
+  if (element?.[1] === undefined) return '';
+  const [name, content] = element;
+  const inner = typeof content === 'object' ? content.map(write).join('') : escapeText(String(content));
+  return `<${name}>${inner}</${name.split(' ', 1)[0]}>`;
+}
+
+const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
+
+/** Control characters become references, as on AWS; a client whose parser refuses those asks for `encoding-type=url`. */
+function escapeText(text: string): string {
+  return text.replace(/[^ !#-%'-;=?-\ufffd]/g, (sign) => entities[sign] ?? `&#x${sign.charCodeAt(0).toString(16)};`);
+}
+
+export function childrenOf(parent: Xml | undefined, name?: string): readonly Xml[] {
+  const content = parent?.[1] ?? '';
+  return typeof content === 'string' ? [] : content.filter(([own]) => name === undefined || own === name);
+}
+
+export function childOf(parent: Xml | undefined, name: string): Xml | undefined {
+  return childrenOf(parent, name)[0];
+}
+
+export function textsOf(parent: Xml | undefined, name: string): readonly string[] {
+  return childrenOf(parent, name).map(([, content]) => (typeof content === 'string' ? content : ''));
+}
+
+export function textOf(parent: Xml | undefined, name: string): string | undefined {
+  return textsOf(parent, name)[0];
+}
+
+/** Throws `MalformedXML` for text that is no whole number. */
+export function numberOf(parent: Xml | undefined, name: string): number | undefined {
+  const text = textOf(parent, name)?.trim();
+  if (text !== undefined && !/^-?\d{1,15}$/.test(text)) throw new S3Error('MalformedXML', `${name} is a whole number`);
+  return text === undefined ? undefined : Number(text);
+}
+
+/** Throws `MalformedXML` for an element of another name: what is not understood is never passed over. */
+export function mustKnow(parent: Xml | undefined, names: readonly string[]): void {
+  const other = childrenOf(parent).find(([name]) => !names.includes(name));
+  if (other !== undefined) throw new S3Error('MalformedXML', `${parent?.[0]} has no ${other[0]}`);
+}
+
+/** ISO 8601, for any time that a file can have. */
+export function timeText(ms: number): string {
+  return new Date(Math.min(Math.max(ms, 0), 253_402_300_799_000)).toISOString();
+}
+
+/** Undefined for text that is no ISO 8601 time with its zone. */
+export function parseTime(text: string): number | undefined {
+  const ms = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(ms) ? undefined : ms;
+}

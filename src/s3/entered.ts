@@ -1,0 +1,175 @@
+// A request that has been let into a bucket: as its own user, as `nobody`, or by the bucket's policy as the owner. Every operation on a bucket or key begins
+// here and names what it needs, so that a refusal comes before a body is sent. Trackers judge the modes again with every read and change.
+
+import { sleep } from '../async/sleep.ts';
+import type { ErrorCodeName } from '../base/error-codes.ts';
+import { isOffshoreError, OffshoreError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { randomId } from '../base/random-id.ts';
+import { randomInt } from '../base/rng.ts';
+import type { NodeInfo } from '../model/node-info.ts';
+import type { Outcome } from '../model/operation.ts';
+import { type Need, owns, permits, type User } from '../model/permission.ts';
+import { type BucketRecord, type CannedAcl, isBucketName } from '../model/s3.ts';
+import { bucketRecordOf, objectRecordOf, type S3Place, type S3PlaceQuery } from '../protocol/s3-api.ts';
+import { type Call, clientFor } from './call.ts';
+import type { S3Client } from './cluster.ts';
+import { blocks } from './core/acl.ts';
+import type { Change } from './core/changes.ts';
+import { S3Error } from './core/errors.ts';
+import { keyAllows, type Needed } from './core/key-rights.ts';
+import { type KeyState, keyStateOf, type Version, versionWith } from './core/key-state.ts';
+import { isMarker, namesOf, pathIn } from './core/keys.ts';
+import { type Action, allows, grantsOf, isPublic } from './core/policy.ts';
+import { isDeleteMarker, versionIdOf } from './core/versions.ts';
+
+export interface Wish {
+  /** Those of the request where absent. */
+  readonly bucket?: string;
+  readonly key?: string;
+  readonly version?: string | undefined;
+  /** Of a list: the scopes must cover it. */
+  readonly prefix?: string;
+  /** Of the key that signed. */
+  readonly right: Needed;
+  /** Of the user. `member`: the owner or the group of the bucket. `object`: the operation asks the mode of the object itself. */
+  readonly need: 'list' | 'write' | 'object' | 'member' | 'owner';
+  /** What a policy must allow; absent where none can. */
+  readonly action?: Action;
+}
+
+const conflicts: readonly ErrorCodeName[] = ['exists', 'precondition-failed', 'not-found', 'not-a-directory', 'is-a-directory', 'not-a-file', 'not-empty', 'no-attribute', 'symlink-in-path'];
+
+export async function enter(call: Call, wish: Wish): Promise<Entered> {
+  const { request, ticket, cluster, signal } = call;
+  const { bucket = request.bucket, key = request.key, version, action } = wish;
+  if (!isBucketName(bucket)) throw new S3Error('NoSuchBucket');
+  if (key !== '') namesOf(key);
+  if (ticket !== undefined && !keyAllows(ticket.scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`)) throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
+  const query = { bucket, key: key === '' ? undefined : key, version };
+  const own = ticket && clientFor(call, { as: 'caller' });
+  const first = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal));
+  const settings = bucketRecordOf(first.bucket);
+  const expected = wish.bucket === undefined ? request.headers.get('x-amz-expected-bucket-owner') : undefined;
+  if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal))) throw new S3Error('AccessDenied');
+  const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
+  const grants = isOwner ? [] : grantsOf(settings.policy, bucket).filter((grant) => !(isPublic(grant) && blocks(settings, 'RestrictPublicBuckets')));
+  const granted = (wanted: Action): boolean => allows(grants, { user: ticket?.user.name, action: wanted, key });
+  const byPolicy = action !== undefined && granted(action);
+  if (!byPolicy && own === undefined && settings.open !== true && !first.allOpen) throw new S3Error('AccessDenied');
+  const client = byPolicy || own === undefined ? clientFor(call, { as: byPolicy ? 'owner' : 'caller', bucket: first.bucket.ino }) : own;
+  const place = client === own ? first : await inBucket(client.place(query, signal));
+  const entered = new Entered(call, { client, query, place, isOwner, byPolicy, listsByPolicy: granted('ListBucket') });
+  if (!entered.has(wish.need)) throw new S3Error('AccessDenied');
+  return entered;
+}
+
+interface Way {
+  readonly client: S3Client;
+  readonly query: S3PlaceQuery;
+  readonly place: S3Place;
+  readonly isOwner: boolean;
+  readonly byPolicy: boolean;
+  readonly listsByPolicy: boolean;
+}
+
+export class Entered {
+  readonly client: S3Client;
+  /** The caller owns the bucket, or is root. */
+  readonly isOwner: boolean;
+  readonly storageClass: string;
+  /** Whose modes count. */
+  readonly user: User;
+  /** As of the last look. */
+  state: KeyState;
+  readonly #call: Call;
+  readonly #way: Way;
+
+  constructor(call: Call, way: Way) {
+    if (way.place.user === undefined) throw new S3Error('AccessDenied');
+    this.#call = call;
+    this.#way = way;
+    this.client = way.client;
+    this.isOwner = way.isOwner;
+    this.storageClass = way.place.storageClass;
+    this.user = way.place.user;
+    this.state = this.#stateOf(way.place);
+  }
+
+  get settings(): BucketRecord {
+    return this.state.settings;
+  }
+
+  has(need: Wish['need']): boolean {
+    const { key, place: { bucket, way } } = this.state;
+    if (need === 'object') return true;
+    if (need === 'owner') return this.isOwner;
+    if (need === 'member') return this.isOwner || this.user.groups.includes(bucket.gid);
+    if (need === 'list') return this.may(bucket, 'rx', this.settings.acl);
+    const above = key === '' ? [] : way.slice(0, namesOf(key).length - 1);
+    return this.may(above.findLast(({ kind }) => kind === 'directory') ?? bucket, 'wx', this.settings.acl);
+  }
+
+  /** What the mode gives to others counts only as far as S3's settings let it. */
+  may(node: NodeInfo, need: Need, acl: CannedAcl | undefined): boolean {
+    const isShut = blocks(this.settings, 'IgnorePublicAcls') || (this.#call.ticket === undefined && acl === 'authenticated-read');
+    return permits(this.user, isShut ? { ...node, mode: node.mode & ~0o6 } : node, need);
+  }
+
+  /** The version that the request names, or the newest one. A caller that may not list the bucket is not told what is missing. */
+  mustVersion(need: 'r' | 'w', state = this.state): Version {
+    const id = this.#way.query.version;
+    const version = id === undefined ? (state.current ?? state.older[0]) : versionWith(state, id);
+    const isMarked = version !== undefined && isDeleteMarker(version.name);
+    if (version === undefined || isMarked || (id === undefined && version !== state.current)) {
+      if (!this.#way.listsByPolicy && (this.#way.byPolicy || !this.has('list'))) throw new S3Error('AccessDenied');
+      if (!isMarked) throw new S3Error(id === undefined ? 'NoSuchKey' : 'NoSuchVersion', undefined, { 'x-amz-delete-marker': 'false' });
+      throw new S3Error(id === undefined ? 'NoSuchKey' : 'MethodNotAllowed', undefined, { 'x-amz-delete-marker': 'true', 'x-amz-version-id': versionIdOf(version.name) });
+    }
+    if (!this.may(version.node, need, isMarker(state.key) ? this.settings.acl : version.record.acl)) throw new S3Error('AccessDenied');
+    return version;
+  }
+
+  async look(): Promise<KeyState> {
+    const place = await inBucket(this.client.place(this.#way.query, this.#call.signal));
+    if (place.bucket.ino !== this.#way.place.bucket.ino) throw new S3Error('NoSuchBucket');
+    if (place.user === undefined) throw new S3Error('AccessDenied');
+    this.state = this.#stateOf(place);
+    return this.state;
+  }
+
+  /** Runs what `plan` makes of the key as it is, and plans again when another request was faster. Only `reupload` is answered as a refusal. */
+  async change(plan: (state: KeyState, random: string) => Change | Promise<Change>): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined }> {
+    const { turns, clock, rng, signal, id } = this.#call;
+    const attempt = async (state: KeyState): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined } | undefined> => {
+      const change = await plan(state, randomId(rng));
+      const { operations } = change;
+      const [outcome] = operations.length === 0 ? [] : await this.client.files.run([{ kind: 'together', operations }], { signal, operationId: id });
+      if (outcome === undefined || outcome.ok || outcome.code === 'reupload') return change.isPartial ? undefined : { change, outcome };
+      if (!conflicts.includes(outcome.code)) throw new OffshoreError(outcome.code, outcome.details);
+      return undefined;
+    };
+    return (await attempt(this.state)) ?? turns.run(`${this.state.bucket}/${this.state.key}`, signal, async () => {
+      for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
+        if (tries > 1) await sleep(randomInt(rng, 0, 5 * tries), clock, signal);
+        const done = await attempt(await this.look());
+        if (done !== undefined) return done;
+      }
+      throw new S3Error('OperationAborted');
+    });
+  }
+
+  #stateOf(place: S3Place): KeyState {
+    const { bucket, key = '' } = this.#way.query;
+    const seen = { bucket, key, place, settings: bucketRecordOf(place.bucket) };
+    return key === '' ? { ...seen, current: undefined, older: [] } : keyStateOf(seen, objectRecordOf);
+  }
+}
+
+export async function inBucket<Value>(read: Promise<Value>): Promise<Value> {
+  try {
+    return await read;
+  } catch (error) {
+    throw isOffshoreError(error, 'not-found') ? new S3Error('NoSuchBucket') : error;
+  }
+}

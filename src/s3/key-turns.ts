@@ -1,0 +1,20 @@
+// Changes of one key that have met each other take turns within a role, so that each of them needs few tries.
+
+import { Mutex } from '../async/mutex.ts';
+import { limits } from '../base/limits.ts';
+
+export class KeyTurns {
+  readonly #waiting = new Map<string, { readonly mutex: Mutex; count: number }>();
+
+  async run<Result>(name: string, signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
+    const queue = this.#waiting.get(name) ?? { mutex: new Mutex({ waitersMax: limits.s3RequestsMax }), count: 0 };
+    this.#waiting.set(name, queue);
+    queue.count += 1;
+    try {
+      return await queue.mutex.run(signal, work);
+    } finally {
+      queue.count -= 1;
+      if (queue.count === 0) this.#waiting.delete(name);
+    }
+  }
+}

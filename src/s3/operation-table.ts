@@ -1,0 +1,76 @@
+// Which operation a request means: by what it names, its first parameter that chooses one, and its method.
+
+import type { Operation } from './call.ts';
+import { S3Error } from './core/errors.ts';
+import type { S3Request } from './core/request.ts';
+import * as settings from './operations/bucket-settings.ts';
+import { always, type Methods } from './operations/bucket-settings.ts';
+import { createBucket, deleteBucket, getBucketAcl, getLocation, headBucket, listBuckets, putBucketAcl } from './operations/buckets.ts';
+import { completeUpload } from './operations/complete-upload.ts';
+import { copyObject } from './operations/copy-object.ts';
+import { deleteObject, deleteObjects } from './operations/delete-object.ts';
+import { getObject, getObjectAttributes } from './operations/get-object.ts';
+import { listObjects, listVersions } from './operations/list-objects.ts';
+import { listParts, listUploads } from './operations/list-uploads.ts';
+import * as object from './operations/object-settings.ts';
+import { postObject, putObject } from './operations/put-object.ts';
+import { abortUpload, copyPart, createUpload, uploadPart } from './operations/uploads.ts';
+
+type Table = Readonly<Record<string, Methods>>;
+
+const orCopy = (plain: Operation, copy: Operation): Operation => (call) => (call.request.headers.has('x-amz-copy-source') ? copy : plain)(call);
+
+const onBuckets: Table = {
+  acl: { GET: getBucketAcl, PUT: putBucketAcl },
+  cors: settings.cors,
+  delete: { POST: deleteObjects },
+  lifecycle: settings.lifecycle,
+  location: { GET: getLocation },
+  'object-lock': settings.objectLock,
+  policy: settings.policy,
+  policyStatus: settings.policyStatus,
+  publicAccessBlock: settings.publicAccessBlock,
+  tagging: settings.tagging,
+  uploads: { GET: listUploads },
+  versioning: settings.versioning,
+  versions: { GET: listVersions },
+  accelerate: always(['AccelerateConfiguration', []]),
+  encryption: always('ServerSideEncryptionConfigurationNotFoundError'),
+  logging: always(['BucketLoggingStatus', []]),
+  notification: always(['NotificationConfiguration', []]),
+  ownershipControls: always('OwnershipControlsNotFoundError'),
+  replication: always('ReplicationConfigurationNotFoundError'),
+  requestPayment: always(['RequestPaymentConfiguration', [['Payer', 'BucketOwner']]]),
+  website: always('NoSuchWebsiteConfiguration'),
+  '': { GET: listObjects, HEAD: headBucket, PUT: createBucket, DELETE: deleteBucket, POST: postObject },
+};
+
+const onObjects: Table = {
+  acl: { GET: object.getObjectAcl, PUT: object.putObjectAcl },
+  attributes: { GET: getObjectAttributes },
+  'legal-hold': { GET: object.getLegalHold, PUT: object.putLegalHold },
+  retention: { GET: object.getRetention, PUT: object.putRetention },
+  tagging: { GET: object.getTags, PUT: object.putTags, DELETE: object.deleteTags },
+  uploads: { POST: createUpload },
+  uploadId: { GET: listParts, PUT: orCopy(uploadPart, copyPart), POST: completeUpload, DELETE: abortUpload },
+  '': { GET: getObject, HEAD: getObject, PUT: orCopy(putObject, copyObject), DELETE: deleteObject },
+};
+
+/** Without a table of their own these would be taken for a plain request: `DELETE /b?metrics` would delete the bucket. */
+const unsupported = ['abac', 'analytics', 'annotation', 'intelligent-tiering', 'inventory', 'metadataConfiguration', 'metadataTable', 'metrics', 'renameObject', 'restore', 'select', 'session', 'torrent'];
+const choosing = new Set([...Object.keys(onBuckets), ...Object.keys(onObjects), ...unsupported]);
+
+/** `name` is for metrics: there are few of them. */
+export function operationOf({ method, bucket, key, parameters, query }: S3Request): { readonly name: string; readonly run: Operation } {
+  if (bucket === '' && key !== '') throw new S3Error('InvalidBucketName');
+  const chosen = parameters.map(([name]) => name).filter((name) => name !== '' && choosing.has(name));
+  if (chosen.length > 1) throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${chosen.join(', ')}`);
+  const [part = ''] = chosen;
+  const run = (bucket === '' ? (part === '' ? { GET: listBuckets } : {}) as Methods : (key === '' ? onBuckets : onObjects)[part])?.[method];
+  if (run === undefined) throw part === '' ? new S3Error('MethodNotAllowed') : new S3Error('NotImplemented', `${method} with ?${part} is not supported`);
+  if (part === '' && method !== 'GET' && method !== 'HEAD') {
+    const stray = key === '' ? parameters.find(([name, value]) => value === '' && !/^x-/i.test(name))?.[0] : query.has('partNumber') ? 'partNumber' : undefined;
+    if (stray !== undefined) throw new S3Error('NotImplemented', `${method} with ?${stray} is not supported`);
+  }
+  return { name: `s3 ${method} ${bucket === '' ? 'service' : key === '' ? 'bucket' : 'object'}${part === '' ? '' : ` ${part}`}`, run };
+}

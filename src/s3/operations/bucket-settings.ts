@@ -1,0 +1,140 @@
+// The settings of a bucket: versioning, object lock, policy, tags, CORS, lifecycle and the public access block. They are one record on its directory.
+// Only the owner changes them, with a key that has every right on the whole bucket.
+
+import { decodeUtf8 } from '../../base/utf8.ts';
+import type { ExtendedChange } from '../../model/operation.ts';
+import { type BucketRecord, hasAttribute, s3Attributes, toAttribute, type Xml } from '../../model/s3.ts';
+import { type Call, noContent, type Operation, smallBody, xmlBody, xmlReply } from '../call.ts';
+import { aclOf, blocks, publicBlocks } from '../core/acl.ts';
+import { label } from '../core/changes.ts';
+import { checkCors } from '../core/cors.ts';
+import { type S3Code, S3Error } from '../core/errors.ts';
+import type { KeyState } from '../core/key-state.ts';
+import { pathIn } from '../core/keys.ts';
+import { bucketTagsMax, tagsIn, toTagXml } from '../core/labels.ts';
+import { readLifecycle } from '../core/lifecycle.ts';
+import { defaultRetention } from '../core/lock-rules.ts';
+import { grantsOf, isPublic, readPolicy, usersOf } from '../core/policy.ts';
+import type { S3Reply } from '../core/request.ts';
+import { childOf, childrenOf, type Element, mustKnow, textOf } from '../core/xml.ts';
+import { enter } from '../entered.ts';
+
+export type Methods = Readonly<Partial<Record<string, Operation>>>;
+
+export const lockLabel = toAttribute(s3Attributes.lock, '');
+
+export function bucketLabel(record: BucketRecord): ExtendedChange {
+  return toAttribute(s3Attributes.bucket, JSON.stringify(record));
+}
+
+const ok: S3Reply = { status: 200 };
+
+export const versioning: Methods = {
+  GET: reading(({ settings }) => ['VersioningConfiguration', [['Status', settings.versioning?.status]]]),
+  PUT: changing(ok, (call) => xmlBody(call, 'VersioningConfiguration'), (xml, { settings, place }) => {
+    const status = textOf(xml, 'Status');
+    if (textOf(xml, 'MfaDelete') === 'Enabled') throw new S3Error('NotImplemented', 'MFA delete is not supported');
+    if (status !== 'Enabled' && status !== 'Suspended') throw new S3Error('MalformedXML');
+    if (status === 'Suspended' && hasAttribute(place.bucket, s3Attributes.lock)) throw new S3Error('InvalidBucketState', 'A bucket with object lock keeps its versions');
+    return { versioning: { status, since: settings.versioning?.since ?? place.index } };
+  }),
+};
+
+export const objectLock: Methods = {
+  GET: reading(({ settings, place }) =>
+    hasAttribute(place.bucket, s3Attributes.lock) ? (settings.lock ?? ['ObjectLockConfiguration', [['ObjectLockEnabled', 'Enabled']]]) : 'ObjectLockConfigurationNotFoundError'),
+  PUT: changing(ok, (call) => xmlBody(call, 'ObjectLockConfiguration'), (lock, { settings }) => {
+    defaultRetention(lock, 0);
+    if (settings.versioning?.status !== 'Enabled') throw new S3Error('InvalidBucketState', 'Object lock needs versioning');
+    return { lock };
+  }, [lockLabel]),
+};
+
+export const policy: Methods = {
+  GET: async (call) => {
+    const { settings } = await enter(call, { right: 'any', need: 'member' });
+    if (settings.policy === undefined) throw new S3Error('NoSuchBucketPolicy');
+    return { status: 200, headers: { 'content-type': 'application/json' }, body: settings.policy };
+  },
+  PUT: changing(noContent, async (call) => decodeUtf8(await smallBody(call)) ?? '', (text, { bucket, settings }) => {
+    const grants = readPolicy(text, bucket);
+    if (grants.some(isPublic) && blocks(settings, 'BlockPublicPolicy')) throw new S3Error('AccessDenied', 'The bucket blocks public policies');
+    return { policy: text, ...usersOf(grants) };
+  }),
+  DELETE: removing({ policy: undefined, readers: undefined, writers: undefined }),
+};
+
+export const policyStatus: Methods = {
+  GET: reading(({ bucket, place, settings }) => ['PolicyStatus', [['IsPublic', aclOf(place.bucket, settings.acl) !== 'private' || grantsOf(settings.policy, bucket).some(isPublic)]]]),
+};
+
+export const tagging: Methods = {
+  GET: reading(({ settings }) => (settings.tags === undefined ? 'NoSuchTagSet' : toTagXml(settings.tags))),
+  PUT: changing(noContent, (call) => xmlBody(call, 'Tagging'), (xml) => ({ tags: tagsIn(xml, bucketTagsMax) })),
+  DELETE: removing({ tags: undefined }),
+};
+
+export const cors: Methods = {
+  GET: reading(({ settings }) => settings.cors ?? 'NoSuchCORSConfiguration'),
+  PUT: changing(ok, (call) => xmlBody(call, 'CORSConfiguration'), (xml) => {
+    checkCors(xml);
+    return { cors: xml };
+  }),
+  DELETE: removing({ cors: undefined }),
+};
+
+/** Terraform waits until it reads back the header that it has sent, or its default. */
+const smallestMoved = { 'x-amz-transition-default-minimum-object-size': 'all_storage_classes_128K' };
+
+export const lifecycle: Methods = {
+  GET: reading(({ settings }) => settings.lifecycle ?? 'NoSuchLifecycleConfiguration', smallestMoved),
+  PUT: changing({ ...ok, headers: smallestMoved }, async (call) => withRuleIds(await xmlBody(call, 'LifecycleConfiguration'), call.id), (xml) => {
+    readLifecycle(xml);
+    return { lifecycle: xml };
+  }),
+  DELETE: removing({ lifecycle: undefined }),
+};
+
+export const publicAccessBlock: Methods = {
+  GET: reading(({ settings }) =>
+    settings.publicBlock === undefined ? 'NoSuchPublicAccessBlockConfiguration' : ['PublicAccessBlockConfiguration', publicBlocks.map((name): Element => [name, blocks(settings, name)])]),
+  PUT: changing(ok, (call) => xmlBody(call, 'PublicAccessBlockConfiguration'), (xml) => {
+    mustKnow(xml, publicBlocks);
+    return { publicBlock: xml };
+  }),
+  DELETE: removing({ publicBlock: undefined }),
+};
+
+/** For settings that no bucket has. Terraform and others read them all. */
+export function always(answer: Element | S3Code): Methods {
+  return { GET: reading(() => answer) };
+}
+
+function reading(read: (state: KeyState) => Element | S3Code, headers: S3Reply['headers'] = {}): Operation {
+  return async (call) => {
+    const answer = read((await enter(call, { right: 'any', need: 'member' })).state);
+    if (typeof answer === 'string') throw new S3Error(answer);
+    return xmlReply(answer, headers);
+  };
+}
+
+function changing<Body>(reply: S3Reply, read: (call: Call) => Promise<Body>, changed: (body: Body, state: KeyState) => BucketRecord, more: readonly ExtendedChange[] = []): Operation {
+  return async (call) => {
+    const entered = await enter(call, { right: 'all', need: 'owner' });
+    const body = await read(call);
+    const path = pathIn(call.request.bucket);
+    await entered.change((state) => ({
+      operations: [label(path, bucketLabel({ ...state.settings, ...changed(body, state) }), state.place.bucket), ...more.map((each) => label(path, each))],
+    }));
+    return reply;
+  };
+}
+
+function removing(emptied: BucketRecord): Operation {
+  return changing(noContent, async () => undefined, () => emptied);
+}
+
+function withRuleIds(xml: Xml, random: string): Xml {
+  mustKnow(xml, ['Rule']);
+  return [xml[0], childrenOf(xml).map((rule, at): Xml => (childOf(rule, 'ID') === undefined ? ['Rule', [['ID', `${random.slice(0, 16)}-${at}`], ...childrenOf(rule)]] : rule))];
+}

@@ -1,0 +1,142 @@
+// GetObject, HeadObject and GetObjectAttributes. Headers and bytes are of one version, also while other requests replace it.
+
+import { type ByteRange, formatContentRange } from '../../base/byte-range.ts';
+import { isOffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import type { RemoteFile } from '../../client/remote-files.ts';
+import { mediaTypeOf } from '../../gateway/core/media-type.ts';
+import { selectParts } from '../../gateway/core/ranges.ts';
+import { formatHttpDate } from '../../gateway/http-date.ts';
+import { lockOf } from '../../model/s3.ts';
+import { checksumHeaders } from '../body/checksums.ts';
+import { type Call, xmlReply } from '../call.ts';
+import { judgeRead } from '../core/conditions.ts';
+import { S3Error } from '../core/errors.ts';
+import { bytesOf, etagOf, modifiedMsOf, type Version } from '../core/key-state.ts';
+import { contentHeaders, isHeaderValue } from '../core/labels.ts';
+import { lockHeaders } from '../core/lock-rules.ts';
+import { partLengths } from '../core/parts.ts';
+import { countIn, mustVersionId, type S3Reply, type S3Request } from '../core/request.ts';
+import { asBytes } from '../core/signed-text.ts';
+import type { Element } from '../core/xml.ts';
+import { type Entered, enter } from '../entered.ts';
+import { expiryHeader, versionHeader } from './store.ts';
+
+export interface Opened {
+  readonly version: Version;
+  /** Absent for a key that ends with a slash: its bytes are in its record. */
+  readonly file: RemoteFile | undefined;
+}
+
+export async function getObject(call: Call): Promise<S3Reply> {
+  const { request } = call;
+  const id = mustVersionId(request.query.get('versionId'));
+  const entered = await enter(call, { version: id, right: 'read', need: 'object', action: id === undefined ? 'GetObject' : 'GetObjectVersion' });
+  const { version, file } = request.method === 'HEAD' ? { version: entered.mustVersion('r'), file: undefined } : await openVersion(entered, call.signal);
+  const { node, record } = version;
+  const tags = record.tags ?? [];
+  const about = { etag: `"${etagOf(version)}"`, 'last-modified': formatHttpDate(modifiedMsOf(version)), ...versionHeader(entered.state, version) };
+  if (judgeRead(request.headers, version) === 'unchanged') return { status: 304, headers: { ...about, 'cache-control': new Map(record.headers).get('cache-control') } };
+  const { range, headers: ofPart } = wantedPart(request, version);
+  const headers = {
+    'content-type': record.etag === undefined ? mediaTypeOf(request.key).type : 'binary/octet-stream',
+    ...Object.fromEntries(record.headers ?? []),
+    ...overridden(call),
+    ...about,
+    ...ofPart,
+    ...lockHeaders(lockOf(node)),
+    ...(version === entered.state.current ? expiryHeader(entered.state, { bytes: node.bytes, tags, sinceMs: node.mtimeMs }) : {}),
+    'accept-ranges': 'bytes',
+    'content-length': String(range.end - range.start),
+    'x-amz-tagging-count': tags.length === 0 ? undefined : String(tags.length),
+  };
+  const status = ofPart['content-range'] === undefined ? 200 : 206;
+  return request.method === 'HEAD' ? { status, headers } : { status, headers, body: bytesIn(call, { version, file }, range) };
+}
+
+export async function getObjectAttributes(call: Call): Promise<S3Reply> {
+  const { headers, query } = call.request;
+  const entered = await enter(call, { version: mustVersionId(query.get('versionId')), right: 'read', need: 'object', action: 'GetObjectAttributes' });
+  const version = entered.mustVersion('r');
+  const { checksum, partChecksums } = version.record;
+  const lengths = partLengths(version.record);
+  const [after = 0, count = limits.s3PageMax] = ['x-amz-part-number-marker', 'x-amz-max-parts'].map((name) => countIn(headers.get(name), name));
+  const parts = lengths.slice(after, after + count).map((bytes, at): Element => ['Part', [['PartNumber', after + at + 1], ['Size', bytes], checksum && [`Checksum${checksum.algorithm}`, partChecksums?.[after + at]]]]);
+  const page: readonly Element[] = [['PartsCount', lengths.length], ['PartNumberMarker', after], ['NextPartNumberMarker', after + parts.length], ['MaxParts', count], ['IsTruncated', after + count < lengths.length]];
+  const all: readonly Element[] = [
+    ['ETag', etagOf(version)],
+    ['Checksum', checksum && [[`Checksum${checksum.algorithm}`, checksum.value], ['ChecksumType', checksum.type]]],
+    ['ObjectParts', lengths.length === 0 ? undefined : [...page, ...parts]],
+    ['StorageClass', 'STANDARD'],
+    ['ObjectSize', bytesOf(version)],
+  ];
+  const wanted = (headers.get('x-amz-object-attributes') ?? '').split(',').map((each) => each.trim());
+  return xmlReply(['GetObjectAttributesResponse', all.filter(([name]) => wanted.includes(name))], { 'last-modified': formatHttpDate(modifiedMsOf(version)), ...versionHeader(entered.state, version) });
+}
+
+/** Looks again when the file was replaced or moved between the look and the opening. */
+export async function openVersion(entered: Entered, signal: AbortSignal): Promise<Opened> {
+  for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
+    const version = entered.mustVersion('r', tries === 0 ? entered.state : await entered.look());
+    if (version.node.kind !== 'file') return { version, file: undefined };
+    const file = await entered.client.files.open(version.path, signal, 'none').catch((error: unknown) => {
+      if (!isOffshoreError(error) || ![404, 409].includes(error.row.status)) throw error;
+    });
+    if (file?.node.ino === version.node.ino && file.node.version === version.node.version) return { version, file };
+  }
+  throw new S3Error('SlowDown');
+}
+
+/** While many downloads read ahead, a further one takes small steps: slow readers then hold little memory, and make no request wait. */
+export async function* bytesIn({ fastReads, cache, signal }: Call, { version, file }: Opened, { start, end }: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
+  if (file === undefined) {
+    yield Buffer.from(version.record.body ?? '', 'base64').subarray(start, end);
+    return;
+  }
+  const release = end - start > limits.s3SmallBodyBytesMax && fastReads.free > 0 ? await fastReads.acquire(signal) : undefined;
+  const step = release === undefined ? limits.s3SmallBodyBytesMax : end - start;
+  try {
+    for (let at = start; at < end; at += step)
+      yield* file.read({ start: at, end: Math.min(end, at + step) }, { signal, fetch: 'blocks', cache, chunksInFlight: limits.s3ChunksAhead });
+  } finally {
+    release?.();
+  }
+}
+
+function wantedPart({ headers, query }: S3Request, version: Version): { readonly range: ByteRange; readonly headers: Readonly<Record<string, string | undefined>> } {
+  const { record } = version;
+  const bytes = bytesOf(version);
+  const checksum = headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED' ? record.checksum : undefined;
+  const whole = { range: { start: 0, end: bytes }, headers: checksumHeaders(checksum) };
+  const number = countIn(query.get('partNumber'), 'partNumber');
+  if (number !== undefined) {
+    if (headers.has('range')) throw new S3Error('InvalidRequest', 'A request has a Range or a partNumber');
+    const lengths = partLengths(record);
+    if (number === 1 && lengths.length === 0) return whole;
+    const length = lengths[number - 1];
+    if (length === undefined) throw new S3Error('InvalidPart', 'The object has no such part');
+    const start = lengths.slice(0, number - 1).reduce((sum, each) => sum + each, 0);
+    const range = { start: Math.min(start, bytes), end: Math.min(start + length, bytes) };
+    const value = record.partChecksums?.[number - 1];
+    const ofPart = checksumHeaders(checksum === undefined || value === undefined ? undefined : { ...checksum, value });
+    return { range, headers: { ...ofPart, 'content-range': length === 0 ? undefined : formatContentRange(range, bytes), 'x-amz-mp-parts-count': String(lengths.length) } };
+  }
+  const condition = headers.get('if-range');
+  const isSame = condition === undefined || condition === `"${etagOf(version)}"` || condition === formatHttpDate(modifiedMsOf(version));
+  const selection = selectParts(isSame ? headers.get('range') : undefined, Math.max(1, bytes), 1);
+  if (selection.kind === 'whole') return whole;
+  const [range] = selection.kind === 'parts' && bytes > 0 ? selection.parts : [];
+  if (range === undefined) throw new S3Error('InvalidRange', undefined, { 'content-range': `bytes */${bytes}` });
+  return { range, headers: { 'content-range': formatContentRange(range, bytes) } };
+}
+
+/** Only a signed request chooses the headers of its answer: else a link could turn any public file into a page. */
+function overridden({ request, ticket }: Call): Readonly<Record<string, string>> {
+  const given = contentHeaders.flatMap((name) => {
+    const value = request.query.get(`response-${name}`);
+    return value === undefined ? [] : [[name, asBytes(value)] as const];
+  });
+  if (given.length > 0 && ticket === undefined) throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests');
+  if (!given.every(([, value]) => isHeaderValue(value))) throw new S3Error('InvalidArgument', 'A response header has a control character');
+  return Object.fromEntries(given);
+}

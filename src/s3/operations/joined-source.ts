@@ -1,0 +1,41 @@
+// Ranges of stored files as the source of a new one. Chunks that lie where the new file needs them are named again, and do not travel; the rest is copied.
+
+import type { ByteRange } from '../../base/byte-range.ts';
+import type { FileSource, RemoteFile } from '../../client/remote-files.ts';
+import type { ManifestEntry } from '../../model/manifest.ts';
+
+export interface Piece extends ByteRange {
+  readonly file: RemoteFile;
+}
+
+export function joinedSource(pieces: readonly Piece[], signal: AbortSignal): FileSource {
+  const offsets: number[] = [];
+  let bytes = 0;
+  for (const { start, end } of pieces) {
+    offsets.push(bytes);
+    bytes += end - start;
+  }
+  const read = async (offset: number, length: number): Promise<Uint8Array> => {
+    const parts: Uint8Array[] = [];
+    for (let at = offsets.findLastIndex((each) => each <= offset); (offsets[at] ?? bytes) < offset + length; at += 1) {
+      const { file, start, end } = pieces[at] as Piece;
+      const shift = start - (offsets[at] ?? 0);
+      for await (const part of file.read({ start: Math.max(start, offset + shift), end: Math.min(end, offset + length + shift) }, { signal })) parts.push(part);
+    }
+    return Buffer.concat(parts);
+  };
+  const recall = async (chunkBytes: number): Promise<ReadonlyMap<number, ManifestEntry>> => {
+    const known = new Map<number, ManifestEntry>();
+    for (const [at, { file, start, end }] of pieces.entries()) {
+      let from = 0;
+      for await (const entry of file.entries(signal)) {
+        if (from + entry.bytes > end) break;
+        const offset = (offsets[at] ?? 0) + from - start;
+        if (from >= start && offset % chunkBytes === 0) known.set(offset / chunkBytes, entry);
+        from += entry.bytes;
+      }
+    }
+    return known;
+  };
+  return { kind: 'file', bytes, read, memory: { recall, note: () => undefined } };
+}

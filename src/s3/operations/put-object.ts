@@ -1,0 +1,104 @@
+// PutObject, and the form by which a browser uploads.
+
+import { limits } from '../../base/limits.ts';
+import { decodeUtf8 } from '../../base/utf8.ts';
+import { isOffshoreError } from '../../base/errors.ts';
+import { type FormPart, readForm } from '../../gateway/form-parts.ts';
+import { checksumHeaders } from '../body/checksums.ts';
+import { Payload } from '../body/payload.ts';
+import { type Call, xmlReply } from '../call.ts';
+import { isConditional } from '../core/conditions.ts';
+import { S3Error } from '../core/errors.ts';
+import { checkFormPolicy, type SizeRange } from '../core/form-policy.ts';
+import { labelsIn, objectTagsMax, tagsIn } from '../core/labels.ts';
+import { lockOfNew } from '../core/lock-rules.ts';
+import { encode, encodePath, type S3Reply } from '../core/request.ts';
+import { asBytes, type Claim, readCredential } from '../core/signed-text.ts';
+import { enter } from '../entered.ts';
+import { readXml } from '../read-xml.ts';
+import type { ObjectLabels } from '../../model/s3.ts';
+import { checkWrite, sourceOf, store } from './store.ts';
+
+export async function putObject(call: Call): Promise<S3Reply> {
+  const { headers } = call.request;
+  if (!headers.has('content-length') && !headers.has('transfer-encoding')) throw new S3Error('MissingContentLength');
+  return { status: 200, headers: await put(call, labelsIn(headers)) };
+}
+
+export async function postObject(call: Call): Promise<S3Reply> {
+  const { request } = call;
+  const { fields, file } = await readFields(call);
+  const key = fields.get('key')?.replaceAll('${filename}', () => file.fileName?.replace(/^.*[/\\]/, '') ?? '') ?? '';
+  if (key === '') throw new S3Error('InvalidArgument', "Bucket POST must contain a field named 'key'");
+  const claim = claimIn(fields);
+  const ticket = claim && (await call.signatures.check(claim, call.signal));
+  const range = claim === undefined ? undefined : checkFormPolicy(new Map([...fields, ['bucket', request.bucket], ['key', key]]), request.nowMs);
+  const headers = new Map([...fields].flatMap(([name, value]) => (/^(?:content-length|x-amz-(?:content-sha256|decoded-.*|trailer))$|^if-/.test(name) ? [] : [[name === 'acl' ? 'x-amz-acl' : name, asBytes(value)] as const])));
+  const tagging = fields.get('tagging');
+  const tags = tagging === undefined ? {} : { tags: tagsIn(readXml(Buffer.from(tagging), 'Tagging'), objectTagsMax) };
+  const sent = { headers, body: within(file.content, range), signing: undefined };
+  const stored = await put({ ...call, ticket, sent, request: { ...request, key, headers } }, { ...labelsIn(headers), ...tags });
+  const redirect = fields.get('success_action_redirect') ?? fields.get('redirect') ?? '';
+  const found = `bucket=${encode(request.bucket)}&key=${encode(key)}&etag=${encode(stored['etag'] ?? '')}`;
+  if (/^https?:\/\/[!-~]+$/.test(redirect)) return { status: 303, headers: { ...stored, location: `${redirect}${redirect.includes('?') ? '&' : '?'}${found}` } };
+  const location = `${request.style === 'path' ? `/${request.bucket}` : ''}/${encodePath(key)}`;
+  const status = fields.get('success_action_status');
+  if (status !== '201') return { status: status === '200' ? 200 : 204, headers: { ...stored, location } };
+  return { ...xmlReply(['PostResponse', [['Location', location], ['Bucket', request.bucket], ['Key', key], ['ETag', stored['etag']]]], { ...stored, location }), status: 201 };
+}
+
+async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<S3Reply['headers']>> {
+  const { headers, nowMs } = call.request;
+  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
+  // An SDK that lost the answer asks again, and must not fail against its own object.
+  const invocation = isConditional(headers) ? headers.get('amz-sdk-invocation-id')?.slice(0, 64) : undefined;
+  const writer = invocation && `${entered.user.uid} ${invocation}`;
+  checkWrite(call, entered, { ...labels, writer });
+  const lock = lockOfNew(headers, entered.state, nowMs);
+  const payload = new Payload(call.sent, { bytesMax: limits.s3PutBytesMax, ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }) });
+  const record = () => ({ ...labels, writer, etag: payload.md5, checksum: payload.checksum });
+  const stored = await store(call, entered, { source: await sourceOf(payload), record, lock });
+  return { ...stored.headers, ...checksumHeaders(stored.record.checksum) };
+}
+
+/** Fields by their names in lower case. Those behind the file count for nothing. */
+async function readFields({ sent }: Call): Promise<{ readonly fields: ReadonlyMap<string, string>; readonly file: FormPart }> {
+  const fields = new Map<string, string>();
+  let bytes = 0;
+  const count = (more: number): void => {
+    bytes += more;
+    if (bytes > limits.s3FormFieldsBytesMax) throw new S3Error('MaxMessageLengthExceeded');
+  };
+  try {
+    const parts = readForm(sent.headers.get('content-type'), sent.body);
+    for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
+      const name = next.value.name.toLowerCase();
+      if (name === 'file') return { fields, file: next.value };
+      const pieces: Uint8Array[] = [];
+      count(name.length + 1);
+      for await (const piece of next.value.content) count(pieces[pieces.push(piece) - 1]?.length ?? 0);
+      fields.set(name, decodeUtf8(Buffer.concat(pieces)) ?? '');
+    }
+  } catch (error) {
+    throw isOffshoreError(error, 'bad-request') ? new S3Error('MalformedPOSTRequest') : error;
+  }
+  throw new S3Error('InvalidArgument', 'POST requires exactly one file upload per request');
+}
+
+function claimIn(fields: ReadonlyMap<string, string>): Claim | undefined {
+  const [policy, credential, id] = [fields.get('policy'), fields.get('x-amz-credential'), fields.get('awsaccesskeyid')];
+  const signature = fields.get(credential === undefined ? 'signature' : 'x-amz-signature');
+  if ((policy ?? credential ?? id ?? signature) === undefined) return undefined;
+  if (policy === undefined || signature === undefined || (credential ?? id) === undefined) throw new S3Error('InvalidArgument', 'A signed form has a key id, a policy and a signature');
+  return { ...(credential === undefined ? { id: id ?? '' } : readCredential(credential)), signature, texts: [asBytes(policy)] };
+}
+
+async function* within(content: AsyncIterable<Uint8Array>, range: SizeRange | undefined): AsyncGenerator<Uint8Array, void, undefined> {
+  let bytes = 0;
+  for await (const part of content) {
+    bytes += part.length;
+    if (bytes > (range?.max ?? bytes)) throw new S3Error('EntityTooLarge', 'The file is larger than the policy allows');
+    yield part;
+  }
+  if (bytes < (range?.min ?? 0)) throw new S3Error('EntityTooSmall', 'The file is smaller than the policy allows');
+}

@@ -1,0 +1,44 @@
+// Reads the XML of a request into elements. It refuses a DOCTYPE, and so every entity of the sender's own.
+
+import { SaxesParser } from 'saxes';
+import { limits } from '../base/limits.ts';
+import { decodeUtf8 } from '../base/utf8.ts';
+import type { Xml } from '../model/s3.ts';
+import { S3Error } from './core/errors.ts';
+
+interface Open {
+  readonly name: string;
+  readonly children: Xml[];
+  text: string;
+}
+
+/** Throws `MalformedXML`, also when the outermost element has none of these names. */
+export function readXml(bytes: Uint8Array, ...names: readonly string[]): Xml {
+  const parser = new SaxesParser();
+  const open: Open[] = [{ name: '', children: [], text: '' }];
+  let elements = 0;
+  const refuse = (reason: string): never => {
+    throw new S3Error('MalformedXML', `The XML is refused: ${reason}`);
+  };
+  const addText = (text: string): void => {
+    const inner = open.at(-1);
+    if (inner !== undefined) inner.text += text;
+  };
+  parser.on('error', ({ message }) => refuse(message.slice(0, 200)));
+  parser.on('doctype', () => refuse('it has a DOCTYPE'));
+  parser.on('text', addText);
+  parser.on('cdata', addText);
+  parser.on('opentag', ({ name }) => {
+    elements += 1;
+    if (open.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax) refuse('it has too many elements');
+    const local = name.slice(name.indexOf(':') + 1);
+    open.push({ name: /^\w{1,64}$/.test(local) ? local : refuse('an element is unknown'), children: [], text: '' });
+  });
+  parser.on('closetag', () => {
+    const { name, children, text } = open.pop() as Open;
+    open.at(-1)?.children.push([name, children.length > 0 ? children : text]);
+  });
+  parser.write(decodeUtf8(bytes) ?? refuse('it is not UTF-8')).close();
+  const top = open[0]?.children[0];
+  return top !== undefined && names.includes(top[0]) ? top : refuse(`its outermost element is not ${names[0]}`);
+}

@@ -1,0 +1,41 @@
+// Tells who signed a request. A tracker checks the first signature of a key and answers the signing key of that day, which the role keeps for a minute.
+// It never learns a key's secret. Trackers still judge every request by the key, so a key that was removed is refused at once.
+
+import type { Clock } from '../base/clock.ts';
+import { limits } from '../base/limits.ts';
+import { keyIdForm } from '../model/access-strings.ts';
+import type { S3Ticket } from '../protocol/s3-api.ts';
+import { isSameSecret, signV4 } from '../security/s3-signature.ts';
+import type { S3Cluster } from './cluster.ts';
+import { S3Error } from './core/errors.ts';
+import type { Claim } from './core/signed-text.ts';
+
+export class Signatures {
+  readonly #deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock };
+  readonly #kept = new Map<string, { readonly ticket: S3Ticket; readonly untilMs: number }>();
+
+  constructor(deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock }) {
+    this.#deps = deps;
+  }
+
+  /** Throws `SignatureDoesNotMatch`, and `InvalidAccessKeyId` or `key-refused`. */
+  async check({ id, day, texts, signature }: Claim, signal: AbortSignal): Promise<S3Ticket> {
+    const { cluster, clock } = this.#deps;
+    if (!keyIdForm.test(id)) throw new S3Error('InvalidAccessKeyId');
+    const name = `${id} ${day?.date} ${day?.region}`;
+    const kept = this.#kept.get(name);
+    const signingKey = kept !== undefined && kept.untilMs > clock.monotonicMs() ? kept.ticket.signingKey : undefined;
+    for (const text of signature.length > 64 ? [] : texts) {
+      if (signingKey !== undefined) {
+        if (kept !== undefined && isSameSecret(signature, signV4(signingKey, text))) return kept.ticket;
+        continue;
+      }
+      const ticket = await cluster.ticket({ id, text, signature, ...(day === undefined ? {} : { day }) }, signal);
+      if (ticket === undefined) continue;
+      if (this.#kept.size >= limits.s3TicketsMax) this.#kept.clear();
+      this.#kept.set(name, { ticket, untilMs: clock.monotonicMs() + limits.s3TicketMs });
+      return ticket;
+    }
+    throw new S3Error('SignatureDoesNotMatch');
+  }
+}

@@ -1,0 +1,85 @@
+// s3: buckets, which are directories in /s3, and the two settings of a bucket that S3 itself has no request for.
+
+import { OffshoreError } from '../../../base/errors.ts';
+import { formatSize } from '../../core/format.ts';
+import { mustBeDone } from '../../../client/wire/session.ts';
+import type { GroupedOperation } from '../../../model/operation.ts';
+import { type BucketRecord, bucketsPath, hasAttribute, isBucketName, s3Attributes, toAttribute } from '../../../model/s3.ts';
+import { bucketRecordOf } from '../../../protocol/s3-api.ts';
+import { UsageProblem } from '../../failure.ts';
+import { statIfThere } from '../../../client/stat-if-there.ts';
+import { AccessCommand } from './access-command.ts';
+
+export class S3 extends AccessCommand {
+  static override readonly names = ['s3'];
+  static readonly help = {
+    category: 'Access',
+    description: 'List and make buckets for S3 programs',
+    details: `s3 [ls]                    lists the buckets that you may read
+s3 add BUCKET              makes the directory /s3/BUCKET, for you and its group
+s3 public BUCKET read|off  whether requests without a signature may read the objects that others may read
+s3 etag BUCKET md5|fast    fast leaves the MD5 of new objects out, which is most of the work of an upload
+
+Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r removes a bucket, and chgrp -R gives it to a team.`,
+    examples: [
+      ['a bucket for backups', 's3 add backups'],
+      ['for objects with the ACL public-read', 's3 public media read'],
+    ],
+  } as const;
+
+  execute(): Promise<number> {
+    return this.runVerb([
+      { form: 'ls', run: () => this.#list() },
+      { form: 'add BUCKET', run: (name) => this.#add(name) },
+      { form: 'public BUCKET WHAT', run: (name, what) => this.#set(name, { open: choice(what, 'read', 'off') ? true : undefined }) },
+      { form: 'etag BUCKET KIND', run: (name, kind) => this.#set(name, { etag: choice(kind, 'fast', 'md5') ? 'fast' : undefined }) },
+    ]);
+  }
+
+  async #list(): Promise<void> {
+    const files = await this.remote();
+    const rows = [];
+    for await (const { name, node } of (await statIfThere(files, bucketsPath, 'never', this.signal)) === undefined ? [] : files.list(bucketsPath, this.signal)) {
+      if (!isBucketName(name) || node.treeBytes === undefined) continue;
+      const { versioning, open, policy, etag = 'md5' } = bucketRecordOf(node);
+      const lock = hasAttribute(node, s3Attributes.lock);
+      rows.push({ name, bytes: node.treeBytes, versioning: versioning?.status.toLowerCase() ?? 'off', lock, public: open === true, policy: policy !== undefined, etag });
+    }
+    await this.table('bucket', rows, ['BUCKET', 'SIZE', 'VERSIONING', 'ETAG', 'ALSO'], (row) => [
+      row.name, formatSize(row.bytes, 'binary'), row.versioning, row.etag, (['lock', 'public', 'policy'] as const).filter((each) => row[each]).join(', '),
+    ]);
+  }
+
+  async #add(name: string): Promise<void> {
+    const path = pathOf(name);
+    await this.#run(path, [
+      { kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'make' },
+      { kind: 'make-directory', path, mode: 0o2771, parents: 'must-exist' },
+    ]);
+    await this.done({ type: 'bucket-added', name, path }, `Bucket ${name} is ${path}`);
+  }
+
+  async #set(name: string, changed: BucketRecord): Promise<void> {
+    const path = pathOf(name);
+    const node = await (await this.remote()).stat(path, 'never', this.signal);
+    if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
+    const record = toAttribute(s3Attributes.bucket, JSON.stringify({ createdMs: Math.max(0, Math.floor(node.ctimeMs)), ...bucketRecordOf(node), ...changed }));
+    await this.#run(path, [{ kind: 'set-extended', path, ...record, follow: 'never', expect: { kind: 'version', version: node.version } }]);
+    await this.done({ type: 'bucket-changed', name }, `Bucket ${name} is changed`);
+  }
+
+  async #run(path: string, operations: readonly GroupedOperation[]): Promise<void> {
+    const [outcome] = await (await this.remote()).run([{ kind: 'together', operations }], { signal: this.signal });
+    mustBeDone(outcome, { path });
+  }
+}
+
+function pathOf(name: string): string {
+  if (!isBucketName(name)) throw new UsageProblem('a bucket name has 3 to 63 small letters, digits, dots and dashes');
+  return `${bucketsPath}/${name}`;
+}
+
+function choice(word: string, yes: string, no: string): boolean {
+  if (word !== yes && word !== no) throw new UsageProblem(`the last word is ${yes} or ${no}`);
+  return word === yes;
+}

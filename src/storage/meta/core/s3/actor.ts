@@ -1,0 +1,51 @@
+// The user that the S3 role acts for. It never leaves `/s3`. The role judges a key's scopes and a bucket's policy by each S3 key; trackers bound it by whole
+// buckets, because one S3 request also moves older versions and parts beside its key (docs/decisions/0179).
+
+import type { Ino } from '../../../../base/ids.ts';
+import { type Actor, type Asker, nobody, type Right, rights, type Scope } from '../../../../model/access.ts';
+import { attributeJson, bucketsName, s3Attributes } from '../../../../model/s3.ts';
+import { refusal } from '../context.ts';
+import { settingsFact } from '../records-facts.ts';
+import { direntTable, inodeTable, standingTable } from '../records-names.ts';
+import { rootIno } from '../resolve.ts';
+import type { Rows } from '../tables.ts';
+import { above } from '../tree-reach.ts';
+
+type S3Asker = Extract<Asker, { readonly kind: 's3' }>;
+
+const reading: readonly Right[] = ['read', 'list'];
+const nowhere: Scope = { ino: 0 as Ino, rights: [] };
+
+export function bucketsIno(rows: Rows): Ino | undefined {
+  const found = rows.get(direntTable, { parent: rootIno, name: bucketsName });
+  return found?.kind === 'directory' ? found.ino : undefined;
+}
+
+/** `caller`: the user of the key, absent for a request without a signature. `owner` finds a user by uid. Throws `permission-denied`. */
+export function s3Actor(rows: Rows, { as, bucket }: S3Asker, users: { readonly caller: Actor | undefined; readonly owner: (uid: number) => Actor }): Actor {
+  const { caller, owner } = users;
+  if (as === 'caller' && caller !== undefined) return { ...caller, scopes: widened(rows, caller.scopes) };
+  if (as === 'upkeep' && bucket === undefined) return owner(0);
+  const isBucket = bucket !== undefined && rows.get(standingTable, bucket)?.parent === bucketsIno(rows);
+  const inode = isBucket ? rows.get(inodeTable, bucket) : undefined;
+  if (bucket === undefined || inode?.kind !== 'directory') throw refusal('not-found');
+  const within = (given: readonly Right[]): readonly Scope[] => [{ ino: bucket, rights: given }];
+  if (as === 'upkeep') return { ...owner(inode.uid), scopes: within(rights) };
+  const { open, readers, writers } = Object(attributeJson(inode, s3Attributes.bucket)) as Record<string, unknown>;
+  if (as === 'caller' && (open === true || rows.get(settingsFact, 'only')?.s3Public === 'on')) return { ...owner(nobody.uid), scopes: within(rights) };
+  const names = (list: unknown): boolean => Array.isArray(list) && list.some((name) => name === '*' || name === caller?.name);
+  if (as === 'caller' || !(names(readers) || names(writers))) throw refusal('permission-denied');
+  return { ...owner(inode.uid), name: caller?.name ?? nobody.name, scopes: within(names(writers) ? rights : reading) };
+}
+
+function widened(rows: Rows, scopes: readonly Scope[]): readonly Scope[] {
+  const top = bucketsIno(rows);
+  if (top === undefined) return [nowhere];
+  if (scopes.length === 0) return [{ ino: top, rights }];
+  return scopes.map(({ ino, rights: given }) => {
+    const way = ino === rootIno ? [top] : [...above(rows, ino)];
+    const at = way.indexOf(top);
+    const changes = given.includes('write') || given.includes('remove');
+    return at < 0 ? nowhere : { ino: way[at - 1] ?? top, rights: changes ? rights : reading };
+  });
+}
