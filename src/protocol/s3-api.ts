@@ -10,7 +10,7 @@ import {
   attributeJson, type BucketRecord, cannedAcls, checksumAlgorithms, type Labelled, type ObjectRecord, s3Attributes, type Xml,
 } from '../model/s3.ts';
 import { nodeInfo } from './schema/node-info.ts';
-import { queryLimit } from './schema/query.ts';
+import { queryNumber } from './schema/query.ts';
 import type { TypeOf } from './schema/typed.ts';
 import { flag, hex, logIndex, path, text, wallMs, whole } from './schema/values.ts';
 
@@ -72,7 +72,8 @@ export const s3KeysQuery = v.object({
   /** `next` of the answer before. */
   from: v.optional(v.pipe(v.string(), v.regex(/^[\w-]{0,8192}$/))),
   versions: v.optional(v.literal('all')),
-  limit: queryLimit,
+  /** One more than a page tells whether that page is the last. */
+  limit: v.pipe(queryNumber, v.minValue(1), v.maxValue(limits.s3PageMax + 1)),
 });
 export type S3KeysQuery = v.InferOutput<typeof s3KeysQuery>;
 

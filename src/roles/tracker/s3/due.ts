@@ -51,7 +51,8 @@ export async function dueUploads(view: PinnedView, { bucket: name, nowMs }: Swee
   const bucket = mustBucket(view, name);
   if (view.get(direntTable, { parent: bucket.ino, name: reserved.uploads })?.kind !== 'directory') return [];
   const rules = rulesOf(bucket);
-  const { entries } = await list(view, pathIn(name, [reserved.uploads]), { limit: limits.s3UploadsMax, follow: 'none' });
+  // Their names sort by age, and the oldest fall due first.
+  const { entries } = await list(view, pathIn(name, [reserved.uploads]), { limit: limits.listPageMax, follow: 'none' });
   return entries
     .filter(({ node }) => {
       const { key = '', writtenMs = node.mtimeMs } = objectRecordOf(node) ?? {};

@@ -1,0 +1,133 @@
+// A client of S3 for tests, with a signer of its own: it can send what no SDK would.
+
+import { createHmac, hash } from 'node:crypto';
+import { Agent, type IncomingHttpHeaders, request } from 'node:http';
+import type { LiveCluster } from '../cluster/live-cluster.ts';
+
+export interface S3Key {
+  readonly id: string;
+  readonly secret: string;
+}
+
+export interface Asking {
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array;
+  /** Added after the request is signed. */
+  readonly unsigned?: Readonly<Record<string, string>>;
+  readonly atMs?: number;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly bytes: Buffer;
+  readonly text: string;
+  /** The status, and the code of an error: `404 NoSuchKey`. */
+  readonly told: string;
+}
+
+const agent = new Agent({ keepAlive: true, timeout: 120_000 });
+
+export const encoded = (text: string): string =>
+  encodeURIComponent(text).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+
+export const target = (bucket: string, key: string): string => `/${bucket}/${encoded(key).replaceAll('%2F', '/')}`;
+
+/** `options` are those of `key add`. */
+export async function addS3Key(cluster: LiveCluster, ...options: readonly string[]): Promise<S3Key> {
+  return JSON.parse((await cluster.must(['key', 'add', '--s3', '--json', ...options])).stdout) as S3Key;
+}
+
+export class S3User {
+  readonly url: string;
+  readonly key: S3Key | undefined;
+
+  /** Makes the user, and a key without scopes. */
+  static async add(cluster: LiveCluster, name: string, ...options: readonly string[]): Promise<S3User> {
+    await cluster.must(['user', 'add', name, ...options]);
+    return new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', name));
+  }
+
+  /** Without a key its requests have no signature. */
+  constructor(url: string, key?: S3Key) {
+    this.url = url;
+    this.key = key;
+  }
+
+  ask(method: string, path: string, asking: Asking = {}): Promise<Answer> {
+    const body = Buffer.from(asking.body ?? '');
+    const headers = { 'content-length': String(body.length), ...this.signed(method, path, asking).headers, ...asking.unsigned };
+    return new Promise((resolve, reject) => {
+      request(this.url, { method, path, headers, agent }, (response) => {
+        const parts: Buffer[] = [];
+        response.on('data', (part: Buffer) => parts.push(part)).on('error', reject).on('end', () => {
+          const [bytes, status] = [Buffer.concat(parts), response.statusCode ?? 0];
+          const text = response.headers['content-type']?.includes('xml') || bytes.length < 4096 ? bytes.toString() : '';
+          const code = /<Error><Code>(\w+)/.exec(status === 200 && !/^[^\n]*\n *<Error>/.test(text) ? '' : text)?.[1];
+          resolve({ status, headers: response.headers, bytes, text, told: code === undefined ? String(status) : `${status} ${code}` });
+        });
+      }).on('error', reject).end(body);
+    });
+  }
+
+  async must(method: string, path: string, asking: Asking = {}): Promise<Answer> {
+    const answer = await this.ask(method, path, asking);
+    if (!/^20\d$/.test(answer.told)) throw new Error(`${method} ${path}: ${answer.status} ${answer.text}`);
+    return answer;
+  }
+
+  /** `next` signs the frames of a body, one after the other. */
+  signed(method: string, path: string, { headers = {}, body = '', atMs = Date.now() }: Asking): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
+    if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
+    const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, '');
+    const all: Record<string, string> = { host: new URL(this.url).host, 'x-amz-date': time, 'x-amz-content-sha256': headers['x-amz-content-sha256'] ?? hash('sha256', Buffer.from(body)), ...headers };
+    const names = Object.keys(all).sort();
+    const [resource, query = ''] = path.split('?');
+    const parameters = query.split('&').filter((each) => each !== '').map((each) => (each.includes('=') ? each : `${each}=`).replace('=', '\0')).sort().join('&').replaceAll('\0', '=');
+    const canonical = [method, resource, parameters, ...names.map((name) => `${name}:${all[name]}`), '', names.join(';'), all['x-amz-content-sha256']].join('\n');
+    const scope = `${time.slice(0, 8)}/us-east-1/s3/aws4_request`;
+    const key = scope.split('/').reduce((before, part) => createHmac('sha256', before).update(part).digest(), Buffer.from(`AWS4${this.key.secret}`));
+    const sign = (kind: string, rest: string): string => createHmac('sha256', key).update(`AWS4-HMAC-SHA256${kind}\n${time}\n${scope}\n${rest}`).digest('hex');
+    let last = sign('', hash('sha256', canonical));
+    const authorization = `AWS4-HMAC-SHA256 Credential=${this.key.id}/${scope}, SignedHeaders=${names.join(';')}, Signature=${last}`;
+    const next = (kind: string, hashes: string): string => {
+      last = sign(`-${kind}`, `${last}\n${hashes}`);
+      return last;
+    };
+    return { headers: { ...all, authorization }, next };
+  }
+
+  /** Keys and common prefixes of all pages, in their order. */
+  async list(bucket: string, { prefix = '', delimiter = '', page = 1000 } = {}): Promise<string[]> {
+    const all: string[] = [];
+    for (let token: string | undefined = ''; token !== undefined; ) {
+      const query = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${encoded(prefix)}&delimiter=${encoded(delimiter)}&continuation-token=${token}`;
+      const { text }: Answer = await this.must('GET', `/${bucket}?${query}`);
+      const found = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) => decodeURIComponent(key));
+      all.push(...found.sort(byBytes));
+      [token] = textsIn(text, 'NextContinuationToken');
+    }
+    return all;
+  }
+
+  /** Answers the upload's id and the body that completes it. */
+  async uploadParts(path: string, parts: readonly Uint8Array[], headers: Asking['headers'] = {}): Promise<{ readonly id: string; readonly body: string }> {
+    const [id = ''] = textsIn((await this.must('POST', `${path}?uploads`, { headers })).text, 'UploadId');
+    let body = '';
+    for (const [at, part] of parts.entries()) {
+      const { etag } = (await this.must('PUT', `${path}?partNumber=${at + 1}&uploadId=${id}`, { body: part })).headers;
+      body += `<Part><PartNumber>${at + 1}</PartNumber><ETag>${etag}</ETag></Part>`;
+    }
+    return { id, body: `<CompleteMultipartUpload>${body}</CompleteMultipartUpload>` };
+  }
+}
+
+export function textsIn(xml: string, element: string): string[] {
+  return [...xml.matchAll(new RegExp(`<${element}>([^<]*)`, 'g'))].map(([, text = '']) => text);
+}
+
+export function byBytes(left: string, right: string): number {
+  return Buffer.compare(Buffer.from(left), Buffer.from(right));
+}
+
+export const versioning = (status: string): Asking => ({ body: `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>` });
