@@ -41,7 +41,7 @@ const proofs = {
   'other-machines': { folder: 'other-machines', on: 'executable' },
   's3-tests': { folder: 's3/suite', on: 'executable' },
   's3-clients': { folder: 's3/clients', on: 'executable' },
-  's3-scale': { folder: 's3/scale', on: 'executable' },
+  's3-proofs': { folder: 's3/proofs', with: ['contender'], on: 'executable' },
   'three-pcs': { folder: 'three-pcs' },
   'planted-bugs': { folder: 'planted' },
   bench: { folder: '../bench', on: 'executable' },

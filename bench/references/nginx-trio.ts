@@ -26,6 +26,10 @@ export class NginxTrio implements AsyncDisposable {
     this.#bench = bench;
   }
 
+  get urls(): readonly string[] {
+    return this.#servers.map(({ url }) => url);
+  }
+
   get groups(): Groups {
     return new Map(this.#servers.flatMap((server) => [...server.groups]));
   }

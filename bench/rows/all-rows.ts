@@ -15,5 +15,6 @@ import type { Row } from './row.ts';
 import { scale } from './scale.ts';
 import { seed } from './seed.ts';
 import { tls } from './tls.ts';
+import { s3 } from './s3.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, putSmall, getSmall, tls, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, seed, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, putSmall, getSmall, tls, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, seed, scale];

@@ -20,6 +20,8 @@ import {
   withKey,
 } from './raw-requests.ts';
 import { keyString } from '../../src/model/access-strings.ts';
+import { S3Secrets } from '../../src/roles/tracker/access/s3-secrets.ts';
+import { addS3Key } from '../s3/s3-user.ts';
 
 /** What each caller counts as. */
 const callers = {
@@ -47,6 +49,11 @@ const callers = {
   "a seeder's key in a certificate that says tracker": ['seeder'],
   'a gateway': ['gateway'],
   "a gateway's key in a certificate that says seeder": ['gateway'],
+  'an S3 role': ['s3'],
+  'an S3 role for a user': ['s3-user'],
+  'an S3 role with a wrong proof': [],
+  'an S3 role for a bucket that is not public': [],
+  'a proof for S3 that a gateway shows': [],
   'a tracker': ['tracker'],
 } as const satisfies Record<string, readonly Party[]>;
 type CallerName = keyof typeof callers;
@@ -74,13 +81,13 @@ async function asClient(atTracker: () => Shown): Promise<(role: Role) => Shown> 
 
 test.before(async () => {
   [cluster, other] = await Promise.all([
-    LiveCluster.up({ trackers: 1, seeders: 2, gateways: 1, capacity: '256M' }),
+    LiveCluster.up({ trackers: 1, seeders: 2, gateways: 1, s3: 1, capacity: '256M' }),
     LiveCluster.up({ trackers: 1, seeders: 1, capacity: '256M' }),
   ]);
   const root = rootOf(cluster);
-  await root.script('config set chunks tls\necho text > offshore:/file\nmkdir /folder');
+  await root.script('config set chunks tls\necho text > offshore:/file\nmkdir /folder\ns3 add bucket');
   // Otherwise the nodes hear of the setting within half a minute.
-  for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'gateway-1', 'seeder-1');
+  for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'gateway-1', 's3-1', 'seeder-1');
   const [alice, bob, olga, gone] = await Promise.all([
     Person.add(cluster, 'alice'),
     Person.add(cluster, 'bob'),
@@ -99,7 +106,17 @@ test.before(async () => {
   const othersRoot = withKey(rootOf(other).credential);
   const othersTicket = mustExist((await ticketsOf(other.url('tracker-1'), othersRoot)).get('seeder-1'), 'a ticket');
   const asRoot = await client(root);
+  const s3Key = await addS3Key(cluster, '--user', 'alice');
+  const proof = (secret: string): string => new S3Secrets({ secrets: undefined }).proofFor(s3Key.id, secret, Date.now());
+  const byS3 = (credential: string, certificate = of('s3-1')): Shown => ({ certificate, headers: { [headerNames.s3]: credential } });
+  const atTrackers = (credential: Shown) => (role: Role) => (role === 'tracker' ? credential : {});
+  const bucket = (await cluster.must(['stat', '-c', '%i', '/s3/bucket'])).stdout.trim();
   shown = {
+    'an S3 role': always({ certificate: of('s3-1') }),
+    'an S3 role for a user': (await asClient(always(byS3(`caller 0 ${proof(s3Key.secret)}`)))),
+    'an S3 role with a wrong proof': atTrackers(byS3(`caller 0 ${proof('wrong')}`)),
+    'an S3 role for a bucket that is not public': atTrackers(byS3(`owner ${bucket} -`)),
+    'a proof for S3 that a gateway shows': atTrackers(byS3(`caller 0 ${proof(s3Key.secret)}`, gateway)),
     'no credential': always({ protocol: 'http' }),
     'no credential, over TLS': always({}),
     "root's key over HTTP": (role) => ({ ...asRoot(role), protocol: 'http' }),
@@ -179,7 +196,9 @@ for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
   for (const role of route.roles) {
     let row: ReturnType<typeof askAll> | undefined;
     for (const [caller, parties] of Object.entries(callers) as [CallerName, readonly Party[]][]) {
-      const isLetIn = route.who.includes('anyone') || parties.some((party) => route.who.includes(party));
+      // Seeders know no S3: its tickets are those of a link.
+      const counted: readonly Party[] = role === 'tracker' ? parties : parties.map((each) => (each === 's3-user' ? 'link' : each));
+      const isLetIn = route.who.includes('anyone') || counted.some((party) => route.who.includes(party));
       test(`${role} ${name}: ${caller} is ${isLetIn ? 'let in' : 'refused'}`, async () => {
         row ??= askAll(name, role);
         const answer = mustExist((await row).get(caller), 'each caller has asked');
@@ -226,8 +245,8 @@ test('each route that leads to all files is for root alone', () => {
   for (const name of ['secrets', 'snapshot', 'stream'] as const) assert.equal(routes[name].who, ['tracker'], name);
 });
 
-test('seeders and gateways reach no route that tells or changes names', () => {
-  for (const party of ['seeder', 'gateway'] as const) {
+test('seeders, gateways and S3 roles reach no route that tells or changes names', () => {
+  for (const party of ['seeder', 'gateway', 's3'] as const) {
     const named = [
       'batch',
       'node',

@@ -42,7 +42,7 @@ test('a local cluster lives: up, status, kill, start, down', async () => {
   const up = await cluster('up', '--detach', '--base-port', String(basePort), '--trackers', '3', '--seeders', '2');
   assert.is(up.code, 0, up.stderr);
   assert.is(up.stdout, `OFFSHORE_TRACKER=${[1, 2, 3].map((i) => `http://127.0.0.1:${basePort + i}`).join(',')}\n`);
-  assert.equal(file().nodes.map(({ name, port }) => `${name} ${port - basePort}`), ['tracker-1 1', 'tracker-2 2', 'tracker-3 3', 'seeder-1 101', 'seeder-2 102', 'gateway-1 200']);
+  assert.equal(file().nodes.map(({ name, port }) => `${name} ${port - basePort}`), ['tracker-1 1', 'tracker-2 2', 'tracker-3 3', 'seeder-1 101', 'seeder-2 102', 'gateway-1 200', 's3-1 100']);
   assert.ok(file().nodes.every((node) => runs(node) && existsSync(node.data) && existsSync(node.log)));
 
   const status = await cluster('status', '--json');
@@ -51,7 +51,7 @@ test('a local cluster lives: up, status, kill, start, down', async () => {
 
   const before = file().nodes;
   assert.is((await cluster('kill', 'tracker-2')).code, 0);
-  assert.equal(before.map(runs), [true, false, true, true, true, true]);
+  assert.equal(before.map(runs), [true, false, true, true, true, true, true]);
   assert.is((await cluster('status')).code, 1);
   assert.is(file().nodes[1]?.pid, undefined);
 

@@ -31,6 +31,9 @@ export async function upload(source: UploadSource, path: string, options: Upload
   const settled = new Set<number>();
   const pieces = cut(source, { path, chunkBytes: context.chunkBytes, settled, memory: context.memory }, budget, options.signal);
   try {
+    // All of its chunks may be known, and then none is read.
+    const isJoined = source.kind === 'file' && source.memory !== undefined && source.bytes > limits.inlineBytesMax && options.publish !== undefined;
+    if (isJoined) return await new Upload(source, path, options, context).run(pieces, settled, budget);
     const first = await pieces.next();
     const bytes = first.done === true ? emptyBytes : first.value.bytes;
     const whole = source.kind === 'file' ? bytes.length === source.bytes : bytes.length < context.chunkBytes;

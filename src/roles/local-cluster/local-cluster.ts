@@ -20,7 +20,7 @@ import { toBearer, drawKeyPair, hashOfSecret } from '../../security/key-pair.ts'
 import { clientSend } from '../access/client-send.ts';
 import type { KeptKeys } from '../access/kept-keys.ts';
 import { firstTrust, PeerList } from '../access/peer-list.ts';
-import { drawIfNew, equip, keepRootKey, secretOf } from './node-keys.ts';
+import { drawIfNew, equip, keepRootKey, secretOf, isClosed } from './node-keys.ts';
 import { type AddKeyRequest, addKeyAnswer } from '../../protocol/access-api.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
@@ -208,11 +208,11 @@ export class LocalCluster {
   }
 
   /** A backup may not know the key that the user has now. A home that cannot be written keeps no cluster from starting. */
-  #keepKey({ trackerUrls }: ClusterFile, secret: ClusterSecret | undefined, how: StartMode): void {
+  #keepKey({ trackerUrls, nodes }: ClusterFile, secret: ClusterSecret | undefined, how: StartMode): void {
     const { keys, say } = this.#deps;
     try {
-      if (secret !== undefined) keepRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
-      else keys.release(trackerUrls);
+      if (secret === undefined) keys.release(trackerUrls);
+      else if (isClosed(nodes)) keepRootKey(keys, secret, trackerUrls, how.kind === 'restore' ? 'go' : 'stay');
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
       if (secret !== undefined) say(`root's key is not kept (${error.message}); commands find it with OFFSHORE_DISKS=${this.#dir}`);

@@ -76,7 +76,13 @@ export function keepRootKey(
 export function firstKeyOfLocal(dir: string, trackers: readonly string[]): Credential | undefined {
   const file = readClusterFile(dir);
   const secret = file?.trackerUrls.some((url) => trackers.includes(url)) === true ? secretOf(file.nodes) : undefined;
-  return secret && firstKeyOf(secret, trackers);
+  return file !== undefined && secret !== undefined && isClosed(file.nodes) ? firstKeyOf(secret, trackers) : undefined;
+}
+
+/** Or about to be founded so. While an owner gives an open cluster its secret, the trackers know no key yet. */
+export function isClosed(nodes: readonly NodeFolder[]): boolean {
+  const trackers = nodes.filter(({ role }) => role === 'tracker');
+  return trackers.some(({ data }) => existsSync(`${data}/closed`)) || !trackers.some(({ data }) => hasData(data));
 }
 
 function hasData(folder: string): boolean {

@@ -1,0 +1,78 @@
+// Objects up and down by S3, with curl as the client of both sides: ours in three copies, and nginx with three servers for writes and one for reads.
+
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
+import { addS3Key } from '../../test/s3/s3-user.ts';
+import type { Bench } from '../harness/bench.ts';
+import { withOwnCluster } from '../harness/own-cluster.ts';
+import { Race } from '../harness/race.ts';
+import type { Turn } from '../harness/zz.ts';
+import { mustBeEqual, writeRandomTree } from '../harness/random-tree.ts';
+import { nginxPackages } from '../references/nginx.ts';
+import { NginxTrio } from '../references/nginx-trio.ts';
+import type { Row } from './row.ts';
+
+const smallBytes = 4096;
+const atOnce = 32;
+
+export const s3: Row = {
+  name: 's3',
+  about: 'one large object and many small ones, up and down by S3; reference: nginx',
+  packages: nginxPackages,
+  async run(bench: Bench) {
+    const { mib, files, rounds } = bench.sizes;
+    const bytes = mib * 1024 * 1024;
+    const [putting, getting] = ['nginx DAV × 3, sync -f', 'nginx sendfile'];
+    const large = (name: string, reference: string, more = {}): Race => new Race({ name: `S3 ${name}`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference, ...more }, bench);
+    const small = (verb: string, reference: string): Race => new Race({ name: `S3 ${verb} ${files} objects of 4 KiB`, unit: 'files/s', amount: files, bytes: files * smallBytes, reference }, bench);
+    const races = {
+      put: large(`PUT ${mib} MiB`, putting),
+      fast: large(`PUT ${mib} MiB, etag fast`, 'offshore put', { aim: 0.6 }),
+      get: large(`GET ${mib} MiB`, getting, { aim: 0.5 }),
+      putSmall: small('PUT', putting),
+      getSmall: small('GET', getting),
+    };
+    const [source, target] = [`${bench.folder}/source`, `${bench.folder}/target`];
+    await using trio = await NginxTrio.start(bench);
+    await withOwnCluster(bench, { s3: 1 }, async (cluster) => {
+      const { id, secret } = await addS3Key(cluster.live);
+      const signing = `aws-sigv4 = "aws:amz:us-east-1:s3"\nuser = "${id}:${secret}"\nheader = "x-amz-content-sha256: UNSIGNED-PAYLOAD"\n`;
+      for (const words of ['add md5', 'add fast', 'etag fast fast']) await cluster.command('s3', ...words.split(' '));
+      await cluster.warmUp();
+      let lists = 0;
+      /** Every file of the source, to or from below a URL. */
+      const transfer = async (way: 'up' | 'down', url: string, options = ''): Promise<void> => {
+        const names = (await readdir(source, { recursive: true })).filter((name) => name.includes('file'));
+        const lines = names.map((name) => `url = "${url}/${name}"\n${way === 'up' ? `upload-file = "${source}` : `output = "${target}`}/${name}"\n`);
+        lists += 1;
+        const list = `${bench.folder}/list-${lists}`;
+        await writeFile(list, options + lines.join(''));
+        await bench.clients.run({ name: 'curl', program: 'curl', args: ['-sSf', '--no-progress-meter', '--create-dirs', '-Z', '--parallel-immediate', '--parallel-max', String(atOnce), '-K', list] });
+      };
+      const check = (): Promise<void> => mustBeEqual(bench, { source, copy: target }).then(() => rm(target, { recursive: true }));
+      const ours = (way: 'up' | 'down', path: string): Turn => ({ groups: () => cluster.groups, work: () => transfer(way, `${cluster.live.url('s3-1')}/${path}`, signing) });
+      const upAndDown = async (up: Race, down: Race, name: string): Promise<void> => {
+        const toAll = async (): Promise<void> => {
+          await Promise.all(trio.urls.map((url) => transfer('up', url)));
+          await bench.clients.run({ name: 'sync', program: 'sync', args: ['-f', bench.folder] });
+        };
+        await up.round({ ours: ours('up', `md5/${name}`), reference: { groups: () => trio.groups, work: toAll } });
+        await down.round({ ours: { ...ours('down', `md5/${name}`), check }, reference: { groups: () => trio.groups, work: () => transfer('down', trio.urls[0] ?? ''), check } });
+        await trio.clear();
+      };
+      for (let round = 0; round < rounds; round += 1) {
+        await writeRandomTree(source, { files, bytes: smallBytes });
+        await upAndDown(races.putSmall, races.getSmall, `small-${round}`);
+        for (const name of await readdir(source)) await rm(`${source}/${name}`, { recursive: true });
+        await writeRandomFile(`${source}/file`, bytes);
+        await upAndDown(races.put, races.get, `large-${round}`);
+        // Equal bytes would not travel again.
+        for (const path of [`${source}/file`, target]) await writeRandomFile(path, bytes);
+        const put = async (): Promise<void> => void (await cluster.command('put', '-q', target, `/large-${round}`));
+        await races.fast.round({ ours: ours('up', `fast/large-${round}`), reference: { groups: () => cluster.groups, work: put } });
+        for (const path of [source, target]) await rm(path, { recursive: true });
+      }
+    });
+    return Object.values(races).map((race) => race.result());
+  },
+};

@@ -1,0 +1,70 @@
+// Object lock holds against every operation, not only those that S3 sends.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { day } from '../../src/base/limits.ts';
+import type { Operation } from '../../src/model/operation.ts';
+import { formatLock, type ObjectLock, s3Attributes, toAttribute } from '../../src/model/s3.ts';
+import { label } from '../../src/s3/core/changes.ts';
+import { BucketWorld } from './bucket-world.ts';
+import { inlineFile } from './state-world.ts';
+
+const file = '/s3/bucket/d/k';
+const relock = (lock: ObjectLock): Operation => label(file, toAttribute(s3Attributes.lock, formatLock(lock)));
+
+async function locked(mode: ObjectLock['mode']) {
+  const bucket = await BucketWorld.make();
+  const { world } = bucket;
+  await world.must(label('/s3/bucket', toAttribute(s3Attributes.lock, '')));
+  const marked = world.index;
+  await bucket.set({ versioning: { status: 'Enabled', since: 0 } });
+  const lock: ObjectLock = { mode, untilMs: world.wallMs + day, hold: 'NONE' };
+  await bucket.put('d/k', 'kept', { lock: formatLock(lock) });
+  const written = world.index;
+  await world.put('/other', 'other');
+  await world.mkdir('/s3/bucket/.s3~uploads');
+  return { bucket, world, lock, marked, written };
+}
+
+test('no operation removes or changes a locked file, or takes it out of its bucket', async () => {
+  const { world, lock, marked, written } = await locked('COMPLIANCE');
+  const above = ['/s3/bucket/d', '/s3/bucket', '/s3'];
+  const attacks: readonly Operation[] = [
+    inlineFile(file, 'other'),
+    { kind: 'copy', from: '/other', to: file, replace: 'allowed' },
+    { kind: 'link', from: '/other', to: file, replace: 'allowed' },
+    { kind: 'rename', from: '/other', to: file, replace: 'allowed' },
+    { kind: 'rename', from: '/other', to: file, replace: 'exchange' },
+    { kind: 'rename', from: file, to: '/s3/bucket/.s3~uploads/k', replace: 'never' },
+    ...[file, ...above].flatMap((path): Operation[] => [{ kind: 'remove', path, what: 'tree' }, { kind: 'rename', from: path, to: '/away', replace: 'never' }]),
+    ...[file, '/s3/bucket', '/s3'].map((path) => label(path, { name: s3Attributes.lock })),
+    relock({ ...lock, untilMs: lock.untilMs - 1 }),
+    relock({ ...lock, mode: 'GOVERNANCE' }),
+    { kind: 'take-back', change: { index: written, position: 2 }, conflicts: 'overrule' },
+    { kind: 'take-back', change: { index: marked, position: 0 }, conflicts: 'overrule' },
+  ];
+  for (const attack of attacks) assert.is(await world.code(attack), 'permission-denied', JSON.stringify(attack));
+  await world.must({ kind: 'link', from: file, to: '/second', replace: 'never' });
+  assert.is(await world.code(inlineFile('/second', 'other')), 'permission-denied');
+});
+
+test('a locked object gets newer versions and a longer lock, and goes when its time is over', async () => {
+  const { bucket, world, lock } = await locked('COMPLIANCE');
+  await world.must(relock({ ...lock, untilMs: lock.untilMs + day }));
+  await bucket.put('d/k', 'newer');
+  const removal: Operation = { kind: 'remove', path: (await bucket.state('d/k')).older[0]?.path ?? '', what: 'file' };
+  world.wallMs += 1.5 * day;
+  assert.is(await world.code(removal), 'permission-denied');
+  world.wallMs += day;
+  assert.is(await world.code(removal), 'ok');
+});
+
+test('governance can be lifted, and a copy outside the bucket is an ordinary file', async () => {
+  const { world } = await locked('GOVERNANCE');
+  await world.must({ kind: 'copy', from: file, to: '/copy', replace: 'never' });
+  await world.must({ kind: 'remove', path: '/copy', what: 'file' });
+  await world.must(label(file, { name: s3Attributes.lock }));
+  await world.must({ kind: 'remove', path: file, what: 'file' });
+});
+
+test.run();

@@ -1,0 +1,62 @@
+// What must not grow with size: pages of a bucket with very many keys, and an object of 10,000 parts.
+
+import { randomBytes } from 'node:crypto';
+import * as assert from 'uvu/assert';
+import { mapLimit } from '../../../src/async/for-each-limit.ts';
+import { limits, MiB } from '../../../src/base/limits.ts';
+import { type LiveCluster, peakMemoryMiB } from '../../cluster/live-cluster.ts';
+import { fill } from '../../large-state/fill.ts';
+import { encoded, type S3User, textsIn } from '../s3-user.ts';
+
+const median = (times: readonly number[]): number => [...times].sort((left, right) => left - right)[times.length >> 1] ?? 0;
+
+/** The keys are files that a client has written, 999 in each directory. */
+export async function listManyKeys(cluster: LiveCluster, user: S3User, inodes: number, say: (line: string) => void): Promise<string> {
+  const filled = await fill(cluster.trackerUrls, inodes, say);
+  await cluster.must(['mv', '/large', '/s3/large']);
+  const page = async (query: string): Promise<{ readonly text: string; readonly ms: number }> => {
+    const beganMs = performance.now();
+    const { text } = await user.must('GET', `/large?list-type=2&${query}`);
+    return { text, ms: performance.now() - beganMs };
+  };
+  const times: number[] = [];
+  let [count, last] = [0, ''];
+  for (let token: string | undefined = ''; token !== undefined; ) {
+    const { text, ms } = await page(`continuation-token=${token}`);
+    for (const key of textsIn(text, 'Key')) {
+      assert.ok(key > last, `${key} behind ${last}`);
+      [count, last] = [count + 1, key];
+    }
+    times.push(ms);
+    [token] = textsIn(text, 'NextContinuationToken');
+  }
+  assert.is(count, (filled.inodes / 1000) * 999);
+  const tenth = Math.ceil(times.length / 10);
+  say(`${count} keys in ${(times.reduce((sum, ms) => sum + ms) / 1000).toFixed(1)} s; a page of the first tenth takes ${median(times.slice(0, tenth)).toFixed(0)} ms, of the last ${median(times.slice(-tenth)).toFixed(0)} ms`);
+  const end = last.slice(0, 7);
+  for (const query of ['delimiter=%2F', `delimiter=%2F&prefix=${encoded('000000/')}`, `delimiter=%2F&prefix=${encoded(end)}`, 'delimiter=-', `prefix=${encoded(`${end}file-99`)}`]) {
+    const pages = [];
+    for (let round = 0; round < 5; round += 1) pages.push(await page(query));
+    say(`${decodeURIComponent(query)}: ${textsIn(pages[0]?.text ?? '', 'KeyCount')} entries in ${median(pages.map(({ ms }) => ms)).toFixed(0)} ms`);
+  }
+  return `the role's memory was at most ${peakMemoryMiB(cluster.pid('s3-1') ?? 0).toFixed(0)} MiB`;
+}
+
+/** Each part is a copy of one object, so the 80 GB take no room. */
+export async function joinManyParts(user: S3User): Promise<string> {
+  const part = randomBytes(8 * MiB);
+  await user.must('PUT', '/parts');
+  await user.must('PUT', '/parts/source', { body: part });
+  const { id } = await user.uploadParts('/parts/joined', []);
+  const numbers = Array.from({ length: limits.s3PartsMax }, (_, at) => at + 1);
+  const named = await mapLimit(numbers, 32, async (number) => {
+    const { text } = await user.must('PUT', `/parts/joined?partNumber=${number}&uploadId=${id}`, { headers: { 'x-amz-copy-source': '/parts/source' } });
+    return `<Part><PartNumber>${number}</PartNumber><ETag>${textsIn(text, 'ETag')}</ETag></Part>`;
+  }, new AbortController().signal);
+  const beganMs = performance.now();
+  await user.must('POST', `/parts/joined?uploadId=${id}`, { body: `<CompleteMultipartUpload>${named.join('')}</CompleteMultipartUpload>` });
+  const seconds = (performance.now() - beganMs) / 1000;
+  const { bytes, headers } = await user.must('GET', '/parts/joined?partNumber=10000');
+  assert.ok(bytes.equals(part));
+  return `10,000 parts were joined in ${seconds.toFixed(1)} s; the last one is ${headers['content-range']}`;
+}
