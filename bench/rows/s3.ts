@@ -6,7 +6,7 @@ import { addS3Key } from '../../test/s3/s3-user.ts';
 import type { Bench } from '../harness/bench.ts';
 import { withOwnCluster } from '../harness/own-cluster.ts';
 import { Race } from '../harness/race.ts';
-import type { Turn } from '../harness/zz.ts';
+import type { Turn } from '../harness/contender.ts';
 import { mustBeEqual, writeRandomTree } from '../harness/random-tree.ts';
 import { nginxPackages } from '../references/nginx.ts';
 import { NginxTrio } from '../references/nginx-trio.ts';

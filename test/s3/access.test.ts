@@ -112,7 +112,7 @@ test('equal parts and copies share their chunks, a completion can be repeated, a
   await script('quota set /s3/parts --space 12M');
   const parts = [randomBytes(5 * MiB), randomBytes(5 * MiB), randomBytes(100_000)];
   const { id, body } = await ann.uploadParts('/parts/k', parts);
-  const chunks = async (): Promise<string> => / (\d+) chunks, /.exec(await script('status'))?.[1] ?? '';
+  const chunks = async (): Promise<string> => / (\d+) chunks, /.exec((await cluster.run(['status'])).stdout)?.[1] ?? '';
   const before = await chunks();
   const complete = async (): Promise<string[]> => textsIn((await ann.must('POST', `/parts/k?uploadId=${id}`, { body })).text, 'ETag');
   const etag = `&quot;${hash('md5', Buffer.concat(parts.map((part) => hash('md5', part, 'buffer'))))}-3&quot;`;
