@@ -7,17 +7,22 @@ import * as assert from 'uvu/assert';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { fixturesFolder, partsOf, shape, unpack } from './fixture.ts';
 import { LastingHolder, type StoredLease } from './lasting-holder.ts';
+import { readBucket } from './bucket.ts';
 
 for (const version of readdirSync(fixturesFolder)) {
   const parts = partsOf(join(fixturesFolder, version));
 
   test(`disks of ${version}: everything reads as it did, and new files are taken`, async () => {
-    await withCluster({ ...shape, prepare: (dir) => unpack(parts.disks, dir) }, async (cluster) => {
+    await withCluster({ ...shape, s3: existsSync(parts.s3) ? 1 : 0, prepare: (dir) => unpack(parts.disks, dir) }, async (cluster) => {
       const { stdout } = await cluster.must(['shell', '--fail-fast', '-f', parts.commands]);
 
       assert.is(stdout, readFileSync(parts.printed, 'utf8'));
       const written = await cluster.must(['shell', '--fail-fast', '-q', '-c', `put '${parts.printed}' /tree/new`, '-c', 'cat /tree/new']);
       assert.is(written.stdout, stdout);
+      if (existsSync(parts.s3)) {
+        const { key, answers } = JSON.parse(readFileSync(parts.s3, 'utf8'));
+        assert.equal(await readBucket(cluster, key), answers);
+      }
       if (existsSync(parts.leases)) await mustGoOn(cluster, JSON.parse(readFileSync(parts.leases, 'utf8')) as readonly StoredLease[]);
     });
   });

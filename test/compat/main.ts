@@ -9,6 +9,7 @@ import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { LastingHolder } from './lasting-holder.ts';
+import { fillBucket } from './bucket.ts';
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string };
 const fixture = join(fixturesFolder, `v${version}-level-${supportedLevel}`);
@@ -44,6 +45,12 @@ undo -y
 put -r together /tree/together
 cp /tree/together/3 /tree/copied
 rm /tree/together/5
+user add alice --group staff
+user add bob
+user off bob
+chown alice:staff /tree/copied
+share /tree/small
+secret rotate --yes
 `;
 
 /** What the shell does not ask for in one operation. */
@@ -82,11 +89,14 @@ stat -c '%n %F %a %g' /tree/team /tree/team/moved /tree/team/deep
 ls /tree/together
 checksum /tree/together/0 /tree/together/3 /tree/together/9 /tree/copied
 cat /tree/together/7
+user ls
+stat -c '%n %U:%G %a' /home/alice /tree/copied
+s3 ls
 cat /told/told
 stat -c '%n %i %Y' /told /told/told
 `;
 
-await withCluster(shape, async (cluster) => {
+await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   // Two chunks that pack well.
   await writeFile(cluster.path('numbers'), Array.from({ length: 5000 }, (_, i) => `${i}`.padEnd(1024, '.')).join('\n'));
   // Files that share a chunk.
@@ -99,6 +109,7 @@ await withCluster(shape, async (cluster) => {
   const [done] = await files.run([together], { signal: new AbortController().signal });
   await close();
   if (done?.ok !== true) throw new Error(JSON.stringify(done));
+  const s3 = await fillBucket(cluster);
   const holder = new LastingHolder(cluster.trackerUrls);
   const told = await holder.take('/told');
   await holder.tell(told, 'told', Date.now());
@@ -116,6 +127,7 @@ await withCluster(shape, async (cluster) => {
   await copyFile(cluster.path('state.backup'), parts.backup);
   await copyFile(cluster.path('read.txt'), parts.commands);
   await writeFile(parts.printed, stdout);
+  await writeFile(parts.s3, `${JSON.stringify(s3, undefined, 2)}\n`);
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
   process.stdout.write(`${fixture}: look at printed.txt, then commit it\n`);
 });

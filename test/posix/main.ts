@@ -5,10 +5,11 @@ import { execFile } from 'node:child_process';
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
-import { text, toldOptions, whole, wrongUse } from '../support/told-options.ts';
+import { text, toldOptions, whole, wrongUse, flag } from '../support/told-options.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 import { exceptionsIn } from './exceptions.ts';
 import { judge, type Verdict } from './tap.ts';
+import { asOrdinaryUser, ordinaryUid, type Verdicts } from './ordinary-user.ts';
 
 const name = 'posix';
 const fileMsMax = 20 * 60_000;
@@ -42,6 +43,7 @@ async function main([first = '--help', ...others]: readonly string[]): Promise<n
     },
     {
       jobs: whole(8, 'test files at once'),
+      user: flag('as a user who is not root, beside the local disk: the same checks must pass'),
       on: text(undefined, 'another directory to run it in, such as one of a local disk'),
     },
     isFolder ? others : [first, ...others],
@@ -60,6 +62,10 @@ async function main([first = '--help', ...others]: readonly string[]): Promise<n
     return report(await tried, new Set());
   }
   const coming = MountedCluster.up();
+  if (told.user) {
+    const compare = async (over: AbortSignal) => asOrdinaryUser(await coming, (directory) => tryAll(suite, { files, directory, jobs: told.jobs, over, uid: ordinaryUid }));
+    return report(await unlessTold(compare, () => coming.then((cluster) => cluster.down())), new Set());
+  }
   const tried = unlessTold(
     async (over) => {
       let verdicts: Verdicts = new Map();
@@ -73,8 +79,6 @@ async function main([first = '--help', ...others]: readonly string[]): Promise<n
   return report(await tried, exceptionsIn(readFileSync('docs/mount.md', 'utf8')));
 }
 
-type Verdicts = ReadonlyMap<string, Verdict>;
-
 function testsOf({ folder }: Suite, area: string): readonly string[] {
   const names = readdirSync(join(folder, 'tests', area)).filter((each) => each.endsWith('.t'));
   return names.sort().map((each) => `${area}/${each}`);
@@ -87,6 +91,7 @@ async function tryAll(
     readonly directory: string;
     readonly jobs: number;
     readonly over: AbortSignal;
+    readonly uid?: number;
   },
 ): Promise<Verdicts> {
   const verdicts = new Map<string, Verdict>();
@@ -94,17 +99,19 @@ async function tryAll(
   const next = async (): Promise<void> => {
     for (let file = waiting.shift(); file !== undefined && !work.over.aborted; file = waiting.shift()) {
       // All at the top, with names that each draws: some make the longest path that there can be.
-      verdicts.set(file, judge(await run(join(folder, 'tests', file), work.directory)));
+      verdicts.set(file, judge(await run(join(folder, 'tests', file), work.directory, work.uid)));
     }
   };
   await Promise.all(Array.from({ length: work.jobs }, next));
   return verdicts;
 }
 
-function run(file: string, cwd: string): Promise<string> {
+function run(file: string, cwd: string, uid: number | undefined): Promise<string> {
   return new Promise((settle) => {
-    const options = { cwd, timeout: fileMsMax, maxBuffer: 1 << 26, env: { ...process.env, LC_ALL: 'C' } };
-    execFile('sh', [file], options, (_error, stdout) => settle(stdout));
+    const options = { timeout: fileMsMax, maxBuffer: 1 << 26, env: { ...process.env, LC_ALL: 'C' } };
+    // Root itself cannot enter a user's mount.
+    const user = uid === undefined ? [] : [`--reuid=${uid}`, `--regid=${uid}`, '--clear-groups'];
+    execFile('setpriv', [...user, 'env', '-C', cwd, 'sh', file], options, (_error, stdout) => settle(stdout));
   });
 }
 

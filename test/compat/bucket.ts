@@ -1,0 +1,30 @@
+// What a fixture holds of S3: a user's key, and a bucket with versions, a lock and a policy.
+
+import type { LiveCluster } from '../cluster/live-cluster.ts';
+import { addS3Key, type S3Key, S3User, textsIn } from '../s3/s3-user.ts';
+
+export async function fillBucket(cluster: LiveCluster): Promise<{ readonly key: S3Key; readonly answers: readonly string[] }> {
+  const key = await addS3Key(cluster, '--user', 'alice');
+  const alice = new S3User(cluster.url('s3-1'), key);
+  await alice.must('PUT', '/kept', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
+  const statement = { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: 'arn:aws:s3:::kept/a/*' };
+  await alice.must('PUT', '/kept?policy', { body: JSON.stringify({ Statement: statement }) });
+  await alice.must('PUT', '/kept/a', { body: 'first', headers: { 'x-amz-object-lock-legal-hold': 'ON' } });
+  await alice.must('PUT', '/kept/a', { body: 'second', headers: { 'x-amz-tagging': 'colour=green' } });
+  await alice.must('PUT', '/kept/a//b', { body: 'below' });
+  await alice.must('DELETE', '/kept/gone');
+  return { key, answers: await readBucket(cluster, key) };
+}
+
+export async function readBucket(cluster: LiveCluster, key: S3Key): Promise<readonly string[]> {
+  const alice = new S3User(cluster.url('s3-1'), key);
+  const { text } = await alice.must('GET', '/kept?versions');
+  const first = `/kept/a?versionId=${textsIn(text, 'VersionId')[1]}`;
+  return [
+    ...['Key', 'VersionId', 'IsLatest', 'ETag'].map((element) => textsIn(text, element).join()),
+    (await alice.must('GET', first)).text,
+    (await alice.ask('DELETE', first)).told,
+    textsIn((await alice.must('GET', '/kept/a?tagging')).text, 'Value').join(),
+    (await new S3User(alice.url).must('GET', '/kept/a//b')).text,
+  ];
+}
