@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { compiledForm, compiledName, writeLauncher } from './scripts/build/launcher.mjs';
 import { attributesPackage, copyAttributesAddon } from './scripts/build/attributes-addon.mjs';
+import { buildConsole } from './scripts/build/console.mjs';
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
 import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
@@ -20,6 +21,7 @@ export async function build(outDir = join(root, 'dist')) {
   mkdirSync(outDir, { recursive: true });
   const addons = { level: copyAddons(outDir), attributes: copyAttributesAddon(outDir) };
   const temporary = join(outDir, `offshore.${process.pid}.tmp.cjs`);
+  const page = await buildConsole();
   const { metafile } = await esbuild.build({
     absWorkingDir: root,
     entryPoints: ['src/main.ts'],
@@ -35,17 +37,18 @@ export async function build(outDir = join(root, 'dist')) {
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
-    define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes) },
+    define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_CONSOLE: JSON.stringify(JSON.stringify(page.files)), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes) },
     plugins: [levelAddon(addons.level), compiledWat],
   });
   writeFileSync(temporary, await withQuickSpreads(readFileSync(temporary, 'latin1')), 'latin1');
   const others = Object.keys(addons.attributes).length === 0 ? [] : [partOf(attributesPackage)];
+  const inputs = [...Object.keys(metafile.inputs), ...page.inputs];
   const bundle = nameBundle(outDir, temporary);
   replace(join(outDir, compiledName(bundle, process)), compiledForm({ folder: outDir, bundle, node: process.execPath }));
-  replace(join(outDir, 'LICENCES.txt'), licenceText(Object.keys(metafile.inputs), others));
+  replace(join(outDir, 'LICENCES.txt'), licenceText(inputs, others));
   writeLauncher(outDir, bundle);
   removeOld(outDir, [...Object.values(addons).flatMap(Object.values), bundle]);
-  return { addons, bundle, metafile, others };
+  return { addons, bundle, metafile, inputs, others };
 }
 
 export function version() {

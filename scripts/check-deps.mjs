@@ -13,7 +13,7 @@ import { checkUnused } from './unused-code.mjs';
 
 /** Problems, one line each. */
 export async function checkDeps() {
-  const files = [...filesBelow('src', ['.ts']), ...filesBelow('test', ['.ts']), ...filesBelow('bench', ['.ts'])];
+  const files = [...filesBelow('src', ['.ts', '.tsx']), ...filesBelow('test', ['.ts']), ...filesBelow('bench', ['.ts'])];
   return [...files.flatMap(checkFile), ...(await findCycles(files.filter((path) => layerOf(path).layer !== 'test'))), ...checkUnused()];
 }
 
@@ -40,7 +40,7 @@ export function importsOf(text) {
 
 function whyNotFile(path, specifier) {
   const target = normalize(join(dirname(path), specifier));
-  if (!specifier.endsWith('.ts') && !specifier.endsWith('.wat')) return 'imports name the file, with .ts';
+  if (!/\.(?:tsx?|wat)$/.test(specifier)) return 'imports name the file, with .ts';
   if (!existsSync(join(root, target))) return 'no such file';
   return whyNot(path, target);
 }

@@ -19,6 +19,7 @@ import { checkTidy } from './tidy.mjs';
 const steps = [
   { name: 'types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.json']) },
   { name: 'pure types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.pure.json']) },
+  { name: 'types of the console', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.page.json']) },
   { name: 'dependencies', run: async () => problems(await checkDeps()) },
   { name: 'tidiness', run: () => problems(checkTidy()) },
   { name: 'form of new files', run: linted },

@@ -22,7 +22,7 @@ export function checkCitations() {
     ...filesBelow('changes', ['.md']),
   ];
   const sources = [
-    ...['src', 'test', 'bench'].flatMap((folder) => filesBelow(folder, ['.ts'])),
+    ...['src', 'test', 'bench'].flatMap((folder) => filesBelow(folder, ['.ts', '.tsx'])),
     ...filesBelow('scripts', ['.mjs']),
     'build.mjs',
   ];

@@ -25,7 +25,11 @@ export const layers = {
   erasure: { imports: [...ground, 'core', 'async'], node: [] },
   rpc: { imports: [...ground, 'core', 'protocol', 'async'], node: [] },
   client: { imports: [...ground, 'core', 'protocol', 'async', 'observe', 'erasure', 'rpc'], node: [] },
-  gateway: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'observe'], node: ['crypto'] },
+  gateway: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
+  dav: { imports: [...ground, 'core', 'client', 'gateway', 'src/gateway/core/', 'async'], node: [] },
+  console: { imports: [...ground, 'core', 'client', 'gateway', 'src/gateway/core/', 'protocol', 'async', 'observe'], node: ['crypto', 'zlib'] },
+  // It runs in browsers, and takes only types from the console's calls.
+  page: { imports: [...ground, 'core', 'page', 'src/console/api/', 'src/gateway/core/'], node: [] },
   s3: { imports: [...ground, 'core', 'client', 'gateway', 'protocol', 'security', 'async', 'observe', 'src/gateway/core/'], node: ['crypto', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
   shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
@@ -36,7 +40,7 @@ export const layers = {
   },
   // Trackers and seeders serve clients; they are none.
   nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
-  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'gateway', 's3', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
+  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'gateway', 's3', 'dav', 'console', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },
 };
@@ -50,14 +54,19 @@ export const packageHomes = {
   '@hono/node-server': ['src/platform/http-server.ts'],
   pino: ['src/platform/log-sink.ts'],
   'prom-client': ['src/observe/metrics.ts'],
-  saxes: ['src/s3/read-xml.ts'],
-  valibot: ['src/protocol/', 'src/roles/'],
+  saxes: ['src/s3/read-xml.ts', 'src/dav/read-xml.ts'],
+  preact: ['src/console/page/'],
+  '@preact/signals': ['src/console/page/'],
+  marked: ['src/console/page/files/markdown.tsx'],
+  uqr: ['src/shell/commands/access/console.ts', 'src/console/page/parts/qr-code.tsx'],
+  valibot: ['src/protocol/', 'src/console/api/', 'src/roles/'],
 };
 
 /** Layer and subsystem of a file, by its path alone. */
 export function layerOf(path) {
   if (path.endsWith('.test.ts') || path.startsWith('test/') || path.startsWith('bench/')) return { layer: 'test', subsystem: 'test' };
   if (path === 'src/main.ts') return { layer: 'main', subsystem: 'main' };
+  if (path.startsWith('src/console/page/')) return { layer: 'page', subsystem: 'console' };
   const [, subsystem = ''] = path.split('/');
   if (path.includes('/core/')) return { layer: 'core', subsystem };
   return { layer: /^src\/roles\/(tracker|seeder)\//.test(path) ? 'nodes' : subsystem, subsystem };

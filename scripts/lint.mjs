@@ -9,7 +9,7 @@ import { root } from './source-files.mjs';
 
 /** The first release; files that it had are only moved, not new, when git finds most of their text again. */
 const firstRelease = '0f70556';
-const endings = /\.(?:ts|mts|cts|js|mjs|cjs|json|css)$/;
+const endings = /\.(?:ts|tsx|mts|cts|js|mjs|cjs|json|css)$/;
 /** Made by npm, or data of tests. */
 const notOurs = /^package-lock\.json$|\/fixtures\//;
 

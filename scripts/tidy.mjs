@@ -18,8 +18,8 @@ const rules = [
   { name: 'no `export *`: import the file you mean', pattern: /\bexport\s+\*/g, where: all },
   { name: 'no namespace', pattern: /\bnamespace\s+\w+\s*\{/g, where: all },
   { name: 'no console: logs are events, commands print to their streams', pattern: /\bconsole\s*\./g, where: inProduct },
-  { name: 'time, timers, chance and fetch come by ports', pattern: /\bDate\.now\b|\bMath\.random\b|\bset(?:Timeout|Interval)\s*\(|(?<![.\w#])fetch\s*\(/g, where: (path) => inProduct(path) && !path.startsWith('src/platform/') },
-  { name: 'pure code has no promise, date, clock or process', pattern: /\bPromise\b|\basync\b|\bawait\b|\bnew Date\b|\bDate\.\w|\bMath\.random\b|\bprocess\.|\bperformance\b/g, where: isPure },
+  { name: 'time, timers, chance and fetch come by ports', pattern: /\bDate\.now\b|\bMath\.random\b|\bset(?:Timeout|Interval)\s*\(|(?<![.\w#])fetch\s*\(/g, where: (path) => inProduct(path) && !path.startsWith('src/platform/') && layerOf(path).layer !== 'page' },
+  { name: 'pure code has no promise, clock or process', pattern: /\bPromise\b|\basync\b|\bawait\b|\bnew Date\(\)|\bDate\.now\b|\bMath\.random\b|\bprocess\.|\bperformance\b/g, where: isPure },
 ];
 
 function all() {
@@ -39,7 +39,7 @@ const bannedWords = /\b(?:TODO|FIXME|XXX)\b|@ts-(?:ignore|nocheck|expect-error)|
 
 /** Problems, one line each. */
 export function checkTidy() {
-  const sources = [...filesBelow('src', ['.ts']), ...filesBelow('test', ['.ts']), ...filesBelow('bench', ['.ts'])];
+  const sources = [...filesBelow('src', ['.ts', '.tsx']), ...filesBelow('test', ['.ts']), ...filesBelow('bench', ['.ts'])];
   const scripts = [...filesBelow('scripts', ['.mjs']), 'build.mjs'];
   return [...sources.flatMap(checkSource), ...scripts.flatMap((path) => checkText(path, read(path))), ...unusedNames(sources), ...checkCitations()];
 }
@@ -66,7 +66,7 @@ function checkSource(path) {
     for (const match of code.matchAll(pattern)) problems.push(`${path}:${lineOf(code, match.index)}: ${name}`);
   }
   if (path.endsWith('/index.ts')) problems.push(`${path}: no barrels: import the file you mean`);
-  if (!/^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.d)?\.ts$/.test(path.split('/').at(-1))) problems.push(`${path}: file names are kebab-case`);
+  if (!/^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.d)?\.tsx?$/.test(path.split('/').at(-1))) problems.push(`${path}: file names are kebab-case`);
   // Files that run a contract suite end otherwise; scripts/test.mjs refuses any file in which no test ran.
   if (/from 'uvu'/.test(text) && path.endsWith('.test.ts') && !/^\s*\w+\.run\(\);$/m.test(text)) problems.push(`${path}: a test file calls test.run(); without it nothing runs`);
   return problems;

@@ -23,13 +23,13 @@ const namesForTests = [
   'src/raft/core/describe.ts describeReady',
   'src/storage/kv/core/level-log.ts writeLog',
 ];
-/** The bundler puts this one in place of a package's (scripts/build/level-addon.mjs). */
-const roots = ['src/main.ts', 'src/platform/bundled-file.ts'];
+/** The bundler puts the second in place of a package's (scripts/build/level-addon.mjs). Browsers run the third. */
+const roots = ['src/main.ts', 'src/platform/bundled-file.ts', 'src/console/page/main.tsx'];
 const rootNames = ['src/platform/bundled-file.ts loadLevelAddon'];
 
 /** Problems, one line each. */
 export function checkUnused() {
-  const sources = filesBelow('src', ['.ts']).filter((path) => !path.endsWith('.test.ts') && !path.endsWith('.d.ts'));
+  const sources = filesBelow('src', ['.ts', '.tsx']).filter((path) => !path.endsWith('.test.ts') && !path.endsWith('.d.ts'));
   return unusedIn(new Map(sources.map((path) => [path, read(path)])), {
     roots,
     kept: [...modulesForTests, ...namesForTests, ...rootNames],

@@ -18,13 +18,13 @@ process.once('exit', () => rmSync(work, { recursive: true, force: true }));
 
 mkdirSync(work, { recursive: true });
 const runtime = installedRuntime();
-const { addons: bySystem, bundle, metafile, others } = await build();
+const { addons: bySystem, bundle, inputs, others } = await build();
 const addons = Object.values(bySystem).flatMap((names) => names['linux-x64'] ?? []);
 for (const file of [...addons, bundle]) copyFileSync(join(dist, file), join(work, file));
 const node = write('node', withoutSymbols(readFileSync(runtime.executable)), 0o755);
 write('launcher.cjs', binaryLauncher);
 write('compiled', compiledForm({ folder: work, bundle, node }));
-write('LICENCES.txt', licenceText(Object.keys(metafile.inputs), [...others, runtime.part]));
+write('LICENCES.txt', licenceText(inputs, [...others, runtime.part]));
 // Names without folders: errors show them.
 write('config.json', JSON.stringify({
   main: 'launcher.cjs',

@@ -581,6 +581,47 @@ export const limits = {
   /** What a form says of one file before its bytes, its name above all (refused with `bad-request`). */
   gatewayFormHeadBytesMax: 8 * KiB,
 
+  /** Requests of users that wait for a place at a gateway; one more is `overloaded`. */
+  gatewayWaitersMax: 512,
+  zipEntriesMax: 100_000,
+
+  // the console. States rely on `browserKeyMs`: it must never change.
+  browserKeyMs: 30 * day,
+  loginCodeMs: 5 * minute,
+  /** Of one upload request: 16 MiB of files, and their names. And of all that a gateway holds at once; further ones wait. */
+  consoleBodyBytesMax: 17 * MiB,
+  consoleBodiesBytesMax: 256 * MiB,
+  consolePiecesMax: 600_000,
+  /** Names in one call, and lines of a list that is not a folder. */
+  consoleNamesMax: 10_000,
+  consoleRowsMax: 1000,
+  /** Pages that follow the news; one more is `overloaded`. Each asks again after `consoleFollowMsMax`, and so shows its key again. */
+  consoleFollowersMax: 2000,
+  consoleFollowMsMax: minute,
+  consoleStatusMs: second,
+  consoleNewsRestMs: 200,
+  /** nginx closes an answer that is silent for a minute. */
+  consoleSilenceMsMax: 15 * second,
+  consoleSweepMs: 6 * hour,
+  thumbnailBytesMax: 64 * KiB,
+
+  // WebDAV. States rely on the bounds of edit locks: they must never change.
+  editLockMsMax: hour,
+  /** So long an ended lock counts again for its holder. */
+  editLockGraceMs: day,
+  editLockNoteMax: KiB,
+  editLocksPerUserMax: 1000,
+  editLocksShownMax: 10_000,
+  davXmlBytesMax: MiB,
+  davXmlDepthMax: 32,
+  davXmlElementsMax: 10_000,
+  davPropertiesMax: 200,
+  /** A PROPFIND of infinite depth is refused for a larger tree. */
+  davTreeNodesMax: 10_000,
+  /** Requests of one kind are one operation in the log, until such a pause or such a length. */
+  davRunPauseMs: 10 * second,
+  davRunMsMax: 10 * minute,
+
   // S3. The bounds of keys, objects, parts, pages and tags are AWS's.
   s3KeyBytesMax: 1024,
   /** Of one PUT, and of one part. */

@@ -15,6 +15,8 @@ import { locksAnswer } from '../protocol/namespace-api.ts';
 import { randomId } from '../base/random-id.ts';
 import type { ClientSession } from './wire/session.ts';
 import type { TrackerClient } from '../rpc/tracker-client.ts';
+import type { EditLock } from '../model/edit-lock.ts';
+import { editLocksAnswer } from '../protocol/console-api.ts';
 
 export interface LockWish {
   readonly mode: LockMode;
@@ -36,6 +38,8 @@ export interface HeldLock {
 export interface Locks {
   take(path: string, wish: LockWish): Promise<HeldLock>;
   list(path: string | undefined, signal: AbortSignal): Promise<readonly LockHolder[]>;
+  /** The locks of WebDAV on a path, above it and below it. */
+  editLocks(path: string, signal: AbortSignal): Promise<readonly EditLock[]>;
 }
 
 export interface ClusterLocksDeps {
@@ -78,6 +82,10 @@ export class ClusterLocks implements Locks {
 
   async list(path: string | undefined, signal: AbortSignal): Promise<readonly LockHolder[]> {
     return (await this.#deps.trackers.read('locks', { path }, locksAnswer, signal)).locks;
+  }
+
+  async editLocks(path: string, signal: AbortSignal): Promise<readonly EditLock[]> {
+    return (await this.#deps.trackers.read('editLocks', { path }, editLocksAnswer, signal)).locks;
   }
 
   /** Reads cost the log nothing, so that many may wait. A lease that runs out while nobody writes ends by the next try. */

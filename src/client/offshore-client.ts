@@ -73,6 +73,7 @@ import { upload } from './write/upload.ts';
 import { watchPath, type WatchOptions } from './watch.ts';
 import { weighTree } from './history/tree-weight.ts';
 import { type AccessAdmin, ClusterAccess } from './admin/access-admin.ts';
+import { mustBeWritable } from './edit/writable.ts';
 
 export interface OffshoreClientOptions {
   /** Base URLs, `http://127.0.0.1:7001`; at least one. Others are learnt from hints. */
@@ -122,7 +123,7 @@ class OffshoreClient implements RemoteFiles {
   readonly #options: OffshoreClientOptions;
   readonly #deps: OffshoreClientDeps;
   /** Clients for moments of the past. */
-  readonly #pasts: OffshoreClient[] = [];
+  readonly #pasts = new Set<OffshoreClient>();
   readonly #identity = new ClusterIdentity();
   readonly #trackers: TrackerClient;
   readonly #layouts: LayoutCache;
@@ -198,10 +199,10 @@ class OffshoreClient implements RemoteFiles {
     });
   }
 
-  async *list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none'): AsyncGenerator<DirectoryEntry, void, undefined> {
+  async *list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncGenerator<DirectoryEntry, void, undefined> {
     await this.#while(signal, (inner) => this.#mustFollow(follow, inner));
     const ask = (after: string | undefined, reading: AbortSignal): Promise<ListAnswer> =>
-      this.#while(reading, (inner) => this.#trackers.read('list', { path, prefix, after, limit: limits.listPageDefault, follow }, listAnswer, inner));
+      this.#while(reading, (inner) => this.#trackers.read('list', { path, prefix, after: after ?? behind, limit: limits.listPageDefault, follow }, listAnswer, inner));
     for await (const { entries } of pagesAhead(ask, signal)) yield* entries;
   }
 
@@ -243,6 +244,7 @@ class OffshoreClient implements RemoteFiles {
   async edit(path: string, edit: FileEdit, options: UploadOptions): Promise<Receipt> {
     return this.#while(options.signal, async (signal) => {
       await this.#mustFollow(options.follow, signal);
+      await mustBeWritable(this, path, signal);
       return this.#settled(await editFile(path, edit, { ...options, signal }, this.#uploads), options.durability, signal);
     });
   }
@@ -282,7 +284,8 @@ class OffshoreClient implements RemoteFiles {
   async asOf(when: When, signal: AbortSignal): Promise<RemoteFiles> {
     const at = await this.#while(signal, (inner) => this.history.indexOf(when, inner));
     const past = new OffshoreClient({ ...this.#options, trackers: this.#trackers.trackers, at }, this.#deps);
-    this.#pasts.push(past);
+    this.#pasts.add(past);
+    onAbort(past.#closing.signal, () => this.#pasts.delete(past));
     return past;
   }
 
@@ -338,7 +341,7 @@ class OffshoreClient implements RemoteFiles {
   /** Stops what is under way and gives the session back, if that is quick: trackers remember a limited number of them. Seeders still hear of wrong copies. */
   async close(): Promise<void> {
     this.#closing.abort(new OffshoreError('aborted', { reason: 'client closed' }));
-    await Promise.all(this.#pasts.map((past) => past.close()));
+    await Promise.all([...this.#pasts].map((past) => past.close()));
     const { signal } = new AbortController();
     // A session that cannot be closed now expires.
     await within(signal, limits.closeSessionMs, this.#deps.clock, async (inner) => {

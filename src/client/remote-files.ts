@@ -203,8 +203,8 @@ export interface ChunkPlace {
 export interface RemoteFiles {
   /** `none`, here and below: a path that leads through a symbolic link is refused (`symlink-in-path`); `stat` still shows a link itself. Format level 2. */
   stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo>;
-  /** Pages are fetched as the iteration goes; nothing is held but one page. With a prefix only names that begin so, which costs nothing for the others. */
-  list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none'): AsyncIterable<DirectoryEntry>;
+  /** Pages are fetched as the iteration goes; nothing is held but one page. With a prefix only names that begin so, which costs nothing for the others; with `behind` only names behind that one. */
+  list(path: string, signal: AbortSignal, prefix?: string, follow?: 'none', behind?: string): AsyncIterable<DirectoryEntry>;
   /** What passes the tests at and below a path, parents first and in the order of names. Trackers look; only matches travel. Links are not followed. */
   find(path: string, question: FindQuestion, signal: AbortSignal): AsyncIterable<FoundNode>;
   /**

@@ -18,6 +18,8 @@ import { type NamesInUrl, referenceTo } from './core/names-in-url.ts';
 import { listingEnd, listingHead, listingRow } from './core/page.ts';
 import { selectParts } from './core/ranges.ts';
 import { mustMean, prefersPages, type Reply, representationOf, type SharedRequest } from './shared-request.ts';
+import { zipOf } from './zip.ts';
+import { isExtraFile } from '../model/console.ts';
 
 const plainType = 'text/plain; charset=utf-8';
 /** Pieces of a list are as large as this at least, except the last. */
@@ -25,6 +27,7 @@ const listPieceChars = 16_384;
 
 export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<Reply> {
   const found = await find(share.path, request.place, files, signal);
+  if (found.node.kind === 'directory' && request.wantsZip) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, signal);
   if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, found.path, files, signal) : toFolder(request);
   const file = await files.open(found.path, signal);
   // What was looked at may have made room for a link that leads elsewhere.
@@ -51,7 +54,7 @@ async function find(path: string, { names }: NamesInUrl, files: RemoteFiles, sig
   return found;
 }
 
-function download(request: SharedRequest, path: string, file: RemoteFile, signal: AbortSignal): Reply {
+export function download(request: Pick<SharedRequest, 'header' | 'atMs'> & { readonly method: string }, path: string, file: Pick<RemoteFile, 'node' | 'read'>, signal: AbortSignal): Reply {
   const { bytes } = file.node;
   const present = representationOf(file.node);
   const judgement = judge(request.header, 'read', present, request.atMs);
@@ -105,11 +108,11 @@ async function* linesOf(path: string, files: RemoteFiles, signal: AbortSignal): 
 
 async function* pageOf(path: string, files: RemoteFiles, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
   yield listingHead(path === '/' ? path : baseName(path));
-  for await (const entry of files.list(path, signal)) if (entry.node.kind !== 'symlink') yield listingRow(entry);
+  for await (const entry of files.list(path, signal)) if (entry.node.kind !== 'symlink' && !isExtraFile(entry.name)) yield listingRow(entry);
   yield listingEnd;
 }
 
-async function* inPieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* inPieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array, void, undefined> {
   let piece = '';
   for await (const text of texts) {
     piece += text;

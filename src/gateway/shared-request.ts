@@ -12,6 +12,8 @@ export interface SharedRequest {
   readonly token: string;
   /** What the URL says behind the token. */
   readonly place: NamesInUrl;
+  /** `?zip`: a directory with everything in it. */
+  readonly wantsZip?: boolean;
   readonly header: Header;
   /** When it came, in milliseconds since 1970. */
   readonly atMs: number;

@@ -13,6 +13,7 @@ import type { Retention } from './retention.ts';
 import type { DoneBefore } from './tree-lease.ts';
 import type { TreeQuota } from './tree-quota.ts';
 import type { ChangeName } from './node-info.ts';
+import type { EditLockStep } from './edit-lock.ts';
 
 /** Random 128 bits as 32 hex digits; all batches of one shell command carry the same. */
 export type OperationId = Brand<string, 'OperationId'>;
@@ -134,6 +135,8 @@ export type SingleOperation =
   /** Takes an advisory lock or renews it; `owner` is 32 random hex digits. The path is a name: nothing need be there. */
   | { readonly kind: 'take-lock'; readonly path: string; readonly owner: string; readonly mode: LockMode }
   | { readonly kind: 'drop-lock'; readonly path: string; readonly owner: string }
+  /** Takes, drops or heeds a lock of WebDAV. Format level 4. */
+  | { readonly kind: 'edit-lock'; readonly path: string; readonly step: EditLockStep }
   /**
    * Takes a lease on a directory and all below it (`tree-lease.ts`); one that the same client has there ends. The outcome says when it was granted (`version`), and
    * the first number that its holder may give to a node (`ino`). The path has no symbolic link. Format level 3.
@@ -164,7 +167,7 @@ const resolvingKinds = [
 ] as const satisfies readonly SingleOperation['kind'][];
 
 /** What `together` takes: changes of the tree. */
-const groupedKinds = [...resolvingKinds, 'take-back'] as const satisfies readonly SingleOperation['kind'][];
+const groupedKinds = [...resolvingKinds, 'take-back', 'edit-lock'] as const satisfies readonly SingleOperation['kind'][];
 
 export type ResolvingOperation = Extract<SingleOperation, { readonly kind: (typeof resolvingKinds)[number] }>;
 
@@ -196,6 +199,7 @@ export function isGrouped(operation: Operation): operation is GroupedOperation {
 
 /** The format level that a cluster must have for the operation (docs/formats.md, Levels): older trackers stop at some, and pass over parts of others. */
 export function levelOfOperation(operation: Operation): number {
+  if (operation.kind === 'edit-lock' || (operation.kind === 'together' && operation.operations.some(({ kind }) => kind === 'edit-lock'))) return 4;
   if (operation.kind === 'take-lease' || operation.kind === 'renew-lease' || operation.kind === 'drop-lease' || (operation.kind === 'together' && operation.done !== undefined)) return 3;
   const isNew = operation.kind === 'together' || ('follow' in operation && operation.follow === 'none')
     || (operation.kind === 'publish' && (operation.extended !== undefined || operation.content.kind === 'bundled')) || (operation.kind === 'rename' && operation.replace === 'exchange');

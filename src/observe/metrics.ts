@@ -5,6 +5,7 @@ import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { unreachable } from '../base/assert.ts';
 import { metricRows, type MetricName, type MetricRow } from './catalogue.ts';
 import type { DelaySummary, TimerDelays } from './timer-delays.ts';
+import type { Minute } from './last-day.ts';
 
 type NamesOf<Kind extends string> = { [Name in MetricName]: (typeof metricRows)[Name]['kind'] extends Kind ? Name : never }[MetricName];
 type Labels<Name extends MetricName> = { readonly [Label in (typeof metricRows)[Name]['labels'][number]]: string | number };
@@ -20,6 +21,7 @@ export interface OpenMetrics extends Metrics {
   /** Prometheus text format, the process's own metrics included. */
   text(): Promise<string>;
   readonly contentType: string;
+  readonly lastDay?: () => readonly Minute[];
 }
 
 export const noMetrics: Metrics = { count: () => {}, set: () => {}, observe: () => {} };

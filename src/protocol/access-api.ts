@@ -104,7 +104,7 @@ const keyInfo = v.object({
   id: v.string(),
   user: v.string(),
   name: v.string(),
-  use: v.picklist(['files', 'metrics']),
+  use: v.picklist(['files', 'metrics', 'browser']),
   s3: v.exactOptional(flag),
   scopes: v.array(shownScope),
   madeMs: wallMs,
@@ -163,7 +163,7 @@ export type InvitationsAnswer = TypeOf<typeof invitationsAnswer>;
 export const withdrawRequest = v.object({ name: newName });
 
 /** Answered like a new key. */
-export const loginRequest = v.object({ user: userName, token: hex(64), key: hashedKey, name: keyLabel });
+export const loginRequest = v.object({ user: userName, token: hex(64), key: hashedKey, name: keyLabel, browser: v.exactOptional(v.picklist(['day', 'in-use'])) });
 export type LoginRequest = TypeOf<typeof loginRequest>;
 
 /** The node's key is that of its TLS connection. A tracker that holds the secret needs no token. */

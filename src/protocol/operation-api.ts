@@ -109,6 +109,15 @@ const singles: KindsOf<WireSingleOperation> = {
   'set-extended': { path, name: text, value: extendedValue, follow, expect },
   'take-lock': { path, owner: drawn, mode: v.picklist(['exclusive', 'shared']) },
   'drop-lock': { path, owner: drawn },
+  'edit-lock': {
+    path,
+    step: v.variant('kind', [
+      v.object({ kind: v.literal('take'), token: drawn, mode: v.picklist(['exclusive', 'shared']), depth: v.picklist(['itself', 'tree']), lastsMs: whole, note: text }),
+      v.object({ kind: v.literal('drop'), token: drawn }),
+      v.object({ kind: v.literal('break') }),
+      v.object({ kind: v.literal('heed'), change: v.picklist(['node', 'name']), tokens: v.array(drawn) }),
+    ]),
+  },
   'take-lease': { path },
   'renew-lease': { top: ino, granted: logIndex, after: v.exactOptional(ino) },
   'drop-lease': { top: ino },

@@ -82,6 +82,7 @@ import { Secret } from './commands/access/secret.ts';
 import { Secure } from './commands/access/secure.ts';
 import { User } from './commands/access/user.ts';
 import { S3 } from './commands/access/s3.ts';
+import { Console } from './commands/access/console.ts';
 
 export function allCommands(): Registry {
   const classes: readonly ShellCommandClass[] = [
@@ -89,7 +90,7 @@ export function allCommands(): Registry {
     Put, Get, Sync, Append, ShareCommand, Mount, Umount,
     Mkdir, Rmdir, Touch, Rm, Mv, Cp, Ln, Truncate, Chmod, Chown, Xattr, Undo, Restore,
     Status, Top, Repair, Fsck, Verify, Explain, WhatIf, Tracker, Seeder, Jobs, Scrub, Policy, Config, Gc, Trash, Snapshot, Locate, Doctor, Metrics, Logs, Events, Trace,
-    Login, Logout, Whoami, User, Key, Invite, Node, Secret, Secure, S3,
+    Login, Logout, Whoami, User, Key, Invite, Node, Secret, Secure, S3, Console,
     helpClass(() => classes), Exit, Ping, Pwd, Cd, Lpwd, Lcd, Lls, History, SetCommand, Unset, Env, Alias, Unalias, Echo, Time, Lock, Sleep, Test, True, False, Source, LocalShell, Completion, Clear, Version,
   ];
   return new Registry(classes);

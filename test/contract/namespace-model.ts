@@ -173,6 +173,7 @@ export class NamespaceModel {
       case 'drop-lock': return;
       case 'take-back':
       case 'copy-node':
+      case 'edit-lock': throw new Error('the tests of WebDAV know what it must do');
       case 'attach':
       case 'make-snapshot':
       case 'drop-snapshot': throw new Error('undo.test.ts knows what these must do');

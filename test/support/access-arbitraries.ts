@@ -67,7 +67,7 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   'remove-key': of('remove-key', { id: text }),
   invite: of('invite', { invitation: record({ hash, role: oneOf(...guestRoles), name: text, ends }) }),
   withdraw: of('withdraw', { name: text }),
-  'log-in': of('log-in', { admission, user: text, key, name: text }),
+  'log-in': of('log-in', { admission, user: text, key, name: text, browser: oneOf('day', 'in-use') }, 'browser'),
   join: of('join', { admission, node }),
   'remove-node': of('remove-node', { name: text, role }, 'role'),
   'mark-tracker': of('mark-tracker', { incarnation: text, state: oneOf('seated', 'erased', 'removed') }),

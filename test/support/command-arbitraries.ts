@@ -66,6 +66,12 @@ const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<Sin
   'set-extended': plain({ kind: fc.constant('set-extended'), path: text, name: text, value: text, follow: fc.constantFrom('final-symlink', 'never', 'none'), expect }, 'value', 'expect'),
   link: plain({ kind: fc.constant('link'), from: text, to: text, replace, follow: fc.constant('none') }, 'follow'),
   'take-lock': plain({ kind: fc.constant('take-lock'), path: text, owner: hex(16), mode: fc.constantFrom('exclusive', 'shared') }),
+  'edit-lock': plain({ kind: fc.constant('edit-lock'), path: text, step: fc.oneof(
+    plain({ kind: fc.constant('take' as const), token: hex(16), mode: fc.constantFrom('exclusive' as const, 'shared' as const), depth: fc.constantFrom('itself' as const, 'tree' as const), lastsMs: fc.nat(), note: text }),
+    plain({ kind: fc.constant('drop' as const), token: hex(16) }),
+    plain({ kind: fc.constant('break' as const) }),
+    plain({ kind: fc.constant('heed' as const), change: fc.constantFrom('node' as const, 'name' as const), tokens: list(hex(16)) }),
+  ) }),
   'drop-lock': plain({ kind: fc.constant('drop-lock'), path: text, owner: hex(16) }),
   'take-lease': plain({ kind: fc.constant('take-lease'), path: text }),
   'renew-lease': plain({ kind: fc.constant('renew-lease'), top: number, granted: number, after: fc.integer({ min: 1, max: 1000 }) }, 'after'),

@@ -15,6 +15,8 @@ export const keylessAccess: AccessAdmin = {
   addKey: refuse,
   removeKey: refuse,
   invite: refuse,
+  inviteSelf: refuse,
+  makeConsoleFolders: refuse,
   invitations: refuse,
   withdraw: refuse,
   nodes: refuse,

@@ -4,7 +4,7 @@ import type { ExplainEvent } from '../../src/client/health/explain.ts';
 import type { CheckEvent, CheckOptions, CheckResult } from '../../src/client/health/fsck.ts';
 import type { HealthChecks } from '../../src/client/health/health-checks.ts';
 import type { VerifiedFile } from '../../src/client/health/verify.ts';
-import type { LossEvent, LossResult } from '../../src/client/health/what-if.ts';
+import type { LossEvent, LossGlance, LossResult } from '../../src/client/health/what-if.ts';
 
 const none = { chunks: 0, bytes: 0 };
 
@@ -38,6 +38,10 @@ export class MemoryChecks implements HealthChecks {
     signal.throwIfAborted();
     this.asked.push(path);
     yield* this.verified;
+  }
+
+  async glance(): Promise<LossGlance> {
+    return { ...harmless, lostBytes: 0, unknownBytes: 0, losses: undefined };
   }
 
   async *whatIf(lose: readonly string[], signal: AbortSignal): AsyncGenerator<LossEvent, void, undefined> {

@@ -207,6 +207,7 @@ export class MemoryNamespace<C extends StoredContent> {
       case 'attach':
       case 'make-snapshot':
       case 'drop-snapshot': throw new OffshoreError('pruned');
+      case 'edit-lock':
       case 'open-upload':
       case 'stage':
       case 'close-upload': return {};

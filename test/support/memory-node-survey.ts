@@ -23,6 +23,10 @@ export class MemoryNodeSurvey implements NodeSurvey {
     return this.found;
   }
 
+  async day(): Promise<readonly NodeFacts[]> {
+    return this.found;
+  }
+
   async loads(signal: AbortSignal): Promise<readonly NodeLoad[]> {
     signal.throwIfAborted();
     this.#looks += 1;

@@ -66,6 +66,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
   readonly history = new ForgetfulHistory(this);
   readonly seeders = new MemorySeederAdmin(this.jobs);
   readonly locks: Locks = {
+    editLocks: async () => [],
     take: async (path, { mode, signal }) => {
       const owner = randomId(Math.random);
       const [outcome] = await this.run([{ kind: 'take-lock', path, owner, mode }], { signal });

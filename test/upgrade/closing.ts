@@ -37,7 +37,10 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
       ['seeder', 'seeder-3'],
       ['gateway', 'gateway-1'],
     ] as const;
-    const link = (await offshore(['share', '/work-closing'])).trim();
+    // The older program's `cluster up` had no gateway.
+    await offshore(['cluster', 'start', 'gateway-1', '--dir', dir]);
+    let link = '';
+    while (!link.startsWith('http')) link = (await outcome(offshore(['share', '/work-closing']))).trim();
     for (const [role, node] of nodes) await restart(node, 'invitation', await offshore(['invite', role, node]));
     await keyless(['put', '-', '/while-open'], 'x'.repeat(100_000));
     assert.is((await fetch(link)).status, 200);

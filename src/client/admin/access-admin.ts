@@ -43,6 +43,10 @@ export interface AccessAdmin {
   addKey(request: AddKeyRequest, signal: AbortSignal): Promise<AddKeyAnswer>;
   removeKey(id: string, signal: AbortSignal): Promise<void>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<InviteAnswer>;
+  /** For a further device of the caller. */
+  inviteSelf(signal: AbortSignal): Promise<InviteAnswer>;
+  /** Those in `/.offshore`, which only the leader may make. */
+  makeConsoleFolders(signal: AbortSignal): Promise<void>;
   invitations(signal: AbortSignal): Promise<InvitationsAnswer['invitations']>;
   withdraw(name: string, signal: AbortSignal): Promise<void>;
   nodes(signal: AbortSignal): Promise<NodesAnswer['nodes']>;
@@ -94,6 +98,14 @@ export class ClusterAccess implements AccessAdmin {
 
   invite(request: InviteRequest, signal: AbortSignal): Promise<InviteAnswer> {
     return this.#trackers.ask('invite', request, inviteAnswer, signal);
+  }
+
+  inviteSelf(signal: AbortSignal): Promise<InviteAnswer> {
+    return this.#trackers.ask('inviteSelf', {}, inviteAnswer, signal);
+  }
+
+  async makeConsoleFolders(signal: AbortSignal): Promise<void> {
+    await this.#trackers.ask('consoleFolders', {}, empty, signal);
   }
 
   async invitations(signal: AbortSignal): Promise<InvitationsAnswer['invitations']> {

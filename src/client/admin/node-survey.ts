@@ -14,6 +14,7 @@ import { mustParse } from '../../protocol/schema/fits.ts';
 import { readMetrics, sumOfMetric, type MetricSample } from '../core/metric-text.ts';
 import { findNodes, reasonOf, type FoundNode, type PingDeps } from './node-ping.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';
+import { type DayAnswer, dayAnswer } from '../../protocol/console-api.ts';
 
 export interface NodeFacts extends FoundNode {
   /** Absent when it did not answer; then `error` says why. */
@@ -59,6 +60,7 @@ export interface NodeSurvey {
   facts(signal: AbortSignal): Promise<readonly NodeFacts[]>;
   loads(signal: AbortSignal): Promise<readonly NodeLoad[]>;
   metrics(signal: AbortSignal): Promise<readonly NodeMetrics[]>;
+  day(signal: AbortSignal): Promise<readonly (FoundNode & Partial<DayAnswer>)[]>;
   /** What nodes remember of their logs. */
   logs(query: LogQuery, signal: AbortSignal): Promise<readonly NodeLog[]>;
 }
@@ -96,6 +98,10 @@ export class ClusterNodes implements NodeSurvey {
 
   metrics(signal: AbortSignal): Promise<readonly NodeMetrics[]> {
     return this.#each('metrics', signal, (answer) => ({ samples: readMetrics(decodeUtf8(concatBytes(answer.body)) ?? '') }));
+  }
+
+  day(signal: AbortSignal): Promise<readonly (FoundNode & Partial<DayAnswer>)[]> {
+    return this.#each('day', signal, (answer, node) => mustParse(answer, dayAnswer, node.name));
   }
 
   logs({ marks, ...wanted }: LogQuery, signal: AbortSignal): Promise<readonly NodeLog[]> {

@@ -77,6 +77,7 @@ function sizeOf(operation: Operation): OperationSize {
     case 'take-lease':
     case 'drop-lock': return plain(operation.path.length);
     case 'set-extended': return plain(operation.path.length + operation.name.length + (operation.value?.length ?? 0));
+    case 'edit-lock': return plain(operation.path.length + JSON.stringify(operation.step).length);
     case 'attach': return plain(operation.path.length);
     case 'copy-node': return plain(operation.into?.name.length ?? 0);
     case 'make-snapshot':

@@ -3,7 +3,7 @@
 import { check, type CheckDeps, type CheckEvent, type CheckOptions } from './fsck.ts';
 import { explain, type ExplainEvent } from './explain.ts';
 import { verify, type VerifiedFile } from './verify.ts';
-import { whatIf, type LossEvent } from './what-if.ts';
+import { whatIf, type LossEvent, glance, type LossGlance } from './what-if.ts';
 
 export interface HealthChecks {
   /** Everything, or the files below a path, compared chunk by chunk; the result comes last. */
@@ -14,6 +14,7 @@ export interface HealthChecks {
   verify(path: string, signal: AbortSignal): AsyncIterable<VerifiedFile>;
   /** What the loss of nodes (`zone=Z`: of a zone) would mean; the result comes last. */
   whatIf(lose: readonly string[], signal: AbortSignal): AsyncIterable<LossEvent>;
+  glance(lose: readonly string[], signal: AbortSignal): Promise<LossGlance>;
 }
 
 export class ClusterChecks implements HealthChecks {
@@ -37,5 +38,9 @@ export class ClusterChecks implements HealthChecks {
 
   whatIf(lose: readonly string[], signal: AbortSignal): AsyncIterable<LossEvent> {
     return whatIf(lose, this.#deps, signal);
+  }
+
+  glance(lose: readonly string[], signal: AbortSignal): Promise<LossGlance> {
+    return glance(lose, this.#deps, signal);
   }
 }

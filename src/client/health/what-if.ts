@@ -57,6 +57,30 @@ export async function* whatIf(lose: readonly string[], deps: CheckDeps, signal: 
   yield { kind: 'result', result: { seeders: seeders.map(({ name }) => name), trackers, voters: votersWithout(trackers, world.status), ...(isHarmless ? {} : { files }), repair } };
 }
 
+/** `unknownBytes`: of partitions that are not proved now. */
+export interface LossGlance extends Pick<LossResult, 'voters' | 'repair'> {
+  readonly lostBytes: number;
+  readonly unknownBytes: number;
+  /** Further losses that the rest would survive; absent when there is no rest. */
+  readonly losses: number | undefined;
+}
+
+/** At once, from inventory alone: in bytes, and without names. */
+export async function glance(lose: readonly string[], deps: CheckDeps, signal: AbortSignal): Promise<LossGlance> {
+  const world = await readWorld(deps, signal);
+  const { seeders, trackers } = whoIsMeant(lose, world);
+  const gone = new Set(seeders.map(({ id }) => id));
+  const all = [...world.classes.values()].flatMap((each) =>
+    each.partitions.flatMap(({ chunks, bytes }, partition) => (chunks === 0 ? [] : [{ bytes, losses: lossesAfter(each, partition, limits.shardedBytesMin, gone) }])));
+  const bytesWhere = (test: (losses: number | undefined) => boolean): number => all.reduce((sum, { bytes, losses }) => sum + (test(losses) ? bytes : 0), 0);
+  const left = world.layout.seeders.filter((each) => each.state === 'up' && !gone.has(each.id)).length;
+  return {
+    lostBytes: bytesWhere((losses = 0) => losses < 0), unknownBytes: bytesWhere((losses) => losses === undefined),
+    losses: all.map(({ losses = -1 }) => losses).filter((losses) => losses >= 0).sort((one, other) => one - other)[0],
+    voters: votersWithout(trackers, world.status), repair: planRepair([...world.classes.values()], gone, { seeders: left, restFactor: world.restFactor }),
+  };
+}
+
 interface Loss {
   readonly world: World;
   readonly gone: Gone;

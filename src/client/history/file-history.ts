@@ -115,8 +115,12 @@ export class ClusterHistory implements FileHistory {
   }
 
   async copy(source: { readonly path: string; readonly when: When }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }> {
+    const files = await this.#files.asOf(source.when, options.signal);
+    return this.#copyFrom(files, source, target, options).finally(() => files.close());
+  }
+
+  async #copyFrom(files: RemoteFiles, source: { readonly path: string }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }> {
     const { signal, operationId, replace } = options;
-    const files = await this.#files.asOf(source.when, signal);
     const run = (operations: readonly Operation[]): Promise<readonly Outcome[]> => this.#files.run(operations, { signal, ...(operationId === undefined ? {} : { operationId }) });
     const parent = target.slice(0, target.lastIndexOf('/'));
     const operations: Operation[] = parent === '' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' }];

@@ -16,7 +16,7 @@ Usage:
   offshore service add               the same as a service of systemd
   offshore --role=tracker …          run a tracker
   offshore --role=seeder …           run a seeder
-  offshore --role=gateway …          run a gateway, which links of share need
+  offshore --role=gateway …          run a gateway: the console, WebDAV and links
   offshore --role=s3 …               serve the folder /s3 to S3 programs
   offshore --role=tracker,seeder …   run several of them in one process
   offshore health [--url URL]        exit 0 if a node is ready, else 5
@@ -70,7 +70,7 @@ Examples:
   OFFSHORE_ROLE=seeder OFFSHORE_ID=seeder-2 OFFSHORE_LISTEN=:7101 OFFSHORE_ADVERTISE=http://10.0.0.2:7101 \\
     OFFSHORE_TRACKERS=http://10.0.0.1:7001 OFFSHORE_DATA=/disks/2 OFFSHORE_ZONE=rack-2 offshore
 ${commonNotes}`;
-    case 'gateway': return `offshore --role=gateway: files by links, for people without this program
+    case 'gateway': return `offshore --role=gateway: the web console, WebDAV, and files by links
 
 ${describe({ ...gatewayTable, ...processTable })}
 

@@ -121,7 +121,7 @@ export const seederTable = {
   capacity: { value: 'SIZE', about: 'bytes to use at most, such as 500G (default: the whole disk)', parse: parser(parseBytes, 'is a size such as 500G'), need: optional },
 } as const satisfies OptionTable;
 
-export const gatewayTable = {
+const frontTable = {
   id: { value: 'NAME', about: 'name of this gateway', parse: parseName, need: required },
   listen: { value: 'HOST:PORT', about: 'address to serve on', parse: parseAddress, need: required },
   advertise: { value: 'URL', about: 'base URL that links get unless "offshore config set gateway" says another (default: the address listened on)', parse: parseUrl, need: optional },
@@ -129,16 +129,20 @@ export const gatewayTable = {
   data: { value: 'DIR', about: 'small folder for the key of this gateway; a closed cluster needs one', parse: parsePath, need: optional },
   certificate: { value: 'FILE', about: 'certificate with its chain (PEM) for browsers; read again when it changes', parse: parsePath, need: optional },
   'certificate-key': { value: 'FILE', about: 'private key of --certificate (PEM)', parse: parsePath, need: optional },
-  'access-log': { value: 'FILE', about: 'write a JSON line for each request by a link', parse: parsePath, need: optional },
+  'access-log': { value: 'FILE', about: 'write a JSON line for each request', parse: parsePath, need: optional },
+} as const satisfies OptionTable;
+
+export const gatewayTable = {
+  ...frontTable,
+  serve: { value: 'WHAT', about: 'links, or all: also the console and WebDAV (default: all in a closed cluster, links in an open one)', parse: parser((text) => (text === 'all' || text === 'links' ? text : undefined), 'is all or links'), need: optional },
 } as const satisfies OptionTable;
 
 export const s3Table = {
-  ...gatewayTable,
+  ...frontTable,
   id: { value: 'NAME', about: 'name of this S3 role', parse: parseName, need: required },
   advertise: { value: 'URL', about: 'base URL that "offshore node ls" shows (default: the address listened on)', parse: parseUrl, need: optional },
   data: { value: 'DIR', about: 'small folder for the key of this role', parse: parsePath, need: required },
   certificate: { value: 'FILE', about: 'certificate with its chain (PEM) for https; read again when it changes', parse: parsePath, need: optional },
-  'access-log': { value: 'FILE', about: 'write a JSON line for each request', parse: parsePath, need: optional },
   domain: { value: 'NAME', about: 'also take the bucket from host names such as BUCKET.NAME', parse: parser((text) => (/^[a-z0-9.-]{1,200}$/.test(text) ? text : undefined), 'is a host name such as s3.example.org'), need: optional },
 } as const satisfies OptionTable;
 

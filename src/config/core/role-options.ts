@@ -52,6 +52,7 @@ export interface GatewayOptions extends Invited {
   readonly data?: string;
   readonly certificate?: { readonly chain: string; readonly key: string };
   readonly accessLog?: string;
+  readonly serve?: 'all' | 'links';
 }
 
 export interface S3Options extends GatewayOptions {
@@ -215,7 +216,7 @@ function readSeeder(asked: Asked): ReadRole {
 
 function readFront(role: 'gateway' | 's3', asked: Asked): ReadRole {
   const { given, env } = asked;
-  const { values, problems } = readTable(role === 's3' ? s3Table : { ...gatewayTable, domain: s3Table.domain }, given, env, `${role}-`);
+  const { values, problems } = readTable({ ...s3Table, ...gatewayTable, data: roleTables[role].data }, given, env, `${role}-`);
   const { id, trackers } = values;
   if (problems.length > 0 || id === undefined || values.listen === undefined || trackers === undefined) return { ok: false, problems };
   const place = ownPlace(role, { ...values, listen: values.listen }, asked);
@@ -228,7 +229,7 @@ function readFront(role: 'gateway' | 's3', asked: Asked): ReadRole {
     ...(chain === undefined || key === undefined ? {} : { certificate: { chain, key } }),
     ...(accessLog === undefined ? {} : { accessLog }),
   };
-  if (role === 'gateway') return { ok: true, value: { role, options } };
+  if (role === 'gateway') return { ok: true, value: { role, options: { ...options, ...(values.serve === undefined ? {} : { serve: values.serve }) } } };
   return { ok: true, value: { role, options: { ...options, data: options.data ?? '', ...(values.domain === undefined ? {} : { domain: values.domain }) } } };
 }
 

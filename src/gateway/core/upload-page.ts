@@ -1,7 +1,7 @@
 // The page of a link for uploads: what became of the files that were sent with it, and the form that sends some. Files may be dropped on its field, which
 // browsers do by themselves. Names are always text.
 
-import { escapeHtml, pageHead } from './page.ts';
+import { escapeHtml, pageHead, pageTop } from './page.ts';
 
 /** What a link still allows: one file, which has its name already, or any number of new ones. */
 export type Takes =
@@ -12,7 +12,7 @@ export type SentLine =
   | { readonly kind: 'refused'; readonly name: string; readonly why: string };
 
 const style =
-  '<style>input{border:2px dashed #888;box-sizing:border-box;font:inherit;padding:3rem 1rem;width:100%}button{font:inherit;padding:.5rem 2rem}</style>';
+  '<style>input{border:2px dashed var(--edge);box-sizing:border-box;font:inherit;margin-top:8px;padding:3rem 1rem;width:100%}</style>';
 
 /** `sent` is undefined before the form was used; empty when it came without a file. */
 export function uploadPage(page: { readonly takes: Takes; readonly sent: readonly SentLine[] | undefined }): string {
@@ -21,7 +21,7 @@ export function uploadPage(page: { readonly takes: Takes; readonly sent: readonl
   const title =
     sent === undefined ? `You can send ${takes.kind === 'one' ? 'a file' : 'files'} with this link` : outcome(sent);
   const list = sent === undefined || sent.length === 0 ? '' : `<ul>\n${sent.map(line).join('')}</ul>\n`;
-  return `${pageHead}${style}<title>${title}</title><h1>${title}</h1>\n${list}${isUsedUp ? '' : form(takes)}`;
+  return `${pageHead}${style}${pageTop(title)}\n${list}${isUsedUp ? '' : form(takes)}`;
 }
 
 function outcome(sent: readonly SentLine[]): string {

@@ -22,6 +22,7 @@ import { onStopSignals } from '../../platform/process-signals.ts';
 import { learnHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
+import { withLastDay } from '../../observe/last-day.ts';
 
 const exitOk = 0;
 const exitFailed = 1;
@@ -60,7 +61,7 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
   const depsOf = async (at: number): Promise<RoleDeps> => {
     const logs = mustExist(memories[at], 'a memory for each role');
     const id = mustExist(options.roles[at], 'one of the roles').options.id;
-    return { log: openLog({ node: id, level: options.logLevel }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics: await openMetrics(delays), send, program };
+    return { log: openLog({ node: id, level: options.logLevel }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics: withLastDay(await openMetrics(delays), clock), send, program };
   };
   const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock })]);
   return finish(end, { lifecycle, log, clock, startMs });

@@ -62,6 +62,11 @@ export class Gateway {
     mount(this.app, 'sharedForm', (c, signal) => this.#answer(c, signal));
   }
 
+  /** Ends the process. */
+  fail(error: Error): void {
+    this.#fail(error);
+  }
+
   /** Until a tracker answers, or `signal`. Where nobody said where links lead, they lead here from then on. */
   async begin(signal: AbortSignal): Promise<void> {
     const { files: { settings }, clock, log } = this.#deps;
@@ -129,5 +134,5 @@ function toRequest(c: Context, header: SharedRequest['header'], atMs: number): S
   const [, , token = '', ...rest] = /^[a-z]+:\/\/[^/]*([^?#]*)/.exec(c.req.url)?.[1]?.split('/') ?? [];
   const place = readNames(rest.length === 0 ? '' : `/${rest.join('/')}`);
   if (place === undefined) throw new OffshoreError('not-found');
-  return { method: c.req.method as SharedRequest['method'], token, place, header, atMs, body: streamBody(c) };
+  return { method: c.req.method as SharedRequest['method'], token, place, wantsZip: c.req.query('zip') !== undefined, header, atMs, body: streamBody(c) };
 }

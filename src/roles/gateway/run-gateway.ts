@@ -18,6 +18,11 @@ import { AccessLog } from './access-log.ts';
 import { Gateway } from './gateway.ts';
 import { ClientPool } from '../access/client-pool.ts';
 import { OwnerCertificate } from './owner-certificate.ts';
+import { limits } from '../../base/limits.ts';
+import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
+import { TrackerClient } from '../../rpc/tracker-client.ts';
+import { UserRoutes } from './user-routes.ts';
+import { Visitors } from './visitors.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log, rng } = deps;
@@ -37,8 +42,19 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   }), (each) => each.close());
   const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
   const gateway = new Gateway(options, { ...deps, files, links, gate: access, accessLog });
+  const clients = lifecycle.own('clients of users', new ClientPool({
+    make: (bearer) => {
+      const send = identity === undefined || bearer === '' ? undefined : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, plain: deps.send, clock, rng });
+      const client = createOffshoreClient({ trackers, hasKey: send !== undefined }, { send: send ?? deps.send, clock, rng, hasher, sha256: sha256Of, log });
+      return { files: client, close: () => client.close().finally(() => send?.close()) };
+    },
+  }), (each) => each.close());
+  const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: new ClusterIdentity() });
+  const visitors = new Visitors({ clock, files, identity, trackers: guests, clients });
+  const users = new UserRoutes(options, { ...deps, visitors, accessLog, onBug: (error) => gateway.fail(error) });
   const tls = options.certificate === undefined ? identity?.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
-  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app: gateway.app, bodies: 'endless', tls }, { clock }), (each) => each.close());
+  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app: gateway.app, first: users.take, bodies: 'endless', tls }, { clock }), (each) => each.close());
+  lifecycle.own('news', users, (each) => each.stop());
   log.info('role.listening', { role: 'gateway', url: server.url });
   const startMs = clock.monotonicMs();
   const stopping = lifecycle.own('announcement', new AbortController(), (each) => each.abort());

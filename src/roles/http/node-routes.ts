@@ -42,6 +42,10 @@ export function mountNodeRoutes(app: Hono, deps: NodeRoutesDeps): void {
     // The numbers of a process that ended say nothing here.
     return answerJson(c, { began: startedMs, records: deps.logs.read({ ...wanted, after: began === startedMs ? after : 0 }) } satisfies LogsAnswer);
   });
+  mount(app, 'day', async (c) => {
+    await deps.measure?.();
+    return answerJson(c, { minutes: deps.metrics.lastDay?.() ?? [] });
+  });
   mount(app, 'version', (c) => answerJson(c, { ...deps.program, protocol: protocolVersion, node: deps.name, role: deps.role }));
 }
 

@@ -127,6 +127,7 @@ function ended({ killed }: { readonly killed: readonly string[] }): number {
 function printUp({ file, started }: BroughtUp, values: Values): void {
   const trackers = file.trackerUrls.join(',');
   const gateways = file.nodes.filter(({ role }) => role === 'gateway').map(({ url }) => url);
+  if (started.some((name) => name.startsWith('gateway'))) process.stderr.write(`The console is at ${gateways[0]}. The command "console" prints a link that logs you in.\n`);
   process.stdout.write(values.json ? `${JSON.stringify({ type: 'up', dir: file.dir, trackers: file.trackerUrls, gateways, s3: file.nodes.find(({ role }) => role === 's3')?.url, started })}\n` : `OFFSHORE_TRACKER=${trackers}\n`);
 }
 

@@ -66,6 +66,10 @@ import { trackerAccess } from './access/tracker-access.ts';
 import type { TrackerIdentity } from './access/tracker-identity.ts';
 import type { Gate } from '../http/gate.ts';
 import { BucketSweeper } from './s3/bucket-sweeper.ts';
+import { ConsoleFolders } from './duties/console-folders.ts';
+import { answerJson, mount, readJson } from '../http/exchange.ts';
+import { empty } from '../../protocol/schema/values.ts';
+import { mustLead } from './must-lead.ts';
 
 /** What only a process or a simulated one can give. */
 export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawIncarnation' | 'defer' | 'dial'> & {
@@ -134,10 +138,11 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout);
   const roomMaker = new RoomMaker({ raft, proposer, roster, clock, log });
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, room: roomMaker });
+  const consoleFolders = new ConsoleFolders({ ...deps, raft, proposer, recalls });
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
-    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }),
+    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders,
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -152,6 +157,12 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountWatchApi(app, { raft, clock });
   mountHistoryApi(app, { raft, recalls });
   mountBatchApi(app, { raft, proposer, recalls, onKeyless: (address) => gate.noteKeyless(address) });
+  mount(app, 'consoleFolders', async (c, signal) => {
+    await readJson(c, empty, limits.jsonBodyBytesMax, signal);
+    mustLead(raft);
+    await consoleFolders.make(signal);
+    return answerJson(c, {});
+  });
   mountLeaseApi(app, { raft, wakeUps, clock });
   mountLayoutApi(app, { raft, rebalancer, layouts });
   mountJobApi(app, { raft, proposer });

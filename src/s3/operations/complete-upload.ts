@@ -19,7 +19,7 @@ import { childrenOf, numberOf, textOf } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 import { checksumElements } from './copy-object.ts';
-import { joinedSource } from './joined-source.ts';
+import { joinedSource } from '../../client/write/joined-source.ts';
 import { checkWrite, type Stored, store, versionHeader } from './store.ts';
 import { mustUpload, partName, removalOf, type Upload } from './uploads.ts';
 

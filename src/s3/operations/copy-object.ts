@@ -14,8 +14,8 @@ import { decode, mustVersionId, type S3Reply, splitAt } from '../core/request.ts
 import { type Element, timeText } from '../core/xml.ts';
 import { enter } from '../entered.ts';
 import { bytesIn, type Opened, openVersion } from './get-object.ts';
-import { joinedSource } from './joined-source.ts';
-import { checkWrite, inMemory, store, versionHeader } from './store.ts';
+import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
+import { checkWrite, store, versionHeader } from './store.ts';
 
 export interface CopySource extends Opened {
   /** It is the newest version of the key that the request writes. */

@@ -1,7 +1,7 @@
 // What all requests that write an object end with: its bytes become durable, and one `together` publishes them with their labels, under the request's conditions.
 
 import { limits } from '../../base/limits.ts';
-import type { FileSource, UploadSource } from '../../client/remote-files.ts';
+import type { UploadSource } from '../../client/remote-files.ts';
 import type { FileContent, GroupedOperation, Outcome } from '../../model/operation.ts';
 import type { ObjectRecord } from '../../model/s3.ts';
 import type { Payload } from '../body/payload.ts';
@@ -16,6 +16,7 @@ import { expiryOf, readLifecycle } from '../core/lifecycle.ts';
 import { encode } from '../core/request.ts';
 import { versionIdOf } from '../core/versions.ts';
 import type { Entered } from '../entered.ts';
+import { inMemory } from '../../client/write/joined-source.ts';
 
 export interface Writing {
   readonly source: UploadSource;
@@ -86,10 +87,6 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
 /** A short body is read whole: a stream takes the memory of a full chunk. */
 export async function sourceOf(payload: Payload): Promise<UploadSource> {
   return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.s3SmallBodyBytesMax ? inMemory(await payload.whole()) : { kind: 'stream', stream: payload.parts() };
-}
-
-export function inMemory(bytes: Uint8Array): FileSource {
-  return { kind: 'file', bytes: bytes.length, read: async (offset, length) => bytes.subarray(offset, offset + length) };
 }
 
 /** Absent in a bucket that never had versions. */

@@ -7,31 +7,14 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Actor, hasEnded, later, type Moment, type Trust } from '../../../model/access.ts';
 import { invitationString } from '../../../model/access-strings.ts';
-import {
-  type InvitationsAnswer,
-  type InviteAnswer,
-  inviteRequest,
-  type JoinAnswer,
-  joinRequest,
-  type NodesAnswer,
-  type PassAnswer,
-  passRequest,
-  removeNodeRequest,
-  withdrawRequest,
-} from '../../../protocol/access-api.ts';
+import { type InvitationsAnswer, type InviteAnswer, inviteRequest, type JoinAnswer, joinRequest, type NodesAnswer, type PassAnswer, passRequest, removeNodeRequest, withdrawRequest, type InviteRequest } from '../../../protocol/access-api.ts';
 import { keyName, toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';
 import { trustOf } from '../../../storage/meta/access/lists.ts';
 import { liveKey } from '../../../storage/meta/core/access/actor.ts';
-import {
-  accessFact,
-  invitationsFact,
-  keyTable,
-  nodesFact,
-  userTable,
-} from '../../../storage/meta/core/access/records.ts';
+import { accessFact, invitationsFact, keyTable, nodesFact, userTable } from '../../../storage/meta/core/access/records.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { answerJson, frameOf, knockOf, mount, readJson } from '../../http/exchange.ts';
 import type { Caller } from '../../http/gate.ts';
@@ -39,7 +22,9 @@ import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
 import type { Custodian } from './custodian.ts';
-import { change, type DeskDeps, nowOf, readRows } from './desk.ts';
+import { change, type DeskDeps, nowOf, readRows, mustActorOf } from './desk.ts';
+import { empty } from '../../../protocol/schema/values.ts';
+import { fixedEndOf } from '../../../storage/meta/core/access/people.ts';
 
 export interface NodesApiDeps extends DeskDeps, GuestDeps {
   readonly custodian: Pick<Custodian, 'mustSecret' | 'tidy'>;
@@ -48,7 +33,16 @@ export interface NodesApiDeps extends DeskDeps, GuestDeps {
 }
 
 export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
-  mount(app, 'invite', (c, signal) => invite(c, deps, signal));
+  mount(app, 'invite', async (c, signal) => invite(c, await readJson(c, inviteRequest, limits.jsonBodyBytesMax, signal), deps, signal));
+  mount(app, 'inviteSelf', async (c, signal) => {
+    await readJson(c, empty, limits.jsonBodyBytesMax, signal);
+    const { name, scopes } = mustActorOf(c);
+    const { by } = frameOf(c).caller;
+    // The key that comes of it would be able to do more than this one.
+    if (by?.kind !== 'key' || by.as !== undefined || scopes.length > 0 || fixedEndOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined)
+      throw new OffshoreError('permission-denied', { hint: 'This needs a key without --path and without an end.' });
+    return invite(c, { role: 'user', name, lastsMs: limits.loginCodeMs }, deps, signal);
+  });
   mount(app, 'joinNode', (c, signal) => join(c, deps, signal));
   mount(app, 'pass', (c, signal) => pass(c, deps, signal));
   mount(app, 'invitations', async (c, signal) => {
@@ -84,8 +78,7 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
   });
 }
 
-async function invite(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
-  const { role, name, lastsMs } = await readJson(c, inviteRequest, limits.jsonBodyBytesMax, signal);
+async function invite(c: Context, { role, name, lastsMs }: InviteRequest, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
   mustLead(deps.raft);
   const { authority } = deps.custodian.mustSecret();
   const token = deps.drawSecret();

@@ -20,6 +20,7 @@ import { holderOf } from './holder.ts';
 import { mapLimit } from '../../../async/for-each-limit.ts';
 import type { SeenManifest, UserQueries } from '../../../storage/meta/access/user-queries.ts';
 import { seenBy } from '../access/desk.ts';
+import { editLocksQuery } from '../../../protocol/console-api.ts';
 
 export interface NamespaceApiDeps {
   readonly raft: TrackerRaft;
@@ -36,6 +37,10 @@ export function mountNamespaceApi(app: Hono, deps: NamespaceApiDeps): void {
   mount(app, 'retentions', (c, signal) => retentions(c, deps.raft, signal));
   mount(app, 'quotas', (c, signal) => quotas(c, deps.raft, signal));
   mount(app, 'locks', (c, signal) => locks(c, deps.raft, signal));
+  mount(app, 'editLocks', async (c, signal) => {
+    const { path } = readQuery(c, editLocksQuery);
+    return answerJson(c, { locks: (await readState(deps.raft, signal, (queries) => seenBy(c, queries).editLocks(path))).value });
+  });
   mount(app, 'usage', (c, signal) => usage(c, deps, signal));
 }
 

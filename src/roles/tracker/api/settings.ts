@@ -17,7 +17,7 @@ import { change as changeAccess, noteDeed } from '../access/desk.ts';
 import { metaMachine } from '../tracker-raft.ts';
 
 /** They shorten the past, lead links elsewhere, or take encryption away. */
-const rootsSettings: ReadonlySet<string> = new Set(['history-age', 'history-versions', 'history-thinning', 'collect-grace', 'quarantine', 'gateway', 's3-public', levelName, transportName]);
+const rootsSettings: ReadonlySet<string> = new Set(['history-age', 'history-versions', 'history-thinning', 'collect-grace', 'quarantine', 'gateway', 's3-public', 'console-http', levelName, transportName]);
 
 export function mountSettingsApi(app: Hono, deps: LevelDeps): void {
   mount(app, 'settings', async (c, signal) => {

@@ -5,6 +5,7 @@ import { userNameForm } from '../../../model/access.ts';
 import { Option } from '../../base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
+import { consoleUrl } from './console.ts';
 
 export class User extends AccessCommand {
   static override readonly names = ['user', 'users'];
@@ -59,9 +60,11 @@ Members of the group operators may restart and drain nodes, run jobs and change 
       { role: 'user', name, lastsMs: limits.userInvitationMsDefault },
       this.signal,
     );
-    if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, endsMs });
+    const url = await consoleUrl(await this.remote(), invitation, this.signal);
+    if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, url, endsMs });
     await this.line(invitation);
     await this.note(`${name} gets in with this invitation, once, until ${this.timeText(endsMs)}: offshore login`);
+    if (url !== undefined) await this.note(`Or in a browser: ${url}`);
   }
 
   async #setGroups(name: string, groups: readonly string[]): Promise<void> {

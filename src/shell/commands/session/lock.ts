@@ -7,6 +7,7 @@ import { fromArgv } from '../../command-run.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
 import { formatSpan, parseDuration } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
+import { mustBeDone } from '../../../client/wire/session.ts';
 
 const waitMsUsual = 3_600_000;
 
@@ -19,6 +20,7 @@ export class Lock extends ShellCommand {
     details: `lock PATH -- COMMAND…  runs the command while it holds the lock
 lock PATH  holds the lock until standard input ends
 lock  lists all locks and who holds them
+lock --break PATH  ends the WebDAV locks of a file whose editor has crashed; for the file's owner
 A lock is only a name: the path need not exist, and programs that do not ask for the lock are not stopped. Several commands may hold a --shared lock at once.
 The lock is released when the command ends, or half a minute after this process dies or loses the cluster. A command that loses its lock is stopped.`,
     examples: [
@@ -31,9 +33,11 @@ The lock is released when the command ends, or half a minute after this process 
   words = Option.Rest({ name: '[PATH [-- COMMAND]]' });
   shared = Option.Boolean('-s,--shared', false, { description: 'Share the lock with others that ask for a shared one' });
   wait = Option.String('-w,--wait', { description: 'How long to wait for the lock (1h); 0: not at all' });
+  break = Option.Boolean('--break', false, { description: 'End the WebDAV locks on the path' });
 
   async execute(): Promise<number> {
     const [given, ...command] = this.words;
+    if (this.break) return this.#break();
     if (given === undefined) return this.#list();
     const waitMs = this.wait === undefined ? waitMsUsual : parseDuration(this.wait);
     if (waitMs === undefined) throw new UsageProblem(`invalid time: '${this.wait ?? ''}'`);
@@ -71,6 +75,17 @@ The lock is released when the command ends, or half a minute after this process 
   async #untilInputEnds(signal: AbortSignal): Promise<number> {
     for await (const _ of this.run.stdin.bytes(signal)) signal.throwIfAborted();
     return exitStatus.ok;
+  }
+
+  #break(): Promise<number> {
+    const [given, ...more] = this.words;
+    if (given === undefined || more.length > 0) throw new UsageProblem('--break takes one path');
+    const typed = this.literal(given);
+    const path = this.remotePath(typed);
+    return this.each([{ typed, path }], 'cannot break the locks of', async () => {
+      const [outcome] = await (await this.remote()).run([{ kind: 'edit-lock', path, step: { kind: 'break' } }], { signal: this.signal });
+      mustBeDone(outcome, { path });
+    });
   }
 
   async #list(): Promise<number> {

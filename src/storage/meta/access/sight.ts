@@ -16,7 +16,6 @@ import { rootIno } from '../core/resolve.ts';
 import { below, mustInodeAt, type PastView, pastView, resolveAt } from '../past-view.ts';
 import type { PinnedView } from '../pinned-view.ts';
 import { once } from '../read-once.ts';
-import { s3Attributes } from '../../../model/s3.ts';
 
 export class Sight {
   readonly may: May;
@@ -177,6 +176,6 @@ function withoutContents(node: NodeInfo): NodeInfo {
     treeInodes: _inodes,
     ...rest
   } = node;
-  const kept = extended?.filter(({ name }) => name.startsWith('offshore.') && name !== s3Attributes.object && name !== s3Attributes.bucket) ?? [];
+  const kept = extended?.filter(({ name }) => name === 'offshore.posix') ?? [];
   return kept.length === 0 ? rest : { ...rest, extended: kept };
 }

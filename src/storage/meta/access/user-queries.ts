@@ -5,13 +5,12 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { type Actor, type Asker, askerName } from '../../../model/access.ts';
 import type { LogPage, PathVersion, RemovedPage, UndoPlan, UndoTarget, VersionsPage } from '../../../model/history.ts';
-import type { LockHolder } from '../../../model/lock.ts';
+import { type LockHolder, lockedIno } from '../../../model/lock.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import type { Follow, NodeVersion } from '../../../model/operation.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import type { Retentions } from '../../../model/retention.ts';
 import type { QuotaUse } from '../../../model/tree-quota.ts';
-import { lockedIno } from '../../../model/lock.ts';
 import { actorOf } from '../core/access/actor.ts';
 import { anyone } from '../core/access/batch-user.ts';
 import { denied, placeOf } from '../core/access/may.ts';
@@ -23,23 +22,16 @@ import type { MetaQueries } from '../queries.ts';
 import { removed } from '../query-kept.ts';
 import { locks } from '../query-locks.ts';
 import { type LogQuery, log, versions } from '../query-log.ts';
-import * as names from '../query-names.ts';
-import * as past from '../query-past.ts';
 import { quotas } from '../query-quotas.ts';
 import { retentions } from '../query-retention.ts';
-import type {
-  ChangesPage,
-  ContentMatch,
-  FileManifest,
-  FileTarget,
-  Listing,
-  ListPage,
-  ManifestRange,
-  Usage,
-} from '../query-types.ts';
+import type { ChangesPage, ContentMatch, FileManifest, FileTarget, Listing, ListPage, ManifestRange, Usage } from '../query-types.ts';
 import { planUndo } from '../query-undo.ts';
 import { type WatchRequest, watched } from '../query-watch.ts';
 import { Sight } from './sight.ts';
+import type { EditLock } from '../../../model/edit-lock.ts';
+import { editLocks } from '../query-edit-locks.ts';
+import * as names from '../query-names.ts';
+import * as past from '../query-past.ts';
 
 /** `sight` is undefined where nothing is hidden: for root, and in an open cluster. */
 type Query<Answer> = (view: PinnedView, sight: Sight | undefined, actor: Actor | undefined) => Promise<Answer>;
@@ -188,6 +180,13 @@ export class UserQueries {
         );
       }),
     );
+  }
+
+  editLocks(path: string): Promise<readonly EditLock[]> {
+    return this.#at(async (view, sight) => {
+      const all = await editLocks(view, path, { age: clockOf(view), wallMs: this.#wallMs });
+      return all.filter((lock) => sight === undefined || lock.user === sight.may.actor.name || sight.seesPath(lock.path));
+    });
   }
 
   log(query: LogQuery): Promise<LogPage> {

@@ -29,6 +29,7 @@ import { closeUpload, openUpload, stage } from './uploads.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import { judge } from './access/judge.ts';
 import { May } from './access/may.ts';
+import { editLock } from './edit-locks.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
 export function* runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
@@ -191,6 +192,7 @@ function perform(context: Context, batch: BatchCommand, operation: SingleOperati
     case 'link': return link(context, operation);
     case 'take-lock': return takeLock(context, operation, batch.user);
     case 'drop-lock': return dropLock(context, operation);
+    case 'edit-lock': return editLock(context, operation, batch.user);
     case 'take-lease': return takeLease(context, operation, batch);
     case 'renew-lease': return renewLease(context, operation, batch);
     case 'drop-lease': return dropLease(context, operation, batch);

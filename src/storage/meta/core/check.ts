@@ -81,6 +81,12 @@ function checkOperation(operation: Operation): void {
     case 'set-extended': return must(isWellFormed(operation.path) && isWellFormed(operation.name) && isWellFormed(operation.value ?? '') && isExpect(operation.expect), 'extended attribute');
     case 'take-lock':
     case 'drop-lock': return must(isWellFormed(operation.path) && isHex(operation.owner, 32), 'lock');
+    case 'edit-lock': {
+      const { step } = operation;
+      const tokens = step.kind === 'heed' ? step.tokens : step.kind === 'break' ? [] : [step.token];
+      must(step.kind !== 'take' || (isWellFormed(step.note) && step.note.length <= limits.editLockNoteMax && isCount(step.lastsMs) && step.lastsMs <= limits.editLockMsMax), 'lock');
+      return must(isWellFormed(operation.path) && tokens.length <= limits.lockHoldersMax && tokens.every((token) => isHex(token, 32)), 'lock');
+    }
     case 'take-lease': return must(isWellFormed(operation.path), 'lease');
     case 'renew-lease': return must(isCount(operation.top) && isCount(operation.granted) && isCount(operation.after ?? 0), 'lease');
     case 'drop-lease': return must(isCount(operation.top), 'lease');

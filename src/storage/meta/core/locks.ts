@@ -7,6 +7,7 @@ import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import { parsePath } from './path.ts';
 import { lockCountTable, type LockHold, lockTable } from './records-locks.ts';
+import { expireEditLocks } from './edit-locks.ts';
 
 /** Takes a lock, or renews or changes the own one. `version` of the outcome is the index at which it was taken. */
 export function takeLock(context: Context, operation: Extract<Operation, { kind: 'take-lock' }>, user: string): Outcome {
@@ -31,6 +32,7 @@ export function dropLock(context: Context, { path, owner }: Extract<Operation, {
 export function expireLocks(context: Context, paths: readonly string[]): CommandResult {
   let accepted = 0;
   for (const path of paths) {
+    if (context.level >= 4) expireEditLocks(context, path);
     const before = context.draft.get(lockTable, path)?.length ?? 0;
     const left = present(context, path);
     if (left.length === before) continue;

@@ -13,6 +13,7 @@ import {
 import type { DoneBefore } from '../../../model/tree-lease.ts';
 import { readHexField, readQuota, readRetention, readSigned, readSince, readVariant, writeHex, writeQuota, writeRetention, writeSigned, writeSince } from './record-parts.ts';
 import { lockModes } from './records-locks.ts';
+import { editLockStepShape } from './edit-locks.ts';
 
 /** Order is the wire number: append only. A form of an operation that older programs do not know has a tag of its own, because they stop at an unknown tag. */
 export const operationTags = [
@@ -21,6 +22,7 @@ export const operationTags = [
   'take-back', 'copy-node', 'attach', 'make-snapshot', 'drop-snapshot', 'set-retention',
   'exchange', 'together', 'publish-with-attributes', 'without-links',
   'take-lease', 'renew-lease', 'drop-lease', 'told',
+  'edit-lock',
 ] as const satisfies readonly (OperationKind | 'exchange' | 'publish-with-attributes' | 'without-links' | 'told')[];
 
 const parentModes = ['must-exist', 'make'] as const;
@@ -108,6 +110,9 @@ export function writeOperation(writer: ByteWriter, operation: Operation): void {
     case 'drop-lock':
       writeHex(writer.text(operation.path), operation.owner);
       if (operation.kind === 'take-lock') writer.u8(lockModes.indexOf(operation.mode));
+      return;
+    case 'edit-lock':
+      editLockStepShape.write(writer.text(operation.path), operation.step);
       return;
     case 'take-lease':
       writer.text(operation.path);
@@ -204,6 +209,7 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
     }
     case 'take-lock': return { kind, path: reader.text(), owner: readHexField(reader, 16), mode: readVariant(reader, lockModes) };
     case 'drop-lock': return { kind, path: reader.text(), owner: readHexField(reader, 16) };
+    case 'edit-lock': return { kind, path: reader.text(), step: editLockStepShape.read(reader) };
     case 'take-lease': return { kind, path: reader.text() };
     case 'renew-lease': {
       const lease = { kind, top: reader.varint() as Ino, granted: reader.varint() as LogIndex };

@@ -34,6 +34,9 @@ export interface Settings {
   readonly gateway: string;
   /** Whether S3 requests without a signature are the user `nobody` in every bucket. */
   readonly s3Public: 'on' | 'off';
+  /** Whether browsers and WebDAV clients on other machines may send their keys without TLS. */
+  readonly consoleHttp: 'on' | 'off';
+  readonly thumbnails: 'on' | 'off';
 }
 
 /** Stands for the missing address, so that every setting has a word. */
@@ -54,6 +57,8 @@ export const defaultSettings: Settings = {
   balance: 'on',
   gateway: noGateway,
   s3Public: 'off',
+  consoleHttp: 'off',
+  thumbnails: 'on',
 };
 
 /** What a setting takes: a whole number between two bounds, one of some words, a storage class, or a base URL that may be missing. */
@@ -92,6 +97,8 @@ export const settingRows = {
   'gateway': { field: 'gateway', form: { kind: 'url' }, about: 'where the links of share lead' },
   'history-thinning': { field: 'historyThinning', form: { kind: 'thinning' }, about: 'what stays of versions made within moments: AGE/DISTANCE, …', level: 2 },
   's3-public': { field: 's3Public', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether S3 requests without a signature reach every bucket', level: 4 },
+  'console-http': { field: 'consoleHttp', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console and WebDAV take keys without TLS', level: 4 },
+  'thumbnails': { field: 'thumbnails', form: { kind: 'words', words: ['on', 'off'] }, about: 'whether the console stores thumbnails', level: 4 },
 } as const satisfies Record<string, SettingRow>;
 
 export type ConfigName = keyof typeof settingRows;

@@ -50,6 +50,8 @@ export const tableNumbers = {
   link: 48,
   deed: 49,
   s3Secret: 50,
+  editLock: 51,
+  editLockCount: 52,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;

@@ -30,7 +30,7 @@ export function mustActor(rows: Rows, asker: Asker, now: Moment): Actor {
     return s3Actor(rows, asker, { caller, owner: (uid) => actorWithUid(rows, uid) });
   }
   const key = liveKey(rows, asker.id, now);
-  const actor = key?.use === 'files' ? actorNamed(rows, key.user, key.scopes) : undefined;
+  const actor = key !== undefined && key.use !== 'metrics' ? actorNamed(rows, key.user, key.scopes) : undefined;
   if (actor === undefined) throw refusal('key-refused', { key: asker.id });
   if (asker.as === undefined) return actor;
   if (!isAlmighty(actor))

@@ -91,6 +91,8 @@ export type AccessChange =
       readonly user: string;
       readonly key: HashedKey;
       readonly name: string;
+      /** The key of a browser lasts a day, or as long as it is in use. */
+      readonly browser?: 'day' | 'in-use';
     }
   | { readonly kind: 'join'; readonly admission: Admission; readonly node: TrustedNode }
   | { readonly kind: 'remove-node'; readonly name: string; readonly role?: NodeRole }
@@ -150,7 +152,7 @@ export const accessChangeShape = kinds<AccessChange>({
   'remove-key': { id: text },
   invite: { invitation: invitationShape },
   withdraw: { name: text },
-  'log-in': { admission, user: text, key: hashedKey, name: text },
+  'log-in': { admission, user: text, key: hashedKey, name: text, browser: maybe(oneOf(['day', 'in-use'])) },
   join: { admission, node: nodeShape },
   'remove-node': { name: text, role: maybe(oneOf(nodeRoles)) },
   'mark-tracker': { incarnation: text, state: oneOf(['seated', 'erased', 'removed']) },

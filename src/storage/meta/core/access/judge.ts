@@ -102,6 +102,14 @@ function isAllowed(
         'none',
         (node, found) => may.has(node, 'rwx') && rights.every((right) => may.grants(placeOf(found), right)),
       );
+    case 'edit-lock': {
+      const { path, step } = operation;
+      const found = may.reach(path, 'final-symlink');
+      const node = may.inode(placeOf(found).ino ?? (0 as Ino));
+      if (step.kind === 'drop' || step.kind === 'heed') return true;
+      // A lock keeps writers out, so a reader gets none.
+      return may.grants(placeOf(found), 'write') && (node === undefined ? actor.uid === 0 : owns(actor, node) || (step.kind === 'take' && may.has(node, 'w')));
+    }
     case 'take-lock':
       return mayLock(may, operation.path);
     case 'open-upload':

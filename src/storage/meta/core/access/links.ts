@@ -2,11 +2,12 @@
 
 import { limits } from '../../../../base/limits.ts';
 import { type Context, refusal } from '../context.ts';
-import { liveLink } from './actor.ts';
+import { liveLink, liveKey } from './actor.ts';
 import type { ChangeOf } from './change.ts';
 import { type Asking, momentOf, mustFact } from './fact.ts';
 import { isRoot, mustUser } from './people.ts';
 import { keyTable, type LinkRow, linkTable, userTable } from './records.ts';
+import { later } from '../../../../model/access.ts';
 
 /** What the link allows is judged at each use, by what its maker may do then. */
 export function addLink(
@@ -22,7 +23,7 @@ export function addLink(
     throw refusal('too-many', {
       hint: `A user has at most ${limits.linksPerUserMax} links. To see them: share --list`,
     });
-  const key = by.id === mustFact(context).firstKey ? {} : { key: by.id };
+  const key = by.id === mustFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };
   draft.put(linkTable, id, {
     user: actor.name,
     ...key,
@@ -52,8 +53,8 @@ export function forgetLinks(context: Context, { ids }: ChangeOf<'forget-links'>)
 export function noteUse(context: Context, { used: { kind, id } }: ChangeOf<'note-use'>): void {
   const { draft } = context;
   const usedMs = momentOf(context).wallMs;
-  if (kind === 'key' && draft.get(keyTable, id) !== undefined)
-    draft.update(keyTable, id, (row) => ({ ...row, usedMs }));
+  const key = kind === 'key' ? liveKey(draft, id, momentOf(context)) : undefined;
+  if (key !== undefined) draft.put(keyTable, id, { ...key, usedMs, ...(key.use === 'browser' ? { ends: later(momentOf(context), limits.browserKeyMs) } : {}) });
   if (kind === 'link' && draft.get(linkTable, id) !== undefined)
     draft.update(linkTable, id, (row) => ({ ...row, usedMs }));
 }

@@ -2,8 +2,8 @@
 // A change that was made already is no error, so that a client may send it again.
 
 import { mustExist } from '../../../../base/assert.ts';
-import { limits } from '../../../../base/limits.ts';
-import { type Actor, firstUid, hasEnded, type Moment, rootUser } from '../../../../model/access.ts';
+import { limits, day } from '../../../../base/limits.ts';
+import { type Actor, firstUid, hasEnded, type Moment, rootUser, later } from '../../../../model/access.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
 import { type Context, refusal } from '../context.ts';
 import { liveKey } from './actor.ts';
@@ -41,7 +41,7 @@ export function changeUser(context: Context, { name, state, groups }: ChangeOf<'
 export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-key'>, { actor, by }: Asking): void {
   const isOwn = actor?.name === wish.user && actor.scopes.length === 0 && wish.use === 'files';
   if (!isOwn && !isRoot(actor)) throw refusal('permission-denied');
-  const bound = by === undefined ? undefined : context.draft.get(keyTable, by.id)?.ends;
+  const bound = by === undefined ? undefined : fixedEndOf(context.draft.get(keyTable, by.id));
   const end = earlier(ends, bound);
   putKey(context, key, {
     user: wish.user,
@@ -62,12 +62,13 @@ export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { ac
   dropKey(context, id);
 }
 
-export function logIn(context: Context, { admission, user, key, name }: ChangeOf<'log-in'>): void {
+export function logIn(context: Context, { admission, user, key, name, browser }: ChangeOf<'log-in'>): void {
   const known = context.draft.get(keyTable, key.id);
   if (known?.hash === key.hash && known.user === user) return;
   admit(context, admission, { role: 'user', name: user });
   if (mustUser(context, user).state === 'off') throw refusal('invitation-refused');
-  putKey(context, key, { user, name, use: 'files', scopes: [] });
+  const ends = browser === undefined ? {} : { ends: later(momentOf(context), browser === 'day' ? day : limits.browserKeyMs) };
+  putKey(context, key, { user, name, use: browser === 'in-use' ? 'browser' : 'files', scopes: [], ...ends });
 }
 
 export function putFirstKey(context: Context, key: HashedKey): void {
@@ -89,6 +90,11 @@ export function mustUser({ draft }: Context, name: string): UserRow {
   const user = draft.get(userTable, name);
   if (user === undefined) throw refusal('no-such-user', { user: name });
   return user;
+}
+
+/** A browser's key has none: it lasts as long as it is in use. */
+export function fixedEndOf(key: KeyRow | undefined): Moment | undefined {
+  return key?.use === 'browser' ? undefined : key?.ends;
 }
 
 export function isRoot(actor: Actor | undefined): boolean {

@@ -66,7 +66,8 @@ export interface KeyRow {
   readonly name: string;
   /** SHA-256 of its secret. */
   readonly hash: string;
-  readonly use: 'files' | 'metrics';
+  /** `browser`: like `files`, and each use moves its end. */
+  readonly use: 'files' | 'metrics' | 'browser';
   readonly scopes: readonly Scope[];
   readonly ends?: Moment;
   readonly made: LogIndex;
@@ -90,7 +91,7 @@ export interface InvitationsFact {
 
 export interface LinkRow {
   readonly user: string;
-  /** The link ends with this key. Absent for root's first key, which changes with the secret. */
+  /** The link ends with this key. Absent for root's first key, which changes with the secret, and for a browser's, which ends at logout. */
   readonly key?: string;
   readonly hash: string;
   readonly share: Share;
@@ -112,7 +113,7 @@ export const hashShape = hexOf(32);
 export const accessShape = oneOf(['open', 'closed']);
 /** The next number is for sealed chunks. */
 export const transportShape = oneOf(['tls', 'local']);
-export const keyUseShape = oneOf(['files', 'metrics']);
+export const keyUseShape = oneOf(['files', 'metrics', 'browser']);
 export const userStateShape = oneOf(['on', 'off']);
 export const momentShape = struct<Moment>({ age: count(), wallMs: count() });
 export const scopesShape = listOf(
@@ -224,7 +225,7 @@ function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
   return factTable(id, shape.write, shape.read);
 }
 
-function table<Name, Row>(number: number, key: (name: Name) => string, shape: Shape<Row>): Table<Name, Row> {
+export function table<Name, Row>(number: number, key: (name: Name) => string, shape: Shape<Row>): Table<Name, Row> {
   return {
     number,
     key,

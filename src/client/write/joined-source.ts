@@ -3,6 +3,7 @@
 import type { ByteRange } from '../../base/byte-range.ts';
 import type { FileSource, RemoteFile } from '../../client/remote-files.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
+import { concatBytes } from '../../base/bytes.ts';
 
 export interface Piece extends ByteRange {
   readonly file: RemoteFile;
@@ -22,7 +23,7 @@ export function joinedSource(pieces: readonly Piece[], signal: AbortSignal): Fil
       const shift = start - (offsets[at] ?? 0);
       for await (const part of file.read({ start: Math.max(start, offset + shift), end: Math.min(end, offset + length + shift) }, { signal })) parts.push(part);
     }
-    return Buffer.concat(parts);
+    return concatBytes(parts);
   };
   const recall = async (chunkBytes: number): Promise<ReadonlyMap<number, ManifestEntry>> => {
     const known = new Map<number, ManifestEntry>();
@@ -38,4 +39,8 @@ export function joinedSource(pieces: readonly Piece[], signal: AbortSignal): Fil
     return known;
   };
   return { kind: 'file', bytes, read, memory: { recall, note: () => undefined } };
+}
+
+export function inMemory(bytes: Uint8Array): FileSource {
+  return { kind: 'file', bytes: bytes.length, read: async (offset, length) => bytes.subarray(offset, offset + length) };
 }

@@ -1,0 +1,80 @@
+// A call of the page: who may make it, what it takes, and what it answers, one JSON line each. It runs with the key of the user who is logged in, so the
+// trackers judge it as they judge that user's shell.
+
+import * as v from 'valibot';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { isWellFormed } from '../../base/utf8.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import { isName } from '../../gateway/core/names-in-url.ts';
+import type { KeyPair } from '../../model/access-strings.ts';
+
+export interface Me {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly groups: readonly number[];
+  /** In an open cluster everybody is root, and there is no key. */
+  readonly rank: 'user' | 'operator' | 'root';
+  readonly key: string | undefined;
+}
+
+export interface Caller {
+  readonly files: RemoteFiles;
+  readonly me: Me;
+  readonly signal: AbortSignal;
+  /** Names the changes of this call in the log. */
+  readonly operationId: string;
+  readonly drawKey: () => KeyPair & { readonly hash: string };
+  /** The files as they were, until the call ends; without a moment as they are. */
+  readonly filesAt: (moment: string | undefined) => Promise<RemoteFiles>;
+}
+
+export interface Call<Ask, Line> {
+  readonly who: Me['rank'];
+  /** Throws `bad-request` for a body of another form. */
+  run(ask: Ask, caller: Caller): AsyncIterable<Line>;
+}
+
+/** One that answers many lines. */
+export function lines<const Entries extends v.ObjectEntries, Line>(
+  who: Me['rank'],
+  entries: Entries,
+  run: (ask: v.InferOutput<v.ObjectSchema<Entries, undefined>>, caller: Caller) => AsyncIterable<Line>,
+): Call<v.InferInput<v.ObjectSchema<Entries, undefined>>, Line> {
+  const schema = v.object(entries);
+  return { who, run: (ask, caller) => run(mustFit(schema, ask), caller) };
+}
+
+export function one<const Entries extends v.ObjectEntries, Line>(
+  who: Me['rank'],
+  entries: Entries,
+  run: (ask: v.InferOutput<v.ObjectSchema<Entries, undefined>>, caller: Caller) => Promise<Line>,
+): Call<v.InferInput<v.ObjectSchema<Entries, undefined>>, Line> {
+  return lines(who, entries, async function* only(ask, caller) {
+    yield await run(ask, caller);
+  });
+}
+
+export function mustFit<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
+  const read = v.safeParse(schema, value, { abortEarly: true });
+  if (read.success) return read.output;
+  throw new OffshoreError('bad-request', {}, { message: `The ${v.getDotPath(read.issues[0]) ?? 'request'} ${read.issues[0].message}` });
+}
+
+export const text = v.pipe(v.string(), v.maxLength(limits.pathBytesMax), v.check(isWellFormed, 'is not well-formed Unicode'));
+export const name = v.pipe(text, v.check(isName, 'cannot be empty, "." or "..", or have a slash'));
+export const path = v.pipe(text, v.check((given) => given === '/' || (given.startsWith('/') && given.split('/').slice(1).every(isName)), 'is no path'));
+export const names = v.pipe(v.array(name), v.maxLength(limits.consoleNamesMax));
+export const moment = v.optional(text);
+export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+export const drawnId = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
+
+export async function* firstOf<Item>(items: AsyncIterable<Item>, most: number): AsyncGenerator<Item, void, undefined> {
+  let left = most;
+  for await (const item of items) {
+    yield item;
+    left -= 1;
+    if (left <= 0) return;
+  }
+}

@@ -1,0 +1,48 @@
+// `/files/PATH`: the bytes of a file as it is or was, its thumbnail, or a folder as a zip.
+
+import { concatBytes } from '../../base/bytes.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { baseName } from '../../base/fs-path.ts';
+import { limits } from '../../base/limits.ts';
+import type { RemoteFile } from '../../client/remote-files.ts';
+import { readNames } from '../../gateway/core/names-in-url.ts';
+import { download } from '../../gateway/shared-reads.ts';
+import { pathOfNames, type WebReply, type WebRequest } from '../../gateway/web-request.ts';
+import { zipOf } from '../../gateway/zip.ts';
+import { thumbnailsPath } from '../../model/console.ts';
+import { cameraThumbnail } from '../core/camera-thumbnail.ts';
+import type { Caller } from './call.ts';
+
+export async function fileBytes(request: WebRequest, caller: Caller): Promise<WebReply> {
+  const { query, signal } = request;
+  const names = readNames(request.path.slice('/files'.length))?.names;
+  if (names === undefined) throw new OffshoreError('not-found');
+  const [path, files] = [pathOfNames(names), await caller.filesAt(query.get('at') ?? undefined)];
+  if (query.has('zip')) return zipOf(files, { folder: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, signal);
+  const file = await files.open(path, signal);
+  if (query.has('thumbnail')) {
+    const bytes = await thumbnailOf(file, baseName(path), caller);
+    // Its URL has the content id, so browsers may keep it for good.
+    const kept = query.get('thumbnail') === file.node.contentId ? { 'cache-control': 'private, max-age=31536000, immutable' } : {};
+    return bytes === undefined ? { status: 204 } : { status: 200, headers: { 'content-type': 'image/jpeg', 'content-length': String(bytes.length), ...kept }, body: [bytes] };
+  }
+  const reply = download(request, path, file, signal);
+  const disposition = reply.headers['content-disposition'];
+  return query.has('save') ? { ...reply, headers: { ...reply.headers, 'content-disposition': disposition?.replace(/^inline/, 'attachment') } } : reply;
+}
+
+/** Owner and content id are those of the picture that the user could open, never the URL's. */
+async function thumbnailOf(picture: RemoteFile, name: string, { files, signal }: Caller): Promise<Uint8Array | undefined> {
+  const { uid, contentId } = picture.node;
+  const stored = await files.open(`${thumbnailsPath}/${uid}/${contentId}`, signal, 'none').catch((error: unknown) => {
+    if (!isOffshoreError(error) || error.row.status >= 499) throw error;
+  });
+  if (stored !== undefined && stored.node.uid === uid) return headOf(stored, signal);
+  return /\.jpe?g$/i.test(name) ? cameraThumbnail(await headOf(picture, signal)) : undefined;
+}
+
+async function headOf(file: RemoteFile, signal: AbortSignal): Promise<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for await (const part of file.read({ start: 0, end: Math.min(file.node.bytes, limits.thumbnailBytesMax) }, { signal, fetch: 'blocks' })) parts.push(part);
+  return concatBytes(parts);
+}

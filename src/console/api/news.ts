@@ -1,0 +1,88 @@
+// `/api/live`: one answer that does not end, with the state of the cluster and the changes of the folder on screen. The gateway asks for the state once
+// for all pages.
+
+import { sleep } from '../../async/sleep.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError } from '../../base/errors.ts';
+import type { LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import type { ClusterStatus } from '../../protocol/status-api.ts';
+import { type Sentence, sentenceOf, type Verdict } from './sentence.ts';
+
+/** `changed`: the folder must be listed again. A line with none of these keeps proxies from closing the connection. */
+export interface News {
+  readonly sentence?: Sentence;
+  readonly status?: ClusterStatus | undefined;
+  readonly index?: number;
+  readonly changed?: boolean;
+}
+
+export interface Watching {
+  readonly folder: string | undefined;
+  readonly after: number | undefined;
+  readonly withStatus: boolean;
+  /** For a proxy that holds answers back until they end. */
+  readonly lastsMs: number;
+}
+
+const unreachable: Sentence = { alarm: 'act', text: 'Files cannot be opened now: the trackers do not answer. Nothing is lost by that. Start them.' };
+
+export class Newsroom {
+  readonly #deps: { readonly clock: Clock; readonly verdictOf: (status: ClusterStatus) => Verdict };
+  #last: { readonly news: Promise<News>; untilMs: number } | undefined;
+
+  constructor(deps: { readonly clock: Clock; readonly verdictOf: (status: ClusterStatus) => Verdict }) {
+    this.#deps = deps;
+  }
+
+  async *follow(files: RemoteFiles, { folder, after, withStatus, lastsMs }: Watching, outer: AbortSignal): AsyncGenerator<News, void, undefined> {
+    const { clock } = this.#deps;
+    const over = new AbortController();
+    const signal = AbortSignal.any([outer, over.signal]);
+    const endMs = clock.monotonicMs() + lastsMs;
+    const seen: { news?: News | undefined; wake?: AbortController; isLost?: true } = {};
+    const tell = (news: News): void => {
+      seen.news = { ...news, changed: news.changed === true || seen.news?.changed === true };
+      seen.wake?.abort();
+    };
+    const watch = async (path: string): Promise<void> => {
+      for await (const { index, changes } of files.watch(path, { scope: 'itself', signal, ...(after === undefined ? {} : { after: after as LogIndex }) })) tell({ index, changed: changes.length > 0 });
+    };
+    // The page lists the folder again, and then hears what is wrong with it.
+    if (folder !== undefined) watch(folder).catch(() => Object.assign(seen, { isLost: true }));
+    try {
+      yield {};
+      for (let [last, lastMs] = ['', 0]; clock.monotonicMs() < endMs && seen.isLost === undefined; ) {
+        const state = await this.#state(files);
+        const news = { ...state, status: withStatus ? state.status : undefined };
+        const text = JSON.stringify(news);
+        const { news: watched } = seen;
+        seen.news = undefined;
+        if (text !== last || watched !== undefined || clock.monotonicMs() - lastMs > limits.consoleSilenceMsMax) {
+          [last, lastMs] = [text, clock.monotonicMs()];
+          yield { ...news, ...watched };
+        }
+        await sleep(limits.consoleNewsRestMs, clock, signal);
+        seen.wake = new AbortController();
+        if (seen.news === undefined) await sleep(limits.consoleStatusMs, clock, seen.wake.signal).catch(() => undefined);
+      }
+      if (seen.isLost === true) yield { changed: true, index: 0 };
+    } finally {
+      over.abort();
+    }
+  }
+
+  #state(files: RemoteFiles): Promise<News> {
+    const { clock, verdictOf } = this.#deps;
+    if (this.#last !== undefined && clock.monotonicMs() < this.#last.untilMs) return this.#last.news;
+    const news = files.status(new AbortController().signal).then(
+      (status): News => ({ status, sentence: sentenceOf(status, verdictOf(status)) }),
+      // The login of the page that has asked may have ended: that is no news for the others.
+      (error: unknown): News => (isOffshoreError(error) && error.row.status < 500 ? {} : { sentence: unreachable }),
+    );
+    const last = { news, untilMs: Number.POSITIVE_INFINITY };
+    this.#last = last;
+    return news.finally(() => Object.assign(last, { untilMs: clock.monotonicMs() + limits.consoleStatusMs }));
+  }
+}

@@ -1,0 +1,70 @@
+// What has happened: to the cluster, to its nodes, and what administrators did or strangers tried.
+
+import { useState } from 'preact/hooks';
+import { Button, type Column, Page, Table } from '../parts/page.tsx';
+import { Time } from '../parts/time.tsx';
+import type { Item } from '../state/api.ts';
+import { me } from '../state/session.ts';
+import { type Answer, useAnswer } from '../state/use-answer.ts';
+
+type Happening = Item<'events'>[number];
+
+const pageRows = 50;
+const isRefusal = ({ event }: Happening): boolean => event.startsWith('access.');
+const columns: readonly Column<Happening>[] = [
+  { head: 'What happened', kind: 'main', cell: (each) => <Told {...each} /> },
+  { head: 'Seen by', cell: ({ node }) => node },
+  { head: 'When', cell: ({ time }) => <Time ms={Date.parse(time)} /> },
+];
+
+export function Events() {
+  const [story, troubles] = [useAnswer('events', { of: 'story' }, 5000), useAnswer('events', { of: 'troubles' }, 5000)];
+  return (
+    <Page title="Events" about="Nodes remember these until they restart. Their logs have all of them.">
+      <h2>Warnings</h2>
+      <Paged of={troubles} rows={troubles.item?.filter((each) => !isRefusal(each))} columns={columns} empty="No node has warned of anything." />
+      <h2>The cluster’s story</h2>
+      <Paged of={story} rows={story.item} columns={columns} empty="Nothing has happened yet." />
+    </Page>
+  );
+}
+
+export function Audit() {
+  const isClosed = me.value?.key !== undefined;
+  const [deeds, troubles] = [useAnswer('deeds', isClosed ? {} : undefined), useAnswer('events', { of: 'troubles' }, 5000)];
+  if (!isClosed) return <Page title="Audit"><p class="empty">An open cluster does not know who does what.</p></Page>;
+  return (
+    <Page title="Audit">
+      <h2>Administration</h2>
+      <Paged of={deeds} rows={deeds.items} empty="Nothing has been changed yet." columns={[
+        { head: 'What was done', kind: 'main', cell: ({ what }) => <bdi>{what}</bdi> },
+        { head: 'By', cell: ({ user, key }) => <span title={key}>{user}</span> },
+        { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
+      ]} />
+      <h2>Refused requests</h2>
+      <Paged of={troubles} rows={troubles.item?.filter(isRefusal)} columns={columns} empty="No request was refused." />
+    </Page>
+  );
+}
+
+function Told({ about, event, level, fields, cure }: Happening) {
+  const facts = Object.entries(fields).map(([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`);
+  return (
+    <>
+      {level === 'error' && <strong class="act">Error. </strong>}
+      {about === '' ? event : about.replace(/^./, (first) => first.toUpperCase())}
+      {cure !== undefined && <div class="look">{cure}</div>}
+      <div class="soft"><bdi>{facts.join(' · ').slice(0, 300)}</bdi></div>
+    </>
+  );
+}
+
+function Paged<Row>({ of, rows, columns: own, empty }: { readonly of: Answer<unknown>; readonly rows: readonly Row[] | undefined; readonly columns: readonly Column<Row>[]; readonly empty: string }) {
+  const [most, setMost] = useState(pageRows / 5);
+  return (
+    <>
+      <Table of={of} rows={rows?.slice(0, most)} columns={own} empty={empty} />
+      {rows !== undefined && rows.length > most && <div class="buttons"><Button does={() => setMost(most + pageRows)}>Show older ones</Button></div>}
+    </>
+  );
+}

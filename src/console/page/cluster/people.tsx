@@ -1,0 +1,70 @@
+// The users and their keys. Operators look; root invites, and locks out.
+
+import { useState } from 'preact/hooks';
+import { countText } from '../../../base/words.ts';
+import { CopyLink, CopyText } from '../parts/copy-text.tsx';
+import { Close, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
+import { KeyTable } from '../parts/key-table.tsx';
+import { Button, Page, Table } from '../parts/page.tsx';
+import { timeText } from '../parts/time.tsx';
+import { call, type Item } from '../state/api.ts';
+import { attempt } from '../state/notice.ts';
+import { me } from '../state/session.ts';
+import { useAnswer } from '../state/use-answer.ts';
+
+type User = Item<'users'>['users'][number];
+
+const groupsLabel = 'Groups, with spaces between them; “operators” may see these pages';
+const words = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
+
+export function People() {
+  const users = useAnswer('users', {});
+  const [shown, setShown] = useState(me.value?.name);
+  const isRoot = me.value?.rank === 'root';
+  if (me.value?.key === undefined) return <Page title="People and keys"><p class="empty">An open cluster has no users.</p></Page>;
+  return (
+    <Page title="People and keys" actions={isRoot && <Button look="first" does={askNewUser}>Add a person</Button>}>
+      <Table of={users} rows={users.item?.users} empty="No users." columns={[
+        { head: 'Name', kind: 'main', cell: ({ name, state }) => <>{name}{state === 'off' && <span class="look"> locked out</span>}</> },
+        { head: 'Groups', cell: ({ groups, name }) => groups.filter((group) => group !== name).join(', ') || 'none' },
+        { head: 'Keys', cell: ({ name, keys }) => (isRoot ? <Button look="quiet" does={() => setShown(name)}>{countText(keys, 'key')}<span class="unseen"> of {name}</span></Button> : countText(keys, 'key')) },
+        { head: 'Actions', kind: 'actions', cell: (user) => isRoot && user.uid !== 0 && <Actions user={user} /> },
+      ]} />
+      <h2>Keys of {shown}</h2>
+      <KeyTable user={shown} />
+    </Page>
+  );
+}
+
+function Actions({ user: { name, state, groups } }: { readonly user: User }) {
+  const turn = () => attempt(`${name} stays as before`, () => call('changeUser', { change: { kind: 'state', name, state: state === 'on' ? 'off' : 'on' } }));
+  const regroup = (text: string): Promise<void> => call('changeUser', { change: { kind: 'groups', name, groups: words(text) } }).then(closeDialog);
+  const form = <Form verb="Save the groups" does={(field) => regroup(field('groups'))}><Field label={groupsLabel} name="groups" value={groups.filter((group) => group !== name).join(' ')} isOptional /></Form>;
+  return (
+    <>
+      <Button does={() => attempt('No link was made', () => invite(name))}>New login link</Button>{' '}
+      <Button does={() => showDialog(`Groups of ${name}`, form)}>Groups</Button>{' '}
+      <Button does={turn}>{state === 'on' ? 'Lock out' : 'Let in'}</Button>
+    </>
+  );
+}
+
+function askNewUser(): Promise<void> {
+  const add = async (field: (name: string) => string): Promise<void> => {
+    await call('changeUser', { change: { kind: 'add', name: field('name'), groups: words(field('groups')) } });
+    await invite(field('name'));
+  };
+  return showDialog('Add a person', <Form verb="Add the person" does={add}><Field label="Name, in small letters" name="name" /><Field label={groupsLabel} name="groups" isOptional /></Form>);
+}
+
+async function invite(name: string): Promise<void> {
+  const { code, invitation, endsMs } = await call('invite', { role: 'user', name });
+  void showDialog(`Login link for ${name}`, (
+    <>
+      <p>Send it to {name} alone. It works once, until {timeText(endsMs)}.</p>
+      <CopyLink url={`${location.origin}/#${code}`} />
+      <details><summary>For a terminal instead</summary><CopyText label="Paste this into “offshore login”" text={invitation} /></details>
+      <Close />
+    </>
+  ));
+}

@@ -1,0 +1,25 @@
+// `/activity/PATH`: who did what in a folder, newest first, each with its Undo.
+
+import { Button, Page, Table } from '../parts/page.tsx';
+import { Time } from '../parts/time.tsx';
+import { undo } from '../state/notice.ts';
+import { href, nameOf, parentOf, place } from '../state/place.ts';
+import { me } from '../state/session.ts';
+import { useAnswer } from '../state/use-answer.ts';
+import { deedWords } from './deed-words.ts';
+
+export function Activity() {
+  const { path } = place.value;
+  const log = useAnswer('log', { path });
+  const mayUndo = (user: string): boolean => me.value?.rank === 'root' || me.value?.name === user;
+  return (
+    <Page title="Activity" about={path !== '/' && <>In <bdi>{nameOf(path)}</bdi>. <a class="inline" href="/activity">Show all activity</a></>}>
+      <Table of={log} rows={log.items} empty="Nothing has happened here yet." columns={[
+        { head: 'What happened', kind: 'main', cell: (each) => <bdi>{deedWords(each)}</bdi> },
+        { head: 'In', cell: ({ paths: [first] }) => first && <a href={href('browse', parentOf(first))}><bdi>{nameOf(parentOf(first))}</bdi></a> },
+        { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
+        { head: 'Actions', kind: 'actions', cell: ({ operation, user }) => mayUndo(user) && <Button does={() => undo(operation)}>Undo</Button> },
+      ]} />
+    </Page>
+  );
+}

@@ -1,0 +1,69 @@
+// `/connect`: what to type in Explorer, Finder, rclone or on a phone, with a key made for that program and one folder.
+
+import { useState } from 'preact/hooks';
+import { CopyText } from '../parts/copy-text.tsx';
+import { Choice, Field, Form } from '../parts/dialog.tsx';
+import { KeyTable } from '../parts/key-table.tsx';
+import { Page } from '../parts/page.tsx';
+import { call } from '../state/api.ts';
+import { href } from '../state/place.ts';
+import { me } from '../state/session.ts';
+import { shellWord } from '../../../base/shell-word.ts';
+
+const programs = {
+  Finder: 'In Finder, choose Go, then Connect to Server, and enter these.',
+  'Windows Explorer': 'Right-click This PC, choose Map network drive, and enter these. Explorer needs HTTPS, and stops at files of 50 MB until the last line below has run as administrator. “rclone mount” is faster.',
+  'Phone app': 'Add a WebDAV account in the app, and enter these.',
+  'Linux file manager': 'Choose Other Locations, and enter these.',
+  rclone: 'Run this line. Then “rclone ls offshore:” lists the folder.',
+};
+type Program = keyof typeof programs;
+const registryLine = String.raw`reg add HKLM\SYSTEM\CurrentControlSet\Services\WebClient\Parameters /v FileSizeLimitInBytes /t REG_DWORD /d 4294967295 /f`;
+
+interface Made {
+  readonly program: Program;
+  readonly url: string;
+  readonly id: string;
+  readonly secret: string;
+}
+
+export function Connect() {
+  const [made, setMade] = useState<Made | undefined>(undefined);
+  const user = me.value;
+  const isClosed = user?.key !== undefined;
+  const make = async (field: (name: string) => string): Promise<void> => {
+    const [program, path] = [field('program') as Program, `/${field('folder').split('/').filter(Boolean).join('/')}`];
+    const key = isClosed ? await call('addKey', { name: program, path, mayWrite: field('rights') === 'write', s3: false }) : { id: 'anyone', secret: 'anything' };
+    setMade({ program, url: location.origin + href('dav', path), ...key });
+  };
+  return (
+    <Page title="Connect a program" about="Programs reach your files by WebDAV. Each gets a key of its own, which opens one folder and can be ended alone.">
+      <Form isInPage verb={isClosed ? 'Make a key' : 'Show what to type'} does={make}>
+        <div class="buttons filters">
+          <Choice label="Program" name="program" options={Object.keys(programs).map((name) => [name, name])} />
+          <Field label="Folder" name="folder" value={user?.rank === 'root' ? '/' : `/home/${user?.name}`} />
+          {isClosed && <Choice label="It may" name="rights" options={[['write', 'read and change'], ['read', 'only read']]} />}
+        </div>
+      </Form>
+      <div role="status">{made !== undefined && <Steps {...made} />}</div>
+      {isClosed && <><h2>Your keys and devices</h2><KeyTable user={undefined} /></>}
+    </Page>
+  );
+}
+
+function Steps({ program, url, id, secret }: Made) {
+  return (
+    <>
+      <h2>{program}</h2>
+      <p>{programs[program]} The password is not shown again.</p>
+      {program === 'rclone' ? <CopyText label="Command" text={`rclone config create offshore webdav vendor=owncloud url=${shellWord(url)} user=${id} pass=${secret} --obscure`} /> : (
+        <>
+          <CopyText label="Address" text={program === 'Linux file manager' ? url.replace(/^http/, 'dav') : url} />
+          <CopyText label="User name" text={id} />
+          <CopyText label="Password" text={secret} />
+          {program === 'Windows Explorer' && <CopyText label="For large files" text={registryLine} />}
+        </>
+      )}
+    </>
+  );
+}

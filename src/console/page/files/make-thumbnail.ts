@@ -1,0 +1,47 @@
+// Browsers make the thumbnails, once for everybody: the machines of the cluster decode no picture.
+
+import type { Entry } from '../../api/file-calls.ts';
+import { sendBytes } from '../state/api.ts';
+import { kindOf } from './kinds.ts';
+
+export const originalBytesMax = 20_000_000;
+const edgePixels = 384;
+
+/** A JPEG, because Safari cannot write WebP. Rejects when this browser cannot read the file. */
+export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | undefined> {
+  const source = await (kindOf(entry) === 'film' ? frameOf(url) : pictureOf(url));
+  const [width, height] = source instanceof Image ? [source.naturalWidth, source.naturalHeight] : [source.videoWidth, source.videoHeight];
+  const scale = Math.min(1, edgePixels / Math.max(width, height));
+  const canvas = Object.assign(document.createElement('canvas'), { width: Math.ceil(width * scale), height: Math.ceil(height * scale) });
+  const context = canvas.getContext('2d');
+  if (context === null) return undefined;
+  Object.assign(context, { fillStyle: '#fff', imageSmoothingQuality: 'high' });
+  context.fillRect(0, 0, canvas.width, canvas.height);
+  context.drawImage(source, 0, 0, canvas.width, canvas.height);
+  // A film would go on loading, and keep its connection.
+  if (!(source instanceof Image)) {
+    source.removeAttribute('src');
+    source.load();
+  }
+  return new Promise((resolve) => canvas.toBlob((blob) => resolve(blob ?? undefined), 'image/jpeg', 0.75));
+}
+
+export async function keepThumbnail(path: string, { isOwn, content, bytes }: Entry, made: Blob): Promise<void> {
+  if (isOwn && content !== undefined && made.size < bytes) await sendBytes('thumbnail', { path, content }, await made.arrayBuffer());
+}
+
+async function pictureOf(src: string): Promise<HTMLImageElement> {
+  const image = Object.assign(new Image(), { src });
+  await image.decode();
+  return image;
+}
+
+function frameOf(src: string): Promise<HTMLVideoElement> {
+  return new Promise((resolve, reject) => {
+    const video = Object.assign(document.createElement('video'), { src, muted: true, preload: 'metadata' });
+    video.onloadedmetadata = () => { video.currentTime = Math.min(1, video.duration / 2); };
+    video.onseeked = () => resolve(video);
+    video.onerror = reject;
+    setTimeout(reject, 15_000);
+  });
+}

@@ -1,0 +1,48 @@
+// The console in a browser: logs in, then shows the page that the address names.
+
+import { useSignal } from '@preact/signals';
+import { type FunctionComponent, render } from 'preact';
+import { useEffect } from 'preact/hooks';
+import { Browse } from './files/browse.tsx';
+import { Dialogs } from './parts/dialog.tsx';
+import { Frame } from './parts/frame.tsx';
+import { Login } from './parts/login.tsx';
+import { Trouble } from './parts/page.tsx';
+import { type Failure, toFailure } from './state/api.ts';
+import { followNews } from './state/news.ts';
+import { followLinks, place } from './state/place.ts';
+import { me } from './state/session.ts';
+
+const later: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
+  search: async () => (await import('./files/search.tsx')).Search,
+  activity: async () => (await import('./files/activity.tsx')).Activity,
+  trash: async () => (await import('./files/trash.tsx')).Trash,
+  links: async () => (await import('./files/links.tsx')).Links,
+  connect: async () => (await import('./files/connect.tsx')).Connect,
+  cluster: async () => (await import('./cluster/cluster.tsx')).Cluster,
+};
+
+function Later({ load }: { readonly load: () => Promise<FunctionComponent> }) {
+  const loaded = useSignal<{ readonly Shown?: FunctionComponent; readonly failure?: Failure }>({});
+  useEffect(() => {
+    load().then((Shown) => { loaded.value = { Shown }; }, (error: unknown) => { loaded.value = { failure: toFailure(error) }; });
+  }, [load, loaded]);
+  const { Shown, failure } = loaded.value;
+  return Shown === undefined ? <Trouble failure={failure} /> : <Shown />;
+}
+
+function Console() {
+  const { page } = place.value;
+  const load = Object.hasOwn(later, page) ? later[page] : undefined;
+  if (me.value === undefined || place.value.code !== undefined) return <Login />;
+  return (
+    <>
+      <Frame>{load === undefined ? <Browse /> : <Later key={page} load={load} />}</Frame>
+      <Dialogs />
+    </>
+  );
+}
+
+followLinks();
+followNews();
+render(<Console />, document.body);

@@ -1,0 +1,26 @@
+// A text to take elsewhere, with its button; and a link with its QR code.
+
+import { useSignal } from '@preact/signals';
+import { useRef } from 'preact/hooks';
+import { Button } from './page.tsx';
+import { QrCode } from './qr-code.tsx';
+
+export function CopyText({ label, text }: { readonly label: string; readonly text: string }) {
+  const [element, isCopied] = [useRef<HTMLPreElement>(null), useSignal(false)];
+  // `navigator.clipboard` is missing on pages that came by plain HTTP.
+  const copy = (): void => {
+    if (element.current !== null) getSelection()?.selectAllChildren(element.current);
+    isCopied.value = document.execCommand('copy');
+  };
+  return (
+    <div class="copy">
+      <span class="soft">{label}</span>
+      <pre ref={element}>{text}</pre>
+      <Button does={copy}>{isCopied.value ? 'Copied' : 'Copy'}<span class="unseen"> {label}</span></Button>
+    </div>
+  );
+}
+
+export function CopyLink({ url }: { readonly url: string }) {
+  return <><CopyText label="Link" text={url} /><QrCode text={url} /></>;
+}

@@ -1,0 +1,49 @@
+// The page before the console. A code is spent only by the button: chat programs and mail scanners open links too.
+
+import { useEffect, useState } from 'preact/hooks';
+import { parseLoginCode } from '../../../model/console.ts';
+import { type Failure, toFailure } from '../state/api.ts';
+import { backOff } from '../state/news.ts';
+import { go, place } from '../state/place.ts';
+import { learnMe, logIn } from '../state/session.ts';
+import { Field, Form } from './dialog.tsx';
+import { Title, Trouble } from './page.tsx';
+
+export function Login() {
+  const { code } = place.value;
+  const [failure, setFailure] = useState<Failure | undefined>(undefined);
+  useEffect(() => {
+    let isOver = code !== undefined;
+    void (async () => {
+      for (let failures = 0; !isOver; await backOff(failures++)) await learnMe().catch((error: unknown) => setFailure(toFailure(error)));
+    })();
+    return () => { isOver = true; };
+  }, [code]);
+  if (code === undefined && failure === undefined) return null;
+  const enter = async (given: string): Promise<void> => {
+    await logIn(given);
+    go(location.pathname + location.search, 'replace');
+  };
+  return (
+    <main class="door">
+      <p class="brand">OFFSHORE</p>
+      <Title text={code === undefined ? 'Log in' : 'Welcome'} />
+      {code !== undefined ? (
+        <Form isInPage verb={`Log in as ${parseLoginCode(code)?.name}`} does={() => enter(code)}><p>This link works once. This browser then stays logged in.</p></Form>
+      ) : failure?.problem.status === 401 ? (
+        <LoginForm enter={enter} isInPage />
+      ) : (
+        <Trouble failure={failure} />
+      )}
+    </main>
+  );
+}
+
+export function LoginForm({ enter, isInPage = false }: { readonly enter: (code: string) => Promise<void>; readonly isInPage?: boolean }) {
+  return (
+    <Form isInPage={isInPage} verb="Log in" does={(field) => enter(field('link').trim().replace(/^.*#/, ''))}>
+      <p>There are no passwords: a link logs you in. Get one with <em>Add a device</em> where you are logged in, with <code>offshore console</code> in a terminal, or from the cluster's owner.</p>
+      <Field label="Login link" name="link" />
+    </Form>
+  );
+}

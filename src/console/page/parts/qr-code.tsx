@@ -1,0 +1,13 @@
+// A QR code as one SVG path. It is black on white in the dark look too: not every camera reads the opposite.
+
+import { useEffect, useState } from 'preact/hooks';
+
+export function QrCode({ text }: { readonly text: string }) {
+  const [rows, setRows] = useState<readonly (readonly boolean[])[]>([[false]]);
+  useEffect(() => {
+    // A text that is too long has no code, and the link beside it still works.
+    import('uqr').then(({ encode }) => setRows(encode(text, { border: 3 }).data)).catch(() => undefined);
+  }, [text]);
+  const path = rows.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('');
+  return <svg class="qr" role="img" aria-label="The link as a QR code" viewBox={`0 0 ${rows.length} ${rows.length}`}><path d={path} /></svg>;
+}

@@ -1,0 +1,90 @@
+// The calls of the gateway, with the types of its own table. An answer is lines of JSON, of which the last says how it ended.
+
+import { signal } from '@preact/signals';
+import type { calls, Line, Problem } from '../../api/answer-call.ts';
+import type { Call } from '../../api/call.ts';
+import type { byteCalls } from '../../api/uploads.ts';
+
+type Calls = typeof calls;
+type ByteCalls = typeof byteCalls;
+export type CallName = keyof Calls;
+export type Ask<Name extends CallName> = Parameters<Calls[Name]['run']>[0];
+type ItemOf<Each> = Each extends Call<never, infer Item> ? Item : never;
+export type Item<Name extends CallName> = ItemOf<Calls[Name]>;
+
+/** `status` is 0 when no answer came, or half of one. */
+export class Failure extends Error {
+  readonly problem: Problem;
+
+  constructor(problem: Problem) {
+    super(problem.message);
+    this.problem = problem;
+  }
+
+  /** The same request may work later. */
+  get isPassing(): boolean {
+    const { status } = this.problem;
+    return status === 0 || status === 401 || status === 429 || (status >= 499 && status !== 507);
+  }
+}
+
+export const hasLoginEnded = signal(false);
+
+export function toFailure(error: unknown): Failure {
+  return error instanceof Failure ? error : new Failure({ code: 'no-answer', status: 0, message: 'The gateway does not answer' });
+}
+
+/** Yields the items that came together. */
+export async function* request<Each>(path: string, body: BodyInit, abort?: AbortSignal): AsyncGenerator<Each[], void, undefined> {
+  const response = await fetch(`/api/${path}`, { method: 'POST', body, signal: abort ?? null });
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  if (reader === undefined || response.headers.get('content-type') !== 'application/x-ndjson') throw fromProxy(response.status);
+  for (let rest = ''; ; ) {
+    const { value, done } = await reader.read();
+    if (done) throw toFailure(undefined);
+    const texts = (rest + value).split('\n');
+    rest = texts.pop() ?? '';
+    const lines = texts.map((text) => JSON.parse(text) as Line);
+    const last = lines.at(-1) ?? {};
+    const items = ('end' in last || 'problem' in last ? lines.slice(0, -1) : lines) as { readonly item: Each }[];
+    if (items.length > 0) yield items.map(({ item }) => item);
+    if ('end' in last) return;
+    if (!('problem' in last)) continue;
+    if (last.problem.code === 'key-refused') hasLoginEnded.value = true;
+    throw new Failure(last.problem);
+  }
+}
+
+export function stream<Name extends CallName>(name: Name, ask: Ask<Name>, abort?: AbortSignal): AsyncGenerator<Item<Name>[], void, undefined> {
+  return request(name, JSON.stringify(ask), abort);
+}
+
+export async function gathered<Each>(parts: AsyncIterable<Each[]>): Promise<Each[]> {
+  const all: Each[][] = [];
+  for await (const part of parts) all.push(part);
+  return all.flat();
+}
+
+export async function call<Name extends CallName>(name: Name, ask: Ask<Name>, abort?: AbortSignal): Promise<Item<Name>> {
+  return (await gathered(stream(name, ask, abort)))[0] as Item<Name>;
+}
+
+/** Browsers can hash only on pages that came by TLS or from their own machine. */
+export async function sendBytes<Name extends keyof ByteCalls>(name: Name, query: Readonly<Record<string, string>>, body: ArrayBuffer, abort?: AbortSignal): Promise<ItemOf<ByteCalls[Name]>> {
+  const asked = new URLSearchParams(query);
+  if (isSecureContext) asked.set('sha256', toHex(new Uint8Array(await crypto.subtle.digest('SHA-256', body))));
+  return (await gathered(request(`${name}?${asked}`, body, abort)))[0] as ItemOf<ByteCalls[Name]>;
+}
+
+export function drawId(): string {
+  return toHex(crypto.getRandomValues(new Uint8Array(16)));
+}
+
+function toHex(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+function fromProxy(status: number): Failure {
+  if (status !== 413) return toFailure(undefined);
+  return new Failure({ code: 'proxy', status, message: 'A proxy before the gateway refuses requests of 16 MiB', hint: 'Raise its limit. In nginx: client_max_body_size 20m' });
+}

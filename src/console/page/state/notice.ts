@@ -1,0 +1,45 @@
+// The line at the bottom that says what was done, with its Undo, or why it was not.
+
+import { signal } from '@preact/signals';
+import type { Changed } from '../../api/file-calls.ts';
+import { call, type Failure, toFailure } from './api.ts';
+
+export interface Notice {
+  readonly text: string;
+  readonly isTrouble?: boolean;
+  /** That Undo takes back. */
+  readonly operation?: string | undefined;
+}
+
+export const notice = signal<Notice | undefined>(undefined);
+/** Counts the changes that this page has made; what is on screen loads again. */
+export const ownChanges = signal(0);
+
+export function failureText({ problem: { message, hint } }: Failure): string {
+  return [message, hint].flatMap((text) => (text === undefined ? [] : [text.replace(/([^.?])$/, '$1.')])).join(' ');
+}
+
+/** `failed` begins the sentence about a failure. Answers undefined after one. */
+export async function attempt<Result>(failed: string, work: () => Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    notice.value = { text: `${failed}. ${failureText(toFailure(error))}`, isTrouble: true };
+    return undefined;
+  } finally {
+    ownChanges.value += 1;
+  }
+}
+
+export async function change(failed: string, work: () => Promise<Changed>, done: (count: number) => string): Promise<boolean> {
+  const changed = await attempt(failed, work);
+  if (changed === undefined) return false;
+  const { operation, done: count, problem } = changed;
+  const said = count === 0 && problem !== undefined ? `${failed}.` : done(count);
+  notice.value = { text: problem === undefined ? said : `${said} ${problem}.`, isTrouble: problem !== undefined, operation: count > 0 ? operation : undefined };
+  return count > 0;
+}
+
+export function undo(operation: string): Promise<boolean> {
+  return change('Nothing was undone', () => call('undo', { operation }), () => 'Undone.');
+}

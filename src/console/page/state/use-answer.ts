@@ -1,0 +1,48 @@
+// What a page shows of a call: loaded when it opens, and again after each change that the page makes. The old answer stays until the new one is there.
+
+import { useEffect, useState } from 'preact/hooks';
+import { type Ask, type CallName, type Failure, type Item, stream, toFailure } from './api.ts';
+import { backOff } from './news.ts';
+import { ownChanges } from './notice.ts';
+
+export interface Answer<Each> {
+  readonly items: readonly Each[];
+  /** Of a call that answers one line. */
+  readonly item: Each | undefined;
+  readonly isDone: boolean;
+  readonly failure?: Failure;
+}
+
+const nothing = { items: [], item: undefined, isDone: false };
+
+/** Without `ask` nothing is asked. `everyMs`: it is asked again after so long. */
+export function useAnswer<Name extends CallName>(name: Name, ask: Ask<Name> | undefined, everyMs?: number): Answer<Item<Name>> {
+  const asked = JSON.stringify(ask) as string | undefined;
+  const round = ownChanges.value;
+  const [state, setState] = useState<Answer<Item<Name>> & { readonly asked?: string; readonly round?: number }>(nothing);
+  useEffect(() => {
+    if (asked === undefined) return undefined;
+    const over = new AbortController();
+    const load = async (): Promise<void> => {
+      let items: Item<Name>[] = [];
+      for await (const part of stream(name, JSON.parse(asked), over.signal)) {
+        const soFar = items.concat(part);
+        items = soFar;
+        setState((old) => (old.asked === asked && old.isDone ? old : { items: soFar, item: soFar[0], isDone: false, asked, round }));
+      }
+      setState({ items, item: items[0], isDone: true, asked, round });
+    };
+    void (async () => {
+      for (let failures = 0; !over.signal.aborted; ) {
+        const failure = await load().then(() => undefined, toFailure);
+        if (over.signal.aborted) return;
+        if (failure !== undefined) setState((old) => ({ ...(old.asked === asked && failure.isPassing ? old : nothing), isDone: true, failure, asked }));
+        if (failure?.isPassing === true) await backOff(failures++);
+        else if (everyMs === undefined) return;
+        else await new Promise((resolve) => setTimeout(resolve, everyMs));
+      }
+    })();
+    return () => over.abort();
+  }, [name, asked, round, everyMs]);
+  return state.asked === asked ? state : nothing;
+}

@@ -1,0 +1,44 @@
+// The header `If` (RFC 4918, 10.4). It has two meanings, which are kept apart: whether it is true, and which lock tokens it submits.
+
+export interface Condition {
+  readonly isNot: boolean;
+  readonly kind: 'token' | 'tag';
+  readonly value: string;
+}
+
+/** All conditions of a list must hold; one true list makes the header true. `resource` is absent for that of the request. */
+export interface ConditionList {
+  readonly resource: string | undefined;
+  readonly conditions: readonly Condition[];
+}
+
+/** Undefined for a header of another form. */
+export function parseIf(header: string): readonly ConditionList[] | undefined {
+  const lists: ConditionList[] = [];
+  let [resource, open, isNot, end]: [string | undefined, Condition[] | undefined, boolean, number] = [undefined, undefined, false, 0];
+  for (const match of header.matchAll(/[\s,]*(?:<([^>]*)>|\[([^\]]*)\]|(\(|\)|not))/giy)) {
+    const [whole, coded, tag, sign] = match;
+    end += whole.length;
+    if (open === undefined) {
+      if (sign === '(') open = [];
+      else if (coded === undefined) return undefined;
+      else resource = coded;
+    } else if (sign === ')' && open.length > 0) {
+      lists.push({ resource, conditions: open });
+      open = undefined;
+    } else if (sign === undefined) open.push({ isNot, kind: coded === undefined ? 'tag' : 'token', value: coded ?? tag ?? '' });
+    else if (sign.length === 1) return undefined;
+    isNot = sign?.length === 3;
+  }
+  return open === undefined && lists.length > 0 && header.slice(end).trim() === '' ? lists : undefined;
+}
+
+/** 32 hex digits as the URI that clients get. */
+export function tokenUri(token: string): string {
+  return `urn:uuid:${token.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}`;
+}
+
+/** All of ours that a header names. */
+export function tokensIn(header: string | undefined): readonly string[] {
+  return [...(header ?? '').matchAll(/urn:uuid:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?![\w-])/g)].map(([, uuid = '']) => uuid.replaceAll('-', ''));
+}

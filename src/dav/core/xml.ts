@@ -1,0 +1,62 @@
+// XML with namespaces, as WebDAV keeps and writes it. Every element declares its own namespace, so that a stored one fits into any answer.
+
+export interface DavElement {
+  readonly space: string;
+  readonly name: string;
+  /** Namespace, name and value. */
+  readonly attributes?: readonly (readonly [string, string, string])[];
+  readonly children: readonly (DavElement | string)[];
+}
+
+export const davSpace = 'DAV:';
+export const xmlHead = '<?xml version="1.0" encoding="utf-8"?>\n';
+
+const xmlSpace = 'http://www.w3.org/XML/1998/namespace';
+const nameForm = /^[\p{L}_][\p{L}\p{N}\p{M}_.·-]*$/u;
+
+/** A character that XML cannot hold becomes U+FFFD: a client's parser would give up at it. */
+export function escapeXml(text: string): string {
+  return text.replace(/[&<>"\r]/g, (sign) => `&#${sign.charCodeAt(0)};`).replace(/[^\t\n -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
+}
+
+export function writeXml(node: DavElement | string): string {
+  if (typeof node === 'string') return escapeXml(node);
+  const attributes = (node.attributes ?? []).map(([space, name, value], at) => {
+    const prefix = space === '' ? ' ' : space === xmlSpace ? ' xml:' : ` xmlns:a${at}="${escapeXml(space)}" a${at}:`;
+    return `${prefix}${name}="${escapeXml(value)}"`;
+  });
+  return `<${node.name} xmlns="${escapeXml(node.space)}"${attributes.join('')}>${node.children.map(writeXml).join('')}</${node.name}>`;
+}
+
+/** Stored elements are users' input: only these are written again. */
+export function isElement(value: unknown, depth: number): value is DavElement {
+  const { space, name, attributes = [], children } = Object(value) as Record<string, unknown>;
+  const isAttribute = (each: unknown): boolean => Array.isArray(each) && each.length === 3 && each.every((part) => typeof part === 'string') && nameForm.test(each[1] ?? '') && each[1] !== 'xmlns';
+  return (
+    depth > 0 && typeof space === 'string' && typeof name === 'string' && nameForm.test(name) &&
+    Array.isArray(attributes) && attributes.every(isAttribute) && new Set(attributes.map((each) => `${each[0]} ${each[1]}`)).size === attributes.length &&
+    Array.isArray(children) && children.every((each) => typeof each === 'string' || isElement(each, depth - 1))
+  );
+}
+
+export function parseElements(json: string | undefined, depth: number): readonly DavElement[] {
+  try {
+    const value: unknown = JSON.parse(json ?? '[]');
+    return Array.isArray(value) ? value.filter((each) => isElement(each, depth)) : [];
+  } catch {
+    return [];
+  }
+}
+
+export function elementsIn(parent: DavElement | undefined): readonly DavElement[] {
+  return (parent?.children ?? []).filter((each) => typeof each !== 'string');
+}
+
+/** The first child of this name in the namespace `DAV:`. */
+export function davChild(parent: DavElement | undefined, name: string): DavElement | undefined {
+  return elementsIn(parent).find((each) => each.space === davSpace && each.name === name);
+}
+
+export function textIn({ children }: DavElement): string {
+  return children.filter((each) => typeof each === 'string').join('').trim();
+}

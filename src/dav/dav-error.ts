@@ -1,0 +1,28 @@
+// The refusals of WebDAV, and the status that each of our own codes becomes.
+
+import type { ErrorCodeName } from '../base/error-codes.ts';
+import type { OffshoreError } from '../base/errors.ts';
+import type { WebReply } from '../gateway/web-request.ts';
+import { escapeXml, xmlHead } from './core/xml.ts';
+
+export const xmlType = { 'content-type': 'application/xml; charset=utf-8' };
+
+export class DavError extends Error {
+  readonly status: number;
+  /** `condition`: the name of a precondition of RFC 4918, section 16. */
+  readonly more: { readonly condition?: string; readonly headers?: WebReply['headers'] };
+
+  constructor(status: number, message: string, more: DavError['more'] = {}) {
+    super(message);
+    this.status = status;
+    this.more = more;
+  }
+}
+
+const statuses: Partial<Record<ErrorCodeName, number>> = { 'into-itself': 403, 'same-file': 403, busy: 403, 'is-a-directory': 405, 'path-too-long': 414, pruned: 404, 'version-unsupported': 501 };
+
+export function davRefusal(error: DavError | OffshoreError): WebReply {
+  const { status, message, more } = error instanceof DavError ? error : new DavError(statuses[error.code] ?? error.row.status, error.message, error.code === 'locked' ? { condition: 'lock-token-submitted' } : {});
+  const condition = more.condition === undefined ? '' : `<D:${more.condition}/>`;
+  return { status, headers: { ...xmlType, ...more.headers }, body: `${xmlHead}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n` };
+}

@@ -1,0 +1,36 @@
+// Reads the XML of a request, whatever its content type says. It refuses a DOCTYPE, and so every entity of the sender's own.
+
+import { SaxesParser } from 'saxes';
+import { limits } from '../base/limits.ts';
+import { type WebRequest, wholeBody } from '../gateway/web-request.ts';
+import { type DavElement, davSpace } from './core/xml.ts';
+import { DavError } from './dav-error.ts';
+
+/** Undefined for an empty body. Throws 400, also when the outermost element has another name. */
+export async function readXml(request: WebRequest, outermost: string): Promise<DavElement | undefined> {
+  const bytes = await wholeBody(request, limits.davXmlBytesMax);
+  if (bytes.length === 0) return undefined;
+  const parser = new SaxesParser({ xmlns: true });
+  const open: (DavElement | string)[][] = [[]];
+  let elements = 0;
+  const refuse = (reason: string): never => {
+    throw new DavError(400, `The XML is refused: ${reason}`);
+  };
+  const addText = (text: string): void => void open.at(-1)?.push(text);
+  parser.on('error', ({ message }) => refuse(message.slice(0, 200)));
+  parser.on('doctype', () => refuse('it has a DOCTYPE'));
+  parser.on('text', addText);
+  parser.on('cdata', addText);
+  parser.on('opentag', ({ uri: space, local: name, attributes: all }) => {
+    elements += 1;
+    if (open.length > limits.davXmlDepthMax || elements > limits.davXmlElementsMax) refuse('it has too many elements');
+    const attributes = Object.values(all).filter((each) => each.prefix !== 'xmlns' && each.name !== 'xmlns').map(({ uri, local, value }) => [uri, local, value] as const);
+    const children: (DavElement | string)[] = [];
+    open.at(-1)?.push({ space, name, children, ...(attributes.length === 0 ? {} : { attributes }) });
+    open.push(children);
+  });
+  parser.on('closetag', () => void open.pop());
+  parser.write(new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)).close();
+  const top = open[0]?.find((each) => typeof each !== 'string');
+  return top?.space === davSpace && top.name === outermost ? top : refuse(`its outermost element is not ${outermost}`);
+}

@@ -1,0 +1,42 @@
+// console: the address of the web console, with a code that logs one browser in.
+
+import { OffshoreError } from '../../../base/errors.ts';
+import { invitationString } from '../../../model/access-strings.ts';
+import { toLoginCode } from '../../../model/console.ts';
+import type { RemoteFiles } from '../../../client/remote-files.ts';
+import { exitStatus, UsageProblem } from '../../failure.ts';
+import { AccessCommand } from './access-command.ts';
+import { Option } from 'clipanion';
+
+export class Console extends AccessCommand {
+  static override readonly names = ['console'];
+  static readonly help = {
+    category: 'Access',
+    description: 'Print a link that logs your browser in to the web console',
+    details: 'The link works once, for 5 minutes. The browser then stays logged in until it has not been used for 30 days; `key ls` lists it.',
+    examples: [['for a phone', 'console --qr']],
+  } as const;
+
+  qr = Option.Boolean('--qr', false, { description: 'Also show the link as a QR code' });
+
+  async execute(): Promise<number> {
+    if (this.words.length > 0) throw new UsageProblem('console takes no operand');
+    const files = await this.remote();
+    const isClosed = (await files.status(this.signal)).access === 'closed';
+    const invited = isClosed ? await files.access.inviteSelf(this.signal) : undefined;
+    const url = await consoleUrl(files, invited?.invitation, this.signal);
+    if (url === undefined) throw new OffshoreError('no-gateway');
+    if (this.json) await this.jsonLine({ type: 'console', url, endsMs: invited?.endsMs });
+    else await this.line(url);
+    if (this.qr && !this.json) await this.line((await import('uqr')).renderUnicodeCompact(url));
+    if (!this.json) await this.note(isClosed ? 'Open it in a browser. It works once, for 5 minutes.' : 'This cluster is open: its gateway shows the console only with --serve all.');
+    return exitStatus.ok;
+  }
+}
+
+/** Undefined when the cluster knows no gateway. What stands behind `#` reaches no server's log. */
+export async function consoleUrl(files: Pick<RemoteFiles, 'settings'>, invitation: string | undefined, signal: AbortSignal): Promise<string | undefined> {
+  const gateway = (await files.settings.list(signal)).find(({ name }) => name === 'gateway');
+  const invited = invitationString.parse(invitation ?? '');
+  return gateway === undefined || gateway.value === gateway.usual ? undefined : `${gateway.value}/${invited === undefined ? '' : `#${toLoginCode(invited)}`}`;
+}
