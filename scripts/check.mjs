@@ -14,8 +14,10 @@ import { httpApi } from './http-api.mjs';
 import { lint } from './lint.mjs';
 import { read, root } from './source-files.mjs';
 import { runTests } from './test.mjs';
+import { installTestPrograms } from './test-programs.mjs';
 import { checkTidy } from './tidy.mjs';
 
+const installing = installTestPrograms();
 const steps = [
   { name: 'types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.json']) },
   { name: 'pure types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.pure.json']) },
@@ -28,6 +30,7 @@ const steps = [
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
   { name: 'simulation', run: () => [[], ['--closed'], ['--trackers-only']].map((world) => counted('sim', ['--minutes', '0.2', ...world])).reduce(sum) },
+  { name: 'programs for tests', run: async () => problems([await installing].filter(Boolean)) },
   { name: 'tests', run: () => runTests() },
 ];
 

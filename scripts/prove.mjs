@@ -42,6 +42,8 @@ const proofs = {
   's3-tests': { folder: 's3/suite', on: 'executable' },
   's3-clients': { folder: 's3/clients', on: 'executable' },
   's3-proofs': { folder: 's3/proofs', with: ['contender'], on: 'executable' },
+  console: { folder: 'console', on: 'executable' },
+  'dav-clients': { folder: 'dav/clients', on: 'executable' },
   'three-pcs': { folder: 'three-pcs' },
   'planted-bugs': { folder: 'planted' },
   bench: { folder: '../bench', on: 'executable' },

@@ -20,7 +20,7 @@ import { tellingTests } from './telling-tests.mjs';
  */
 const deadlineMs = 60_000 * Math.max(1, Number(process.env.OFFSHORE_PROPERTY_RUNS ?? 1));
 /** Tests that start clusters run last. Half of their time they wait, for silence to be noticed and for disks: two at a time share the machine well. */
-const heavy = ['test/cluster/', 'test/access/', 'test/s3/', 'test/permissions/', 'test/executable/', 'test/planted/', 'test/install/'];
+const heavy = ['test/cluster/', 'test/access/', 'test/s3/', 'test/console/', 'test/dav/', 'test/permissions/', 'test/executable/', 'test/planted/', 'test/install/'];
 const heavyDeadlineMs = 240_000;
 /** npm fetches all packages of the project. */
 const installDeadlineMs = 900_000;

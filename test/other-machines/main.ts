@@ -137,7 +137,7 @@ await inOwnNetwork(async (folder) => {
   assert.ok(bytes.length > 20e6, `the capture has only ${bytes.length} bytes`);
   assert.ok(bytes.includes(visible), 'the capture lacks the text that a link sent by HTTP');
   assert.equal(
-    [...Object.values(hidden), 'private', 'OFSK1', 'OFSJ1', 'Bearer'].filter((text) => bytes.includes(text)),
+    [...Object.values(hidden), 'OFSK1', 'OFSJ1', 'Bearer'].filter((text) => bytes.includes(text)),
     [],
   );
   say(

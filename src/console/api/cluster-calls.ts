@@ -16,11 +16,17 @@ import { shareUrl } from '../../protocol/share-api.ts';
 import { count, firstOf, lines, one, path, text } from './call.ts';
 import { events } from '../../observe/catalogue.ts';
 import { cureOf } from '../core/cures.ts';
+import { statIfThere } from '../../client/stat-if-there.ts';
 
 const nodes = v.pipe(v.array(text), v.maxLength(limits.nodesMax));
 
 export const clusterCalls = {
   me: one('user', {}, async (_, { me }) => me),
+  /** The folder that the console opens first. */
+  home: one('user', {}, async (_, { me, files, signal }) => {
+    const home = `/home/${me.name}`;
+    return me.uid !== 0 && (await statIfThere(files, home, 'final-symlink', signal)) !== undefined ? home : '/';
+  }),
 
   /** `path`: of the link on a gateway. */
   share: one('user', { path, kind: v.picklist(['read', 'add']), lastsMs: count }, async (ask, { files, signal }) => {

@@ -27,7 +27,7 @@ export function sentenceOf(status: ClusterStatus, { alarm, word, text }: Verdict
   switch (word) {
     case 'OK':
       if (readable.length === 0) return say('All files are safe.');
-      return say(losses === 0 ? 'All files can be read. Some have only one copy.' : `All files are safe. ${losses === 1 ? 'Any disk' : `Any ${losses} disks`} could fail.`);
+      return say(losses === 0 ? 'All files can be read. Some have only one copy.' : `All files are safe, even if ${losses === 1 ? 'a disk fails' : `${losses} disks fail`}.`);
     case 'CHECKING':
       return say(`Files can be used.${start === '' ? ' The disks are still proving that they have everything.' : start}`);
     case 'DEGRADED': {

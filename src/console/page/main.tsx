@@ -10,8 +10,9 @@ import { Login } from './parts/login.tsx';
 import { Trouble } from './parts/page.tsx';
 import { type Failure, toFailure } from './state/api.ts';
 import { followNews } from './state/news.ts';
-import { followLinks, place } from './state/place.ts';
+import { followLinks, go, href, place } from './state/place.ts';
 import { me } from './state/session.ts';
+import { useAnswer } from './state/use-answer.ts';
 
 const later: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
   search: async () => (await import('./files/search.tsx')).Search,
@@ -31,13 +32,21 @@ function Later({ load }: { readonly load: () => Promise<FunctionComponent> }) {
   return Shown === undefined ? <Trouble failure={failure} /> : <Shown />;
 }
 
+function Home() {
+  const { item: home, failure } = useAnswer('home', {});
+  useEffect(() => {
+    if (home !== undefined) go(href('browse', home), 'replace');
+  }, [home]);
+  return <Trouble failure={failure} />;
+}
+
 function Console() {
   const { page } = place.value;
   const load = Object.hasOwn(later, page) ? later[page] : undefined;
   if (me.value === undefined || place.value.code !== undefined) return <Login />;
   return (
     <>
-      <Frame>{load === undefined ? <Browse /> : <Later key={page} load={load} />}</Frame>
+      <Frame>{page === 'home' ? <Home /> : load === undefined ? <Browse /> : <Later key={page} load={load} />}</Frame>
       <Dialogs />
     </>
   );

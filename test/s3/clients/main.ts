@@ -2,29 +2,22 @@
 // Debian's packages awscli, rclone, s3cmd, restic and s3fs must be installed; the AWS SDK for JavaScript is fetched from npm into a temporary folder.
 
 import { spawn } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { MiB } from '../../../src/base/limits.ts';
+import { mkdirSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { withCluster } from '../../cluster/live-cluster.ts';
 import { text, toldOptions } from '../../support/told-options.ts';
 import { S3User } from '../s3-user.ts';
+import { writeClientsTree } from '../../support/clients-tree.ts';
 
 const options = toldOptions(
   { name: 's3-clients', about: 'Real S3 clients against a real cluster.', names: ['aws', 'rclone', 's3cmd', 'restic', 's3fs', 'boto3', 'javascript'] },
   { python: text('python3', 'a Python with boto3 1.36 or later, which sends checksums by default') },
 );
 
-const sizes = { empty: 0, 'a b/ä+&%?.txt': 10, 'a b.txt': 5000, 'deep/er/file': 300_000, large: 40 * MiB + 17 };
-
 const failed = await withCluster({ s3: 1 }, async (cluster, over) => {
   const { url, key } = await S3User.add(cluster, 'ann');
-  for (const [name, bytes] of [...Object.entries(sizes), ...Array.from({ length: 1100 }, (_, at) => [`many/${at}`, 20] as const)]) {
-    const path = cluster.path(`tree/${name}`);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, randomBytes(bytes));
-  }
+  writeClientsTree(cluster.path('tree'), 1100);
   let count = 0;
   for (const name of options.names) {
     const home = cluster.path(name);

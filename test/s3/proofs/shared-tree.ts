@@ -1,4 +1,4 @@
-// S3, the shell and a mount change one bucket in random turns, and each of them must see what one map of keys says.
+// S3, WebDAV, the shell and a mount change one bucket in random turns, and each of them must see what one map of keys says.
 
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { randomInt, seededRng } from '../../../src/base/rng.ts';
 import type { LiveCluster } from '../../cluster/live-cluster.ts';
 import { byBytes, type S3User, target } from '../s3-user.ts';
+import { DavUser } from '../../dav/dav-user.ts';
 
 interface Way {
   put(key: string, bytes: Buffer): Promise<unknown>;
@@ -27,7 +28,7 @@ const lines = (text: string): string[] => text.split('\n').filter((line) => line
 export async function shareOneTree(cluster: LiveCluster, user: S3User, { steps, seed, point }: { steps: number; seed: number; point: string | undefined }): Promise<string> {
   const bucket = `shared-${seed}`;
   await user.must('PUT', `/${bucket}`);
-  const ways = { s3: byS3(user, bucket), shell: byShell(cluster, `/s3/${bucket}`), ...(point === undefined ? {} : { mount: byMount(`${point}/s3/${bucket}`) }) };
+  const ways = { s3: byS3(user, bucket), dav: byDav(await DavUser.withKey(cluster), `/dav/s3/${bucket}`), shell: byShell(cluster, `/s3/${bucket}`), ...(point === undefined ? {} : { mount: byMount(`${point}/s3/${bucket}`) }) };
   const rng = seededRng(seed);
   const pick = <Item>(items: readonly Item[]): Item => items[randomInt(rng, 0, items.length - 1)] as Item;
   const model = new Map<string, Buffer>();
@@ -45,7 +46,61 @@ export async function shareOneTree(cluster: LiveCluster, user: S3User, { steps, 
     if (readerName === 'mount') await new Promise((resolve) => setTimeout(resolve, 1100));
     assert.equal([...(await reader.list())].sort(byBytes), [...model.keys()].sort(byBytes), about);
   }
-  return `${steps} steps by ${Object.keys(ways).join(', ')}: all saw the same`;
+  await atOnce(Object.values(ways), model, { steps: Math.ceil(steps / 5), pick });
+  return `${steps} steps by ${Object.keys(ways).join(', ')} in turns, then ${Math.ceil(steps / 5)} by each at once: all saw the same`;
+}
+
+/** Each way changes keys of its own in one directory, and all of them overwrite and read one key, which must never be a mixture. */
+async function atOnce(ways: readonly Way[], model: Map<string, Buffer>, { steps, pick }: { steps: number; pick: <Item>(items: readonly Item[]) => Item }): Promise<void> {
+  const contested = 'a/contested';
+  const written = [randomBytes(10)];
+  await ways[0]?.put(contested, written[0] as Buffer);
+  // A mount believes for a second that a name is missing.
+  await new Promise((resolve) => setTimeout(resolve, 1100));
+  const mustBeWritten = (bytes: Buffer): void => assert.ok(written.some((each) => each.equals(bytes)), `the contested key has ${bytes.length} bytes that no way has written`);
+  await Promise.all(ways.map(async (way, number) => {
+    const own = [1, 2, 3].map((each) => `a/${number}-${each}`);
+    for (let step = 0; step < steps; step += 1) {
+      const [key, from, bytes] = [pick(own), pick(own.filter((each) => model.has(each))), randomBytes(pick(sizes.slice(1, -1)))];
+      const what = from === undefined || from === key ? 'put' : pick(['copy', 'move', 'remove', 'contest'] as const);
+      if (what === 'contest') {
+        written.push(bytes);
+        await way.put(contested, bytes);
+        mustBeWritten(await way.get(contested));
+        continue;
+      }
+      await (what === 'put' ? way.put(key, bytes) : what === 'remove' ? way.remove(from) : way[what](from, key));
+      if (what !== 'remove') model.set(key, what === 'put' ? bytes : (model.get(from) as Buffer));
+      if (what === 'remove' || what === 'move') model.delete(from);
+    }
+  }));
+  await new Promise((resolve) => setTimeout(resolve, 1100));
+  model.set(contested, await (ways[0] as Way).get(contested));
+  mustBeWritten(model.get(contested) as Buffer);
+  for (const way of ways) {
+    assert.equal([...(await way.list())].sort(byBytes), [...model.keys()].sort(byBytes));
+    for (const [key, bytes] of model) assert.ok((await way.get(key)).equals(bytes), key);
+  }
+}
+
+function byDav(user: DavUser, top: string): Way {
+  const at = (key: string): string => `${top}/${key.split('/').map(encodeURIComponent).join('/')}`;
+  const must = async (...asked: Parameters<DavUser['ask']>): Promise<Buffer> => {
+    const { status, text, bytes } = await user.ask(...asked);
+    assert.ok(status < 300, `${asked[0]} ${asked[1]}: ${status} ${text.slice(0, 200)}`);
+    return bytes;
+  };
+  const room = async (key: string): Promise<void> => {
+    for (const { index } of key.matchAll(/\//g)) await user.ask('MKCOL', at(key.slice(0, index)));
+  };
+  return {
+    put: (key, bytes) => room(key).then(() => must('PUT', at(key), {}, bytes)),
+    get: (key) => must('GET', at(key)),
+    remove: (key) => must('DELETE', at(key)),
+    copy: (from, to) => room(to).then(() => must('COPY', at(from), { destination: at(to) })),
+    move: (from, to) => room(to).then(() => must('MOVE', at(from), { destination: at(to) })),
+    list: async () => (await user.list(top, { depth: 'infinity' })).filter((href) => !href.endsWith('/')).map((href) => href.slice(top.length + 1)),
+  };
 }
 
 function byS3(user: S3User, bucket: string): Way {

@@ -10,7 +10,7 @@ import { type Answer, useAnswer } from '../state/use-answer.ts';
 type Happening = Item<'events'>[number];
 
 const pageRows = 50;
-const isRefusal = ({ event }: Happening): boolean => event.startsWith('access.');
+const isRefusal = ({ event }: Happening): boolean => event === 'access.refused';
 const columns: readonly Column<Happening>[] = [
   { head: 'What happened', kind: 'main', cell: (each) => <Told {...each} /> },
   { head: 'Seen by', cell: ({ node }) => node },

@@ -42,8 +42,8 @@ export function Machines() {
       <div class="what-if" role="status">{lost.length > 0 && <WhatIf lose={lost} />}</div>
       <div class={hosts.length > 50 ? 'machines many' : 'machines'}>
         {hosts.map((host) => {
-          const own = parts.filter((part) => part.host === host);
-          const zones = [...new Set(own.flatMap(({ zone }) => (zone && zone !== host ? [zone] : [])))];
+          const own = parts.filter((part) => part.host === host).sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
+          const zones = [...new Set(own.flatMap(({ zone }) => (zone && zone !== 'default' ? [zone] : [])))];
           return (
             <fieldset key={host}>
               <legend><label>{box(own.map(({ name }) => name))}<strong>{host}</strong>{zones.length === 1 && <span class="soft">in <bdi>{zones[0]}</bdi></span>}</label></legend>

@@ -19,8 +19,8 @@ export function WhatIf({ lose }: { readonly lose: readonly string[] }) {
 }
 
 function consequences({ losses, lostBytes, voters, repair }: Item<'whatIf'>): string {
-  const disks = losses === undefined || lostBytes > 0 ? '' : losses === 0 ? 'No further disk may fail.' : `${countText(losses, 'more disk')} could fail.`;
-  const copies = repair.seedersNeeded > 0 ? `New copies need ${countText(repair.seedersNeeded, 'more disk')}.` : repair.bytes > 0 && repair.ms !== undefined ? `Making new copies takes about ${durationText(repair.ms)}.` : '';
+  const disks = losses === undefined || lostBytes > 0 ? '' : losses === 0 ? 'The loss of one more disk would lose files.' : `Files would survive the loss of ${countText(losses, 'more disk')}.`;
+  const copies = repair.seedersNeeded > 0 ? `To have all copies again, you would add ${countText(repair.seedersNeeded, 'disk')}.` : repair.bytes > 0 && repair.ms !== undefined ? `Making new copies takes about ${durationText(repair.ms)}.` : '';
   const trackers = voters.left === voters.of ? '' : voters.lossesSurvived < 0 ? 'Too few trackers are left: no file opens until one is back.' : `The trackers go on, and survive ${voters.lossesSurvived === 0 ? 'no further loss' : countText(voters.lossesSurvived, 'more loss', 'more losses')}.`;
   return [disks, lostBytes > 0 ? '' : copies, trackers].filter(Boolean).join(' ');
 }

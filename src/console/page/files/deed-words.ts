@@ -1,6 +1,6 @@
 // An operation of the log as a sentence: "anna deleted “Trips” and 213 more".
 
-import { numberText } from '../../../base/words.ts';
+import { countText, numberText } from '../../../base/words.ts';
 import type { Item } from '../state/api.ts';
 import { nameOf, parentOf } from '../state/place.ts';
 
@@ -11,7 +11,7 @@ const verbs: Partial<Record<Item<'log'>['what'], string>> = {
 
 export function deedWords({ user, what, paths: [from, to], changes = 1 }: Item<'log'>): string {
   const name = from === undefined ? '' : ` “${nameOf(from)}”`;
-  const more = changes > 1 ? ` and made ${numberText(changes - 1)} more ${changes === 2 ? 'change' : 'changes'}` : '';
+  const more = changes === 1 ? '' : what === 'remove' ? ` and ${numberText(changes - 1)} more` : `, with ${countText(changes - 1, 'more change')}`;
   if (what !== 'rename' || from === undefined || to === undefined) return `${user} ${verbs[what] ?? 'changed'}${name}${more}`;
   return `${user} ${parentOf(from) === parentOf(to) ? `renamed${name} to “${nameOf(to)}”` : `moved${name} to “${nameOf(parentOf(to))}”`}${more}`;
 }

@@ -32,7 +32,7 @@ function WhereTo({ folder, names }: { readonly folder: string; readonly names: s
     <>
       <p ref={head} tabIndex={-1}>To <strong><bdi>{to === '/' ? nameOf(to) : to}</bdi></strong></p>
       <div class="stack folders">
-        {to !== '/' && <Button look="quiet" does={() => enter(parentOf(to))}>‹ Up to <bdi>{nameOf(parentOf(to))}</bdi></Button>}
+        {to !== '/' && <Button look="quiet" does={() => enter(parentOf(to))}><span>‹ Up to <bdi>{nameOf(parentOf(to))}</bdi></span></Button>}
         {folders.map(({ name }) => <Button key={name} look="quiet" does={() => enter(below(to, name))}><Icon name="folder" /><bdi>{name}</bdi></Button>)}
         {isDone && folders.length === 0 && <p class="soft">No folders in here.</p>}
       </div>

@@ -49,14 +49,14 @@ export function TimeMachine({ path, at, entry }: { readonly path: string; readon
         onInput={({ currentTarget }) => setDragged(currentTarget.valueAsNumber)} onChange={({ currentTarget }) => stop(currentTarget.valueAsNumber)} />
       <p>
         {step !== undefined && step.index <= index && <>After <bdi>{step.words}</bdi>. </>}
-        {next !== undefined && <span class="soft">Next, <bdi>{next.words}</bdi>. </span>}
+        {next !== undefined && <span>Next, <bdi>{next.words}</bdi>. </span>}
         {position === 0 && log.isDone && past !== undefined && <span class="soft">No earlier change is listed. The past is kept for {durationText(past.keptMs)} here.</span>}
       </p>
       <Trouble failure={log.failure} />
       <div class="buttons">
         <Button does={() => stop(position - 1)}>‹ Earlier</Button>
         <Button does={() => stop(position + 1)}>Later ›</Button>
-        <input type="datetime-local" aria-label="Go to a date" onChange={({ currentTarget: { value } }) => /^2\d{3}-/.test(value) && show(new Date(value).toISOString())} />
+        <label class="buttons soft">Go to<input type="datetime-local" onChange={({ currentTarget: { value } }) => /^2\d{3}-/.test(value) && show(new Date(value).toISOString())} /></label>
         {at !== undefined && entry !== undefined && path !== '/' && <Button look="first" does={() => restore(at)}>Make this folder as it was</Button>}
       </div>
     </section>

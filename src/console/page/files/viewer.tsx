@@ -1,6 +1,6 @@
 // One file: what the browser can show of it, its neighbours, and its details with every version.
 
-import { type ComponentChildren } from 'preact';
+import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Entry } from '../../api/file-calls.ts';
 import { listText, sizeText } from '../../../base/words.ts';
@@ -44,13 +44,13 @@ export function Viewer({ path, at, entry }: Viewed) {
         </fieldset>
       </div>
       {at !== undefined && <p>This is the version of {exactText(entry.mtimeMs)}.</p>}
-      <div class="view"><Content key={`${path} ${entry.content}`} path={path} at={at} entry={entry} /></div>
       {(before ?? after) !== undefined && (
         <nav class="neighbours" aria-label="Other files">
           {before === undefined ? <span /> : <a href={before}>‹ Previous</a>}
           {after !== undefined && <a href={after}>Next ›</a>}
         </nav>
       )}
+      <div class="view"><Content key={`${path} ${entry.content}`} path={path} at={at} entry={entry} /></div>
       <Details path={path} at={at} entry={entry} />
     </>
   );

@@ -46,7 +46,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           <a class="brand" href="/">OFFSHORE</a>
           <nav aria-label="Pages">
             {pages.filter(([name]) => name !== 'cluster' || me.value?.rank !== 'user').map(([name, text]) => (
-              <a key={name} href={href(name, name === 'activity' ? folder : '/')} aria-current={name === page ? 'page' : undefined}>{text}</a>
+              <a key={name} href={name === 'browse' ? '/' : href(name, name === 'activity' ? folder : '/')} aria-current={name === page ? 'page' : undefined}>{text}</a>
             ))}
           </nav>
           <search>

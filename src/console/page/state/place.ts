@@ -59,7 +59,7 @@ export function below(folder: string, name: string): string {
 }
 
 function readPlace(): Place {
-  const [page = 'browse', ...names] = location.pathname.split('/').filter((name) => name !== '');
+  const [page = 'home', ...names] = location.pathname.split('/').filter((name) => name !== '');
   const query = new URLSearchParams(location.search);
   const code = location.hash.slice(1);
   return { page, path: `/${names.map(decoded).join('/')}`, query, at: query.get('at') ?? undefined, code: parseLoginCode(code) && code };

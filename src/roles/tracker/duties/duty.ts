@@ -48,7 +48,8 @@ export async function runDuty(duty: Duty, deps: DutyDeps, signal: AbortSignal): 
       const now = deps.leadership();
       return now?.term !== leadership?.term || (now !== undefined && wakeUps.countOf(duty.wokenBy) !== count);
     };
-    if (nextMs > duty.restMs) await wakeUps.rest(nextMs - duty.restMs, isOver, signal).catch(() => undefined);
+    const leftMs = leadership === undefined ? safetyMs : nextMs - duty.restMs;
+    if (leftMs > 0) await wakeUps.rest(leftMs, isOver, signal).catch(() => undefined);
   }
 }
 

@@ -1,0 +1,98 @@
+// Debian's Chromium for tests of the console. A window notes every violation of the content security policy, every uncaught error and every alert.
+
+import axe from 'axe-core';
+import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
+import * as assert from 'uvu/assert';
+import type { Person } from '../access/people.ts';
+import { pathOfProgram } from '../support/installed.ts';
+
+const executablePath = pathOfProgram('chromium');
+export const whyNoBrowser = executablePath === undefined ? 'there is no Chromium: apt-get install chromium' : undefined;
+export const phone = { viewport: { width: 320, height: 640 }, hasTouch: true, isMobile: true };
+/** A name that leads to this machine, but that browsers do not trust as they trust localhost. */
+export const houseHost = 'nas.test';
+
+export function launch(): Promise<Browser> {
+  const args = ['--disable-gpu', '--disable-quic', '--no-proxy-server', `--host-resolver-rules=MAP ${houseHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`];
+  return chromium.launch({ executablePath: executablePath ?? '', args });
+}
+
+export class Window {
+  readonly page: Page;
+  readonly base: string;
+  readonly #faults: string[] = [];
+
+  static async open(browser: Browser, base: string, options: BrowserContextOptions = {}): Promise<Window> {
+    const context = await browser.newContext({ viewport: { width: 1200, height: 760 }, timezoneId: 'UTC', baseURL: base, ...options });
+    // The runner of the tests ends one that hangs.
+    context.setDefaultTimeout(Number(process.env['OFFSHORE_TEST_WAIT_MS'] ?? 180_000));
+    const window = new Window(await context.newPage(), base);
+    await context.exposeFunction('noteViolation', (what: string) => window.#faults.push(what));
+    await context.addInitScript("addEventListener('securitypolicyviolation', (event) => noteViolation(event.violatedDirective + ' ' + event.blockedURI + ' ' + event.sample))");
+    return window;
+  }
+
+  private constructor(page: Page, base: string) {
+    this.page = page;
+    this.base = base;
+    page.on('pageerror', (error) => this.#faults.push(error.stack ?? error.message));
+    page.on('dialog', (dialog) => {
+      if (dialog.type() !== 'beforeunload') this.#faults.push(`${dialog.type()}: ${dialog.message()}`);
+      void dialog.accept();
+    });
+  }
+
+  async logIn(person: Person): Promise<this> {
+    await this.page.goto(`/${new URL((await person.must(['console'])).stdout.trim()).hash}`);
+    await this.button(/^Log in as/).click();
+    await this.page.getByRole('navigation', { name: 'Pages' }).waitFor();
+    return this;
+  }
+
+  button(name: string | RegExp, within: Locator | Page = this.page): Locator {
+    return within.getByRole('button', { name, exact: true });
+  }
+
+  row(text: string | RegExp): Locator {
+    return this.page.locator('[role=row], tr').filter({ hasText: text }).first();
+  }
+
+  sees(text: string | RegExp): Promise<void> {
+    return this.page.getByText(text).first().waitFor();
+  }
+
+  /** Presses Tab until the element has the focus. */
+  async tabTo(target: Locator): Promise<void> {
+    await target.waitFor();
+    for (let presses = 0; !(await target.evaluate((element) => element.matches(':focus'))); presses += 1) {
+      assert.ok(presses < 80, `Tab does not reach ${target}`);
+      await this.page.keyboard.press('Tab');
+    }
+  }
+
+  async keys(...keys: readonly string[]): Promise<void> {
+    for (const key of keys) await this.page.keyboard.press(key);
+  }
+
+  /** As from the desktop: the page gets entries, and must walk the folders itself. */
+  async drop(...files: string[]): Promise<void> {
+    await this.button('New folder').waitFor();
+    await this.page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done, 50)))');
+    const session = await this.page.context().newCDPSession(this.page);
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const) await session.send('Input.dispatchDragEvent', { type, x: 200, y: 400, data: { items: [], files, dragOperationsMask: 1 } });
+    await session.detach();
+  }
+
+  /** What axe-core finds against WCAG 2.2 AA and its own good practices, and a page that is wider than its window. */
+  async barriers(): Promise<readonly string[]> {
+    if (!(await this.page.evaluate("'axe' in window"))) await this.page.evaluate(axe.source);
+    const { violations } = (await this.page.evaluate("axe.run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })")) as axe.AxeResults;
+    const isTooWide = await this.page.evaluate(`document.documentElement.scrollWidth > ${this.page.viewportSize()?.width}`);
+    return [...violations.map(({ id, nodes: [first] }) => `${id}: ${first?.html} ${first?.failureSummary}`), ...(isTooWide ? ['the page scrolls sideways'] : [])];
+  }
+
+  async close(): Promise<void> {
+    await this.page.context().close();
+    assert.equal(this.#faults, []);
+  }
+}

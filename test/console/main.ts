@@ -1,0 +1,103 @@
+// `npm run console`: the screenshots of the manual, the first paint on a slow line, and a folder with a million entries; each on a real cluster.
+
+import { mkdirSync } from 'node:fs';
+import type { Browser } from 'playwright-core';
+import { rootOf } from '../access/people.ts';
+import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
+import { fillDirectory, nameOf } from '../large-directory/one-directory.ts';
+import { text, toldOptions, whole } from '../support/told-options.ts';
+import { launch, phone, Window } from './browser.ts';
+import { fillSample } from './sample.ts';
+import { show, strangersViews, views } from './views.ts';
+
+const options = toldOptions(
+  { name: 'console', about: 'Screenshots of the console, its first paint, and a very large folder.', names: ['screenshots', 'paint', 'large'] },
+  { all: text('', 'screenshots: a folder for every page, light, dark and on a phone; without it those of docs/console.md'), entries: whole(1_000_000, 'large: names in the folder', 20_000) },
+);
+const inManual = ['photos', 'past', 'machines', 'link-phone'];
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const median = (values: number[]): number => Math.round(values.sort((one, other) => one - other)[values.length >> 1] ?? 0);
+
+async function screenshots(cluster: LiveCluster, browser: Browser): Promise<boolean> {
+  const { links } = await fillSample(cluster, browser);
+  const folder = options.all || 'docs/images';
+  mkdirSync(folder, { recursive: true });
+  await cluster.must(['secret', 'check'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
+  await cluster.must(['repair', '--wait']);
+  const looks = { '': { viewport: { width: 1100, height: 680 } }, '-phone': { ...phone, viewport: { width: 360, height: 680 } }, '-dark': { colorScheme: 'dark' } } as const;
+  for (const [ending, look] of Object.entries(looks)) {
+    const window = await Window.open(browser, cluster.url('gateway-1'), look);
+    for (const view of [...strangersViews(links), undefined, ...views]) {
+      if (view === undefined) await window.logIn(rootOf(cluster));
+      if (view === undefined || (options.all === '' && !inManual.includes(view.name + ending))) continue;
+      await show(window, view);
+      await window.page.waitForTimeout(view.name === 'photos' ? 3000 : 300);
+      await window.page.screenshot({ path: `${folder}/${view.name}${ending}.png` });
+    }
+    await window.close();
+  }
+  say(`screenshots are in ${folder}`);
+  return true;
+}
+
+/** With an empty cache, at 10 Mbit/s and 50 ms, and a processor that is slowed down four times. */
+async function paint(cluster: LiveCluster, browser: Browser): Promise<boolean> {
+  await fillDirectory(cluster, '/some', 200);
+  const window = await (await Window.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
+  const { page } = window;
+  await page.addInitScript(`new MutationObserver(() => { if (document.querySelector('.name a')) window.shown ??= new Promise((done) => requestAnimationFrame(() => setTimeout(() => done(performance.now())))); }).observe(document, { childList: true, subtree: true });
+    addEventListener('click', ({ timeStamp }) => { window.answered = new Promise((done) => requestAnimationFrame(() => setTimeout(() => done(performance.now() - timeStamp)))); }, true);`);
+  const session = await page.context().newCDPSession(page);
+  await session.send('Network.enable');
+  await session.send('Network.setCacheDisabled', { cacheDisabled: true });
+  await session.send('Network.emulateNetworkConditions', { offline: false, latency: 50, downloadThroughput: 1_250_000, uploadThroughput: 1_250_000 });
+  let isWell = true;
+  for (const rate of [1, 4]) {
+    await session.send('Emulation.setCPUThrottlingRate', { rate });
+    const [paints, clicks] = [[] as number[], [] as number[]];
+    for (let round = 0; round < 7; round += 1) {
+      await page.goto('/browse/some');
+      // A locator would keep the page busy with its own scripts.
+      await page.waitForTimeout(4000);
+      paints.push((await page.evaluate('shown')) as number);
+      await page.locator('#row-3 input').click();
+      clicks.push((await page.evaluate('answered')) as number);
+    }
+    say(`processor slowed down ${rate} times: first names after ${median(paints)} ms, a click answered after ${median(clicks)} ms (medians of 7)`);
+    isWell &&= median(paints) <= 1000 && median(clicks) <= 100;
+  }
+  await window.close();
+  return isWell;
+}
+
+async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
+  await fillDirectory(cluster, '/large', options.entries);
+  const window = await (await Window.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
+  const { page } = window;
+  const timed = async (what: string, work: () => Promise<unknown>): Promise<void> => {
+    const beganMs = performance.now();
+    await work();
+    say(`${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows in the page`);
+  };
+  await timed(`first names of ${options.entries}`, () => page.goto('/browse/large').then(() => window.sees(nameOf(0))));
+  const rows = Math.min(options.entries, 200_000) - 100;
+  await timed(`scrolled to row ${rows}`, () => page.waitForFunction(`scrollTo(0, Math.min(${rows} * 36, document.body.scrollHeight)), document.getElementById('row-${rows}') !== null`, undefined, { polling: 50, timeout: 900_000 }));
+  await timed('back to the middle', () => page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => window.sees(nameOf(rows / 2))));
+  const last = nameOf(options.entries - 1);
+  await timed('the last name, by its beginning', () => page.getByLabel(/begin with/).fill(last.slice(0, -1)).then(() => window.sees(last)));
+  await window.close();
+  return true;
+}
+
+let failed = 0;
+const browser = await launch();
+try {
+  for (const name of options.names) {
+    const shape = name === 'screenshots' ? { capacity: '20G' } : { trackers: 1, seeders: 1 };
+    if (!(await withCluster({ ...shape, gateways: 1 }, (cluster) => ({ screenshots, paint, large })[name](cluster, browser)))) failed += 1;
+  }
+} finally {
+  await browser.close();
+}
+say(`${options.names.length - failed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,156 @@
+// Every page, light, dark and 320 px wide, under axe-core; every task by keyboard alone; hostile names; and the sizes of the scripts.
+
+import type { Browser } from 'playwright-core';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type Person, rootOf } from '../access/people.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { launch, phone, Window, whyNoBrowser } from './browser.ts';
+import { fillSample, hostileName, save } from './sample.ts';
+import { show, strangersViews, views } from './views.ts';
+
+let cluster: LiveCluster;
+let browser: Browser;
+let anna: Person;
+let links: readonly string[];
+
+const open = (): Promise<Window> => Window.open(browser, cluster.url('gateway-1'));
+
+function pages(): void {
+  test.before(async () => {
+    [cluster, browser] = await Promise.all([LiveCluster.up({ trackers: 1, gateways: 1, capacity: '512M' }), launch()]);
+    ({ anna, links } = await fillSample(cluster, browser));
+  });
+
+  test.after(() => Promise.all([browser?.close(), cluster?.down()]));
+
+  test('axe-core finds nothing on any page: light, dark, and 320 px wide', async () => {
+    const window = await open();
+    const { page } = window;
+    const found: string[] = [];
+    for (const view of [...strangersViews(links), undefined, ...views]) {
+      await page.setViewportSize({ width: 1200, height: 760 });
+      if (view === undefined) {
+        await window.logIn(rootOf(cluster));
+        continue;
+      }
+      await show(window, view);
+      for (const look of ['dark', 'light', 'narrow'] as const) {
+        await (look === 'narrow' ? page.setViewportSize(phone.viewport) : page.emulateMedia({ colorScheme: look }));
+        found.push(...(await window.barriers()).map((barrier) => `${view.name}, ${look}: ${barrier}`));
+      }
+    }
+    await window.close();
+    assert.equal(found, []);
+  });
+
+  test('the keyboard alone does every task', async () => {
+    const window = await (await open()).logIn(anna);
+    const { page } = window;
+    const press = (name: string, within = page.locator('body')): Promise<void> => window.tabTo(window.button(name, within).first()).then(() => window.keys('Enter'));
+    const follow = (name: string): Promise<void> => window.tabTo(page.getByRole('link', { name, exact: true }).first()).then(() => window.keys('Enter'));
+    const enter = (text: string): Promise<void> => page.locator('dialog input:focus, search input:focus').waitFor().then(() => page.keyboard.type(`${text}\n`));
+    const inGrid = async (folder: string, name: string, ...keys: string[]): Promise<void> => {
+      await window.row(name).waitFor();
+      await window.tabTo(page.getByRole('grid', { name: folder, exact: true }));
+      await window.keys(...name.slice(0, 3), ...keys);
+    };
+    await inGrid('anna', 'Documents', 'Enter');
+    await window.row('Taxes').waitFor();
+    await press('New folder');
+    await enter('Keys');
+    await inGrid('Documents', 'Keys', 'F2');
+    await enter('Moved');
+    await inGrid('Documents', 'Moved');
+    await inGrid('Documents', 'Budget', 'Control+x');
+    await inGrid('Documents', 'Moved', 'Enter');
+    await window.sees('Nothing here yet');
+    await press('Paste');
+    await inGrid('Moved', 'Budget', 'Delete');
+    await window.sees('Deleted “Budget 2026.ods”.');
+    await window.keys('Control+z');
+    await inGrid('Moved', 'Budget', 'Space');
+    await press('Share');
+    await press('Make a link');
+    await window.sees('People with this link can see and download it');
+    await window.keys('Escape');
+    await press('Move or copy…');
+    await press('‹ Up to Documents');
+    await press('Move here');
+    await window.sees('Moved “Budget 2026.ods” to “Documents”.');
+    save(cluster.path('typed.txt'), 'by keyboard', 0);
+    const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press('Upload')]);
+    await chooser.setFiles(cluster.path('typed.txt'));
+    await inGrid('Moved', 'typed.txt', 'Delete');
+    await window.sees('Deleted “typed.txt”.');
+    await follow('Trash');
+    await press('Put back', window.row('typed.txt'));
+    await window.sees('Put “typed.txt” back');
+    await follow('Links');
+    await press('End', window.row('Budget'));
+    await press('End the link');
+    await window.sees('Ended the link');
+    await window.keys('/');
+    await enter('letter');
+    await follow('Letter.txt');
+    await press('Bring back');
+    await window.sees('Brought back “Letter.txt”.');
+    await follow('Activity');
+    await press('Undo', window.row('brought in'));
+    await window.sees('Undone.');
+    await window.keys('/');
+    await page.keyboard.press('Control+a');
+    await enter('photos');
+    await follow('Search all files');
+    await follow('Photos');
+    await press('Time machine');
+    await window.sees(/After anna deleted/);
+    await window.tabTo(page.getByRole('slider'));
+    await window.keys('ArrowLeft');
+    await press('Make this folder as it was');
+    await window.sees('20 items');
+    await follow('Cluster');
+    await follow('Machines');
+    await window.tabTo(page.getByRole('checkbox', { name: 'seeder-2' }));
+    await window.keys('Space');
+    await window.sees('Without seeder-2: no file is lost.');
+    await window.close();
+    assert.is(await anna.script('cd /home/anna/Documents; ls; cat Moved/typed.txt; tail -1 Letter.txt'), 'Budget 2026.ods\nLetter.txt\nMoved\nPacking list.md\nTaxes\nby keyboardplease water the tomatoes.\n');
+  });
+
+  test('a name that is HTML stays text on every page that shows it', async () => {
+    const folder = `/home/anna/${hostileName}`;
+    save(cluster.path('hostile'), `${hostileName} [x](javascript:alert(1)) ![x](//example.org/x.png)`, 0);
+    const printed = await anna.script(`mkdir '${folder}'; cd '${folder}'; put hostile '${hostileName}.md'; put hostile '"${hostileName}.jpg'; put hostile '${hostileName}'; rm '${hostileName}'; share .; key add '${hostileName}'`);
+    const window = await (await open()).logIn(anna);
+    const url = `/home/anna/${encodeURIComponent(hostileName)}`;
+    const paths = [`/browse${url}`, `/browse${url}?time`, `/browse${url}/${encodeURIComponent(hostileName)}.md`, '/search/?words=onerror', `/activity${url}`, '/trash', '/links', '/connect', '/cluster/audit', /^http\S+/m.exec(printed)?.[0] ?? ''];
+    for (const path of paths) {
+      await window.page.goto(path);
+      await window.page.locator(path.endsWith('.md') ? '.prose p' : 'main :is(td, [role=gridcell], li)').filter({ hasText: hostileName }).first().waitFor();
+      assert.is(await window.page.locator('[onerror], [href^="javascript:"], [src*="example.org"]').count(), 0, path);
+    }
+    await window.close();
+  });
+
+  test('the scripts and styles fit their budgets: 60 KB for files, 35 for the cluster, 15 for Markdown', async () => {
+    const window = await open();
+    const sizes = new Map<string, number>();
+    window.page.on('response', (response) => void (response.url().includes('/assets/') && sizes.set(response.url(), Number(response.headers()['content-length']))));
+    const added = async (...names: readonly string[]): Promise<number> => {
+      const before = new Set(sizes.keys());
+      if (before.size === 0) await window.logIn(anna);
+      for (const view of views.filter(({ name }) => names.includes(name))) await window.page.goto(view.path).then(() => window.page.locator('h1').waitFor()).then(() => view.name === 'markdown' && window.sees('Ferry'));
+      return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
+    };
+    const [files, operators, markdown] = [await added('folder', 'search', 'activity', 'trash', 'links', 'connect'), await added('overview'), await added('markdown')];
+    await window.close();
+    process.stdout.write(`bytes: files ${files}, cluster ${operators}, Markdown ${markdown}\n`);
+    assert.equal([files, operators, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([60_000, 35_000, 15_000][at] ?? 0)), [true, true, true]);
+  });
+}
+
+if (whyNoBrowser === undefined) pages();
+else test(`SKIPPED: ${whyNoBrowser}`, () => void process.stderr.write(`SKIPPED, LOUDLY: the pages of the console: ${whyNoBrowser}\n`));
+
+test.run();

@@ -1,0 +1,82 @@
+// A cluster as a family might have it, for the tests and the screenshots. The photos are landscapes that the browser paints.
+
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { Person } from '../access/people.ts';
+import type { LiveCluster } from '../cluster/live-cluster.ts';
+
+export const hostileName = '<img src=x onerror=alert(1)>';
+const dayMs = 86_400_000;
+
+const painter = `(number, width) => {
+  const canvas = Object.assign(document.createElement('canvas'), { width, height: width * 0.75 });
+  const pen = canvas.getContext('2d');
+  const chance = (salt) => Math.abs(Math.sin(number * 12.9898 + salt * 78.233) * 43758.5453) % 1;
+  const [top, low, land] = [[205, 195, 200], [260, 25, 250], [210, 45, 150], [225, 340, 220], [190, 50, 175], [215, 200, 110]][number % 6];
+  pen.scale(width / 400, width / 400);
+  const sky = pen.createLinearGradient(0, 0, 0, 200);
+  sky.addColorStop(0, 'hsl(' + top + ' 55% 55%)');
+  sky.addColorStop(1, 'hsl(' + low + ' 75% 84%)');
+  pen.fillStyle = sky;
+  pen.fillRect(0, 0, 400, 300);
+  pen.fillStyle = '#fff8e6';
+  pen.arc(70 + 260 * chance(1), 50 + 70 * chance(2), 12 + 12 * chance(3), 0, 7);
+  pen.fill();
+  for (let ridge = 0; ridge < 4; ridge += 1) {
+    pen.beginPath();
+    pen.moveTo(0, 300);
+    for (let x = 0; x <= 400; x += 2) pen.lineTo(x, 150 + 32 * ridge + (26 - 4 * ridge) * chance(9) * Math.sin(x / (45 + 50 * chance(ridge)) + 9 * chance(ridge + 4)) + 4 * Math.sin(x / 17 + number + ridge));
+    pen.lineTo(400, 300);
+    pen.fillStyle = 'hsl(' + land + ' 32% ' + (64 - 14 * ridge) + '%)';
+    pen.fill();
+  }
+  return canvas.toDataURL('image/jpeg', 0.92).split(',')[1];
+}`;
+
+export async function paintPhotos(browser: Browser, folder: string, count: number, width: number): Promise<void> {
+  const page = await browser.newPage();
+  const photos = (await page.evaluate(`Array.from({ length: ${count} }, (_, number) => (${painter})(number, ${width}))`)) as string[];
+  await page.close();
+  for (const [number, base64] of photos.entries()) save(`${folder}/IMG_${2041 + number}.jpg`, Buffer.from(base64, 'base64'), 9);
+}
+
+export function save(path: string, content: string | Buffer, daysAgo: number): void {
+  const time = new Date(Date.now() - daysAgo * dayMs);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content);
+  utimesSync(path, time, time);
+}
+
+const notes = `# Packing list
+
+For **two weeks** by the sea. <script>alert(1)</script>
+
+- Tent and sleeping bags
+- The [letter](Letter.txt) for the neighbours, and [nothing](javascript:alert(1))
+
+| Day | Place |
+|---|---|
+| Monday | Ferry |
+`;
+
+/** Answers anna, and the addresses of her two links. */
+export async function fillSample(cluster: LiveCluster, browser: Browser): Promise<{ readonly anna: Person; readonly links: readonly string[] }> {
+  const anna = await Person.add(cluster, 'anna', '--group', 'operators');
+  await paintPhotos(browser, cluster.path('sample/Photos'), 20, 1200);
+  save(cluster.path('sample/Documents/Letter.txt'), 'Dear neighbours,\n', 4);
+  save(cluster.path('sample/Documents/Packing list.md'), notes, 1);
+  save(cluster.path('sample/Documents/Budget 2026.ods'), Buffer.alloc(48_000, 1), 40);
+  save(cluster.path('sample/Documents/Taxes/2025.zip'), Buffer.alloc(2_400_000, 2), 300);
+  save(cluster.path('sample/Documents/Old draft.txt'), 'A draft.\n', 20);
+  save(cluster.path('Letter.txt'), 'Dear neighbours,\n\nplease water the tomatoes.\n', 0.1);
+  const printed = await anna.script(`cd /home/anna
+    put -r -p sample/Photos sample/Documents .
+    mkdir Inbox
+    put -f -p Letter.txt Documents/Letter.txt
+    rm 'Documents/Old draft.txt'
+    rm Photos/IMG_2059.jpg Photos/IMG_2060.jpg
+    share Photos
+    share --method PUT Inbox`);
+  return { anna, links: printed.match(/^http\S+/gm) ?? [] };
+}

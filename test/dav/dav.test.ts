@@ -1,0 +1,157 @@
+// WebDAV on a real cluster: litmus, the requests of Explorer, Finder and Word in the order in which bug reports of other servers record them,
+// locks across gateways, the past, and who gets what.
+
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { connect } from 'node:net';
+import { promisify } from 'node:util';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Person } from '../access/people.ts';
+import { LiveCluster, pause } from '../cluster/live-cluster.ts';
+import { pathOfProgram } from '../support/installed.ts';
+import { DavUser, type Headers } from './dav-user.ts';
+
+let cluster: LiveCluster;
+let anna: Person;
+let [ann, bob] = [] as unknown as [DavUser, DavUser];
+
+const home = '/dav/home/anna';
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 2, capacity: '512M' });
+  [anna] = await Promise.all([Person.add(cluster, 'anna'), cluster.must(['user', 'add', 'bob']), cluster.must(['mkdir', '-m', '777', '/team'])]);
+  [ann, bob] = await Promise.all([DavUser.withKey(cluster, '--user', 'anna'), DavUser.withKey(cluster, '--user', 'bob')]);
+  bob = new DavUser(cluster.url('gateway-2'), bob.key);
+});
+
+test.after(() => cluster?.down());
+
+test('litmus passes all 104 tests without a warning', async () => {
+  if (pathOfProgram('litmus') === undefined) return void process.stderr.write('SKIPPED, LOUDLY: there is no litmus: apt-get install litmus\n');
+  const args = ['-k', `${ann.url}${home}/`, ann.key?.id ?? '', ann.key?.secret ?? ''];
+  const { stdout } = await promisify(execFile)('litmus', args, { cwd: cluster.path('.') }).catch((error: { stdout: string }) => error);
+  assert.equal(stdout.split('\n').filter((line) => /WARNING|FAIL|SKIPPED/.test(line)), []);
+  assert.is([...stdout.matchAll(/tests run: (\d+) passed, 0 failed/g)].reduce((sum, [, passed]) => sum + Number(passed), 0), 104);
+});
+
+// mar10/wsgidav#112 has the steps of a copy, swisspol/GCDWebServer#319 the LOCK without a depth.
+test('Explorer connects, and copies a folder that one undo takes back', async () => {
+  const as = (headers: Headers = {}): Headers => ({ 'user-agent': 'Microsoft-WebDAV-MiniRedir/10.0.22000', translate: 'f', ...headers });
+  const times = (time: string): string => `<D:propertyupdate xmlns:D="DAV:" xmlns:Z="urn:schemas-microsoft-com:"><D:set><D:prop><Z:Win32LastModifiedTime>${time}</Z:Win32LastModifiedTime><Z:Win32FileAttributes>00000020</Z:Win32FileAttributes></D:prop></D:set></D:propertyupdate>`;
+  const stranger = new DavUser(ann.url);
+  assert.is((await stranger.gets(200, 'OPTIONS', '/', as())).headers['ms-author-via'], 'DAV');
+  assert.match(String((await stranger.gets(401, 'PROPFIND', home, as({ depth: '0' }))).headers['www-authenticate']), /^Basic /);
+  await ann.gets(207, 'PROPFIND', '/', as({ depth: '0' }));
+  await ann.gets(404, 'PROPFIND', `${home}/desktop.ini`, as({ depth: '0' }));
+  await ann.gets(201, 'PUT', `${home}/a%EF%80%BAb`, as());
+  await ann.gets(204, 'DELETE', `${home}/a:b`, as());
+  await ann.gets(201, 'MKCOL', `${home}/copied`, as());
+  for (const file of ['one.txt', 'what%EF%80%BF'].map((name) => `${home}/copied/${name}`)) {
+    await ann.gets(404, 'PROPFIND', file, as({ depth: '0' }));
+    await ann.gets(201, 'PUT', file, as());
+    const token = await ann.lock(200, file, as({ timeout: 'Second-3600' }));
+    await ann.gets(207, 'PROPPATCH', file, as({ if: `(${token})` }), times('Fri, 15 Jun 2018 08:00:00 GMT'));
+    await ann.gets(200, 'HEAD', file, as());
+    await ann.gets(204, 'PUT', file, as({ if: `(${token})` }), 'bytes');
+    await ann.gets(207, 'PROPPATCH', file, as({ if: `(${token})` }), times('Fri, 15 Jun 2018 08:00:00 GMT'));
+    await ann.gets(204, 'UNLOCK', file, as({ 'lock-token': token }));
+  }
+  assert.equal(await ann.list(`${home}/copied`, as()), [`${home}/copied/`, `${home}/copied/one.txt`, `${home}/copied/what\uf03f`]);
+  assert.is(await anna.script("stat -c '%s %Y' '/home/anna/copied/what?'"), '5 1529049600\n');
+  const [last = ''] = (await anna.must(['log', '--json', '/home/anna'])).stdout.split('\n');
+  await anna.must(['undo', '--yes', String(JSON.parse(last).index)]);
+  await ann.gets(404, 'PROPFIND', `${home}/copied`, as({ depth: '0' }));
+});
+
+// pydio/pydio-core#581 and owncloud/core#24753 have the steps, sabre.io/dav/clients/finder the chunked body.
+test('Finder copies a file with a decomposed name, and a body that a proxy has emptied is refused', async () => {
+  const as = (headers: Headers = {}): Headers => ({ 'user-agent': 'WebDAVFS/3.0.0 (03008000) Darwin/15.4.0 (x86_64)', ...headers });
+  const [file, extra] = [`${home}/Mu%CC%88ll.bin`, `${home}/._Mu%CC%88ll.bin`];
+  const bytes = randomBytes(5_000_000);
+  const quota = '<D:propfind xmlns:D="DAV:"><D:prop><D:quota-available-bytes/><D:quota-used-bytes/><D:quota/></D:prop></D:propfind>';
+  assert.match(String((await ann.gets(200, 'OPTIONS', `${home}/`, as())).headers['dav']), /^1, 2/);
+  assert.match((await ann.gets(207, 'PROPFIND', `${home}/`, as({ depth: '0' }), quota)).text, /quota-available-bytes>[1-9]/);
+  for (const [path, body] of [[file, bytes], [extra, Buffer.alloc(4096)]] as const) {
+    await ann.gets(404, 'PROPFIND', path, as({ depth: '0' }));
+    await ann.gets(201, 'PUT', path, as());
+    const token = await ann.lock(200, path, as({ depth: '0', timeout: 'Second-600' }));
+    const chunked = as({ if: `(${token})`, 'transfer-encoding': 'Chunked', 'x-expected-entity-length': String(body.length) });
+    await ann.gets(200, 'GET', path, as());
+    await ann.gets(204, 'PUT', path, chunked, body);
+    await ann.gets(400, 'PUT', path, chunked, '');
+    await ann.gets(204, 'UNLOCK', path, as({ 'lock-token': token }));
+  }
+  assert.ok((await ann.gets(200, 'GET', file, as())).bytes.equals(bytes));
+  assert.is(await anna.script('stat -c %s /home/anna/Müll.bin /home/anna/._Müll.bin'), '5000000\n4096\n');
+});
+
+// mikedeboer/jsDAV#129 has the headers, sabre-io/dav#980 the token in Lock-Token, sabre-io/dav#1672 the lock that ends.
+test('Word keeps others out at every gateway, and saves after its lock has ended unless the file has changed', async () => {
+  const as = (headers: Headers = {}): Headers => ({ 'user-agent': 'Microsoft Office Word 2014', translate: 'f', ...headers });
+  const file = '/dav/team/plan.docx';
+  await ann.gets(201, 'PUT', file, {}, 'first');
+  await anna.must(['chmod', '666', '/team/plan.docx']);
+  await new DavUser(ann.url).gets(200, 'OPTIONS', '/dav/team/', as({ authorization: 'Bearer' }));
+  await new DavUser(ann.url).gets(401, 'HEAD', file, as({ authorization: 'Bearer' }));
+  await ann.gets(200, 'HEAD', file, as());
+  const token = await ann.lock(200, file, as({ timeout: 'Second-3600' }));
+  await ann.gets(200, 'GET', file, as({ depth: '0' }));
+  await cluster.cluster('kill', 'gateway-1');
+  for (const method of ['PUT', 'DELETE']) await bob.gets(423, method, file, { 'lock-token': token });
+  await bob.gets(423, 'MOVE', '/dav/team', { destination: '/dav/home/bob/team' });
+  assert.match((await bob.gets(207, 'PROPFIND', file, { depth: '0' })).text, 'PC\\user');
+  await cluster.cluster('start', 'gateway-1');
+  await ann.gets(204, 'PUT', file, as({ 'lock-token': token }), 'second');
+  await ann.gets(200, 'LOCK', file, as({ if: `(${token})`, timeout: 'Second-1' }));
+  while ((await bob.gets(207, 'PROPFIND', file, { depth: '0' })).text.includes('activelock')) await bob.ask('PUT', '/dav/team/tick').then(() => pause(300));
+  await ann.gets(200, 'LOCK', file, as({ if: `(${token})`, timeout: 'Second-1' }));
+  while ((await bob.ask('PUT', file, {}, 'of bob')).status === 423) await pause(300);
+  await ann.gets(412, 'PUT', file, as({ if: `(${token})` }), 'too late');
+  await ann.gets(204, 'UNLOCK', file, as({ 'lock-token': token }));
+  assert.is((await ann.gets(200, 'GET', file)).text, 'of bob');
+  await bob.lock(200, file);
+  await anna.must(['lock', '--break', '/team/plan.docx']);
+  await ann.gets(204, 'DELETE', file);
+});
+
+test('the past is a tree that can be read and not changed', async () => {
+  await ann.gets(201, 'PUT', `${home}/diary`, {}, 'then');
+  await cluster.must(['snapshot', 'create', 'monday']);
+  await ann.gets(204, 'PUT', `${home}/diary`, {}, 'now');
+  assert.equal(await ann.list('/past/'), ['/past/', '/past/monday/']);
+  assert.is((await ann.gets(200, 'GET', '/past/monday/home/anna/diary')).text, 'then');
+  await ann.gets(403, 'PUT', '/past/monday/home/anna/diary');
+  await bob.gets(403, 'GET', '/past/monday/home/anna/diary');
+  await ann.gets(404, 'GET', '/past/never/home/anna/diary');
+});
+
+test('a key opens what its user and its folder allow, and nothing after its end', async () => {
+  await ann.gets(201, 'MKCOL', `${home}/open`);
+  const narrow = await DavUser.withKey(cluster, '--user', 'anna', '--path', '/home/anna/open', '--rights', 'read,list');
+  await narrow.list(`${home}/open`);
+  for (const user of [bob, narrow]) {
+    for (const method of ['GET', 'PROPFIND', 'PUT', 'DELETE']) await user.gets(403, method, `${home}/diary`);
+    await user.gets(403, 'COPY', `${home}/diary`, { destination: '/dav/team/stolen' });
+    await user.gets(403, 'PUT', `${home}/open/new`);
+    await user.lock(403, `${home}/open`);
+  }
+  await new DavUser(ann.url, { id: ann.key?.id ?? '', secret: 'x'.repeat(40) }).gets(401, 'GET', `${home}/diary`);
+  await ann.gets(403, 'GET', `${home}/diary`, { host: 'nas.example' });
+  await anna.must(['key', 'remove', narrow.key?.id ?? '']);
+  await narrow.gets(401, 'PROPFIND', `${home}/open`, { depth: '0' });
+});
+
+test('broken requests are refused, and store nothing', async () => {
+  const before = await ann.list(home);
+  await ann.gets(400, 'PROPFIND', home, { depth: '0' }, '<!DOCTYPE a [<!ENTITY b "c">]><propfind xmlns="DAV:"><allprop/></propfind>');
+  await ann.gets(400, 'PROPPATCH', home, {}, `<propertyupdate xmlns="DAV:">${'<a>'.repeat(50_000)}`);
+  await ann.gets(400, 'PUT', `${home}/part`, { 'content-range': 'bytes 0-0/9' }, 'x');
+  for (const name of ['%2e%2e/x', 'a%00b', 'a%2Fb', '%ff']) await ann.gets(400, 'PUT', `${home}/${name}`);
+  const { port, hostname } = new URL(ann.url);
+  const head = `PUT ${home}/cut HTTP/1.1\r\nhost: ${hostname}\r\nauthorization: Basic ${btoa(`${ann.key?.id}:${ann.key?.secret}`)}\r\ncontent-length: 9000000\r\n\r\n`;
+  await new Promise((closed) => connect(Number(port), hostname).on('error', closed).on('close', closed).resume().end(head + 'x'.repeat(5_000_000)));
+  assert.equal(await ann.list(home), before);
+});
+
+test.run();

@@ -1,0 +1,15 @@
+// A local tree for third-party clients to store and fetch: awkward names, an empty and a large file, and many small ones.
+
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { MiB } from '../../src/base/limits.ts';
+
+const sizes = { empty: 0, 'a b/ä+&%?.txt': 10, 'a b.txt': 5000, 'deep/er/file': 300_000, large: 40 * MiB + 17 };
+
+export function writeClientsTree(top: string, smallFiles: number): void {
+  for (const [name, bytes] of [...Object.entries(sizes), ...Array.from({ length: smallFiles }, (_, at) => [`many/${at}`, 20] as const)]) {
+    mkdirSync(dirname(`${top}/${name}`), { recursive: true });
+    writeFileSync(`${top}/${name}`, randomBytes(bytes));
+  }
+}
