@@ -29,7 +29,7 @@ export const layers = {
   dav: { imports: [...ground, 'core', 'client', 'gateway', 'src/gateway/core/', 'async'], node: [] },
   console: { imports: [...ground, 'core', 'client', 'gateway', 'src/gateway/core/', 'protocol', 'async', 'observe'], node: ['crypto', 'zlib'] },
   // It runs in browsers, and takes only types from the console's calls.
-  page: { imports: [...ground, 'core', 'page', 'src/console/api/', 'src/gateway/core/'], node: [] },
+  page: { imports: [...ground, 'core', 'page', 'src/console/api/'], node: [] },
   s3: { imports: [...ground, 'core', 'client', 'gateway', 'protocol', 'security', 'async', 'observe', 'src/gateway/core/'], node: ['crypto', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
   shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },

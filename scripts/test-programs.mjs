@@ -10,12 +10,16 @@ const isThere = (program) => spawnSync('sh', ['-c', `command -v ${program}`]).st
 
 /** It works in the background, and resolves with what went wrong. */
 export async function installTestPrograms() {
-  const packages = Object.entries(programs).flatMap(([program, names]) => (isThere(program) ? [] : names)).join(' ');
+  const packages = Object.entries(programs)
+    .flatMap(([program, names]) => (isThere(program) ? [] : names))
+    .join(' ');
   const asRoot = process.getuid() === 0 ? [] : ['sudo', '-n'];
   if (packages === '' || !isThere('apt-get') || spawnSync('env', [...asRoot, 'true']).status !== 0) return undefined;
   console.log(`installing ${packages}`);
   const install = `DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends -o DPkg::Lock::Timeout=120 ${packages}`;
-  const child = spawn('env', [...asRoot, 'sh', '-c', `{ apt-get update -qq; ${install}; } > /dev/null`], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn('env', [...asRoot, 'sh', '-c', `{ apt-get update -qq; ${install}; } > /dev/null`], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   const code = await new Promise((resolve) => child.on('close', resolve));
   return code === 0 ? undefined : `apt-get could not install ${packages}`;
 }

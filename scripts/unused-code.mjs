@@ -29,7 +29,9 @@ const rootNames = ['src/platform/bundled-file.ts loadLevelAddon'];
 
 /** Problems, one line each. */
 export function checkUnused() {
-  const sources = filesBelow('src', ['.ts', '.tsx']).filter((path) => !path.endsWith('.test.ts') && !path.endsWith('.d.ts'));
+  const sources = filesBelow('src', ['.ts', '.tsx']).filter(
+    (path) => !path.endsWith('.test.ts') && !path.endsWith('.d.ts'),
+  );
   return unusedIn(new Map(sources.map((path) => [path, read(path)])), {
     roots,
     kept: [...modulesForTests, ...namesForTests, ...rootNames],

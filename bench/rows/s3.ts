@@ -23,8 +23,19 @@ export const s3: Row = {
     const { mib, files, rounds } = bench.sizes;
     const bytes = mib * 1024 * 1024;
     const [putting, getting] = ['nginx DAV × 3, sync -f', 'nginx sendfile'];
-    const large = (name: string, reference: string, more = {}): Race => new Race({ name: `S3 ${name}`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference, ...more }, bench);
-    const small = (verb: string, reference: string): Race => new Race({ name: `S3 ${verb} ${files} objects of 4 KiB`, unit: 'files/s', amount: files, bytes: files * smallBytes, reference }, bench);
+    const large = (name: string, reference: string, more = {}): Race =>
+      new Race({ name: `S3 ${name}`, unit: 'MB/s', amount: bytes / 1e6, bytes, reference, ...more }, bench);
+    const small = (verb: string, reference: string): Race =>
+      new Race(
+        {
+          name: `S3 ${verb} ${files} objects of 4 KiB`,
+          unit: 'files/s',
+          amount: files,
+          bytes: files * smallBytes,
+          reference,
+        },
+        bench,
+      );
     const races = {
       put: large(`PUT ${mib} MiB`, putting),
       fast: large(`PUT ${mib} MiB, etag fast`, 'offshore put', { aim: 0.6 }),
@@ -43,21 +54,45 @@ export const s3: Row = {
       /** Every file of the source, to or from below a URL. */
       const transfer = async (way: 'up' | 'down', url: string, options = ''): Promise<void> => {
         const names = (await readdir(source, { recursive: true })).filter((name) => name.includes('file'));
-        const lines = names.map((name) => `url = "${url}/${name}"\n${way === 'up' ? `upload-file = "${source}` : `output = "${target}`}/${name}"\n`);
+        const lines = names.map(
+          (name) =>
+            `url = "${url}/${name}"\n${way === 'up' ? `upload-file = "${source}` : `output = "${target}`}/${name}"\n`,
+        );
         lists += 1;
         const list = `${bench.folder}/list-${lists}`;
         await writeFile(list, options + lines.join(''));
-        await bench.clients.run({ name: 'curl', program: 'curl', args: ['-sSf', '--no-progress-meter', '--create-dirs', '-Z', '--parallel-immediate', '--parallel-max', String(atOnce), '-K', list] });
+        await bench.clients.run({
+          name: 'curl',
+          program: 'curl',
+          args: [
+            '-sSf',
+            '--no-progress-meter',
+            '--create-dirs',
+            '-Z',
+            '--parallel-immediate',
+            '--parallel-max',
+            String(atOnce),
+            '-K',
+            list,
+          ],
+        });
       };
-      const check = (): Promise<void> => mustBeEqual(bench, { source, copy: target }).then(() => rm(target, { recursive: true }));
-      const ours = (way: 'up' | 'down', path: string): Turn => ({ groups: () => cluster.groups, work: () => transfer(way, `${cluster.live.url('s3-1')}/${path}`, signing) });
+      const check = (): Promise<void> =>
+        mustBeEqual(bench, { source, copy: target }).then(() => rm(target, { recursive: true }));
+      const ours = (way: 'up' | 'down', path: string): Turn => ({
+        groups: () => cluster.groups,
+        work: () => transfer(way, `${cluster.live.url('s3-1')}/${path}`, signing),
+      });
       const upAndDown = async (up: Race, down: Race, name: string): Promise<void> => {
         const toAll = async (): Promise<void> => {
           await Promise.all(trio.urls.map((url) => transfer('up', url)));
           await bench.clients.run({ name: 'sync', program: 'sync', args: ['-f', bench.folder] });
         };
         await up.round({ ours: ours('up', `md5/${name}`), reference: { groups: () => trio.groups, work: toAll } });
-        await down.round({ ours: { ...ours('down', `md5/${name}`), check }, reference: { groups: () => trio.groups, work: () => transfer('down', trio.urls[0] ?? ''), check } });
+        await down.round({
+          ours: { ...ours('down', `md5/${name}`), check },
+          reference: { groups: () => trio.groups, work: () => transfer('down', trio.urls[0] ?? ''), check },
+        });
         await trio.clear();
       };
       for (let round = 0; round < rounds; round += 1) {
@@ -69,7 +104,10 @@ export const s3: Row = {
         // Equal bytes would not travel again.
         for (const path of [`${source}/file`, target]) await writeRandomFile(path, bytes);
         const put = async (): Promise<void> => void (await cluster.command('put', '-q', target, `/large-${round}`));
-        await races.fast.round({ ours: ours('up', `fast/large-${round}`), reference: { groups: () => cluster.groups, work: put } });
+        await races.fast.round({
+          ours: ours('up', `fast/large-${round}`),
+          reference: { groups: () => cluster.groups, work: put },
+        });
         for (const path of [source, target]) await rm(path, { recursive: true });
       }
     });

@@ -2,6 +2,7 @@
 #   docker-compose --profile tracker --profile seeder up -d     on three of the machines; on all others --profile seeder alone
 #   docker-compose --profile gateway up -d                      on one machine or more: the links of share
 #   docker-compose run --rm shell                               the prompt
+# Trackers without a secret found an open cluster. docs/security.md says how to give them one, and the other nodes their invitations.
 # Written in the subset that docker-compose 1.29 and Compose v2 both accept.
 
 x-image: &image
@@ -63,7 +64,7 @@ services:
     <<: *image
     profiles: [shell]
     command: [shell]
-    environment: { OFFSHORE_TRACKER: "${TRACKERS}", HOME: /tmp }
+    environment: { OFFSHORE_TRACKER: "${TRACKERS}", HOME: /tmp, OFFSHORE_KEY: null }
     stdin_open: true
     tty: true
     tmpfs: [/tmp]

@@ -8,16 +8,36 @@ import { root } from '../source-files.mjs';
 /** `files`: brotli in base64, by the path of each file's URL. `inputs`: the sources in them. */
 export async function buildConsole() {
   const { outputFiles, metafile } = await esbuild.build({
-    absWorkingDir: root, entryPoints: ['main.tsx', 'style.css', 'icon.svg'].map((name) => `src/console/page/${name}`), outdir: 'assets', entryNames: '[name]-[hash]', chunkNames: '[name]-[hash]',
-    bundle: true, splitting: true, format: 'esm', target: ['chrome111', 'firefox121', 'safari16.5'], minify: true, legalComments: 'none', jsx: 'automatic', jsxImportSource: 'preact',
-    loader: { '.svg': 'copy' }, write: false, metafile: true, logLevel: 'warning',
+    absWorkingDir: root,
+    entryPoints: ['main.tsx', 'style.css', 'icon.svg'].map((name) => `src/console/page/${name}`),
+    outdir: 'assets',
+    entryNames: '[name]-[hash]',
+    chunkNames: '[name]-[hash]',
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    target: ['chrome120', 'firefox121', 'safari17'],
+    minify: true,
+    legalComments: 'none',
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
+    loader: { '.svg': 'copy' },
+    write: false,
+    metafile: true,
+    logLevel: 'warning',
   });
   const outputOf = (source) => Object.keys(metafile.outputs).find((path) => basename(path).startsWith(source));
-  const early = metafile.outputs[outputOf('main-')].imports.filter(({ kind }) => kind === 'import-statement').map(({ path }) => `<link rel="modulepreload" href="/${path}">`);
+  const early = metafile.outputs[outputOf('main-')].imports
+    .filter(({ kind }) => kind === 'import-statement')
+    .map(({ path }) => `<link rel="modulepreload" href="/${path}">`);
   const page = `<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1"><meta name="color-scheme" content="light dark">
 <title>OFFSHORE</title><link rel="icon" href="/${outputOf('icon-')}"><link rel="stylesheet" href="/${outputOf('style-')}">${early.join('')}<script type="module" src="/${outputOf('main-')}"></script></head>
 <body><noscript>The console needs JavaScript.</noscript></body></html>`;
-  const packed = (bytes) => brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString('base64');
-  const files = Object.fromEntries([['/page.html', packed(page)], ...outputFiles.map(({ path, contents }) => [`/assets/${basename(path)}`, packed(contents)])]);
+  const packed = (bytes) =>
+    brotliCompressSync(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString('base64');
+  const files = Object.fromEntries([
+    ['/page.html', packed(page)],
+    ...outputFiles.map(({ path, contents }) => [`/assets/${basename(path)}`, packed(contents)]),
+  ]);
   return { files, inputs: Object.keys(metafile.inputs) };
 }

@@ -15,8 +15,22 @@ import { multistatusEnd, multistatusHead, propfind, proppatch, response } from '
 
 type Method = (call: DavCall) => Promise<WebReply>;
 
-const reading = new Map<string, Method>([['GET', get], ['HEAD', get], ['PROPFIND', propfind]]);
-const all = new Map<string, Method>([...reading, ['PUT', put], ['MKCOL', mkcol], ['DELETE', remove], ['MOVE', move], ['COPY', copy], ['PROPPATCH', proppatch], ['LOCK', lock], ['UNLOCK', unlock]]);
+const reading = new Map<string, Method>([
+  ['GET', get],
+  ['HEAD', get],
+  ['PROPFIND', propfind],
+]);
+const all = new Map<string, Method>([
+  ...reading,
+  ['PUT', put],
+  ['MKCOL', mkcol],
+  ['DELETE', remove],
+  ['MOVE', move],
+  ['COPY', copy],
+  ['PROPPATCH', proppatch],
+  ['LOCK', lock],
+  ['UNLOCK', unlock],
+]);
 
 export function isDavPath(path: string): boolean {
   return /^\/(?:dav|past)(?:\/|$)/.test(path);
@@ -25,44 +39,86 @@ export function isDavPath(path: string): boolean {
 /** It needs no key, and tells nothing of the path. Finder mounts the past read-only, because it has no locks. */
 export function davOptions({ path }: Pick<WebRequest, 'path'>): WebReply {
   const isPast = path.startsWith('/past');
-  return { status: 200, headers: { dav: isPast ? '1, 3' : '1, 2, 3, extended-mkcol', 'ms-author-via': 'DAV', allow: ['OPTIONS', ...(isPast ? reading : all).keys()].join(', ') } };
+  return {
+    status: 200,
+    headers: {
+      dav: isPast ? '1, 3' : '1, 2, 3, extended-mkcol',
+      'ms-author-via': 'DAV',
+      allow: ['OPTIONS', ...(isPast ? reading : all).keys()].join(', '),
+    },
+  };
 }
 
 /** Folders that hold nothing but other trees: `/`, which Windows asks for first, and `/past/`. */
 export function folderOf({ header }: WebRequest, href: string, names: readonly string[]): WebReply {
   const hrefs = [href, ...(header('depth') === '0' ? [] : names.map((name) => `${href}${encodeURIComponent(name)}/`))];
-  return { status: 207, headers: xmlType, body: multistatusHead + hrefs.map((each) => response(each, [['200 OK', ['<D:resourcetype><D:collection/></D:resourcetype>']]])).join('') + multistatusEnd };
+  return {
+    status: 207,
+    headers: xmlType,
+    body:
+      multistatusHead +
+      hrefs.map((each) => response(each, [['200 OK', ['<D:resourcetype><D:collection/></D:resourcetype>']]])).join('') +
+      multistatusEnd,
+  };
 }
 
 /** `atEnd` runs when the answer has been sent. */
-export async function answerDav(request: WebRequest, deps: Omit<DavDeps, 'base'>, atEnd: (release: () => void) => void): Promise<WebReply> {
+export async function answerDav(
+  request: WebRequest,
+  deps: Omit<DavDeps, 'base'>,
+  atEnd: (release: () => void) => void,
+): Promise<WebReply> {
   const { method, path, signal } = request;
   const isPast = path.startsWith('/past');
   const run = (isPast ? reading : all).get(method);
-  if (run === undefined) throw new DavError(isPast && all.has(method) ? 403 : 405, isPast ? 'The past cannot be changed' : 'WebDAV has no such method', { headers: { allow: davOptions(request).headers?.['allow'] } });
+  if (run === undefined)
+    throw new DavError(
+      isPast && all.has(method) ? 403 : 405,
+      isPast ? 'The past cannot be changed' : 'WebDAV has no such method',
+      { headers: { allow: davOptions(request).headers?.['allow'] } },
+    );
   if (!isPast) return run(new DavCall(request, { ...deps, base: '/dav' }));
   const moment = path.split('/')[2] ?? '';
-  if (moment === '') return folderOf(request, '/past/', (await deps.files.history.snapshots(signal)).map(({ name }) => name));
-  const files = await deps.files.asOf(whenNamed(readNames(`/${moment}`)?.names[0] ?? ''), signal).catch((error: unknown) => {
-    throw isOffshoreError(error, 'bad-request') ? new DavError(404, 'There is no such moment') : error;
-  });
+  if (moment === '')
+    return folderOf(
+      request,
+      '/past/',
+      (await deps.files.history.snapshots(signal)).map(({ name }) => name),
+    );
+  const files = await deps.files
+    .asOf(whenNamed(readNames(`/${moment}`)?.names[0] ?? ''), signal)
+    .catch((error: unknown) => {
+      throw isOffshoreError(error, 'bad-request') ? new DavError(404, 'There is no such moment') : error;
+    });
   atEnd(() => void files.close());
   return run(new DavCall(request, { ...deps, files, base: `/past/${moment}` }));
 }
 
 /** A folder is a list of its URLs, one a line. */
 async function get(call: DavCall): Promise<WebReply> {
-  const { request, deps: { files } } = call;
+  const {
+    request,
+    deps: { files },
+  } = call;
   const { path, node } = await call.mustFind();
   async function* lines(): AsyncGenerator<string, void, undefined> {
-    for await (const entry of files.list(path, request.signal)) yield `${call.hrefOf(joinPath(path, entry.name), entry.node.kind)}\n`;
+    for await (const entry of files.list(path, request.signal))
+      yield `${call.hrefOf(joinPath(path, entry.name), entry.node.kind)}\n`;
   }
-  if (node.kind === 'directory') return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: inPieces(lines()) };
+  if (node.kind === 'directory')
+    return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: inPieces(lines()) };
   const file = await files.open(path, request.signal);
   try {
     const contentId = file.node.contentId?.slice(0, 32) as ContentId;
-    return download(request, path, { node: { ...file.node, contentId }, read: (...wanted) => file.read(...wanted) }, request.signal);
+    return download(
+      request,
+      path,
+      { node: { ...file.node, contentId }, read: (...wanted) => file.read(...wanted) },
+      request.signal,
+    );
   } catch (error) {
-    throw isOffshoreError(error, 'precondition-failed') ? new DavError(412, 'The file has changed', { headers: { etag: representationOf(file.node).tag } }) : error;
+    throw isOffshoreError(error, 'precondition-failed')
+      ? new DavError(412, 'The file has changed', { headers: { etag: representationOf(file.node).tag } })
+      : error;
   }
 }

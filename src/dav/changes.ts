@@ -15,7 +15,10 @@ import { planProperties, timeIn } from './properties.ts';
 import { readXml } from './read-xml.ts';
 
 export async function put(call: DavCall): Promise<WebReply> {
-  const { request, deps: { files, operationId } } = call;
+  const {
+    request,
+    deps: { files, operationId },
+  } = call;
   const { header, signal } = request;
   if (header('content-range') !== undefined) throw new DavError(400, 'A PUT has the whole file');
   mustSendFile(header);
@@ -27,26 +30,45 @@ export async function put(call: DavCall): Promise<WebReply> {
   const isSmall = length <= limits.s3SmallBodyBytesMax;
   if (!isSmall) await checkEarly(call, target);
   const mtimeMs = timeIn(header('x-oc-mtime'), request.atMs);
-  const isConditional = ['if', 'if-match', 'if-none-match', 'if-unmodified-since'].some((name) => header(name) !== undefined);
+  const isConditional = ['if', 'if-match', 'if-none-match', 'if-unmodified-since'].some(
+    (name) => header(name) !== undefined,
+  );
   const publish = async (content: FileContent): Promise<Outcome> => {
     for (let tries = 1; ; tries += 1) {
       const { node } = target;
-      const expect: Expect = node === undefined ? { kind: 'absent' } : { kind: 'version', version: node.version, ino: node.ino };
-      const file: GroupedOperation = { kind: 'publish', path, content, attributes: mtimeMs === undefined ? {} : { mtimeMs }, parents: 'must-exist', ...(isConditional ? { expect } : {}) };
+      const expect: Expect =
+        node === undefined ? { kind: 'absent' } : { kind: 'version', version: node.version, ino: node.ino };
+      const file: GroupedOperation = {
+        kind: 'publish',
+        path,
+        content,
+        attributes: mtimeMs === undefined ? {} : { mtimeMs },
+        parents: 'must-exist',
+        ...(isConditional ? { expect } : {}),
+      };
       // Explorer and Finder write an empty file first.
-      const outcome = await call.run([call.heed(path, node === undefined ? 'name' : 'node'), file], operationId((node?.bytes ?? 0) === 0 ? 'add' : 'alone', path));
+      const outcome = await call.run(
+        [call.heed(path, node === undefined ? 'name' : 'node'), file],
+        operationId((node?.bytes ?? 0) === 0 ? 'add' : 'alone', path),
+      );
       if (outcome.ok || outcome.code === 'reupload') return outcome;
       // New properties make a version too, but no new tag.
-      if (!['exists', 'precondition-failed'].includes(outcome.code) || tries >= limits.retriesDefault) mustSucceed(outcome);
+      if (!['exists', 'precondition-failed'].includes(outcome.code) || tries >= limits.retriesDefault)
+        mustSucceed(outcome);
       target = await call.find();
       await call.mustHold(target);
     }
   };
-  const source = isSmall ? inMemory(await wholeBody({ header, body: ofExpectedLength(request) }, length)) : ({ kind: 'stream', stream: ofExpectedLength(request) } as const);
+  const source = isSmall
+    ? inMemory(await wholeBody({ header, body: ofExpectedLength(request) }, length))
+    : ({ kind: 'stream', stream: ofExpectedLength(request) } as const);
   const { contentId } = await files.upload(source, path, { signal, publish }).catch((error: unknown) => {
     throw isOffshoreError(error, 'not-a-directory') ? new DavError(409, 'The folder does not exist') : error;
   });
-  return { status: target.node === undefined ? 201 : 204, headers: { etag: `"${contentId.slice(0, 32)}"`, 'x-oc-mtime': mtimeMs === undefined ? undefined : 'accepted' } };
+  return {
+    status: target.node === undefined ? 201 : 204,
+    headers: { etag: `"${contentId.slice(0, 32)}"`, 'x-oc-mtime': mtimeMs === undefined ? undefined : 'accepted' },
+  };
 }
 
 export async function mkcol(call: DavCall): Promise<WebReply> {
@@ -60,50 +82,92 @@ export async function mkcol(call: DavCall): Promise<WebReply> {
   const properties = body && planProperties(call, body, path, undefined);
   if (properties !== undefined && properties.told.length > 1) throw new DavError(403, 'A property cannot be set');
   const mtimeMs = timeIn(request.header('x-oc-mtime'), request.atMs);
-  const time: readonly GroupedOperation[] = mtimeMs === undefined ? [] : [{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'never' }];
-  mustSucceed(await call.run([call.heed(path, 'name'), { kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' }, ...(properties?.operations ?? []), ...time], deps.operationId('add', path)), 405);
+  const time: readonly GroupedOperation[] =
+    mtimeMs === undefined ? [] : [{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'never' }];
+  mustSucceed(
+    await call.run(
+      [
+        call.heed(path, 'name'),
+        { kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' },
+        ...(properties?.operations ?? []),
+        ...time,
+      ],
+      deps.operationId('add', path),
+    ),
+    405,
+  );
   return { status: 201 };
 }
 
 export async function remove(call: DavCall): Promise<WebReply> {
   const { path, node } = await call.find();
   await call.mustHold({ path, node });
-  const expect = node === undefined || call.request.header('if-match') === undefined ? {} : ({ expect: { kind: 'version', version: node.version } } as const);
-  const outcome = await call.run([...(await call.leaving(path)), { kind: 'remove', path, what: 'tree', ...expect }], call.deps.operationId('remove', path));
-  if (!outcome.ok) throw new OffshoreError(outcome.code === 'not-a-directory' ? 'not-found' : outcome.code, outcome.details);
+  const expect =
+    node === undefined || call.request.header('if-match') === undefined
+      ? {}
+      : ({ expect: { kind: 'version', version: node.version } } as const);
+  const outcome = await call.run(
+    [...(await call.leaving(path)), { kind: 'remove', path, what: 'tree', ...expect }],
+    call.deps.operationId('remove', path),
+  );
+  if (!outcome.ok)
+    throw new OffshoreError(outcome.code === 'not-a-directory' ? 'not-found' : outcome.code, outcome.details);
   return { status: 204 };
 }
 
 export async function move(call: DavCall): Promise<WebReply> {
   const { from, to, room, reply } = await twoPlaces(call);
-  const operations: readonly GroupedOperation[] = [...(await call.leaving(from.path)), ...room, { kind: 'rename', from: from.path, to: to.path, replace: isFileOverFile(from, to) ? 'allowed' : 'never' }];
+  const operations: readonly GroupedOperation[] = [
+    ...(await call.leaving(from.path)),
+    ...room,
+    { kind: 'rename', from: from.path, to: to.path, replace: isFileOverFile(from, to) ? 'allowed' : 'never' },
+  ];
   mustSucceed(await call.run(operations, call.deps.operationId('alone', to.path)));
   return reply;
 }
 
 /** A tree is built out of sight, and comes to light in one step. No byte travels. */
 export async function copy(call: DavCall): Promise<WebReply> {
-  const { request: { header, signal }, deps: { files } } = call;
+  const {
+    request: { header, signal },
+    deps: { files },
+  } = call;
   const { from, to, room, reply } = await twoPlaces(call);
   const operationId = call.deps.operationId(to.node === undefined ? 'add' : 'alone', to.path);
   const list: typeof files.list = header('depth') === '0' ? async function* none() {} : (...all) => files.list(...all);
-  const deps = { files: { stat: (path: string) => files.stat(path, path === from.path ? 'final-symlink' : 'never', signal), list }, run: (operations: Parameters<typeof files.run>[0]) => files.run(operations, { signal, operationId }) };
+  const deps = {
+    files: { stat: (path: string) => files.stat(path, path === from.path ? 'final-symlink' : 'never', signal), list },
+    run: (operations: Parameters<typeof files.run>[0]) => files.run(operations, { signal, operationId }),
+  };
   const { ino } = await buildTree(from.path, deps, { signal, times: 'kept' });
-  mustSucceed(await call.run([...room, { kind: 'attach', ino, path: to.path, replace: isFileOverFile(from, to) ? 'allowed' : 'never' }], operationId));
+  mustSucceed(
+    await call.run(
+      [...room, { kind: 'attach', ino, path: to.path, replace: isFileOverFile(from, to) ? 'allowed' : 'never' }],
+      operationId,
+    ),
+  );
   return reply;
 }
 
-async function twoPlaces(call: DavCall): Promise<{ readonly from: Resource; readonly to: Resource; readonly room: readonly GroupedOperation[]; readonly reply: WebReply }> {
+async function twoPlaces(call: DavCall): Promise<{
+  readonly from: Resource;
+  readonly to: Resource;
+  readonly room: readonly GroupedOperation[];
+  readonly reply: WebReply;
+}> {
   const { header } = call.request;
   const destination = header('destination');
   if (destination === undefined) throw new DavError(400, 'The header Destination is missing');
   const [from, to] = [await call.mustFind(), await call.find(destination)];
-  if (from.path === to.path || isBelow(from.path, to.path) || isBelow(to.path, from.path)) throw new DavError(403, 'One of the two paths is in the other');
+  if (from.path === to.path || isBelow(from.path, to.path) || isBelow(to.path, from.path))
+    throw new DavError(403, 'One of the two paths is in the other');
   await call.mustHold(from);
   if (to.node === undefined) return { from, to, room: [call.heed(to.path, 'name')], reply: { status: 201 } };
   if (header('overwrite')?.toUpperCase() === 'F') throw new DavError(412, 'This name is taken');
   // A program that saves by MOVE keeps its lock on the name.
-  const room: readonly GroupedOperation[] = isFileOverFile(from, to) ? [call.heed(to.path, 'name')] : [...(await call.leaving(to.path)), { kind: 'remove', path: to.path, what: 'tree' }];
+  const room: readonly GroupedOperation[] = isFileOverFile(from, to)
+    ? [call.heed(to.path, 'name')]
+    : [...(await call.leaving(to.path)), { kind: 'remove', path: to.path, what: 'tree' }];
   return { from, to, room, reply: { status: 204 } };
 }
 
@@ -113,7 +177,10 @@ function isFileOverFile(from: Resource, to: Resource): boolean {
 
 /** So that a client keeps its gigabytes when the folder is missing or the file is locked. */
 async function checkEarly(call: DavCall, { path, node }: Resource): Promise<void> {
-  const parent = node === undefined ? await statIfThere(call.deps.files, pathsAbove(path).at(-1) ?? '/', 'final-symlink', call.request.signal) : undefined;
+  const parent =
+    node === undefined
+      ? await statIfThere(call.deps.files, pathsAbove(path).at(-1) ?? '/', 'final-symlink', call.request.signal)
+      : undefined;
   if (node === undefined && parent?.kind !== 'directory') throw new DavError(409, 'The folder does not exist');
   const locks = (await call.locksAround(path)).filter((lock) => lock.path === path && lock.leftMs > 0);
   if (locks.length > 0 && !locks.some((lock) => call.owns(lock))) throw new OffshoreError('locked');
@@ -126,5 +193,6 @@ async function* ofExpectedLength({ header, body }: WebRequest): AsyncGenerator<U
     bytes += part.length;
     yield part;
   }
-  if (Number(header('x-expected-entity-length') ?? bytes) !== bytes) throw new DavError(400, 'The body is not as long as X-Expected-Entity-Length says');
+  if (Number(header('x-expected-entity-length') ?? bytes) !== bytes)
+    throw new DavError(400, 'The body is not as long as X-Expected-Entity-Length says');
 }

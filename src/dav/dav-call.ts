@@ -40,19 +40,24 @@ export class DavCall {
   constructor(request: WebRequest, deps: DavDeps) {
     this.request = request;
     this.deps = deps;
-    this.tokens = [...new Set([...tokensIn(request.header('if')), ...tokensIn(request.header('lock-token'))])].slice(0, limits.lockHoldersMax);
+    this.tokens = [...new Set([...tokensIn(request.header('if')), ...tokensIn(request.header('lock-token'))])].slice(
+      0,
+      limits.lockHoldersMax,
+    );
   }
 
   /** Of a URL only the path counts: proxies change the rest. New names are stored composed. */
   async find(url: string = this.request.path): Promise<Resource> {
     const [path = ''] = url.replace(/^https?:\/\/[^/]*/i, '').split('?');
     const { base } = this.deps;
-    if (path !== base && !path.startsWith(`${base}/`)) throw new DavError(url === this.request.path ? 404 : 502, `This is not below ${base}/`);
+    if (path !== base && !path.startsWith(`${base}/`))
+      throw new DavError(url === this.request.path ? 404 : 502, `This is not below ${base}/`);
     const given = path.includes('#') ? undefined : readNames(path.slice(base.length).replace(/\/+/g, '/'))?.names;
     if (given === undefined) throw new DavError(400, 'No file can have this name');
     const names = given.map(fromExplorer);
     const node = await this.#stat(pathOfNames(names));
-    if (node !== undefined || names.every((name) => formsOf(name).length === 1)) return { path: pathOfNames(names), node };
+    if (node !== undefined || names.every((name) => formsOf(name).length === 1))
+      return { path: pathOfNames(names), node };
     let found: Resource = { path: '/', node };
     for (const name of names) {
       const parent = found.path;
@@ -72,7 +77,10 @@ export class DavCall {
   }
 
   hrefOf(path: string, kind?: NodeInfo['kind']): string {
-    const names = path.split('/').slice(1).map(isExplorer(this.request.header('user-agent')) ? forExplorer : (name) => name);
+    const names = path
+      .split('/')
+      .slice(1)
+      .map(isExplorer(this.request.header('user-agent')) ? forExplorer : (name) => name);
     return `${this.deps.base}/${names.map(encodeURIComponent).join('/')}${kind === 'directory' && path !== '/' ? '/' : ''}`;
   }
 
@@ -88,11 +96,15 @@ export class DavCall {
     if (judge(header, 'write', present, atMs) !== 'go-on') throw failed;
     const text = header('if');
     const lists = text === undefined ? [] : parseIf(text);
-    if (lists === undefined || lists.length > limits.lockHoldersMax) throw new DavError(400, 'The header If is malformed');
+    if (lists === undefined || lists.length > limits.lockHoldersMax)
+      throw new DavError(400, 'The header If is malformed');
     for (const list of lists) {
       const { path, node } = list.resource === undefined ? resource : await this.find(list.resource);
       const locks = list.conditions.some(({ kind }) => kind === 'token') ? await this.locksAround(path) : [];
-      const holds = (kind: string, value: string): boolean => (kind === 'tag' ? node !== undefined && value.replace(/^W\//, '') === representationOf(node).tag : locks.some(({ token }) => tokenUri(token) === value));
+      const holds = (kind: string, value: string): boolean =>
+        kind === 'tag'
+          ? node !== undefined && value.replace(/^W\//, '') === representationOf(node).tag
+          : locks.some(({ token }) => tokenUri(token) === value);
       if (list.conditions.every(({ isNot, kind, value }) => isNot !== holds(kind, value))) return;
     }
     if (lists.length > 0) throw failed;
@@ -108,7 +120,12 @@ export class DavCall {
     const own = inside.filter((lock) => this.owns(lock));
     const other = inside.find((lock) => lock.leftMs > 0 && !own.some((each) => each.path === lock.path));
     if (other !== undefined) throw new OffshoreError('locked', { path: other.path });
-    return [this.heed(path, 'name'), ...own.map((lock) => ({ kind: 'edit-lock', path: lock.path, step: { kind: 'drop', token: lock.token } }) as const)];
+    return [
+      this.heed(path, 'name'),
+      ...own.map(
+        (lock) => ({ kind: 'edit-lock', path: lock.path, step: { kind: 'drop', token: lock.token } }) as const,
+      ),
+    ];
   }
 
   owns({ user, token }: EditLock): boolean {
@@ -116,7 +133,10 @@ export class DavCall {
   }
 
   async run(operations: readonly GroupedOperation[], operationId?: string): Promise<Outcome> {
-    const [outcome] = await this.deps.files.run([{ kind: 'together', operations }], { signal: this.request.signal, ...(operationId === undefined ? {} : { operationId }) });
+    const [outcome] = await this.deps.files.run([{ kind: 'together', operations }], {
+      signal: this.request.signal,
+      ...(operationId === undefined ? {} : { operationId }),
+    });
     return outcome as Outcome;
   }
 
@@ -131,11 +151,18 @@ export class DavCall {
 /** A refusal as WebDAV says it: a missing directory is a conflict. `exists`: the status for a name that is taken. */
 export function mustSucceed(outcome: Outcome, exists = 412): void {
   if (outcome.ok) return;
-  if (outcome.code === 'not-found' || outcome.code === 'not-a-directory') throw new DavError(409, 'The folder does not exist');
-  throw outcome.code === 'exists' ? new DavError(exists, 'This name is taken') : new OffshoreError(outcome.code, outcome.details);
+  if (outcome.code === 'not-found' || outcome.code === 'not-a-directory')
+    throw new DavError(409, 'The folder does not exist');
+  throw outcome.code === 'exists'
+    ? new DavError(exists, 'This name is taken')
+    : new OffshoreError(outcome.code, outcome.details);
 }
 
 /** Tags are half a content id: some clients have little room for them. Directories have none. */
 export function representationOf({ contentId, mtimeMs, ctimeMs }: NodeInfo): Representation {
-  return { ...(contentId === undefined ? {} : { tag: `"${contentId.slice(0, 32)}"` }), modifiedMs: mtimeMs, changedMs: ctimeMs };
+  return {
+    ...(contentId === undefined ? {} : { tag: `"${contentId.slice(0, 32)}"` }),
+    modifiedMs: mtimeMs,
+    changedMs: ctimeMs,
+  };
 }

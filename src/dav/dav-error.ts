@@ -19,10 +19,29 @@ export class DavError extends Error {
   }
 }
 
-const statuses: Partial<Record<ErrorCodeName, number>> = { 'into-itself': 403, 'same-file': 403, busy: 403, 'is-a-directory': 405, 'path-too-long': 414, pruned: 404, 'version-unsupported': 501 };
+const statuses: Partial<Record<ErrorCodeName, number>> = {
+  'into-itself': 403,
+  'same-file': 403,
+  busy: 403,
+  'is-a-directory': 405,
+  'path-too-long': 414,
+  pruned: 404,
+  'version-unsupported': 501,
+};
 
 export function davRefusal(error: DavError | OffshoreError): WebReply {
-  const { status, message, more } = error instanceof DavError ? error : new DavError(statuses[error.code] ?? error.row.status, error.message, error.code === 'locked' ? { condition: 'lock-token-submitted' } : {});
+  const { status, message, more } =
+    error instanceof DavError
+      ? error
+      : new DavError(
+          statuses[error.code] ?? error.row.status,
+          error.message,
+          error.code === 'locked' ? { condition: 'lock-token-submitted' } : {},
+        );
   const condition = more.condition === undefined ? '' : `<D:${more.condition}/>`;
-  return { status, headers: { ...xmlType, ...more.headers }, body: `${xmlHead}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n` };
+  return {
+    status,
+    headers: { ...xmlType, ...more.headers },
+    body: `${xmlHead}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n`,
+  };
 }

@@ -13,7 +13,9 @@ import { readXml } from './read-xml.ts';
 
 const kindOf = (mode: string): string => `<D:lockscope><D:${mode}/></D:lockscope><D:locktype><D:write/></D:locktype>`;
 
-export const supportedLocks = ['exclusive', 'shared'].map((mode) => `<D:lockentry>${kindOf(mode)}</D:lockentry>`).join('');
+export const supportedLocks = ['exclusive', 'shared']
+  .map((mode) => `<D:lockentry>${kindOf(mode)}</D:lockentry>`)
+  .join('');
 
 export async function lock(call: DavCall): Promise<WebReply> {
   const { request, deps } = call;
@@ -24,15 +26,35 @@ export async function lock(call: DavCall): Promise<WebReply> {
   await call.mustHold({ path, node });
   const locks = await call.locksAround(path);
   const renewed = info === undefined ? locks.find((each) => covers(each, path) && call.owns(each)) : undefined;
-  if (info === undefined && renewed === undefined) throw new DavError(412, 'There is no such lock to renew', { condition: 'lock-token-matches-request-uri' });
+  if (info === undefined && renewed === undefined)
+    throw new DavError(412, 'There is no such lock to renew', { condition: 'lock-token-matches-request-uri' });
   const { token, mode, depth, note } = renewed ?? wishIn(call, info);
-  const rival = renewed === undefined && depth === 'tree' ? locks.find((each) => isBelow(each.path, path) && each.leftMs > 0 && (mode === 'exclusive' || each.mode === 'exclusive')) : undefined;
+  const rival =
+    renewed === undefined && depth === 'tree'
+      ? locks.find(
+          (each) => isBelow(each.path, path) && each.leftMs > 0 && (mode === 'exclusive' || each.mode === 'exclusive'),
+        )
+      : undefined;
   if (rival !== undefined) throw new OffshoreError('locked', { path: rival.path });
   const taken = { path: renewed?.path ?? path, token, mode, depth, note, lastsMs, leftMs: lastsMs, user: deps.user };
-  const take: GroupedOperation = { kind: 'edit-lock', path: taken.path, step: { kind: 'take', token, mode, depth, note, lastsMs } };
-  const empty: GroupedOperation = { kind: 'publish', path, content: { kind: 'inline', bytes: new Uint8Array(0) }, attributes: {}, parents: 'must-exist', expect: { kind: 'absent' } };
+  const take: GroupedOperation = {
+    kind: 'edit-lock',
+    path: taken.path,
+    step: { kind: 'take', token, mode, depth, note, lastsMs },
+  };
+  const empty: GroupedOperation = {
+    kind: 'publish',
+    path,
+    content: { kind: 'inline', bytes: new Uint8Array(0) },
+    attributes: {},
+    parents: 'must-exist',
+    expect: { kind: 'absent' },
+  };
   const isNew = node === undefined && renewed === undefined;
-  mustSucceed(await (isNew ? call.run([call.heed(path, 'name'), empty, take], deps.operationId('add', path)) : call.run([take])), 423);
+  mustSucceed(
+    await (isNew ? call.run([call.heed(path, 'name'), empty, take], deps.operationId('add', path)) : call.run([take])),
+    423,
+  );
   const body = `${xmlHead}<D:prop xmlns:D="DAV:"><D:lockdiscovery>${lockDiscovery(call, [taken], path)}</D:lockdiscovery></D:prop>\n`;
   return { status: isNew ? 201 : 200, headers: { ...xmlType, 'lock-token': `<${tokenUri(token)}>` }, body };
 }
@@ -44,18 +66,23 @@ export async function unlock(call: DavCall): Promise<WebReply> {
   const locks = (await call.locksAround(path)).filter((each) => covers(each, path));
   const meant = locks.find((each) => each.token === token);
   // A lock that has ended is given back already.
-  if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0))) throw new DavError(409, 'This is not the lock of the file', { condition: 'lock-token-matches-request-uri' });
+  if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
+    throw new DavError(409, 'This is not the lock of the file', { condition: 'lock-token-matches-request-uri' });
   if (meant !== undefined && meant.user !== call.deps.user) throw new DavError(403, `This lock is ${meant.user}'s`);
-  if (meant !== undefined) mustSucceed(await call.run([{ kind: 'edit-lock', path: meant.path, step: { kind: 'drop', token: meant.token } }]));
+  if (meant !== undefined)
+    mustSucceed(await call.run([{ kind: 'edit-lock', path: meant.path, step: { kind: 'drop', token: meant.token } }]));
   return { status: 204 };
 }
 
 export function lockDiscovery(call: DavCall, locks: readonly EditLock[], path: string): string {
-  return locks.filter((each) => each.leftMs > 0 && covers(each, path)).map(({ mode, depth, note, leftMs, token, path: root }) => {
-    const owner = parseElements(note, limits.davXmlDepthMax).map(writeXml).join('');
-    const names = `<D:locktoken><D:href>${tokenUri(token)}</D:href></D:locktoken><D:lockroot><D:href>${escapeXml(call.hrefOf(root))}</D:href></D:lockroot>`;
-    return `<D:activelock>${kindOf(mode)}<D:depth>${depth === 'tree' ? 'infinity' : '0'}</D:depth>${owner}<D:timeout>Second-${Math.ceil(leftMs / 1000)}</D:timeout>${names}</D:activelock>`;
-  }).join('');
+  return locks
+    .filter((each) => each.leftMs > 0 && covers(each, path))
+    .map(({ mode, depth, note, leftMs, token, path: root }) => {
+      const owner = parseElements(note, limits.davXmlDepthMax).map(writeXml).join('');
+      const names = `<D:locktoken><D:href>${tokenUri(token)}</D:href></D:locktoken><D:lockroot><D:href>${escapeXml(call.hrefOf(root))}</D:href></D:lockroot>`;
+      return `<D:activelock>${kindOf(mode)}<D:depth>${depth === 'tree' ? 'infinity' : '0'}</D:depth>${owner}<D:timeout>Second-${Math.ceil(leftMs / 1000)}</D:timeout>${names}</D:activelock>`;
+    })
+    .join('');
 }
 
 function covers(held: EditLock, path: string): boolean {
@@ -66,6 +93,12 @@ function wishIn({ request, deps }: DavCall, info: DavElement | undefined): Omit<
   const depth = request.header('depth')?.toLowerCase() ?? 'infinity';
   const [scope, owner] = [davChild(info, 'lockscope'), davChild(info, 'owner')];
   const note = owner === undefined ? '' : JSON.stringify([owner]);
-  if (scope === undefined || (depth !== '0' && depth !== 'infinity')) throw new DavError(400, 'A lock has a scope, and the depth 0 or infinity');
-  return { token: deps.drawToken(), mode: davChild(scope, 'shared') === undefined ? 'exclusive' : 'shared', depth: depth === '0' ? 'itself' : 'tree', note: note.length > limits.editLockNoteMax ? '' : note };
+  if (scope === undefined || (depth !== '0' && depth !== 'infinity'))
+    throw new DavError(400, 'A lock has a scope, and the depth 0 or infinity');
+  return {
+    token: deps.drawToken(),
+    mode: davChild(scope, 'shared') === undefined ? 'exclusive' : 'shared',
+    depth: depth === '0' ? 'itself' : 'tree',
+    note: note.length > limits.editLockNoteMax ? '' : note,
+  };
 }

@@ -24,7 +24,9 @@ export async function readXml(request: WebRequest, outermost: string): Promise<D
   parser.on('opentag', ({ uri: space, local: name, attributes: all }) => {
     elements += 1;
     if (open.length > limits.davXmlDepthMax || elements > limits.davXmlElementsMax) refuse('it has too many elements');
-    const attributes = Object.values(all).filter((each) => each.prefix !== 'xmlns' && each.name !== 'xmlns').map(({ uri, local, value }) => [uri, local, value] as const);
+    const attributes = Object.values(all)
+      .filter((each) => each.prefix !== 'xmlns' && each.name !== 'xmlns')
+      .map(({ uri, local, value }) => [uri, local, value] as const);
     const children: (DavElement | string)[] = [];
     open.at(-1)?.push({ space, name, children, ...(attributes.length === 0 ? {} : { attributes }) });
     open.push(children);

@@ -29,7 +29,11 @@ export class Runs {
     const { clock, rng } = this.#deps;
     if (isExtraFile(baseName(path))) return randomId(rng);
     const [last, nowMs] = [this.#byKey.get(key), clock.monotonicMs()];
-    const goesOn = kind !== 'alone' && last?.kind === kind && nowMs - last.lastMs < limits.davRunPauseMs && nowMs - last.beganMs < limits.davRunMsMax;
+    const goesOn =
+      kind !== 'alone' &&
+      last?.kind === kind &&
+      nowMs - last.lastMs < limits.davRunPauseMs &&
+      nowMs - last.beganMs < limits.davRunMsMax;
     const run = { ...(goesOn ? last : { kind, id: randomId(rng), beganMs: nowMs }), lastMs: nowMs };
     if (this.#byKey.size >= limits.s3TicketsMax) this.#byKey.clear();
     this.#byKey.set(key, run);

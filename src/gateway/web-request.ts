@@ -24,7 +24,10 @@ export interface WebReply {
 }
 
 /** Throws `body-too-large`. */
-export async function wholeBody({ header, body }: Pick<WebRequest, 'header' | 'body'>, bytesMax: number): Promise<Uint8Array> {
+export async function wholeBody(
+  { header, body }: Pick<WebRequest, 'header' | 'body'>,
+  bytesMax: number,
+): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   if (Number(header('content-length') ?? 0) > bytesMax) throw new OffshoreError('body-too-large', { bytesMax });

@@ -5,7 +5,8 @@ import type { When } from '../model/when.ts';
 
 export function whenNamed(text: string): When {
   if (/^\d{1,15}$/.test(text)) return { kind: 'index', index: Number(text) as LogIndex };
-  const [, date, time = 'T00:00', zone = 'Z'] = /^(\d{4}-\d\d-\d\d)(T\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? [];
+  const [, date, time = 'T00:00', zone = 'Z'] =
+    /^(\d{4}-\d\d-\d\d)(T\d\d:\d\d(?::\d\d(?:\.\d+)?)?)?(Z|[+-]\d\d:\d\d)?$/.exec(text) ?? [];
   const wallMs = date === undefined ? Number.NaN : Date.parse(date + time + zone);
   return Number.isNaN(wallMs) ? { kind: 'snapshot', name: text } : { kind: 'time', wallMs: wallMs as WallMillis };
 }

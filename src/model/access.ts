@@ -29,7 +29,8 @@ export interface Scope {
 
 /** The credential of a request, as the log names it. `as`: root's key asks for the user with this uid. */
 export type Asker =
-  { readonly kind: 'key'; readonly id: string; readonly as?: number } | { readonly kind: 'link'; readonly id: string }
+  | { readonly kind: 'key'; readonly id: string; readonly as?: number }
+  | { readonly kind: 'link'; readonly id: string }
   /**
    * The S3 role, for the key `id`; that is empty for a request without a signature. `owner`: by the policy of the bucket. `upkeep`: the leader itself, as
    * the owner of the bucket, or without a bucket as root.

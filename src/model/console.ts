@@ -18,5 +18,7 @@ export function parseLoginCode(code: string): { readonly name: string; readonly 
 
 /** Files that Finder and Explorer put beside those of their users. */
 export function isExtraFile(name: string): boolean {
-  return /^(?:\._.*|\.DS_Store|\.Spotlight-V100|\.Trashes|\.fseventsd|\.TemporaryItems|Thumbs\.db|desktop\.ini)$/s.test(name);
+  return /^(?:\._.*|\.DS_Store|\.Spotlight-V100|\.Trashes|\.fseventsd|\.TemporaryItems|Thumbs\.db|desktop\.ini)$/s.test(
+    name,
+  );
 }

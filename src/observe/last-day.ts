@@ -33,7 +33,8 @@ export function withLastDay(metrics: OpenMetrics, clock: Clock): OpenMetrics {
     count: (name, labels, by = 1) => {
       metrics.count(name, labels, by);
       if (name === 'offshore_chunks_repaired_total') now().repaired += by;
-      if (name === 'offshore_body_bytes_total') now()['direction' in labels && labels.direction === 'in' ? 'bytesIn' : 'bytesOut'] += by;
+      if (name === 'offshore_body_bytes_total')
+        now()['direction' in labels && labels.direction === 'in' ? 'bytesIn' : 'bytesOut'] += by;
     },
     set: (name, labels, value) => {
       metrics.set(name, labels, value);

@@ -163,7 +163,13 @@ export type InvitationsAnswer = TypeOf<typeof invitationsAnswer>;
 export const withdrawRequest = v.object({ name: newName });
 
 /** Answered like a new key. */
-export const loginRequest = v.object({ user: userName, token: hex(64), key: hashedKey, name: keyLabel, browser: v.exactOptional(v.picklist(['day', 'in-use'])) });
+export const loginRequest = v.object({
+  user: userName,
+  token: hex(64),
+  key: hashedKey,
+  name: keyLabel,
+  browser: v.exactOptional(v.picklist(['day', 'in-use'])),
+});
 export type LoginRequest = TypeOf<typeof loginRequest>;
 
 /** The node's key is that of its TLS connection. A tracker that holds the secret needs no token. */

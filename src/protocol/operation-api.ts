@@ -112,7 +112,14 @@ const singles: KindsOf<WireSingleOperation> = {
   'edit-lock': {
     path,
     step: v.variant('kind', [
-      v.object({ kind: v.literal('take'), token: drawn, mode: v.picklist(['exclusive', 'shared']), depth: v.picklist(['itself', 'tree']), lastsMs: whole, note: text }),
+      v.object({
+        kind: v.literal('take'),
+        token: drawn,
+        mode: v.picklist(['exclusive', 'shared']),
+        depth: v.picklist(['itself', 'tree']),
+        lastsMs: whole,
+        note: text,
+      }),
       v.object({ kind: v.literal('drop'), token: drawn }),
       v.object({ kind: v.literal('break') }),
       v.object({ kind: v.literal('heed'), change: v.picklist(['node', 'name']), tokens: v.array(drawn) }),

@@ -7,7 +7,14 @@ import { rights } from '../model/access.ts';
 import { keyIdForm } from '../model/access-strings.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import {
-  attributeJson, type BucketRecord, cannedAcls, checksumAlgorithms, type Labelled, type ObjectRecord, s3Attributes, type Xml,
+  attributeJson,
+  type BucketRecord,
+  cannedAcls,
+  checksumAlgorithms,
+  type Labelled,
+  type ObjectRecord,
+  s3Attributes,
+  type Xml,
 } from '../model/s3.ts';
 import { nodeInfo } from './schema/node-info.ts';
 import { queryNumber } from './schema/query.ts';
@@ -21,7 +28,9 @@ const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'is a ve
 /** `text` is what was signed, one character a byte. Without `day` the signature is of version 2. */
 export const s3TicketRequest = v.object({
   id: v.pipe(v.string(), v.regex(keyIdForm)),
-  day: v.exactOptional(v.object({ date: v.pipe(v.string(), v.regex(/^\d{8}$/)), region: v.pipe(text, v.maxLength(64)) })),
+  day: v.exactOptional(
+    v.object({ date: v.pipe(v.string(), v.regex(/^\d{8}$/)), region: v.pipe(text, v.maxLength(64)) }),
+  ),
   text: v.string(),
   signature: v.pipe(v.string(), v.maxLength(128)),
 });
@@ -94,7 +103,10 @@ const maybe = v.optional;
 const texts = v.array(text);
 const pairs = v.array(v.tuple([text, text]));
 const headerPairs = v.array(
-  v.tuple([v.pipe(v.string(), v.regex(/^[a-z0-9!#$%&'*+.^_`|~-]+$/)), v.pipe(v.string(), v.regex(/^[\t -~\x80-\xff]*$/))]),
+  v.tuple([
+    v.pipe(v.string(), v.regex(/^[a-z0-9!#$%&'*+.^_`|~-]+$/)),
+    v.pipe(v.string(), v.regex(/^[\t -~\x80-\xff]*$/)),
+  ]),
 );
 const plain = v.pipe(v.string(), v.regex(/^[\w+/=.-]*$/));
 const xmlOf = (depth: number): v.GenericSchema<Xml> =>
@@ -107,7 +119,13 @@ const objectRecord = v.object({
   acl: maybe(v.picklist(cannedAcls)),
   content: maybe(plain),
   etag: maybe(plain),
-  checksum: maybe(v.object({ algorithm: v.picklist(checksumAlgorithms), type: v.picklist(['FULL_OBJECT', 'COMPOSITE']), value: plain })),
+  checksum: maybe(
+    v.object({
+      algorithm: v.picklist(checksumAlgorithms),
+      type: v.picklist(['FULL_OBJECT', 'COMPOSITE']),
+      value: plain,
+    }),
+  ),
   parts: maybe(v.array(v.tuple([whole, v.pipe(whole, v.maxValue(limits.s3PartsMax))]))),
   partChecksums: maybe(v.array(plain)),
   writer: maybe(text),

@@ -78,8 +78,17 @@ export async function xmlBody(call: Call, ...names: readonly string[]): Promise<
 /** Work that takes long gets its 200 at once, then spaces, and at the end its document or that of its error, as on AWS. */
 export async function patiently(call: Call, work: Promise<S3Reply>): Promise<S3Reply> {
   const over = new AbortController();
-  const ended = work.then((reply) => (typeof reply.body === 'string' ? reply.body : ''), (error: unknown) => ({ error })).finally(() => over.abort());
-  const isOver = (): Promise<boolean> => sleep(limits.s3KeepAliveMs, call.clock, over.signal).then(() => false, () => true);
+  const ended = work
+    .then(
+      (reply) => (typeof reply.body === 'string' ? reply.body : ''),
+      (error: unknown) => ({ error }),
+    )
+    .finally(() => over.abort());
+  const isOver = (): Promise<boolean> =>
+    sleep(limits.s3KeepAliveMs, call.clock, over.signal).then(
+      () => false,
+      () => true,
+    );
   if (await isOver()) return work;
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     yield encodeUtf8(xmlHead);

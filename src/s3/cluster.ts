@@ -2,7 +2,14 @@
 
 import type { Ino } from '../base/ids.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
-import type { S3KeysAnswer, S3KeysQuery, S3Place, S3PlaceQuery, S3Ticket, S3TicketRequest } from '../protocol/s3-api.ts';
+import type {
+  S3KeysAnswer,
+  S3KeysQuery,
+  S3Place,
+  S3PlaceQuery,
+  S3Ticket,
+  S3TicketRequest,
+} from '../protocol/s3-api.ts';
 
 /** `proof`: of the caller's key, absent without a signature. `owner`: by the policy of the bucket. */
 export interface Acting {

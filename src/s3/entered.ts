@@ -38,26 +38,45 @@ export interface Wish {
   readonly action?: Action;
 }
 
-const conflicts: readonly ErrorCodeName[] = ['exists', 'precondition-failed', 'not-found', 'not-a-directory', 'is-a-directory', 'not-a-file', 'not-empty', 'no-attribute', 'symlink-in-path'];
+const conflicts: readonly ErrorCodeName[] = [
+  'exists',
+  'precondition-failed',
+  'not-found',
+  'not-a-directory',
+  'is-a-directory',
+  'not-a-file',
+  'not-empty',
+  'no-attribute',
+  'symlink-in-path',
+];
 
 export async function enter(call: Call, wish: Wish): Promise<Entered> {
   const { request, ticket, cluster, signal } = call;
   const { bucket = request.bucket, key = request.key, version, action } = wish;
   if (!isBucketName(bucket)) throw new S3Error('NoSuchBucket');
   if (key !== '') namesOf(key);
-  if (ticket !== undefined && !keyAllows(ticket.scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`)) throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
+  if (ticket !== undefined && !keyAllows(ticket.scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
+    throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
   const query = { bucket, key: key === '' ? undefined : key, version };
   const own = ticket && clientFor(call, { as: 'caller' });
   const first = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal));
   const settings = bucketRecordOf(first.bucket);
   const expected = wish.bucket === undefined ? request.headers.get('x-amz-expected-bucket-owner') : undefined;
-  if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal))) throw new S3Error('AccessDenied');
+  if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal)))
+    throw new S3Error('AccessDenied');
   const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
-  const grants = isOwner ? [] : grantsOf(settings.policy, bucket).filter((grant) => !(isPublic(grant) && blocks(settings, 'RestrictPublicBuckets')));
+  const grants = isOwner
+    ? []
+    : grantsOf(settings.policy, bucket).filter(
+        (grant) => !(isPublic(grant) && blocks(settings, 'RestrictPublicBuckets')),
+      );
   const granted = (wanted: Action): boolean => allows(grants, { user: ticket?.user.name, action: wanted, key });
   const byPolicy = action !== undefined && granted(action);
   if (!byPolicy && own === undefined && settings.open !== true && !first.allOpen) throw new S3Error('AccessDenied');
-  const client = byPolicy || own === undefined ? clientFor(call, { as: byPolicy ? 'owner' : 'caller', bucket: first.bucket.ino }) : own;
+  const client =
+    byPolicy || own === undefined
+      ? clientFor(call, { as: byPolicy ? 'owner' : 'caller', bucket: first.bucket.ino })
+      : own;
   const place = client === own ? first : await inBucket(client.place(query, signal));
   const entered = new Entered(call, { client, query, place, isOwner, byPolicy, listsByPolicy: granted('ListBucket') });
   if (!entered.has(wish.need)) throw new S3Error('AccessDenied');
@@ -101,7 +120,10 @@ export class Entered {
   }
 
   has(need: Wish['need']): boolean {
-    const { key, place: { bucket, way } } = this.state;
+    const {
+      key,
+      place: { bucket, way },
+    } = this.state;
     if (need === 'object') return true;
     if (need === 'owner') return this.isOwner;
     if (need === 'member') return this.isOwner || this.user.groups.includes(bucket.gid);
@@ -112,7 +134,8 @@ export class Entered {
 
   /** What the mode gives to others counts only as far as S3's settings let it. */
   may(node: NodeInfo, need: Need, acl: CannedAcl | undefined): boolean {
-    const isShut = blocks(this.settings, 'IgnorePublicAcls') || (this.#call.ticket === undefined && acl === 'authenticated-read');
+    const isShut =
+      blocks(this.settings, 'IgnorePublicAcls') || (this.#call.ticket === undefined && acl === 'authenticated-read');
     return permits(this.user, isShut ? { ...node, mode: node.mode & ~0o6 } : node, need);
   }
 
@@ -123,10 +146,17 @@ export class Entered {
     const isMarked = version !== undefined && isDeleteMarker(version.name);
     if (version === undefined || isMarked || (id === undefined && version !== state.current)) {
       if (!this.#way.listsByPolicy && (this.#way.byPolicy || !this.has('list'))) throw new S3Error('AccessDenied');
-      if (!isMarked) throw new S3Error(id === undefined ? 'NoSuchKey' : 'NoSuchVersion', undefined, { 'x-amz-delete-marker': 'false' });
-      throw new S3Error(id === undefined ? 'NoSuchKey' : 'MethodNotAllowed', undefined, { 'x-amz-delete-marker': 'true', 'x-amz-version-id': versionIdOf(version.name) });
+      if (!isMarked)
+        throw new S3Error(id === undefined ? 'NoSuchKey' : 'NoSuchVersion', undefined, {
+          'x-amz-delete-marker': 'false',
+        });
+      throw new S3Error(id === undefined ? 'NoSuchKey' : 'MethodNotAllowed', undefined, {
+        'x-amz-delete-marker': 'true',
+        'x-amz-version-id': versionIdOf(version.name),
+      });
     }
-    if (!this.may(version.node, need, isMarker(state.key) ? this.settings.acl : version.record.acl)) throw new S3Error('AccessDenied');
+    if (!this.may(version.node, need, isMarker(state.key) ? this.settings.acl : version.record.acl))
+      throw new S3Error('AccessDenied');
     return version;
   }
 
@@ -139,24 +169,35 @@ export class Entered {
   }
 
   /** Runs what `plan` makes of the key as it is, and plans again when another request was faster. Only `reupload` is answered as a refusal. */
-  async change(plan: (state: KeyState, random: string) => Change | Promise<Change>): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined }> {
+  async change(
+    plan: (state: KeyState, random: string) => Change | Promise<Change>,
+  ): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined }> {
     const { turns, clock, rng, signal, id } = this.#call;
-    const attempt = async (state: KeyState): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined } | undefined> => {
+    const attempt = async (
+      state: KeyState,
+    ): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined } | undefined> => {
       const change = await plan(state, randomId(rng));
       const { operations } = change;
-      const [outcome] = operations.length === 0 ? [] : await this.client.files.run([{ kind: 'together', operations }], { signal, operationId: id });
-      if (outcome === undefined || outcome.ok || outcome.code === 'reupload') return change.isPartial ? undefined : { change, outcome };
+      const [outcome] =
+        operations.length === 0
+          ? []
+          : await this.client.files.run([{ kind: 'together', operations }], { signal, operationId: id });
+      if (outcome === undefined || outcome.ok || outcome.code === 'reupload')
+        return change.isPartial ? undefined : { change, outcome };
       if (!conflicts.includes(outcome.code)) throw new OffshoreError(outcome.code, outcome.details);
       return undefined;
     };
-    return (await attempt(this.state)) ?? turns.run(`${this.state.bucket}/${this.state.key}`, signal, async () => {
-      for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
-        if (tries > 1) await sleep(randomInt(rng, 0, 5 * tries), clock, signal);
-        const done = await attempt(await this.look());
-        if (done !== undefined) return done;
-      }
-      throw new S3Error('OperationAborted');
-    });
+    return (
+      (await attempt(this.state)) ??
+      turns.run(`${this.state.bucket}/${this.state.key}`, signal, async () => {
+        for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
+          if (tries > 1) await sleep(randomInt(rng, 0, 5 * tries), clock, signal);
+          const done = await attempt(await this.look());
+          if (done !== undefined) return done;
+        }
+        throw new S3Error('OperationAborted');
+      })
+    );
   }
 
   #stateOf(place: S3Place): KeyState {

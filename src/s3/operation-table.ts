@@ -5,7 +5,15 @@ import { S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
 import * as settings from './operations/bucket-settings.ts';
 import { always, type Methods } from './operations/bucket-settings.ts';
-import { createBucket, deleteBucket, getBucketAcl, getLocation, headBucket, listBuckets, putBucketAcl } from './operations/buckets.ts';
+import {
+  createBucket,
+  deleteBucket,
+  getBucketAcl,
+  getLocation,
+  headBucket,
+  listBuckets,
+  putBucketAcl,
+} from './operations/buckets.ts';
 import { completeUpload } from './operations/complete-upload.ts';
 import { copyObject } from './operations/copy-object.ts';
 import { deleteObject, deleteObjects } from './operations/delete-object.ts';
@@ -18,7 +26,10 @@ import { abortUpload, copyPart, createUpload, uploadPart } from './operations/up
 
 type Table = Readonly<Record<string, Methods>>;
 
-const orCopy = (plain: Operation, copy: Operation): Operation => (call) => (call.request.headers.has('x-amz-copy-source') ? copy : plain)(call);
+const orCopy =
+  (plain: Operation, copy: Operation): Operation =>
+  (call) =>
+    (call.request.headers.has('x-amz-copy-source') ? copy : plain)(call);
 
 const onBuckets: Table = {
   acl: { GET: getBucketAcl, PUT: putBucketAcl },
@@ -57,20 +68,51 @@ const onObjects: Table = {
 };
 
 /** Without a table of their own these would be taken for a plain request: `DELETE /b?metrics` would delete the bucket. */
-const unsupported = ['abac', 'analytics', 'annotation', 'intelligent-tiering', 'inventory', 'metadataConfiguration', 'metadataTable', 'metrics', 'renameObject', 'restore', 'select', 'session', 'torrent'];
+const unsupported = [
+  'abac',
+  'analytics',
+  'annotation',
+  'intelligent-tiering',
+  'inventory',
+  'metadataConfiguration',
+  'metadataTable',
+  'metrics',
+  'renameObject',
+  'restore',
+  'select',
+  'session',
+  'torrent',
+];
 const choosing = new Set([...Object.keys(onBuckets), ...Object.keys(onObjects), ...unsupported]);
 
 /** `name` is for metrics: there are few of them. */
-export function operationOf({ method, bucket, key, parameters, query }: S3Request): { readonly name: string; readonly run: Operation } {
+export function operationOf({ method, bucket, key, parameters, query }: S3Request): {
+  readonly name: string;
+  readonly run: Operation;
+} {
   if (bucket === '' && key !== '') throw new S3Error('InvalidBucketName');
   const chosen = parameters.map(([name]) => name).filter((name) => name !== '' && choosing.has(name));
-  if (chosen.length > 1) throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${chosen.join(', ')}`);
+  if (chosen.length > 1)
+    throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${chosen.join(', ')}`);
   const [part = ''] = chosen;
-  const run = (bucket === '' ? (part === '' ? { GET: listBuckets } : {}) as Methods : (key === '' ? onBuckets : onObjects)[part])?.[method];
-  if (run === undefined) throw part === '' ? new S3Error('MethodNotAllowed') : new S3Error('NotImplemented', `${method} with ?${part} is not supported`);
+  const run = (
+    bucket === '' ? ((part === '' ? { GET: listBuckets } : {}) as Methods) : (key === '' ? onBuckets : onObjects)[part]
+  )?.[method];
+  if (run === undefined)
+    throw part === ''
+      ? new S3Error('MethodNotAllowed')
+      : new S3Error('NotImplemented', `${method} with ?${part} is not supported`);
   if (part === '' && method !== 'GET' && method !== 'HEAD') {
-    const stray = key === '' ? parameters.find(([name, value]) => value === '' && !/^x-/i.test(name))?.[0] : query.has('partNumber') ? 'partNumber' : undefined;
+    const stray =
+      key === ''
+        ? parameters.find(([name, value]) => value === '' && !/^x-/i.test(name))?.[0]
+        : query.has('partNumber')
+          ? 'partNumber'
+          : undefined;
     if (stray !== undefined) throw new S3Error('NotImplemented', `${method} with ?${stray} is not supported`);
   }
-  return { name: `s3 ${method} ${bucket === '' ? 'service' : key === '' ? 'bucket' : 'object'}${part === '' ? '' : ` ${part}`}`, run };
+  return {
+    name: `s3 ${method} ${bucket === '' ? 'service' : key === '' ? 'bucket' : 'object'}${part === '' ? '' : ` ${part}`}`,
+    run,
+  };
 }

@@ -38,7 +38,10 @@ export class S3Service {
   readonly #shared: Shared;
   #requests = 0;
 
-  constructor({ domain }: { readonly domain: string | undefined }, deps: { readonly cluster: S3Cluster; readonly clock: Clock; readonly rng: Rng }) {
+  constructor(
+    { domain }: { readonly domain: string | undefined },
+    deps: { readonly cluster: S3Cluster; readonly clock: Clock; readonly rng: Rng },
+  ) {
     this.#domain = domain;
     this.#shared = {
       ...deps,
@@ -54,12 +57,20 @@ export class S3Service {
     const id = randomId(this.#shared.rng);
     const releases: (() => void)[] = [];
     let common: NonNullable<S3Reply['headers']> = { 'x-amz-request-id': id };
-    const send = (reply: S3Reply): Promise<void> => exchange.send({ ...reply, headers: { ...common, ...reply.headers } });
+    const send = (reply: S3Reply): Promise<void> =>
+      exchange.send({ ...reply, headers: { ...common, ...reply.headers } });
     const refusal = (error: unknown): S3Reply & { readonly body: string } => {
       if (error instanceof AssertionError) throw error;
       const told = toS3Error(error);
       exchange.failed(error, told);
-      const body = toDocument(['Error', [['Code', told.code], ['Message', told.message], ['RequestId', id]]]);
+      const body = toDocument([
+        'Error',
+        [
+          ['Code', told.code],
+          ['Message', told.message],
+          ['RequestId', id],
+        ],
+      ]);
       return { status: told.status, headers: { ...told.headers, 'content-type': 'application/xml' }, body };
     };
     this.#requests += 1;
@@ -75,9 +86,23 @@ export class S3Service {
       const ticket = claim && (await this.#shared.signatures.check(claim, exchange.signal));
       if (ticket !== undefined) exchange.signed(ticket.user.name);
       const request = withQueryHeaders(plain);
-      const signing = claim?.stamp === undefined || ticket?.signingKey === undefined ? undefined : { signingKey: ticket.signingKey, stamp: claim.stamp, signature: claim.signature };
+      const signing =
+        claim?.stamp === undefined || ticket?.signingKey === undefined
+          ? undefined
+          : { signingKey: ticket.signingKey, stamp: claim.stamp, signature: claim.signature };
       const sent = { headers: request.headers, body: exchange.body, signing };
-      await send(await run({ ...this.#shared, request, sent, ticket, id, signal: exchange.signal, atEnd: (release) => releases.push(release), describe: (error) => refusal(error).body }));
+      await send(
+        await run({
+          ...this.#shared,
+          request,
+          sent,
+          ticket,
+          id,
+          signal: exchange.signal,
+          atEnd: (release) => releases.push(release),
+          describe: (error) => refusal(error).body,
+        }),
+      );
     } catch (error) {
       await send(refusal(error));
     } finally {
@@ -95,7 +120,8 @@ export class S3Service {
 }
 
 function preflight({ headers }: S3Request, cors: ReturnType<typeof corsHeaders>): S3Reply {
-  if (!headers.has('origin') || !headers.has('access-control-request-method')) throw new S3Error('BadRequest', 'A preflight request has Origin and Access-Control-Request-Method');
+  if (!headers.has('origin') || !headers.has('access-control-request-method'))
+    throw new S3Error('BadRequest', 'A preflight request has Origin and Access-Control-Request-Method');
   if (cors === undefined) throw new S3Error('AccessForbidden');
   return { status: 200 };
 }

@@ -44,9 +44,10 @@ export class Peers {
     // A gateway's address is where links lead, and may be any.
     const present = trust.nodes.filter(({ state }) => state !== 'removed');
     this.#byUrl = new Map(
-      [...present.filter(({ role }) => isFront(role)), ...present.filter(({ role }) => !isFront(role))].map(
-        (node) => [node.url, node],
-      ),
+      [...present.filter(({ role }) => isFront(role)), ...present.filter(({ role }) => !isFront(role))].map((node) => [
+        node.url,
+        node,
+      ]),
     );
   }
 

@@ -107,13 +107,17 @@ test.before(async () => {
   const othersTicket = mustExist((await ticketsOf(other.url('tracker-1'), othersRoot)).get('seeder-1'), 'a ticket');
   const asRoot = await client(root);
   const s3Key = await addS3Key(cluster, '--user', 'alice');
-  const proof = (secret: string): string => new S3Secrets({ secrets: undefined }).proofFor(s3Key.id, secret, Date.now());
-  const byS3 = (credential: string, certificate = of('s3-1')): Shown => ({ certificate, headers: { [headerNames.s3]: credential } });
+  const proof = (secret: string): string =>
+    new S3Secrets({ secrets: undefined }).proofFor(s3Key.id, secret, Date.now());
+  const byS3 = (credential: string, certificate = of('s3-1')): Shown => ({
+    certificate,
+    headers: { [headerNames.s3]: credential },
+  });
   const atTrackers = (credential: Shown) => (role: Role) => (role === 'tracker' ? credential : {});
   const bucket = (await cluster.must(['stat', '-c', '%i', '/s3/bucket'])).stdout.trim();
   shown = {
     'an S3 role': always({ certificate: of('s3-1') }),
-    'an S3 role for a user': (await asClient(always(byS3(`caller 0 ${proof(s3Key.secret)}`)))),
+    'an S3 role for a user': await asClient(always(byS3(`caller 0 ${proof(s3Key.secret)}`))),
     'an S3 role with a wrong proof': atTrackers(byS3(`caller 0 ${proof('wrong')}`)),
     'an S3 role for a bucket that is not public': atTrackers(byS3(`owner ${bucket} -`)),
     'a proof for S3 that a gateway shows': atTrackers(byS3(`caller 0 ${proof(s3Key.secret)}`, gateway)),
@@ -173,7 +177,9 @@ function requestFor(name: RouteName): RawRequest {
 /** The gate's own refusals. A route that lets a caller in may still refuse what the caller asks for: relays that it did not invite, without a code. */
 function isTurnedAway(name: RouteName, { status, headers, text }: RawAnswer): boolean {
   if (name === 'relays') return headers['x-offshore-code'] !== undefined;
-  return status === 401 || text.includes('link-over') || (status === 403 && !/may not write|travels by TLS only/.test(text));
+  return (
+    status === 401 || text.includes('link-over') || (status === 403 && !/may not write|travels by TLS only/.test(text))
+  );
 }
 
 /** Some at once: a node waits a moment for a newer list before it refuses a credential. */
@@ -197,7 +203,8 @@ for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
     let row: ReturnType<typeof askAll> | undefined;
     for (const [caller, parties] of Object.entries(callers) as [CallerName, readonly Party[]][]) {
       // Seeders know no S3: its tickets are those of a link.
-      const counted: readonly Party[] = role === 'tracker' ? parties : parties.map((each) => (each === 's3-user' ? 'link' : each));
+      const counted: readonly Party[] =
+        role === 'tracker' ? parties : parties.map((each) => (each === 's3-user' ? 'link' : each));
       const isLetIn = route.who.includes('anyone') || counted.some((party) => route.who.includes(party));
       test(`${role} ${name}: ${caller} is ${isLetIn ? 'let in' : 'refused'}`, async () => {
         row ??= askAll(name, role);

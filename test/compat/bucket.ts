@@ -3,7 +3,9 @@
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 import { addS3Key, type S3Key, S3User, textsIn } from '../s3/s3-user.ts';
 
-export async function fillBucket(cluster: LiveCluster): Promise<{ readonly key: S3Key; readonly answers: readonly string[] }> {
+export async function fillBucket(
+  cluster: LiveCluster,
+): Promise<{ readonly key: S3Key; readonly answers: readonly string[] }> {
   const key = await addS3Key(cluster, '--user', 'alice');
   const alice = new S3User(cluster.url('s3-1'), key);
   await alice.must('PUT', '/kept', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });

@@ -57,6 +57,7 @@ secret rotate --yes
 const together: Operation = {
   kind: 'together',
   operations: [
+    { kind: 'edit-lock', path: '/tree/small', step: { kind: 'take', token: 'ab'.repeat(16), mode: 'shared', depth: 'itself', lastsMs: 1000, note: '' } },
     { kind: 'rename', from: '/tree/team/deep', to: '/tree/team/moved', replace: 'never', follow: 'none' },
     {
       kind: 'publish', path: '/tree/team/deep', content: { kind: 'inline', bytes: new TextEncoder().encode('in its place\n') }, attributes: {}, parents: 'must-exist', expect: { kind: 'absent' },

@@ -13,7 +13,12 @@ export const phone = { viewport: { width: 320, height: 640 }, hasTouch: true, is
 export const houseHost = 'nas.test';
 
 export function launch(): Promise<Browser> {
-  const args = ['--disable-gpu', '--disable-quic', '--no-proxy-server', `--host-resolver-rules=MAP ${houseHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`];
+  const args = [
+    '--disable-gpu',
+    '--disable-quic',
+    '--no-proxy-server',
+    `--host-resolver-rules=MAP ${houseHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
+  ];
   return chromium.launch({ executablePath: executablePath ?? '', args });
 }
 
@@ -23,12 +28,19 @@ export class Window {
   readonly #faults: string[] = [];
 
   static async open(browser: Browser, base: string, options: BrowserContextOptions = {}): Promise<Window> {
-    const context = await browser.newContext({ viewport: { width: 1200, height: 760 }, timezoneId: 'UTC', baseURL: base, ...options });
+    const context = await browser.newContext({
+      viewport: { width: 1200, height: 760 },
+      timezoneId: 'UTC',
+      baseURL: base,
+      ...options,
+    });
     // The runner of the tests ends one that hangs.
     context.setDefaultTimeout(Number(process.env['OFFSHORE_TEST_WAIT_MS'] ?? 180_000));
     const window = new Window(await context.newPage(), base);
     await context.exposeFunction('noteViolation', (what: string) => window.#faults.push(what));
-    await context.addInitScript("addEventListener('securitypolicyviolation', (event) => noteViolation(event.violatedDirective + ' ' + event.blockedURI + ' ' + event.sample))");
+    await context.addInitScript(
+      "addEventListener('securitypolicyviolation', (event) => noteViolation(event.violatedDirective + ' ' + event.blockedURI + ' ' + event.sample))",
+    );
     return window;
   }
 
@@ -79,16 +91,29 @@ export class Window {
     await this.button('New folder').waitFor();
     await this.page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done, 50)))');
     const session = await this.page.context().newCDPSession(this.page);
-    for (const type of ['dragEnter', 'dragOver', 'drop'] as const) await session.send('Input.dispatchDragEvent', { type, x: 200, y: 400, data: { items: [], files, dragOperationsMask: 1 } });
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+      await session.send('Input.dispatchDragEvent', {
+        type,
+        x: 200,
+        y: 400,
+        data: { items: [], files, dragOperationsMask: 1 },
+      });
     await session.detach();
   }
 
   /** What axe-core finds against WCAG 2.2 AA and its own good practices, and a page that is wider than its window. */
   async barriers(): Promise<readonly string[]> {
     if (!(await this.page.evaluate("'axe' in window"))) await this.page.evaluate(axe.source);
-    const { violations } = (await this.page.evaluate("axe.run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })")) as axe.AxeResults;
-    const isTooWide = await this.page.evaluate(`document.documentElement.scrollWidth > ${this.page.viewportSize()?.width}`);
-    return [...violations.map(({ id, nodes: [first] }) => `${id}: ${first?.html} ${first?.failureSummary}`), ...(isTooWide ? ['the page scrolls sideways'] : [])];
+    const { violations } = (await this.page.evaluate(
+      "axe.run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })",
+    )) as axe.AxeResults;
+    const isTooWide = await this.page.evaluate(
+      `document.documentElement.scrollWidth > ${this.page.viewportSize()?.width}`,
+    );
+    return [
+      ...violations.map(({ id, nodes: [first] }) => `${id}: ${first?.html} ${first?.failureSummary}`),
+      ...(isTooWide ? ['the page scrolls sideways'] : []),
+    ];
   }
 
   async close(): Promise<void> {

@@ -16,18 +16,31 @@ const id = 'ab'.repeat(16);
 
 /** The items of the answer, or the code of its problem. */
 async function post(cookie: string, name: string, body: unknown, headers: Headers = {}): Promise<unknown> {
-  const { text } = await gateway.ask('POST', `/api/${name}`, { cookie, origin: gateway.url, ...headers }, typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body));
-  const lines = text.trim().split('\n').map((line) => JSON.parse(line));
+  const { text } = await gateway.ask(
+    'POST',
+    `/api/${name}`,
+    { cookie, origin: gateway.url, ...headers },
+    typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body),
+  );
+  const lines = text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
   return lines.at(-1).problem?.code ?? lines.slice(0, -1).map(({ item }) => item);
 }
 
-const codeOf = async (person: Person): Promise<string> => new URL((await person.must(['console'])).stdout.trim()).hash.slice(1);
-const logIn = async (code: string): Promise<string> => String((await gateway.ask('POST', '/api/login', { origin: gateway.url }, code)).headers['set-cookie']);
+const codeOf = async (person: Person): Promise<string> =>
+  new URL((await person.must(['console'])).stdout.trim()).hash.slice(1);
+const logIn = async (code: string): Promise<string> =>
+  String((await gateway.ask('POST', '/api/login', { origin: gateway.url }, code)).headers['set-cookie']);
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
   gateway = new DavUser(cluster.url('gateway-1'));
-  const [first, bob] = await Promise.all([Person.add(cluster, 'anna'), Person.add(cluster, 'bob', '--group', 'operators')]);
+  const [first, bob] = await Promise.all([
+    Person.add(cluster, 'anna'),
+    Person.add(cluster, 'bob', '--group', 'operators'),
+  ]);
   anna = first;
   [cookies.anna, cookies.bob] = await Promise.all([codeOf(anna).then(logIn), codeOf(bob).then(logIn)]);
   await anna.script('cd /home/anna; echo a picture | put - a.jpg; echo "<script>" | put - a.html');
@@ -48,7 +61,8 @@ test('every call refuses a stranger, a page of another site, and a user below it
   for (const [name, { who }] of Object.entries({ ...calls, ...byteCalls, live: { who: 'user' } })) {
     assert.is(await post('', name, {}), 'key-refused', name);
     assert.is(await post(cookies.anna, name, {}, { origin: 'http://127.0.0.1:1' }), 'permission-denied', name);
-    if (who !== 'user') assert.is(await post(who === 'root' ? cookies.bob : cookies.anna, name, {}), 'permission-denied', name);
+    if (who !== 'user')
+      assert.is(await post(who === 'root' ? cookies.bob : cookies.anna, name, {}), 'permission-denied', name);
   }
 });
 
@@ -56,30 +70,66 @@ test("an operator gets nothing of another user's files, thumbnails and pieces", 
   const [{ content }] = (await post(cookies.anna, 'stat', { path: '/home/anna/a.jpg' })) as [{ content: string }];
   const jpeg = Buffer.from([0xff, 0xd8, 0xff, 1]);
   await post(cookies.anna, `thumbnail?path=/home/anna/a.jpg&content=${content}`, jpeg);
-  assert.equal((await gateway.gets(200, 'GET', '/files/home/anna/a.jpg?thumbnail', { cookie: cookies.anna })).bytes, jpeg);
+  assert.equal(
+    (await gateway.gets(200, 'GET', '/files/home/anna/a.jpg?thumbnail', { cookie: cookies.anna })).bytes,
+    jpeg,
+  );
   await post(cookies.anna, 'pieces', { upload: id });
   await post(cookies.anna, `piece?upload=${id}&number=0`, 'secret');
-  for (const path of ['/home/anna/a.jpg', '/home/anna/a.jpg?thumbnail', '/home/anna?zip', `/.offshore/uploads/~${id}/0`]) {
+  for (const path of [
+    '/home/anna/a.jpg',
+    '/home/anna/a.jpg?thumbnail',
+    '/home/anna?zip',
+    `/.offshore/uploads/~${id}/0`,
+  ]) {
     await gateway.gets(403, 'GET', `/files${path}`, { cookie: cookies.bob });
     await gateway.gets(401, 'GET', `/files${path}`);
   }
-  assert.is(await post(cookies.bob, 'publish', { upload: id, operation: id, pieces: 1, path: '/home/bob/x', bytes: 6, mtimeMs: 0 }), 'permission-denied');
+  assert.is(
+    await post(cookies.bob, 'publish', {
+      upload: id,
+      operation: id,
+      pieces: 1,
+      path: '/home/bob/x',
+      bytes: 6,
+      mtimeMs: 0,
+    }),
+    'permission-denied',
+  );
   assert.is(await post(cookies.bob, `piece?upload=${id}&number=0`, 'planted'), 'permission-denied');
   assert.equal(await post(cookies.bob, 'search', { path: '/', words: 'a.', endings: [], bytesMin: 0, sinceMs: 0 }), []);
-  assert.not.match(JSON.stringify([await post(cookies.bob, 'log', { path: '/' }), await post(cookies.bob, 'whatIf', { lose: ['seeder-1'] }), await post(cookies.bob, 'filesAtRisk', { lose: ['seeder-1'] })]), 'a.jpg');
+  assert.not.match(
+    JSON.stringify([
+      await post(cookies.bob, 'log', { path: '/' }),
+      await post(cookies.bob, 'whatIf', { lose: ['seeder-1'] }),
+      await post(cookies.bob, 'filesAtRisk', { lose: ['seeder-1'] }),
+    ]),
+    'a.jpg',
+  );
 });
 
 test('a page among the files is downloaded, and never shown', async () => {
   const { headers } = await gateway.gets(200, 'GET', '/files/home/anna/a.html', { cookie: cookies.anna });
-  assert.equal([headers['content-disposition'], headers['x-content-type-options']], ['attachment; filename="a.html"', 'nosniff']);
+  assert.equal(
+    [headers['content-disposition'], headers['x-content-type-options']],
+    ['attachment; filename="a.html"', 'nosniff'],
+  );
 });
 
 test('broken calls are refused, and the gateway goes on', async () => {
-  for (const name of Object.keys(calls).filter((each) => calls[each as keyof typeof calls].who === 'user')) assert.is(await post(cookies.anna, name, '{"path":'), 'bad-request', name);
-  for (const path of ['', 'a', '/..', '/a//b', '/\ud800']) assert.is(await post(cookies.anna, 'stat', { path }), 'bad-request', path);
+  for (const name of Object.keys(calls).filter((each) => calls[each as keyof typeof calls].who === 'user'))
+    assert.is(await post(cookies.anna, name, '{"path":'), 'bad-request', name);
+  for (const path of ['', 'a', '/..', '/a//b', '/\ud800'])
+    assert.is(await post(cookies.anna, 'stat', { path }), 'bad-request', path);
   assert.is(await post(cookies.anna, 'constructor', {}), 'no-such-route');
-  assert.is(await post(cookies.anna, `files?operation=${id}`, '{"path":"/home/anna/cut","bytes":9,"mtimeMs":0}\nabc'), 'bad-request');
-  assert.is(await post(cookies.anna, `files?operation=${id}&sha256=00`, '{"path":"/home/anna/cut","bytes":3,"mtimeMs":0}\nabc'), 'unreachable');
+  assert.is(
+    await post(cookies.anna, `files?operation=${id}`, '{"path":"/home/anna/cut","bytes":9,"mtimeMs":0}\nabc'),
+    'bad-request',
+  );
+  assert.is(
+    await post(cookies.anna, `files?operation=${id}&sha256=00`, '{"path":"/home/anna/cut","bytes":3,"mtimeMs":0}\nabc'),
+    'unreachable',
+  );
   assert.is(await post(cookies.anna, 'stat', { path: '/home/anna/cut' }), 'not-found');
 });
 

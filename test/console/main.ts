@@ -11,12 +11,23 @@ import { fillSample } from './sample.ts';
 import { show, strangersViews, views } from './views.ts';
 
 const options = toldOptions(
-  { name: 'console', about: 'Screenshots of the console, its first paint, and a very large folder.', names: ['screenshots', 'paint', 'large'] },
-  { all: text('', 'screenshots: a folder for every page, light, dark and on a phone; without it those of docs/console.md'), entries: whole(1_000_000, 'large: names in the folder', 20_000) },
+  {
+    name: 'console',
+    about: 'Screenshots of the console, its first paint, and a very large folder.',
+    names: ['screenshots', 'paint', 'large'],
+  },
+  {
+    all: text(
+      '',
+      'screenshots: a folder for every page, light, dark and on a phone; without it those of docs/console.md',
+    ),
+    entries: whole(1_000_000, 'large: names in the folder', 20_000),
+  },
 );
 const inManual = ['photos', 'past', 'machines', 'link-phone'];
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
-const median = (values: number[]): number => Math.round(values.sort((one, other) => one - other)[values.length >> 1] ?? 0);
+const median = (values: number[]): number =>
+  Math.round(values.sort((one, other) => one - other)[values.length >> 1] ?? 0);
 
 async function screenshots(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   const { links } = await fillSample(cluster, browser);
@@ -24,7 +35,11 @@ async function screenshots(cluster: LiveCluster, browser: Browser): Promise<bool
   mkdirSync(folder, { recursive: true });
   await cluster.must(['secret', 'check'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
   await cluster.must(['repair', '--wait']);
-  const looks = { '': { viewport: { width: 1100, height: 680 } }, '-phone': { ...phone, viewport: { width: 360, height: 680 } }, '-dark': { colorScheme: 'dark' } } as const;
+  const looks = {
+    '': { viewport: { width: 1100, height: 680 } },
+    '-phone': { ...phone, viewport: { width: 360, height: 680 } },
+    '-dark': { colorScheme: 'dark' },
+  } as const;
   for (const [ending, look] of Object.entries(looks)) {
     const window = await Window.open(browser, cluster.url('gateway-1'), look);
     for (const view of [...strangersViews(links), undefined, ...views]) {
@@ -50,7 +65,12 @@ async function paint(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   const session = await page.context().newCDPSession(page);
   await session.send('Network.enable');
   await session.send('Network.setCacheDisabled', { cacheDisabled: true });
-  await session.send('Network.emulateNetworkConditions', { offline: false, latency: 50, downloadThroughput: 1_250_000, uploadThroughput: 1_250_000 });
+  await session.send('Network.emulateNetworkConditions', {
+    offline: false,
+    latency: 50,
+    downloadThroughput: 1_250_000,
+    uploadThroughput: 1_250_000,
+  });
   let isWell = true;
   for (const rate of [1, 4]) {
     await session.send('Emulation.setCPUThrottlingRate', { rate });
@@ -63,7 +83,9 @@ async function paint(cluster: LiveCluster, browser: Browser): Promise<boolean> {
       await page.locator('#row-3 input').click();
       clicks.push((await page.evaluate('answered')) as number);
     }
-    say(`processor slowed down ${rate} times: first names after ${median(paints)} ms, a click answered after ${median(clicks)} ms (medians of 7)`);
+    say(
+      `processor slowed down ${rate} times: first names after ${median(paints)} ms, a click answered after ${median(clicks)} ms (medians of 7)`,
+    );
     isWell &&= median(paints) <= 1000 && median(clicks) <= 100;
   }
   await window.close();
@@ -77,14 +99,29 @@ async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   const timed = async (what: string, work: () => Promise<unknown>): Promise<void> => {
     const beganMs = performance.now();
     await work();
-    say(`${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows in the page`);
+    say(
+      `${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows in the page`,
+    );
   };
   await timed(`first names of ${options.entries}`, () => page.goto('/browse/large').then(() => window.sees(nameOf(0))));
   const rows = Math.min(options.entries, 200_000) - 100;
-  await timed(`scrolled to row ${rows}`, () => page.waitForFunction(`scrollTo(0, Math.min(${rows} * 36, document.body.scrollHeight)), document.getElementById('row-${rows}') !== null`, undefined, { polling: 50, timeout: 900_000 }));
-  await timed('back to the middle', () => page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => window.sees(nameOf(rows / 2))));
+  await timed(`scrolled to row ${rows}`, () =>
+    page.waitForFunction(
+      `scrollTo(0, Math.min(${rows} * 36, document.body.scrollHeight)), document.getElementById('row-${rows}') !== null`,
+      undefined,
+      { polling: 50, timeout: 900_000 },
+    ),
+  );
+  await timed('back to the middle', () =>
+    page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => window.sees(nameOf(rows / 2))),
+  );
   const last = nameOf(options.entries - 1);
-  await timed('the last name, by its beginning', () => page.getByLabel(/begin with/).fill(last.slice(0, -1)).then(() => window.sees(last)));
+  await timed('the last name, by its beginning', () =>
+    page
+      .getByLabel(/begin with/)
+      .fill(last.slice(0, -1))
+      .then(() => window.sees(last)),
+  );
   await window.close();
   return true;
 }
@@ -94,7 +131,12 @@ const browser = await launch();
 try {
   for (const name of options.names) {
     const shape = name === 'screenshots' ? { capacity: '20G' } : { trackers: 1, seeders: 1 };
-    if (!(await withCluster({ ...shape, gateways: 1 }, (cluster) => ({ screenshots, paint, large })[name](cluster, browser)))) failed += 1;
+    if (
+      !(await withCluster({ ...shape, gateways: 1 }, (cluster) =>
+        ({ screenshots, paint, large })[name](cluster, browser),
+      ))
+    )
+      failed += 1;
   }
 } finally {
   await browser.close();

@@ -47,9 +47,15 @@ function pages(): void {
   test('the keyboard alone does every task', async () => {
     const window = await (await open()).logIn(anna);
     const { page } = window;
-    const press = (name: string, within = page.locator('body')): Promise<void> => window.tabTo(window.button(name, within).first()).then(() => window.keys('Enter'));
-    const follow = (name: string): Promise<void> => window.tabTo(page.getByRole('link', { name, exact: true }).first()).then(() => window.keys('Enter'));
-    const enter = (text: string): Promise<void> => page.locator('dialog input:focus, search input:focus').waitFor().then(() => page.keyboard.type(`${text}\n`));
+    const press = (name: string, within = page.locator('body')): Promise<void> =>
+      window.tabTo(window.button(name, within).first()).then(() => window.keys('Enter'));
+    const follow = (name: string): Promise<void> =>
+      window.tabTo(page.getByRole('link', { name, exact: true }).first()).then(() => window.keys('Enter'));
+    const enter = (text: string): Promise<void> =>
+      page
+        .locator('dialog input:focus, search input:focus')
+        .waitFor()
+        .then(() => page.keyboard.type(`${text}\n`));
     const inGrid = async (folder: string, name: string, ...keys: string[]): Promise<void> => {
       await window.row(name).waitFor();
       await window.tabTo(page.getByRole('grid', { name: folder, exact: true }));
@@ -115,19 +121,39 @@ function pages(): void {
     await window.keys('Space');
     await window.sees('Without seeder-2: no file is lost.');
     await window.close();
-    assert.is(await anna.script('cd /home/anna/Documents; ls; cat Moved/typed.txt; tail -1 Letter.txt'), 'Budget 2026.ods\nLetter.txt\nMoved\nPacking list.md\nTaxes\nby keyboardplease water the tomatoes.\n');
+    assert.is(
+      await anna.script('cd /home/anna/Documents; ls; cat Moved/typed.txt; tail -1 Letter.txt'),
+      'Budget 2026.ods\nLetter.txt\nMoved\nPacking list.md\nTaxes\nby keyboardplease water the tomatoes.\n',
+    );
   });
 
   test('a name that is HTML stays text on every page that shows it', async () => {
     const folder = `/home/anna/${hostileName}`;
     save(cluster.path('hostile'), `${hostileName} [x](javascript:alert(1)) ![x](//example.org/x.png)`, 0);
-    const printed = await anna.script(`mkdir '${folder}'; cd '${folder}'; put hostile '${hostileName}.md'; put hostile '"${hostileName}.jpg'; put hostile '${hostileName}'; rm '${hostileName}'; share .; key add '${hostileName}'`);
+    const printed = await anna.script(
+      `mkdir '${folder}'; cd '${folder}'; put hostile '${hostileName}.md'; put hostile '"${hostileName}.jpg'; put hostile '${hostileName}'; rm '${hostileName}'; share .; key add '${hostileName}'`,
+    );
     const window = await (await open()).logIn(anna);
     const url = `/home/anna/${encodeURIComponent(hostileName)}`;
-    const paths = [`/browse${url}`, `/browse${url}?time`, `/browse${url}/${encodeURIComponent(hostileName)}.md`, '/search/?words=onerror', `/activity${url}`, '/trash', '/links', '/connect', '/cluster/audit', /^http\S+/m.exec(printed)?.[0] ?? ''];
+    const paths = [
+      `/browse${url}`,
+      `/browse${url}?time`,
+      `/browse${url}/${encodeURIComponent(hostileName)}.md`,
+      '/search/?words=onerror',
+      `/activity${url}`,
+      '/trash',
+      '/links',
+      '/connect',
+      '/cluster/audit',
+      /^http\S+/m.exec(printed)?.[0] ?? '',
+    ];
     for (const path of paths) {
       await window.page.goto(path);
-      await window.page.locator(path.endsWith('.md') ? '.prose p' : 'main :is(td, [role=gridcell], li)').filter({ hasText: hostileName }).first().waitFor();
+      await window.page
+        .locator(path.endsWith('.md') ? '.prose p' : 'main :is(td, [role=gridcell], li)')
+        .filter({ hasText: hostileName })
+        .first()
+        .waitFor();
       assert.is(await window.page.locator('[onerror], [href^="javascript:"], [src*="example.org"]').count(), 0, path);
     }
     await window.close();
@@ -136,21 +162,40 @@ function pages(): void {
   test('the scripts and styles fit their budgets: 60 KB for files, 35 for the cluster, 15 for Markdown', async () => {
     const window = await open();
     const sizes = new Map<string, number>();
-    window.page.on('response', (response) => void (response.url().includes('/assets/') && sizes.set(response.url(), Number(response.headers()['content-length']))));
+    window.page.on(
+      'response',
+      (response) =>
+        void (
+          response.url().includes('/assets/') && sizes.set(response.url(), Number(response.headers()['content-length']))
+        ),
+    );
     const added = async (...names: readonly string[]): Promise<number> => {
       const before = new Set(sizes.keys());
       if (before.size === 0) await window.logIn(anna);
-      for (const view of views.filter(({ name }) => names.includes(name))) await window.page.goto(view.path).then(() => window.page.locator('h1').waitFor()).then(() => view.name === 'markdown' && window.sees('Ferry'));
+      for (const view of views.filter(({ name }) => names.includes(name)))
+        await window.page
+          .goto(view.path)
+          .then(() => window.page.locator('h1').waitFor())
+          .then(() => view.name === 'markdown' && window.sees('Ferry'));
       return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
     };
-    const [files, operators, markdown] = [await added('folder', 'search', 'activity', 'trash', 'links', 'connect'), await added('overview'), await added('markdown')];
+    const [files, operators, markdown] = [
+      await added('folder', 'search', 'activity', 'trash', 'links', 'connect'),
+      await added('overview'),
+      await added('markdown'),
+    ];
     await window.close();
     process.stdout.write(`bytes: files ${files}, cluster ${operators}, Markdown ${markdown}\n`);
-    assert.equal([files, operators, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([60_000, 35_000, 15_000][at] ?? 0)), [true, true, true]);
+    assert.equal(
+      [files, operators, markdown].map((bytes, at) => bytes > 1000 && bytes <= ([60_000, 35_000, 15_000][at] ?? 0)),
+      [true, true, true],
+    );
   });
 }
 
 if (whyNoBrowser === undefined) pages();
-else test(`SKIPPED: ${whyNoBrowser}`, () => void process.stderr.write(`SKIPPED, LOUDLY: the pages of the console: ${whyNoBrowser}\n`));
+else
+  test(`SKIPPED: ${whyNoBrowser}`, () =>
+    void process.stderr.write(`SKIPPED, LOUDLY: the pages of the console: ${whyNoBrowser}\n`));
 
 test.run();

@@ -36,9 +36,12 @@ const painter = `(number, width) => {
 
 export async function paintPhotos(browser: Browser, folder: string, count: number, width: number): Promise<void> {
   const page = await browser.newPage();
-  const photos = (await page.evaluate(`Array.from({ length: ${count} }, (_, number) => (${painter})(number, ${width}))`)) as string[];
+  const photos = (await page.evaluate(
+    `Array.from({ length: ${count} }, (_, number) => (${painter})(number, ${width}))`,
+  )) as string[];
   await page.close();
-  for (const [number, base64] of photos.entries()) save(`${folder}/IMG_${2041 + number}.jpg`, Buffer.from(base64, 'base64'), 9);
+  for (const [number, base64] of photos.entries())
+    save(`${folder}/IMG_${2041 + number}.jpg`, Buffer.from(base64, 'base64'), 9);
 }
 
 export function save(path: string, content: string | Buffer, daysAgo: number): void {
@@ -61,7 +64,10 @@ For **two weeks** by the sea. <script>alert(1)</script>
 `;
 
 /** Answers anna, and the addresses of her two links. */
-export async function fillSample(cluster: LiveCluster, browser: Browser): Promise<{ readonly anna: Person; readonly links: readonly string[] }> {
+export async function fillSample(
+  cluster: LiveCluster,
+  browser: Browser,
+): Promise<{ readonly anna: Person; readonly links: readonly string[] }> {
   const anna = await Person.add(cluster, 'anna', '--group', 'operators');
   await paintPhotos(browser, cluster.path('sample/Photos'), 20, 1200);
   save(cluster.path('sample/Documents/Letter.txt'), 'Dear neighbours,\n', 4);

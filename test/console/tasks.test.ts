@@ -19,7 +19,12 @@ const home = '/browse/home/anna';
 const countOfPhotos = (): Promise<string> => anna.script("find /home/anna -name '*.jpg' | wc -l");
 
 /** Lets so many of the requests through, and holds the others back until the gateway is dead; then reloads the page, and starts the gateway again. */
-async function interrupted(pattern: string, passing: number, begin: () => Promise<void>, progress: RegExp): Promise<void> {
+async function interrupted(
+  pattern: string,
+  passing: number,
+  begin: () => Promise<void>,
+  progress: RegExp,
+): Promise<void> {
   const { page } = window;
   const held: (() => Promise<void>)[] = [];
   let left = passing;
@@ -62,11 +67,11 @@ function tasks(): void {
     const sum = await writeRandomFile(cluster.path('film.bin'), bytes);
     await interrupted('**/api/piece?*', 2, () => window.drop(cluster.path('film.bin')), /17 MB of/);
     assert.is((await anna.run(['ls', '/home/anna/film.bin'])).stdout, '');
-    let pieces = 0;
-    window.page.on('request', (request) => void (pieces += request.url().includes('/api/piece?') ? 1 : 0));
+    const pieces: string[] = [];
+    window.page.on('request', (request) => request.url().includes('/api/piece?') && pieces.push(request.url()));
     await window.drop(cluster.path('film.bin'));
     await window.sees('Uploaded 1 file');
-    assert.is(pieces, Math.ceil(bytes / 2 ** 23) - 2);
+    assert.is(pieces.length, Math.ceil(bytes / 2 ** 23) - 2);
     assert.is((await anna.script('cat /home/anna/film.bin | sha256sum')).slice(0, 64), sum);
   });
 
@@ -105,12 +110,18 @@ function tasks(): void {
     await window.button('Make a link').click();
     const stranger = await Window.open(browser, window.base, phone);
     await stranger.page.goto(await window.page.locator('dialog pre').innerText());
-    await stranger.page.getByAltText('IMG_2041.jpg').evaluate((image) => (image as unknown as { decode(): Promise<void> }).decode());
-    const [download] = await Promise.all([stranger.page.waitForEvent('download'), stranger.page.getByText('Download all as a zip').tap()]);
+    await stranger.page
+      .getByAltText('IMG_2041.jpg')
+      .evaluate((image) => (image as unknown as { decode(): Promise<void> }).decode());
+    const [download] = await Promise.all([
+      stranger.page.waitForEvent('download'),
+      stranger.page.getByText('Download all as a zip').tap(),
+    ]);
     await download.saveAs(cluster.path('all.zip'));
     await stranger.close();
     const zip = readFileSync(cluster.path('all.zip'));
-    for (const name of ['IMG_2041.jpg', 'IMG_2340.jpg']) assert.ok(zip.includes(readFileSync(cluster.path(`Trips/${name}`))), name);
+    for (const name of ['IMG_2041.jpg', 'IMG_2340.jpg'])
+      assert.ok(zip.includes(readFileSync(cluster.path(`Trips/${name}`))), name);
   });
 
   test('by plain HTTP in the house an upload waits for a new login, and asks about a name that is taken', async () => {
@@ -152,6 +163,8 @@ function tasks(): void {
 }
 
 if (whyNoBrowser === undefined) tasks();
-else test(`SKIPPED: ${whyNoBrowser}`, () => void process.stderr.write(`SKIPPED, LOUDLY: the tasks of the console: ${whyNoBrowser}\n`));
+else
+  test(`SKIPPED: ${whyNoBrowser}`, () =>
+    void process.stderr.write(`SKIPPED, LOUDLY: the tasks of the console: ${whyNoBrowser}\n`));
 
 test.run();

@@ -12,7 +12,8 @@ export interface DavAnswer {
 
 export type Headers = Readonly<Record<string, string>>;
 
-export const lockInfo = '<D:lockinfo xmlns:D="DAV:"><D:lockscope><D:exclusive/></D:lockscope><D:locktype><D:write/></D:locktype><D:owner><D:href>PC\\user</D:href></D:owner></D:lockinfo>';
+export const lockInfo =
+  '<D:lockinfo xmlns:D="DAV:"><D:lockscope><D:exclusive/></D:lockscope><D:locktype><D:write/></D:locktype><D:owner><D:href>PC\\user</D:href></D:owner></D:lockinfo>';
 
 export class DavUser {
   readonly url: string;
@@ -20,7 +21,10 @@ export class DavUser {
 
   /** `options` are those of `key add`. */
   static async withKey(cluster: LiveCluster, ...options: readonly string[]): Promise<DavUser> {
-    return new DavUser(cluster.url('gateway-1'), JSON.parse((await cluster.must(['key', 'add', '--webdav', '--json', ...options])).stdout));
+    return new DavUser(
+      cluster.url('gateway-1'),
+      JSON.parse((await cluster.must(['key', 'add', '--webdav', '--json', ...options])).stdout),
+    );
   }
 
   constructor(url: string, key?: DavUser['key']) {
@@ -29,23 +33,35 @@ export class DavUser {
   }
 
   ask(method: string, path: string, headers: Headers = {}, body: string | Uint8Array = ''): Promise<DavAnswer> {
-    const length = headers['transfer-encoding'] === undefined ? { 'content-length': String(Buffer.byteLength(body)) } : {};
+    const length =
+      headers['transfer-encoding'] === undefined ? { 'content-length': String(Buffer.byteLength(body)) } : {};
     const auth = this.key && `${this.key.id}:${this.key.secret}`;
     return new Promise((resolve, reject) => {
       request(this.url, { method, path, auth, headers: { ...length, ...headers } }, (response) => {
         const parts: Buffer[] = [];
-        response.on('data', (part: Buffer) => parts.push(part)).on('error', reject).on('end', () => {
-          const bytes = Buffer.concat(parts);
-          resolve({ status: response.statusCode ?? 0, headers: response.headers, bytes, text: bytes.toString('utf8', 0, 1e6) });
-        });
-      }).on('error', reject).end(body);
+        response
+          .on('data', (part: Buffer) => parts.push(part))
+          .on('error', reject)
+          .on('end', () => {
+            const bytes = Buffer.concat(parts);
+            resolve({
+              status: response.statusCode ?? 0,
+              headers: response.headers,
+              bytes,
+              text: bytes.toString('utf8', 0, 1e6),
+            });
+          });
+      })
+        .on('error', reject)
+        .end(body);
     });
   }
 
   /** Throws when the status is another one. */
   async gets(status: number, ...asked: Parameters<DavUser['ask']>): Promise<DavAnswer> {
     const answer = await this.ask(...asked);
-    if (answer.status !== status) throw new Error(`${asked[0]} ${asked[1]}: ${answer.status} instead of ${status}: ${answer.text.slice(0, 500)}`);
+    if (answer.status !== status)
+      throw new Error(`${asked[0]} ${asked[1]}: ${answer.status} instead of ${status}: ${answer.text.slice(0, 500)}`);
     return answer;
   }
 

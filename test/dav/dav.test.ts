@@ -20,28 +20,52 @@ const home = '/dav/home/anna';
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 2, capacity: '512M' });
-  [anna] = await Promise.all([Person.add(cluster, 'anna'), cluster.must(['user', 'add', 'bob']), cluster.must(['mkdir', '-m', '777', '/team'])]);
-  [ann, bob] = await Promise.all([DavUser.withKey(cluster, '--user', 'anna'), DavUser.withKey(cluster, '--user', 'bob')]);
+  [anna] = await Promise.all([
+    Person.add(cluster, 'anna'),
+    cluster.must(['user', 'add', 'bob']),
+    cluster.must(['mkdir', '-m', '777', '/team']),
+  ]);
+  [ann, bob] = await Promise.all([
+    DavUser.withKey(cluster, '--user', 'anna'),
+    DavUser.withKey(cluster, '--user', 'bob'),
+  ]);
   bob = new DavUser(cluster.url('gateway-2'), bob.key);
 });
 
 test.after(() => cluster?.down());
 
 test('litmus passes all 104 tests without a warning', async () => {
-  if (pathOfProgram('litmus') === undefined) return void process.stderr.write('SKIPPED, LOUDLY: there is no litmus: apt-get install litmus\n');
+  if (pathOfProgram('litmus') === undefined)
+    return void process.stderr.write('SKIPPED, LOUDLY: there is no litmus: apt-get install litmus\n');
   const args = ['-k', `${ann.url}${home}/`, ann.key?.id ?? '', ann.key?.secret ?? ''];
-  const { stdout } = await promisify(execFile)('litmus', args, { cwd: cluster.path('.') }).catch((error: { stdout: string }) => error);
-  assert.equal(stdout.split('\n').filter((line) => /WARNING|FAIL|SKIPPED/.test(line)), []);
-  assert.is([...stdout.matchAll(/tests run: (\d+) passed, 0 failed/g)].reduce((sum, [, passed]) => sum + Number(passed), 0), 104);
+  const { stdout } = await promisify(execFile)('litmus', args, { cwd: cluster.path('.') }).catch(
+    (error: { stdout: string }) => error,
+  );
+  assert.equal(
+    stdout.split('\n').filter((line) => /WARNING|FAIL|SKIPPED/.test(line)),
+    [],
+  );
+  assert.is(
+    [...stdout.matchAll(/tests run: (\d+) passed, 0 failed/g)].reduce((sum, [, passed]) => sum + Number(passed), 0),
+    104,
+  );
 });
 
 // mar10/wsgidav#112 has the steps of a copy, swisspol/GCDWebServer#319 the LOCK without a depth.
 test('Explorer connects, and copies a folder that one undo takes back', async () => {
-  const as = (headers: Headers = {}): Headers => ({ 'user-agent': 'Microsoft-WebDAV-MiniRedir/10.0.22000', translate: 'f', ...headers });
-  const times = (time: string): string => `<D:propertyupdate xmlns:D="DAV:" xmlns:Z="urn:schemas-microsoft-com:"><D:set><D:prop><Z:Win32LastModifiedTime>${time}</Z:Win32LastModifiedTime><Z:Win32FileAttributes>00000020</Z:Win32FileAttributes></D:prop></D:set></D:propertyupdate>`;
+  const as = (headers: Headers = {}): Headers => ({
+    'user-agent': 'Microsoft-WebDAV-MiniRedir/10.0.22000',
+    translate: 'f',
+    ...headers,
+  });
+  const times = (time: string): string =>
+    `<D:propertyupdate xmlns:D="DAV:" xmlns:Z="urn:schemas-microsoft-com:"><D:set><D:prop><Z:Win32LastModifiedTime>${time}</Z:Win32LastModifiedTime><Z:Win32FileAttributes>00000020</Z:Win32FileAttributes></D:prop></D:set></D:propertyupdate>`;
   const stranger = new DavUser(ann.url);
   assert.is((await stranger.gets(200, 'OPTIONS', '/', as())).headers['ms-author-via'], 'DAV');
-  assert.match(String((await stranger.gets(401, 'PROPFIND', home, as({ depth: '0' }))).headers['www-authenticate']), /^Basic /);
+  assert.match(
+    String((await stranger.gets(401, 'PROPFIND', home, as({ depth: '0' }))).headers['www-authenticate']),
+    /^Basic /,
+  );
   await ann.gets(207, 'PROPFIND', '/', as({ depth: '0' }));
   await ann.gets(404, 'PROPFIND', `${home}/desktop.ini`, as({ depth: '0' }));
   await ann.gets(201, 'PUT', `${home}/a%EF%80%BAb`, as());
@@ -57,7 +81,11 @@ test('Explorer connects, and copies a folder that one undo takes back', async ()
     await ann.gets(207, 'PROPPATCH', file, as({ if: `(${token})` }), times('Fri, 15 Jun 2018 08:00:00 GMT'));
     await ann.gets(204, 'UNLOCK', file, as({ 'lock-token': token }));
   }
-  assert.equal(await ann.list(`${home}/copied`, as()), [`${home}/copied/`, `${home}/copied/one.txt`, `${home}/copied/what\uf03f`]);
+  assert.equal(await ann.list(`${home}/copied`, as()), [
+    `${home}/copied/`,
+    `${home}/copied/one.txt`,
+    `${home}/copied/what\uf03f`,
+  ]);
   assert.is(await anna.script("stat -c '%s %Y' '/home/anna/copied/what?'"), '5 1529049600\n');
   const [last = ''] = (await anna.must(['log', '--json', '/home/anna'])).stdout.split('\n');
   await anna.must(['undo', '--yes', String(JSON.parse(last).index)]);
@@ -66,17 +94,31 @@ test('Explorer connects, and copies a folder that one undo takes back', async ()
 
 // pydio/pydio-core#581 and owncloud/core#24753 have the steps, sabre.io/dav/clients/finder the chunked body.
 test('Finder copies a file with a decomposed name, and a body that a proxy has emptied is refused', async () => {
-  const as = (headers: Headers = {}): Headers => ({ 'user-agent': 'WebDAVFS/3.0.0 (03008000) Darwin/15.4.0 (x86_64)', ...headers });
+  const as = (headers: Headers = {}): Headers => ({
+    'user-agent': 'WebDAVFS/3.0.0 (03008000) Darwin/15.4.0 (x86_64)',
+    ...headers,
+  });
   const [file, extra] = [`${home}/Mu%CC%88ll.bin`, `${home}/._Mu%CC%88ll.bin`];
   const bytes = randomBytes(5_000_000);
-  const quota = '<D:propfind xmlns:D="DAV:"><D:prop><D:quota-available-bytes/><D:quota-used-bytes/><D:quota/></D:prop></D:propfind>';
+  const quota =
+    '<D:propfind xmlns:D="DAV:"><D:prop><D:quota-available-bytes/><D:quota-used-bytes/><D:quota/></D:prop></D:propfind>';
   assert.match(String((await ann.gets(200, 'OPTIONS', `${home}/`, as())).headers['dav']), /^1, 2/);
-  assert.match((await ann.gets(207, 'PROPFIND', `${home}/`, as({ depth: '0' }), quota)).text, /quota-available-bytes>[1-9]/);
-  for (const [path, body] of [[file, bytes], [extra, Buffer.alloc(4096)]] as const) {
+  assert.match(
+    (await ann.gets(207, 'PROPFIND', `${home}/`, as({ depth: '0' }), quota)).text,
+    /quota-available-bytes>[1-9]/,
+  );
+  for (const [path, body] of [
+    [file, bytes],
+    [extra, Buffer.alloc(4096)],
+  ] as const) {
     await ann.gets(404, 'PROPFIND', path, as({ depth: '0' }));
     await ann.gets(201, 'PUT', path, as());
     const token = await ann.lock(200, path, as({ depth: '0', timeout: 'Second-600' }));
-    const chunked = as({ if: `(${token})`, 'transfer-encoding': 'Chunked', 'x-expected-entity-length': String(body.length) });
+    const chunked = as({
+      if: `(${token})`,
+      'transfer-encoding': 'Chunked',
+      'x-expected-entity-length': String(body.length),
+    });
     await ann.gets(200, 'GET', path, as());
     await ann.gets(204, 'PUT', path, chunked, body);
     await ann.gets(400, 'PUT', path, chunked, '');
@@ -88,7 +130,11 @@ test('Finder copies a file with a decomposed name, and a body that a proxy has e
 
 // mikedeboer/jsDAV#129 has the headers, sabre-io/dav#980 the token in Lock-Token, sabre-io/dav#1672 the lock that ends.
 test('Word keeps others out at every gateway, and saves after its lock has ended unless the file has changed', async () => {
-  const as = (headers: Headers = {}): Headers => ({ 'user-agent': 'Microsoft Office Word 2014', translate: 'f', ...headers });
+  const as = (headers: Headers = {}): Headers => ({
+    'user-agent': 'Microsoft Office Word 2014',
+    translate: 'f',
+    ...headers,
+  });
   const file = '/dav/team/plan.docx';
   await ann.gets(201, 'PUT', file, {}, 'first');
   await anna.must(['chmod', '666', '/team/plan.docx']);
@@ -104,7 +150,8 @@ test('Word keeps others out at every gateway, and saves after its lock has ended
   await cluster.cluster('start', 'gateway-1');
   await ann.gets(204, 'PUT', file, as({ 'lock-token': token }), 'second');
   await ann.gets(200, 'LOCK', file, as({ if: `(${token})`, timeout: 'Second-1' }));
-  while ((await bob.gets(207, 'PROPFIND', file, { depth: '0' })).text.includes('activelock')) await bob.ask('PUT', '/dav/team/tick').then(() => pause(300));
+  while ((await bob.gets(207, 'PROPFIND', file, { depth: '0' })).text.includes('activelock'))
+    await bob.ask('PUT', '/dav/team/tick').then(() => pause(300));
   await ann.gets(200, 'LOCK', file, as({ if: `(${token})`, timeout: 'Second-1' }));
   while ((await bob.ask('PUT', file, {}, 'of bob')).status === 423) await pause(300);
   await ann.gets(412, 'PUT', file, as({ if: `(${token})` }), 'too late');
@@ -144,13 +191,25 @@ test('a key opens what its user and its folder allow, and nothing after its end'
 
 test('broken requests are refused, and store nothing', async () => {
   const before = await ann.list(home);
-  await ann.gets(400, 'PROPFIND', home, { depth: '0' }, '<!DOCTYPE a [<!ENTITY b "c">]><propfind xmlns="DAV:"><allprop/></propfind>');
+  await ann.gets(
+    400,
+    'PROPFIND',
+    home,
+    { depth: '0' },
+    '<!DOCTYPE a [<!ENTITY b "c">]><propfind xmlns="DAV:"><allprop/></propfind>',
+  );
   await ann.gets(400, 'PROPPATCH', home, {}, `<propertyupdate xmlns="DAV:">${'<a>'.repeat(50_000)}`);
   await ann.gets(400, 'PUT', `${home}/part`, { 'content-range': 'bytes 0-0/9' }, 'x');
   for (const name of ['%2e%2e/x', 'a%00b', 'a%2Fb', '%ff']) await ann.gets(400, 'PUT', `${home}/${name}`);
   const { port, hostname } = new URL(ann.url);
   const head = `PUT ${home}/cut HTTP/1.1\r\nhost: ${hostname}\r\nauthorization: Basic ${btoa(`${ann.key?.id}:${ann.key?.secret}`)}\r\ncontent-length: 9000000\r\n\r\n`;
-  await new Promise((closed) => connect(Number(port), hostname).on('error', closed).on('close', closed).resume().end(head + 'x'.repeat(5_000_000)));
+  await new Promise((closed) =>
+    connect(Number(port), hostname)
+      .on('error', closed)
+      .on('close', closed)
+      .resume()
+      .end(head + 'x'.repeat(5_000_000)),
+  );
   assert.equal(await ann.list(home), before);
 });
 

@@ -4,7 +4,13 @@ import { randomBytes } from 'node:crypto';
 import { type Actor, rights } from '../../src/model/access.ts';
 import type { Ino } from '../../src/base/ids.ts';
 import { type BucketRecord, type ObjectRecord, s3Attributes, toAttribute } from '../../src/model/s3.ts';
-import { bucketRecordOf, type KeyRow, objectRecordOf, type S3KeysAnswer, type S3KeysQuery } from '../../src/protocol/s3-api.ts';
+import {
+  bucketRecordOf,
+  type KeyRow,
+  objectRecordOf,
+  type S3KeysAnswer,
+  type S3KeysQuery,
+} from '../../src/protocol/s3-api.ts';
 import { listKeys } from '../../src/roles/tracker/s3/key-list.ts';
 import { mustBucket, placeOf } from '../../src/roles/tracker/s3/place.ts';
 import { type Change, label, writeMarker, writeObject } from '../../src/s3/core/changes.ts';
@@ -36,7 +42,9 @@ export class BucketWorld {
 
   async set(changed: BucketRecord): Promise<void> {
     const before = await this.read(async (view) => bucketRecordOf(mustBucket(view, bucket)));
-    await this.world.must(label(`/s3/${bucket}`, toAttribute(s3Attributes.bucket, JSON.stringify({ ...before, ...changed }))));
+    await this.world.must(
+      label(`/s3/${bucket}`, toAttribute(s3Attributes.bucket, JSON.stringify({ ...before, ...changed }))),
+    );
   }
 
   async state(key: string, version?: string): Promise<KeyState> {
@@ -45,7 +53,11 @@ export class BucketWorld {
   }
 
   /** Answers the name of the version. */
-  async change(key: string, plan: (state: KeyState, random: string) => Change, version?: string): Promise<string | undefined> {
+  async change(
+    key: string,
+    plan: (state: KeyState, random: string) => Change,
+    version?: string,
+  ): Promise<string | undefined> {
     for (;;) {
       const change = plan(await this.state(key, version), randomBytes(4).toString('hex'));
       if (change.operations.length > 0) await this.world.must({ kind: 'together', operations: change.operations });
@@ -57,8 +69,16 @@ export class BucketWorld {
     if (isMarker(key)) return this.change(key, (state) => writeMarker(state, labels));
     const content = { kind: 'inline', bytes: Buffer.from(text) } as const;
     const path = `/id-${randomBytes(6).toString('hex')}`;
-    const { contentId } = await this.world.must({ kind: 'publish', path, content, attributes: {}, parents: 'must-exist' });
-    return this.change(key, (state, random) => writeObject(state, { content, record: { ...labels, content: contentId }, mode: 0o660, lock, uid: 0 }, random));
+    const { contentId } = await this.world.must({
+      kind: 'publish',
+      path,
+      content,
+      attributes: {},
+      parents: 'must-exist',
+    });
+    return this.change(key, (state, random) =>
+      writeObject(state, { content, record: { ...labels, content: contentId }, mode: 0o660, lock, uid: 0 }, random),
+    );
   }
 
   /** Page by page, as a client goes on behind the last row. */
@@ -66,8 +86,16 @@ export class BucketWorld {
     const rows: KeyRow[] = [];
     for (let page: S3KeysAnswer | undefined; page === undefined || page.rows.length > 0; rows.push(...page.rows)) {
       const last = rows.at(-1);
-      const from = last === undefined ? {} : { after: last.key, afterVersion: last.version && orderOf(last.version.name) };
-      page = await this.read((view) => listKeys(view, mustBucket(view, bucket), { bucket, prefix: '', delimiter: '', limit: 1000, ...query, ...from }, () => true));
+      const from =
+        last === undefined ? {} : { after: last.key, afterVersion: last.version && orderOf(last.version.name) };
+      page = await this.read((view) =>
+        listKeys(
+          view,
+          mustBucket(view, bucket),
+          { bucket, prefix: '', delimiter: '', limit: 1000, ...query, ...from },
+          () => true,
+        ),
+      );
     }
     return rows;
   }

@@ -36,7 +36,10 @@ test('no operation removes or changes a locked file, or takes it out of its buck
     { kind: 'rename', from: '/other', to: file, replace: 'allowed' },
     { kind: 'rename', from: '/other', to: file, replace: 'exchange' },
     { kind: 'rename', from: file, to: '/s3/bucket/.s3~uploads/k', replace: 'never' },
-    ...[file, ...above].flatMap((path): Operation[] => [{ kind: 'remove', path, what: 'tree' }, { kind: 'rename', from: path, to: '/away', replace: 'never' }]),
+    ...[file, ...above].flatMap((path): Operation[] => [
+      { kind: 'remove', path, what: 'tree' },
+      { kind: 'rename', from: path, to: '/away', replace: 'never' },
+    ]),
     ...[file, '/s3/bucket', '/s3'].map((path) => label(path, { name: s3Attributes.lock })),
     relock({ ...lock, untilMs: lock.untilMs - 1 }),
     relock({ ...lock, mode: 'GOVERNANCE' }),

@@ -63,7 +63,10 @@ async function main([first = '--help', ...others]: readonly string[]): Promise<n
   }
   const coming = MountedCluster.up();
   if (told.user) {
-    const compare = async (over: AbortSignal) => asOrdinaryUser(await coming, (directory) => tryAll(suite, { files, directory, jobs: told.jobs, over, uid: ordinaryUid }));
+    const compare = async (over: AbortSignal) =>
+      asOrdinaryUser(await coming, (directory) =>
+        tryAll(suite, { files, directory, jobs: told.jobs, over, uid: ordinaryUid }),
+      );
     return report(await unlessTold(compare, () => coming.then((cluster) => cluster.down())), new Set());
   }
   const tried = unlessTold(

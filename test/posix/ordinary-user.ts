@@ -11,16 +11,28 @@ export type Verdicts = ReadonlyMap<string, Verdict>;
 export const ordinaryUid = 1000;
 
 /** Of the mount, without the checks that fail on the local disk too. */
-export async function asOrdinaryUser({ cluster, mnt, local }: MountedCluster, tryAll: (directory: string) => Promise<Verdicts>): Promise<Verdicts> {
+export async function asOrdinaryUser(
+  { cluster, mnt, local }: MountedCluster,
+  tryAll: (directory: string) => Promise<Verdicts>,
+): Promise<Verdicts> {
   const alice = await Person.add(cluster, 'alice');
   chmodSync(cluster.path(''), 0o755);
   chownSync(local, ordinaryUid, ordinaryUid);
   const onDisk = await tryAll(local);
-  await alice.must(['mount', '--detach', mnt], { env: { SUDO_UID: String(ordinaryUid), SUDO_GID: String(ordinaryUid) } });
+  await alice.must(['mount', '--detach', mnt], {
+    env: { SUDO_UID: String(ordinaryUid), SUDO_GID: String(ordinaryUid) },
+  });
   const mounted = await tryAll(`${mnt}/home/alice`).finally(() => cluster.must(['umount', mnt]));
-  return new Map([...mounted].map(([file, { passed, failed }]) => {
-    const there = onDisk.get(file)?.failed ?? new Map<number, string>();
-    const differing = [...[...failed].filter(([number]) => !there.has(number)), ...[...there].filter(([number]) => !failed.has(number)).map(([number, said]) => [number, `fails on the local disk only: ${said}`] as const)];
-    return [file, { passed, failed: new Map(differing) }];
-  }));
+  return new Map(
+    [...mounted].map(([file, { passed, failed }]) => {
+      const there = onDisk.get(file)?.failed ?? new Map<number, string>();
+      const differing = [
+        ...[...failed].filter(([number]) => !there.has(number)),
+        ...[...there]
+          .filter(([number]) => !failed.has(number))
+          .map(([number, said]) => [number, `fails on the local disk only: ${said}`] as const),
+      ];
+      return [file, { passed, failed: new Map(differing) }];
+    }),
+  );
 }

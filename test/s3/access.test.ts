@@ -15,32 +15,64 @@ let [ann, bob, stranger] = [] as unknown as [S3User, S3User, S3User];
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
-  [ann, bob] = [await S3User.add(cluster, 'ann', '--group', 'staff'), await S3User.add(cluster, 'bob', '--group', 'staff')];
+  [ann, bob] = [
+    await S3User.add(cluster, 'ann', '--group', 'staff'),
+    await S3User.add(cluster, 'bob', '--group', 'staff'),
+  ];
   stranger = new S3User(ann.url);
 });
 
 test.after(() => cluster?.down());
 
 const told = (user: S3User, ...requests: readonly string[]): Promise<string[]> =>
-  Promise.all(requests.map((each) => each.split(' ')).map(async ([method = '', path = '']) => String((await user.ask(method, path)).status)));
-const keyOfAnn = async (...options: readonly string[]): Promise<S3User> => new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', ...options));
-const script = async (lines: string): Promise<string> => (await cluster.must(['shell', '--fail-fast'], { stdin: lines })).stdout;
+  Promise.all(
+    requests
+      .map((each) => each.split(' '))
+      .map(async ([method = '', path = '']) => String((await user.ask(method, path)).status)),
+  );
+const keyOfAnn = async (...options: readonly string[]): Promise<S3User> =>
+  new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', ...options));
+const script = async (lines: string): Promise<string> =>
+  (await cluster.must(['shell', '--fail-fast'], { stdin: lines })).stdout;
 
 test('a bucket is private until its group is given to a team', async () => {
   await ann.must('PUT', '/team');
   await ann.must('PUT', '/team/d/k', { body: 'text' });
-  for (const user of [bob, stranger]) assert.equal(await told(user, 'GET /team', 'GET /team/d/k', 'GET /team/missing', 'PUT /team/d/x', 'DELETE /team/d/k', 'GET /team?policy', 'DELETE /team'), Array(7).fill('403'));
+  for (const user of [bob, stranger])
+    assert.equal(
+      await told(
+        user,
+        'GET /team',
+        'GET /team/d/k',
+        'GET /team/missing',
+        'PUT /team/d/x',
+        'DELETE /team/d/k',
+        'GET /team?policy',
+        'DELETE /team',
+      ),
+      Array(7).fill('403'),
+    );
   await script('chgrp -R staff /s3/team');
   await bob.must('PUT', '/team/d/e/new', { body: 'of bob' });
-  assert.equal([(await bob.must('GET', '/team/d/k')).text, (await ann.must('GET', '/team/d/e/new')).text], ['text', 'of bob']);
+  assert.equal(
+    [(await bob.must('GET', '/team/d/k')).text, (await ann.must('GET', '/team/d/e/new')).text],
+    ['text', 'of bob'],
+  );
   assert.is(await script("stat -c '%U %G %a' /s3/team/d/e /s3/team/d/e/new"), 'ann staff 2771\nbob staff 660\n');
   assert.equal(await told(bob, 'DELETE /team?policy', 'DELETE /team'), ['403', '403']);
 });
 
 test('an object with the ACL public-read is public only in a bucket that is open', async () => {
   await ann.must('PUT', '/media');
-  for (const acl of ['public-read', 'authenticated-read', 'private']) await ann.must('PUT', `/media/${acl}`, { headers: { 'x-amz-acl': acl } });
-  const all = ['GET /media/public-read', 'GET /media/authenticated-read', 'GET /media/private', 'GET /media', 'PUT /media/x'];
+  for (const acl of ['public-read', 'authenticated-read', 'private'])
+    await ann.must('PUT', `/media/${acl}`, { headers: { 'x-amz-acl': acl } });
+  const all = [
+    'GET /media/public-read',
+    'GET /media/authenticated-read',
+    'GET /media/private',
+    'GET /media',
+    'PUT /media/x',
+  ];
   assert.equal(await told(stranger, ...all), ['403', '403', '403', '403', '403']);
   await script('s3 public media read');
   assert.equal(await told(stranger, ...all), ['200', '403', '403', '403', '403']);
@@ -51,12 +83,41 @@ test('an object with the ACL public-read is public only in a bucket that is open
 test('a policy opens its prefix and nothing else, and its end counts at once', async () => {
   await ann.must('PUT', '/site');
   for (const key of ['www/a', 'wwwx', 'secret']) await ann.must('PUT', `/site/${key}`);
-  const allow = (Principal: unknown, Action: string, key: string) => ({ Effect: 'Allow', Principal, Action, Resource: `arn:aws:s3:::site/${key}` });
-  await ann.must('PUT', '/site?policy', { body: JSON.stringify({ Statement: [allow('*', 's3:GetObject', 'www/*'), allow({ AWS: 'bob' }, 's3:*', 'in/*')] }) });
-  assert.equal(await told(stranger, 'GET /site/www/a', 'GET /site/wwwx', 'GET /site', 'PUT /site/www/b', 'PUT /site/in/b', 'GET /site/www/a?acl'), ['200', '403', '403', '403', '403', '403']);
-  assert.equal(await told(bob, 'PUT /site/in/b', 'PUT /site/www/b', 'GET /site/secret', 'DELETE /site?policy'), ['200', '403', '403', '403']);
+  const allow = (Principal: unknown, Action: string, key: string) => ({
+    Effect: 'Allow',
+    Principal,
+    Action,
+    Resource: `arn:aws:s3:::site/${key}`,
+  });
+  await ann.must('PUT', '/site?policy', {
+    body: JSON.stringify({ Statement: [allow('*', 's3:GetObject', 'www/*'), allow({ AWS: 'bob' }, 's3:*', 'in/*')] }),
+  });
+  assert.equal(
+    await told(
+      stranger,
+      'GET /site/www/a',
+      'GET /site/wwwx',
+      'GET /site',
+      'PUT /site/www/b',
+      'PUT /site/in/b',
+      'GET /site/www/a?acl',
+    ),
+    ['200', '403', '403', '403', '403', '403'],
+  );
+  assert.equal(await told(bob, 'PUT /site/in/b', 'PUT /site/www/b', 'GET /site/secret', 'DELETE /site?policy'), [
+    '200',
+    '403',
+    '403',
+    '403',
+  ]);
   assert.is((await bob.ask('PUT', '/site/in/copy', { headers: { 'x-amz-copy-source': '/site/secret' } })).status, 403);
-  assert.equal(textsIn((await bob.must('POST', '/site?delete', { body: '<Delete><Object><Key>secret</Key></Object></Delete>' })).text, 'Code'), ['AccessDenied']);
+  assert.equal(
+    textsIn(
+      (await bob.must('POST', '/site?delete', { body: '<Delete><Object><Key>secret</Key></Object></Delete>' })).text,
+      'Code',
+    ),
+    ['AccessDenied'],
+  );
   await ann.must('DELETE', '/site?policy');
   assert.equal(await told(stranger, 'GET /site/www/a'), ['403']);
 });
@@ -70,8 +131,21 @@ test('a key that may only write one folder makes versions and uploads in parts, 
   await writer.must('POST', `/backups/db/k?uploadId=${id}`, { body });
   const versions = textsIn((await ann.must('GET', '/backups?versions&prefix=db')).text, 'VersionId');
   assert.is((await ann.must('GET', `/backups/db/k?versionId=${versions[1]}`)).text, 'first');
-  const refused = ['GET /backups/db/k', 'GET /backups?prefix=db%2F', 'DELETE /backups/db/k', `DELETE /backups/db/k?versionId=${versions[1]}`, 'PUT /backups/other', 'PUT /backups/db/k?acl', 'DELETE /backups?lifecycle', 'GET /team/d/k', 'PUT /fresh'];
-  assert.equal(await told(writer, ...refused), refused.map(() => '403'));
+  const refused = [
+    'GET /backups/db/k',
+    'GET /backups?prefix=db%2F',
+    'DELETE /backups/db/k',
+    `DELETE /backups/db/k?versionId=${versions[1]}`,
+    'PUT /backups/other',
+    'PUT /backups/db/k?acl',
+    'DELETE /backups?lifecycle',
+    'GET /team/d/k',
+    'PUT /fresh',
+  ];
+  assert.equal(
+    await told(writer, ...refused),
+    refused.map(() => '403'),
+  );
   assert.equal(textsIn((await writer.must('GET', '/')).text, 'Name'), ['backups']);
 });
 
@@ -80,7 +154,10 @@ test('a key ends at once, one that is not for S3 never works, and S3 keys outlas
   await ended.must('GET', '/team');
   await script(`key remove ${ended.key?.id}\nsecret rotate --yes\ntracker backup state.backup`);
   assert.is((await ended.ask('GET', '/team')).told, '403 InvalidAccessKeyId');
-  assert.is((await new S3User(ann.url, { id: plain.id, secret: 'any' }).ask('GET', '/team')).told, '403 InvalidAccessKeyId');
+  assert.is(
+    (await new S3User(ann.url, { id: plain.id, secret: 'any' }).ask('GET', '/team')).told,
+    '403 InvalidAccessKeyId',
+  );
   for (const verb of ['kill', 'start'] as const) await cluster.cluster(verb, 's3-1', 'tracker-1');
   await ann.must('GET', '/team/d/k');
   assert.not.ok(readFileSync(cluster.path('state.backup')).includes(ann.key?.secret ?? ''));
@@ -90,16 +167,30 @@ test('S3 follows no symbolic link, and a user who may not read an object is not 
   await ann.must('PUT', '/links');
   await ann.must('PUT', '/links/k', { headers: { 'x-amz-meta-a': 'hidden' } });
   await script('echo text > offshore:/outside\nln -s /outside /s3/links/file\nln -s / /s3/links/root');
-  assert.equal(await told(ann, 'GET /links/file', 'GET /links/root/outside', 'PUT /links/file', 'PUT /links/root/x'), ['404', '404', '400', '400']);
-  assert.not.match((await (await Person.add(cluster, 'eve')).must(['stat', '--json', '/s3/links/k'])).stdout, 'offshore.s3');
+  assert.equal(await told(ann, 'GET /links/file', 'GET /links/root/outside', 'PUT /links/file', 'PUT /links/root/x'), [
+    '404',
+    '404',
+    '400',
+    '400',
+  ]);
+  assert.not.match(
+    (await (await Person.add(cluster, 'eve')).must(['stat', '--json', '/s3/links/k'])).stdout,
+    'offshore.s3',
+  );
 });
 
 test('a file that the shell changes loses its MD5, and the shell undoes what S3 did', async () => {
   await ann.must('PUT', '/both');
-  assert.is((await ann.must('PUT', '/both/d/k', { body: 'by S3', headers: { 'content-type': 'text/x-kept' } })).headers.etag, `"${hash('md5', 'by S3')}"`);
+  assert.is(
+    (await ann.must('PUT', '/both/d/k', { body: 'by S3', headers: { 'content-type': 'text/x-kept' } })).headers.etag,
+    `"${hash('md5', 'by S3')}"`,
+  );
   await script('echo changed > offshore:/s3/both/d/k');
   const { text, headers } = await ann.must('GET', '/both/d/k');
-  assert.equal([text, headers['content-type'], /^"[0-9a-f]{32}-1"$/.test(headers.etag ?? '')], ['changed\n', 'text/x-kept', true]);
+  assert.equal(
+    [text, headers['content-type'], /^"[0-9a-f]{32}-1"$/.test(headers.etag ?? '')],
+    ['changed\n', 'text/x-kept', true],
+  );
   const first = (await ann.must('PUT', '/both/new/first')).headers['x-amz-request-id'];
   await ann.must('PUT', '/both/new/second');
   const deleted = (await ann.must('DELETE', '/both/d/k')).headers['x-amz-request-id'];
@@ -114,7 +205,8 @@ test('equal parts and copies share their chunks, a completion can be repeated, a
   const { id, body } = await ann.uploadParts('/parts/k', parts);
   const chunks = async (): Promise<string> => / (\d+) chunks, /.exec((await cluster.run(['status'])).stdout)?.[1] ?? '';
   const before = await chunks();
-  const complete = async (): Promise<string[]> => textsIn((await ann.must('POST', `/parts/k?uploadId=${id}`, { body })).text, 'ETag');
+  const complete = async (): Promise<string[]> =>
+    textsIn((await ann.must('POST', `/parts/k?uploadId=${id}`, { body })).text, 'ETag');
   const etag = `&quot;${hash('md5', Buffer.concat(parts.map((part) => hash('md5', part, 'buffer'))))}-3&quot;`;
   assert.equal([...(await Promise.all([complete(), complete()])), await complete()], [[etag], [etag], [etag]]);
   const copying = { headers: { 'x-amz-copy-source': '/parts/k' } };
@@ -128,19 +220,36 @@ test('of a completion and an abort exactly one wins', async () => {
   for (let round = 0; round < 10; round += 1) {
     const path = `/both/race-${round}`;
     const { id, body } = await ann.uploadParts(path, [Buffer.from('text')]);
-    const abort = new Promise((resolve) => setTimeout(resolve, 2 * round)).then(() => ann.ask('DELETE', `${path}?uploadId=${id}`));
-    const outcome = [(await ann.ask('POST', `${path}?uploadId=${id}`, { body })).status < 300, (await abort).status < 300, (await ann.ask('HEAD', path)).status];
+    const abort = new Promise((resolve) => setTimeout(resolve, 2 * round)).then(() =>
+      ann.ask('DELETE', `${path}?uploadId=${id}`),
+    );
+    const outcome = [
+      (await ann.ask('POST', `${path}?uploadId=${id}`, { body })).status < 300,
+      (await abort).status < 300,
+      (await ann.ask('HEAD', path)).status,
+    ];
     assert.ok(['true,false,200', 'false,true,404'].includes(outcome.join()), outcome.join());
   }
 });
 
 test("root's shell cannot remove a locked object, and a key without the right cannot lift the lock", async () => {
   await ann.must('PUT', '/locked', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
-  const lock = { 'x-amz-object-lock-mode': 'GOVERNANCE', 'x-amz-object-lock-retain-until-date': '2100-01-01T00:00:00Z' };
+  const lock = {
+    'x-amz-object-lock-mode': 'GOVERNANCE',
+    'x-amz-object-lock-retain-until-date': '2100-01-01T00:00:00Z',
+  };
   const version = (await ann.must('PUT', '/locked/k', { headers: lock })).headers['x-amz-version-id'];
-  for (const words of ['rm /s3/locked/k', 'rm -r /s3/locked', 'mv /s3 /away']) assert.match((await cluster.run(words.split(' '))).stderr, 'Permission denied', words);
+  for (const words of ['rm /s3/locked/k', 'rm -r /s3/locked', 'mv /s3 /away'])
+    assert.match((await cluster.run(words.split(' '))).stderr, 'Permission denied', words);
   const bypass = { headers: { 'x-amz-bypass-governance-retention': 'true' } };
-  assert.is((await (await keyOfAnn('--rights', 'read,write,list')).ask('PUT', '/locked/k?retention', { ...bypass, body: '<Retention/>' })).status, 403);
+  assert.is(
+    (
+      await (
+        await keyOfAnn('--rights', 'read,write,list')
+      ).ask('PUT', '/locked/k?retention', { ...bypass, body: '<Retention/>' })
+    ).status,
+    403,
+  );
   assert.is((await ann.ask('DELETE', `/locked/k?versionId=${version}`)).status, 403);
   await ann.must('DELETE', `/locked/k?versionId=${version}`, bypass);
   await ann.must('DELETE', '/locked');
@@ -149,8 +258,14 @@ test("root's shell cannot remove a locked object, and a key without the right ca
 test('the leader removes what a lifecycle rule has made due', async () => {
   await ann.must('PUT', '/aging');
   for (const key of ['old/a', 'old/b/c', 'stays']) await ann.must('PUT', `/aging/${key}`);
-  await ann.must('PUT', '/aging?lifecycle', { body: '<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>old/</Prefix><Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>' });
-  await until('the objects expire', 120, async () => (await ann.list('aging', { delimiter: '/' })).join() === 'stays' || 'they are there');
+  await ann.must('PUT', '/aging?lifecycle', {
+    body: '<LifecycleConfiguration><Rule><Status>Enabled</Status><Prefix>old/</Prefix><Expiration><Date>2020-01-01T00:00:00Z</Date></Expiration></Rule></LifecycleConfiguration>',
+  });
+  await until(
+    'the objects expire',
+    120,
+    async () => (await ann.list('aging', { delimiter: '/' })).join() === 'stays' || 'they are there',
+  );
 });
 
 test.run();

@@ -56,17 +56,33 @@ export class S3User {
 
   ask(method: string, path: string, asking: Asking = {}): Promise<Answer> {
     const body = Buffer.from(asking.body ?? '');
-    const headers = { 'content-length': String(body.length), ...this.signed(method, path, asking).headers, ...asking.unsigned };
+    const headers = {
+      'content-length': String(body.length),
+      ...this.signed(method, path, asking).headers,
+      ...asking.unsigned,
+    };
     return new Promise((resolve, reject) => {
       request(this.url, { method, path, headers, agent }, (response) => {
         const parts: Buffer[] = [];
-        response.on('data', (part: Buffer) => parts.push(part)).on('error', reject).on('end', () => {
-          const [bytes, status] = [Buffer.concat(parts), response.statusCode ?? 0];
-          const text = response.headers['content-type']?.includes('xml') || bytes.length < 4096 ? bytes.toString() : '';
-          const code = /<Error><Code>(\w+)/.exec(status === 200 && !/^[^\n]*\n *<Error>/.test(text) ? '' : text)?.[1];
-          resolve({ status, headers: response.headers, bytes, text, told: code === undefined ? String(status) : `${status} ${code}` });
-        });
-      }).on('error', reject).end(body);
+        response
+          .on('data', (part: Buffer) => parts.push(part))
+          .on('error', reject)
+          .on('end', () => {
+            const [bytes, status] = [Buffer.concat(parts), response.statusCode ?? 0];
+            const text =
+              response.headers['content-type']?.includes('xml') || bytes.length < 4096 ? bytes.toString() : '';
+            const code = /<Error><Code>(\w+)/.exec(status === 200 && !/^[^\n]*\n *<Error>/.test(text) ? '' : text)?.[1];
+            resolve({
+              status,
+              headers: response.headers,
+              bytes,
+              text,
+              told: code === undefined ? String(status) : `${status} ${code}`,
+            });
+          });
+      })
+        .on('error', reject)
+        .end(body);
     });
   }
 
@@ -77,17 +93,46 @@ export class S3User {
   }
 
   /** `next` signs the frames of a body, one after the other. */
-  signed(method: string, path: string, { headers = {}, body = '', atMs = Date.now() }: Asking): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
+  signed(
+    method: string,
+    path: string,
+    { headers = {}, body = '', atMs = Date.now() }: Asking,
+  ): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
     if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
     const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, '');
-    const all: Record<string, string> = { host: new URL(this.url).host, 'x-amz-date': time, 'x-amz-content-sha256': headers['x-amz-content-sha256'] ?? hash('sha256', Buffer.from(body)), ...headers };
+    const all: Record<string, string> = {
+      host: new URL(this.url).host,
+      'x-amz-date': time,
+      'x-amz-content-sha256': headers['x-amz-content-sha256'] ?? hash('sha256', Buffer.from(body)),
+      ...headers,
+    };
     const names = Object.keys(all).sort();
     const [resource, query = ''] = path.split('?');
-    const parameters = query.split('&').filter((each) => each !== '').map((each) => (each.includes('=') ? each : `${each}=`).replace('=', '\0')).sort().join('&').replaceAll('\0', '=');
-    const canonical = [method, resource, parameters, ...names.map((name) => `${name}:${all[name]}`), '', names.join(';'), all['x-amz-content-sha256']].join('\n');
+    const parameters = query
+      .split('&')
+      .filter((each) => each !== '')
+      .map((each) => (each.includes('=') ? each : `${each}=`).replace('=', '\0'))
+      .sort()
+      .join('&')
+      .replaceAll('\0', '=');
+    const canonical = [
+      method,
+      resource,
+      parameters,
+      ...names.map((name) => `${name}:${all[name]}`),
+      '',
+      names.join(';'),
+      all['x-amz-content-sha256'],
+    ].join('\n');
     const scope = `${time.slice(0, 8)}/us-east-1/s3/aws4_request`;
-    const key = scope.split('/').reduce((before, part) => createHmac('sha256', before).update(part).digest(), Buffer.from(`AWS4${this.key.secret}`));
-    const sign = (kind: string, rest: string): string => createHmac('sha256', key).update(`AWS4-HMAC-SHA256${kind}\n${time}\n${scope}\n${rest}`).digest('hex');
+    const key = scope
+      .split('/')
+      .reduce(
+        (before, part) => createHmac('sha256', before).update(part).digest(),
+        Buffer.from(`AWS4${this.key.secret}`),
+      );
+    const sign = (kind: string, rest: string): string =>
+      createHmac('sha256', key).update(`AWS4-HMAC-SHA256${kind}\n${time}\n${scope}\n${rest}`).digest('hex');
     let last = sign('', hash('sha256', canonical));
     const authorization = `AWS4-HMAC-SHA256 Credential=${this.key.id}/${scope}, SignedHeaders=${names.join(';')}, Signature=${last}`;
     const next = (kind: string, hashes: string): string => {
@@ -103,7 +148,9 @@ export class S3User {
     for (let token: string | undefined = ''; token !== undefined; ) {
       const query = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${encoded(prefix)}&delimiter=${encoded(delimiter)}&continuation-token=${token}`;
       const { text }: Answer = await this.must('GET', `/${bucket}?${query}`);
-      const found = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) => decodeURIComponent(key));
+      const found = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) =>
+        decodeURIComponent(key),
+      );
       all.push(...found.sort(byBytes));
       [token] = textsIn(text, 'NextContinuationToken');
     }
@@ -111,7 +158,11 @@ export class S3User {
   }
 
   /** Answers the upload's id and the body that completes it. */
-  async uploadParts(path: string, parts: readonly Uint8Array[], headers: Asking['headers'] = {}): Promise<{ readonly id: string; readonly body: string }> {
+  async uploadParts(
+    path: string,
+    parts: readonly Uint8Array[],
+    headers: Asking['headers'] = {},
+  ): Promise<{ readonly id: string; readonly body: string }> {
     const [id = ''] = textsIn((await this.must('POST', `${path}?uploads`, { headers })).text, 'UploadId');
     let body = '';
     for (const [at, part] of parts.entries()) {
@@ -130,4 +181,6 @@ export function byBytes(left: string, right: string): number {
   return Buffer.compare(Buffer.from(left), Buffer.from(right));
 }
 
-export const versioning = (status: string): Asking => ({ body: `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>` });
+export const versioning = (status: string): Asking => ({
+  body: `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>`,
+});

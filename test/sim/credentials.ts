@@ -53,7 +53,10 @@ export class Credentials implements Disposable {
       writePrivate(`${data}/secrets/1`, this.#secret.reveal());
       writePrivate(`${data}/node.key`, String(this.#privateKey(name).export({ type: 'pkcs8', format: 'pem' })));
     }
-    const identity = mustExist(openTrackerIdentity({ data, id: name as NodeName, start: 'found' }, { log }), 'it has a secret');
+    const identity = mustExist(
+      openTrackerIdentity({ data, id: name as NodeName, start: 'found' }, { log }),
+      'it has a secret',
+    );
     const { raw } = new X509Certificate(String(identity.node.serverTls.options().cert));
     this.#certificates.set(name, { point: pointOf(identity.node.publicKey), chain: [raw] });
     return identity;
@@ -63,7 +66,11 @@ export class Credentials implements Disposable {
   async join(node: Omit<JoinRequest, 'role'>, process: SimProcess, trackers: () => TrackerClient): Promise<void> {
     const disk = `${node.name} ${node.incarnation}`;
     this.#certificates.set(node.name, { point: pointOf(createPublicKey(this.#privateKey(disk))), chain: [] });
-    const request = { ...node, role: 'seeder', token: this.#secret.invite({ role: 'seeder', name: node.name }) } as const;
+    const request = {
+      ...node,
+      role: 'seeder',
+      token: this.#secret.invite({ role: 'seeder', name: node.name }),
+    } as const;
     while (!this.#joined.has(disk)) {
       try {
         await trackers().ask('joinNode', request, joinAnswer, new AbortController().signal);

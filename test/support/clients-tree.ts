@@ -8,7 +8,10 @@ import { MiB } from '../../src/base/limits.ts';
 const sizes = { empty: 0, 'a b/ä+&%?.txt': 10, 'a b.txt': 5000, 'deep/er/file': 300_000, large: 40 * MiB + 17 };
 
 export function writeClientsTree(top: string, smallFiles: number): void {
-  for (const [name, bytes] of [...Object.entries(sizes), ...Array.from({ length: smallFiles }, (_, at) => [`many/${at}`, 20] as const)]) {
+  for (const [name, bytes] of [
+    ...Object.entries(sizes),
+    ...Array.from({ length: smallFiles }, (_, at) => [`many/${at}`, 20] as const),
+  ]) {
     mkdirSync(dirname(`${top}/${name}`), { recursive: true });
     writeFileSync(`${top}/${name}`, randomBytes(bytes));
   }

@@ -28,9 +28,20 @@ export function historyBytes({ classes, bytes }: Pick<ClusterStatus, 'classes' |
 }
 
 /** By the quota at or above the path that has least room, else by the disks. `quota`: the directory that has it. */
-export async function spaceAt(files: Pick<RemoteFiles, 'status' | 'quotas'>, path: string, signal: AbortSignal): Promise<{ readonly usedBytes: number; readonly freeBytes: number; readonly quota?: string }> {
+export async function spaceAt(
+  files: Pick<RemoteFiles, 'status' | 'quotas'>,
+  path: string,
+  signal: AbortSignal,
+): Promise<{ readonly usedBytes: number; readonly freeBytes: number; readonly quota?: string }> {
   const [status, quotas] = await Promise.all([files.status(signal), files.quotas(path, signal)]);
-  const disks = { usedBytes: status.bytes, freeBytes: usableSpace(status, parseStorageClass(status.classes[0]?.storageClass ?? '') ?? defaultClass).freeBytes };
-  const bounded = quotas.flatMap((use) => (use.quota.bytes === undefined ? [] : [{ usedBytes: use.bytes, freeBytes: Math.max(0, use.quota.bytes - use.bytes), quota: use.path }]));
+  const disks = {
+    usedBytes: status.bytes,
+    freeBytes: usableSpace(status, parseStorageClass(status.classes[0]?.storageClass ?? '') ?? defaultClass).freeBytes,
+  };
+  const bounded = quotas.flatMap((use) =>
+    use.quota.bytes === undefined
+      ? []
+      : [{ usedBytes: use.bytes, freeBytes: Math.max(0, use.quota.bytes - use.bytes), quota: use.path }],
+  );
   return bounded.reduce((least, each) => (each.freeBytes < least.freeBytes ? each : least), disks);
 }

@@ -21,7 +21,11 @@ export function joinedSource(pieces: readonly Piece[], signal: AbortSignal): Fil
     for (let at = offsets.findLastIndex((each) => each <= offset); (offsets[at] ?? bytes) < offset + length; at += 1) {
       const { file, start, end } = pieces[at] as Piece;
       const shift = start - (offsets[at] ?? 0);
-      for await (const part of file.read({ start: Math.max(start, offset + shift), end: Math.min(end, offset + length + shift) }, { signal })) parts.push(part);
+      for await (const part of file.read(
+        { start: Math.max(start, offset + shift), end: Math.min(end, offset + length + shift) },
+        { signal },
+      ))
+        parts.push(part);
     }
     return concatBytes(parts);
   };

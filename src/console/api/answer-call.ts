@@ -28,10 +28,15 @@ const ranks: readonly Me['rank'][] = ['user', 'operator', 'root'];
 const headers = { 'content-type': 'application/x-ndjson', 'x-accel-buffering': 'no', 'cache-control': 'no-store' };
 
 /** Undefined when there is no such call, or the user may not make it. */
-export async function itemsOf(request: WebRequest, caller: Caller): Promise<AsyncIterable<unknown> | 'unknown' | 'forbidden'> {
+export async function itemsOf(
+  request: WebRequest,
+  caller: Caller,
+): Promise<AsyncIterable<unknown> | 'unknown' | 'forbidden'> {
   const name = request.path.slice('/api/'.length);
   const isBytes = Object.hasOwn(byteCalls, name);
-  const call = (isBytes || Object.hasOwn(calls, name) ? { ...calls, ...byteCalls }[name] : undefined) as Call<unknown, unknown> | undefined;
+  const call = (isBytes || Object.hasOwn(calls, name) ? { ...calls, ...byteCalls }[name] : undefined) as
+    | Call<unknown, unknown>
+    | undefined;
   if (call === undefined) return 'unknown';
   if (ranks.indexOf(caller.me.rank) < ranks.indexOf(call.who)) return 'forbidden';
   const body = await wholeBody(request, isBytes ? limits.consoleBodyBytesMax : limits.jsonBodyBytesMax);
@@ -43,8 +48,14 @@ export function inLines(items: AsyncIterable<unknown>, told: Told, turn: () => P
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     const iterator = items[Symbol.asyncIterator]();
     let text = '';
-    const add = (line: Line): string => (text += `${JSON.stringify(line)}\n`);
-    const take = (): Uint8Array => encodeUtf8(([text] = ['', text])[1]);
+    const add = (line: Line): void => {
+      text += `${JSON.stringify(line)}\n`;
+    };
+    const take = (): Uint8Array => {
+      const bytes = encodeUtf8(text);
+      text = '';
+      return bytes;
+    };
     try {
       for (let pause = turn(); ; ) {
         const coming = iterator.next();
@@ -69,7 +80,11 @@ export function inLines(items: AsyncIterable<unknown>, told: Told, turn: () => P
 }
 
 export function problemReply(error: OffshoreError): WebReply {
-  return { status: error.row.status, headers, body: `${JSON.stringify({ problem: toProblem(error) } satisfies Line)}\n` };
+  return {
+    status: error.row.status,
+    headers,
+    body: `${JSON.stringify({ problem: toProblem(error) } satisfies Line)}\n`,
+  };
 }
 
 function toProblem(error: OffshoreError): Problem {

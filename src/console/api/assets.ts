@@ -6,12 +6,27 @@ import type { WebReply, WebRequest } from '../../gateway/web-request.ts';
 /** By scripts/build/console.mjs: JSON of each file's path, with its brotli in base64. */
 declare const OFFSHORE_CONSOLE: string | undefined;
 
-const types: Readonly<Record<string, string>> = { html: 'text/html; charset=utf-8', js: 'text/javascript; charset=utf-8', css: 'text/css; charset=utf-8', svg: 'image/svg+xml' };
+const types: Readonly<Record<string, string>> = {
+  html: 'text/html; charset=utf-8',
+  js: 'text/javascript; charset=utf-8',
+  css: 'text/css; charset=utf-8',
+  svg: 'image/svg+xml',
+};
 
 /** No script but ours, and no way from a text to HTML: attackers choose file names. */
 const policy = [
-  "default-src 'none'", "script-src 'self'", "style-src 'self'", "img-src 'self' blob:", "media-src 'self' blob:", "connect-src 'self'", "frame-src 'self'",
-  "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'", "require-trusted-types-for 'script'", "trusted-types 'none'",
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self' blob:",
+  "media-src 'self' blob:",
+  "connect-src 'self'",
+  "frame-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+  "trusted-types 'none'",
 ].join('; ');
 
 let packed: Map<string, string> | undefined;
@@ -23,7 +38,11 @@ export function isPagePath(path: string): boolean {
 
 /** Undefined for a path that is no file of the console. */
 export function assetReply({ path, header }: WebRequest): WebReply | undefined {
-  packed ??= new Map(Object.entries(JSON.parse(typeof OFFSHORE_CONSOLE === 'string' ? OFFSHORE_CONSOLE : '{}') as Record<string, string>));
+  packed ??= new Map(
+    Object.entries(
+      JSON.parse(typeof OFFSHORE_CONSOLE === 'string' ? OFFSHORE_CONSOLE : '{}') as Record<string, string>,
+    ),
+  );
   const name = isPagePath(path) ? '/page.html' : path;
   const base64 = packed.get(name);
   if (base64 === undefined) return undefined;
@@ -31,8 +50,21 @@ export function assetReply({ path, header }: WebRequest): WebReply | undefined {
   const coding = ['br', 'gzip'].find((each) => header('accept-encoding')?.includes(each));
   const bytes = encoded.get(`${coding} ${name}`) ?? inCoding(Buffer.from(base64, 'base64'), coding);
   encoded.set(`${coding} ${name}`, bytes);
-  const keeping = name === '/page.html' ? { 'content-security-policy': policy } : { 'cache-control': 'public, max-age=31536000, immutable' };
-  return { status: 200, headers: { 'content-type': types[name.replace(/^.*\./, '')], 'content-encoding': coding, 'content-length': String(bytes.length), vary: 'accept-encoding', ...keeping }, body: [bytes] };
+  const keeping =
+    name === '/page.html'
+      ? { 'content-security-policy': policy }
+      : { 'cache-control': 'public, max-age=31536000, immutable' };
+  return {
+    status: 200,
+    headers: {
+      'content-type': types[name.replace(/^.*\./, '')],
+      'content-encoding': coding,
+      'content-length': String(bytes.length),
+      vary: 'accept-encoding',
+      ...keeping,
+    },
+    body: [bytes],
+  };
 }
 
 function inCoding(brotli: Buffer, coding: string | undefined): Buffer {

@@ -59,12 +59,23 @@ export function one<const Entries extends v.ObjectEntries, Line>(
 export function mustFit<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
   const read = v.safeParse(schema, value, { abortEarly: true });
   if (read.success) return read.output;
-  throw new OffshoreError('bad-request', {}, { message: `The ${v.getDotPath(read.issues[0]) ?? 'request'} ${read.issues[0].message}` });
+  throw new OffshoreError(
+    'bad-request',
+    {},
+    { message: `The ${v.getDotPath(read.issues[0]) ?? 'request'} ${read.issues[0].message}` },
+  );
 }
 
-export const text = v.pipe(v.string(), v.maxLength(limits.pathBytesMax), v.check(isWellFormed, 'is not well-formed Unicode'));
+export const text = v.pipe(
+  v.string(),
+  v.maxLength(limits.pathBytesMax),
+  v.check(isWellFormed, 'is not well-formed Unicode'),
+);
 export const name = v.pipe(text, v.check(isName, 'cannot be empty, "." or "..", or have a slash'));
-export const path = v.pipe(text, v.check((given) => given === '/' || (given.startsWith('/') && given.split('/').slice(1).every(isName)), 'is no path'));
+export const path = v.pipe(
+  text,
+  v.check((given) => given === '/' || (given.startsWith('/') && given.split('/').slice(1).every(isName)), 'is no path'),
+);
 export const names = v.pipe(v.array(name), v.maxLength(limits.consoleNamesMax));
 export const moment = v.optional(text);
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));

@@ -32,55 +32,101 @@ export const clusterCalls = {
   share: one('user', { path, kind: v.picklist(['read', 'add']), lastsMs: count }, async (ask, { files, signal }) => {
     const node = await files.stat(ask.path, 'final-symlink', signal);
     const { token, endsMs, gateway } = await files.shares.make({ kind: ask.kind, path: ask.path }, ask.lastsMs, signal);
-    return { gateway, path: shareUrl({ gateway: '', token }, node.kind === 'directory' ? '' : baseName(ask.path)), endsMs };
+    return {
+      gateway,
+      path: shareUrl({ gateway: '', token }, node.kind === 'directory' ? '' : baseName(ask.path)),
+      endsMs,
+    };
   }),
   links: lines('user', {}, (_, { files, signal }) => files.access.links(signal)),
   endLink: one('user', { id: text }, ({ id }, { files, signal }) => files.access.removeLink(id, signal)),
   endAllLinks: one('root', {}, (_, { files, signal }) => files.shares.revokeAll(signal)),
 
   keys: one('user', { user: v.optional(text) }, ({ user }, { files, signal }) => files.access.keys(user, signal)),
-  addKey: one('user', { name: text, path, mayWrite: v.boolean(), s3: v.boolean() }, async (ask, { files, signal, drawKey }) => {
-    const { id, secret, hash } = drawKey();
-    const scopes = [{ path: ask.path, rights: ask.mayWrite ? rights : (['read', 'list'] as const) }];
-    const { endsMs } = await files.access.addKey({ key: { id, hash }, name: ask.name, use: 'files', scopes, ...(ask.s3 ? { s3Secret: secret } : {}) }, signal);
-    return { id, secret, endsMs };
-  }),
+  addKey: one(
+    'user',
+    { name: text, path, mayWrite: v.boolean(), s3: v.boolean() },
+    async (ask, { files, signal, drawKey }) => {
+      const { id, secret, hash } = drawKey();
+      const scopes = [{ path: ask.path, rights: ask.mayWrite ? rights : (['read', 'list'] as const) }];
+      const { endsMs } = await files.access.addKey(
+        { key: { id, hash }, name: ask.name, use: 'files', scopes, ...(ask.s3 ? { s3Secret: secret } : {}) },
+        signal,
+      );
+      return { id, secret, endsMs };
+    },
+  ),
   endKey: one('user', { id: text }, ({ id }, { files, signal }) => files.access.removeKey(id, signal)),
   addDevice: one('user', {}, async (_, { files, signal }) => toInvited(await files.access.inviteSelf(signal))),
 
   users: one('operator', {}, (_, { files, signal }) => files.access.users(signal)),
-  changeUser: one('root', { change: userChangeRequest }, ({ change }, { files, signal }) => files.access.changeUser(change, signal)),
+  changeUser: one('root', { change: userChangeRequest }, ({ change }, { files, signal }) =>
+    files.access.changeUser(change, signal),
+  ),
   invite: one('root', { role: v.picklist(['user', ...nodeRoles]), name: text }, async (ask, { files, signal }) =>
-    toInvited(await files.access.invite({ ...ask, lastsMs: ask.role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault }, signal))),
+    toInvited(
+      await files.access.invite(
+        { ...ask, lastsMs: ask.role === 'user' ? limits.userInvitationMsDefault : limits.nodeInvitationMsDefault },
+        signal,
+      ),
+    ),
+  ),
   nodes: one('operator', {}, (_, { files, signal }) => files.access.nodes(signal)),
   deeds: lines('operator', {}, (_, { files, signal }) => firstOf(files.access.deeds(signal), limits.consoleRowsMax)),
 
   overview: one('operator', {}, async (_, { files, signal }) => {
-    const [status, jobs, space] = await Promise.all([files.status(signal), files.jobs.list(signal), spaceAt(files, '/', signal)]);
+    const [status, jobs, space] = await Promise.all([
+      files.status(signal),
+      files.jobs.list(signal),
+      spaceAt(files, '/', signal),
+    ]);
     return { jobs, freeBytes: space.freeBytes, historyBytes: historyBytes(status) };
   }),
-  steerJob: one('operator', { request: steerJobRequest }, ({ request }, { files, signal }) => files.jobs.steer(request, signal)),
+  steerJob: one('operator', { request: steerJobRequest }, ({ request }, { files, signal }) =>
+    files.jobs.steer(request, signal),
+  ),
   seeders: one('operator', {}, (_, { files, signal }) => files.seeders.list(signal)),
-  changeSeeder: one('operator', { request: seederChangeRequest }, ({ request }, { files, signal }) => files.seeders.change(request, signal)),
+  changeSeeder: one('operator', { request: seederChangeRequest }, ({ request }, { files, signal }) =>
+    files.seeders.change(request, signal),
+  ),
   whatIf: one('operator', { lose: nodes }, ({ lose }, { files, signal }) => files.checks.glance(lose, signal)),
   filesAtRisk: lines('operator', { lose: nodes }, async function* atRisk({ lose }, { files, signal }) {
-    for await (const event of files.checks.whatIf(lose, signal)) if (event.kind === 'file' && event.outlook === 'lost') yield event;
+    for await (const event of files.checks.whatIf(lose, signal))
+      if (event.kind === 'file' && event.outlook === 'lost') yield event;
   }),
 
   /** `story`: what happened to the cluster. `troubles`: the warnings and errors of each node. */
   events: one('operator', { of: v.picklist(['story', 'troubles']) }, async ({ of }, { files, signal }) => {
-    const wanted = of === 'story' ? ({ scope: 'cluster', level: 'info' } as const) : ({ scope: 'node', level: 'warn' } as const);
+    const wanted =
+      of === 'story' ? ({ scope: 'cluster', level: 'info' } as const) : ({ scope: 'node', level: 'warn' } as const);
     const logs = await files.nodes.logs({ ...wanted, limit: limits.consoleRowsMax, marks: new Map() }, signal);
-    const records = logs.flatMap((log) => log.records ?? []).sort((left, right) => right.time.localeCompare(left.time)).slice(0, limits.consoleRowsMax);
-    return records.map(({ number: _number, time, level, node, event, ...fields }) => ({ time, level, node, event, about: aboutEvent(event), cure: cureOf(event), fields }));
+    const records = logs
+      .flatMap((log) => log.records ?? [])
+      .sort((left, right) => right.time.localeCompare(left.time))
+      .slice(0, limits.consoleRowsMax);
+    return records.map(({ number: _number, time, level, node, event, ...fields }) => ({
+      time,
+      level,
+      node,
+      event,
+      about: aboutEvent(event),
+      cure: cureOf(event),
+      fields,
+    }));
   }),
   load: one('operator', {}, (_, { files, signal }) => files.nodes.day(signal)),
 
   settings: one('user', {}, (_, { files, signal }) => files.settings.list(signal)),
-  changeSetting: one('operator', { request: settingChangeRequest }, ({ request }, { files, signal }) => files.settings.change(request, signal)),
+  changeSetting: one('operator', { request: settingChangeRequest }, ({ request }, { files, signal }) =>
+    files.settings.change(request, signal),
+  ),
 };
 
-function toInvited({ invitation, endsMs }: { readonly invitation: string; readonly endsMs: number }): { readonly invitation: string; readonly code: string; readonly endsMs: number } {
+function toInvited({ invitation, endsMs }: { readonly invitation: string; readonly endsMs: number }): {
+  readonly invitation: string;
+  readonly code: string;
+  readonly endsMs: number;
+} {
   const read = invitationString.parse(invitation);
   if (read === undefined) throw new OffshoreError('bad-answer');
   return { invitation, code: toLoginCode(read), endsMs };

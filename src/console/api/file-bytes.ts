@@ -18,21 +18,35 @@ export async function fileBytes(request: WebRequest, caller: Caller): Promise<We
   const names = readNames(request.path.slice('/files'.length))?.names;
   if (names === undefined) throw new OffshoreError('not-found');
   const [path, files] = [pathOfNames(names), await caller.filesAt(query.get('at') ?? undefined)];
-  if (query.has('zip')) return zipOf(files, { folder: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, signal);
+  if (query.has('zip'))
+    return zipOf(files, { folder: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, signal);
   const file = await files.open(path, signal);
   if (query.has('thumbnail')) {
     const bytes = await thumbnailOf(file, baseName(path), caller);
     // Its URL has the content id, so browsers may keep it for good.
-    const kept = query.get('thumbnail') === file.node.contentId ? { 'cache-control': 'private, max-age=31536000, immutable' } : {};
-    return bytes === undefined ? { status: 204 } : { status: 200, headers: { 'content-type': 'image/jpeg', 'content-length': String(bytes.length), ...kept }, body: [bytes] };
+    const kept =
+      query.get('thumbnail') === file.node.contentId ? { 'cache-control': 'private, max-age=31536000, immutable' } : {};
+    return bytes === undefined
+      ? { status: 204 }
+      : {
+          status: 200,
+          headers: { 'content-type': 'image/jpeg', 'content-length': String(bytes.length), ...kept },
+          body: [bytes],
+        };
   }
   const reply = download(request, path, file, signal);
   const disposition = reply.headers['content-disposition'];
-  return query.has('save') ? { ...reply, headers: { ...reply.headers, 'content-disposition': disposition?.replace(/^inline/, 'attachment') } } : reply;
+  return query.has('save')
+    ? { ...reply, headers: { ...reply.headers, 'content-disposition': disposition?.replace(/^inline/, 'attachment') } }
+    : reply;
 }
 
 /** Owner and content id are those of the picture that the user could open, never the URL's. */
-async function thumbnailOf(picture: RemoteFile, name: string, { files, signal }: Caller): Promise<Uint8Array | undefined> {
+async function thumbnailOf(
+  picture: RemoteFile,
+  name: string,
+  { files, signal }: Caller,
+): Promise<Uint8Array | undefined> {
   const { uid, contentId } = picture.node;
   const stored = await files.open(`${thumbnailsPath}/${uid}/${contentId}`, signal, 'none').catch((error: unknown) => {
     if (!isOffshoreError(error) || error.row.status >= 499) throw error;
@@ -43,6 +57,10 @@ async function thumbnailOf(picture: RemoteFile, name: string, { files, signal }:
 
 async function headOf(file: RemoteFile, signal: AbortSignal): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
-  for await (const part of file.read({ start: 0, end: Math.min(file.node.bytes, limits.thumbnailBytesMax) }, { signal, fetch: 'blocks' })) parts.push(part);
+  for await (const part of file.read(
+    { start: 0, end: Math.min(file.node.bytes, limits.thumbnailBytesMax) },
+    { signal, fetch: 'blocks' },
+  ))
+    parts.push(part);
   return concatBytes(parts);
 }

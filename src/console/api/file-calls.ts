@@ -38,12 +38,25 @@ export interface Changed {
 }
 
 export const fileCalls = {
-  stat: one('user', { path, at: moment }, async (ask, { filesAt, me, signal }) => toEntry(baseName(ask.path), await (await filesAt(ask.at)).stat(ask.path, 'final-symlink', signal), me)),
+  stat: one('user', { path, at: moment }, async (ask, { filesAt, me, signal }) =>
+    toEntry(baseName(ask.path), await (await filesAt(ask.at)).stat(ask.path, 'final-symlink', signal), me),
+  ),
 
-  list: lines('user', { path, at: moment, after: v.optional(text), prefix: v.optional(text), limit: v.pipe(count, v.maxValue(limits.consoleNamesMax + 1)) }, async function* list(ask, { filesAt, me, signal }) {
-    const files = await filesAt(ask.at);
-    for await (const entry of firstOf(files.list(ask.path, signal, ask.prefix, undefined, ask.after), ask.limit)) yield toEntry(entry.name, entry.node, me);
-  }),
+  list: lines(
+    'user',
+    {
+      path,
+      at: moment,
+      after: v.optional(text),
+      prefix: v.optional(text),
+      limit: v.pipe(count, v.maxValue(limits.consoleNamesMax + 1)),
+    },
+    async function* list(ask, { filesAt, me, signal }) {
+      const files = await filesAt(ask.at);
+      for await (const entry of firstOf(files.list(ask.path, signal, ask.prefix, undefined, ask.after), ask.limit))
+        yield toEntry(entry.name, entry.node, me);
+    },
+  ),
 
   /** Those of the names that are there, and the room for more. */
   existing: one('user', { folder: path, names }, async (ask, { files, me, signal }) => {
@@ -54,58 +67,130 @@ export const fileCalls = {
       if (node !== undefined) entries.push(toEntry(each, node, me));
     };
     const wanted = new Set(ask.names);
-    if ((folder.children ?? Number.POSITIVE_INFINITY) > 20 * wanted.size) await mapLimit(wanted, limits.s3LooksAtOnce, look, signal);
-    else for await (const entry of files.list(ask.folder, signal)) if (wanted.has(entry.name)) entries.push(toEntry(entry.name, entry.node, me));
+    if ((folder.children ?? Number.POSITIVE_INFINITY) > 20 * wanted.size)
+      await mapLimit(wanted, limits.s3LooksAtOnce, look, signal);
+    else
+      for await (const entry of files.list(ask.folder, signal))
+        if (wanted.has(entry.name)) entries.push(toEntry(entry.name, entry.node, me));
     const locks = entries.length === 0 ? [] : await files.locks.editLocks(ask.folder, signal);
-    return { entries, editors: locks.filter(({ leftMs }) => leftMs > 0).map((lock) => ({ path: lock.path, user: lock.user })) };
+    return {
+      entries,
+      editors: locks.filter(({ leftMs }) => leftMs > 0).map((lock) => ({ path: lock.path, user: lock.user })),
+    };
   }),
 
   room: one('user', { path }, (ask, { files, signal }) => spaceAt(files, ask.path, signal)),
 
-  search: lines('user', { path, words: text, endings: v.pipe(v.array(name), v.maxLength(30)), bytesMin: count, sinceMs: count }, async function* search(ask, { files, me, signal }) {
-    const like = (pattern: string): FindTest => ({ kind: 'name', pattern, letters: 'any-case' });
-    const tests: FindTest[] = [{ kind: 'always' }, ...ask.words.split(/\s+/).slice(0, 8).map((word) => like(`*${word.replace(/[*?[\\]/g, '\\$&')}*`))];
-    if (ask.endings.length > 0) tests.push({ kind: 'or', tests: ask.endings.map((ending) => like(`*.${ending}`)) });
-    if (ask.bytesMin > 0) tests.push({ kind: 'size', compare: 'more', units: ask.bytesMin, unitBytes: 1 });
-    if (ask.sinceMs > 0) tests.push({ kind: 'newer', mtimeMs: ask.sinceMs });
-    for await (const { below, node } of firstOf(files.find(ask.path, { test: { kind: 'and', tests }, shownAs: ask.path, minDepth: 1 }, signal), limits.consoleRowsMax)) {
-      const found = joinPath(ask.path, below);
-      if (isShown(found)) yield { ...toEntry(baseName(found), node, me), path: found };
-    }
-  }),
+  search: lines(
+    'user',
+    { path, words: text, endings: v.pipe(v.array(name), v.maxLength(30)), bytesMin: count, sinceMs: count },
+    async function* search(ask, { files, me, signal }) {
+      const like = (pattern: string): FindTest => ({ kind: 'name', pattern, letters: 'any-case' });
+      const tests: FindTest[] = [
+        { kind: 'always' },
+        ...ask.words
+          .split(/\s+/)
+          .slice(0, 8)
+          .map((word) => like(`*${word.replace(/[*?[\\]/g, '\\$&')}*`)),
+      ];
+      if (ask.endings.length > 0) tests.push({ kind: 'or', tests: ask.endings.map((ending) => like(`*.${ending}`)) });
+      if (ask.bytesMin > 0) tests.push({ kind: 'size', compare: 'more', units: ask.bytesMin, unitBytes: 1 });
+      if (ask.sinceMs > 0) tests.push({ kind: 'newer', mtimeMs: ask.sinceMs });
+      for await (const { below, node } of firstOf(
+        files.find(ask.path, { test: { kind: 'and', tests }, shownAs: ask.path, minDepth: 1 }, signal),
+        limits.consoleRowsMax,
+      )) {
+        const found = joinPath(ask.path, below);
+        if (isShown(found)) yield { ...toEntry(baseName(found), node, me), path: found };
+      }
+    },
+  ),
 
-  makeFolder: one('user', { folder: path, name }, (ask, caller) => change(caller, [{ kind: 'make-directory', path: joinPath(ask.folder, ask.name), mode: 0o755, parents: 'must-exist' }])),
-  rename: one('user', { folder: path, from: name, name }, (ask, caller) => change(caller, [{ kind: 'rename', from: joinPath(ask.folder, ask.from), to: joinPath(ask.folder, ask.name), replace: 'never' }])),
-  move: one('user', { folder: path, names, to: path }, (ask, caller) => change(caller, ask.names.map((each) => ({ kind: 'rename', from: joinPath(ask.folder, each), to: joinPath(ask.to, each), replace: 'never' })))),
-  remove: one('user', { folder: path, names }, (ask, caller) => change(caller, ask.names.map((each) => ({ kind: 'remove', path: joinPath(ask.folder, each), what: 'tree' })))),
+  makeFolder: one('user', { folder: path, name }, (ask, caller) =>
+    change(caller, [
+      { kind: 'make-directory', path: joinPath(ask.folder, ask.name), mode: 0o755, parents: 'must-exist' },
+    ]),
+  ),
+  rename: one('user', { folder: path, from: name, name }, (ask, caller) =>
+    change(caller, [
+      { kind: 'rename', from: joinPath(ask.folder, ask.from), to: joinPath(ask.folder, ask.name), replace: 'never' },
+    ]),
+  ),
+  move: one('user', { folder: path, names, to: path }, (ask, caller) =>
+    change(
+      caller,
+      ask.names.map((each) => ({
+        kind: 'rename',
+        from: joinPath(ask.folder, each),
+        to: joinPath(ask.to, each),
+        replace: 'never',
+      })),
+    ),
+  ),
+  remove: one('user', { folder: path, names }, (ask, caller) =>
+    change(
+      caller,
+      ask.names.map((each) => ({ kind: 'remove', path: joinPath(ask.folder, each), what: 'tree' })),
+    ),
+  ),
 
   /** From the present, or back from the past. No byte travels. */
-  copy: one('user', { pairs: v.pipe(v.array(v.tuple([path, path])), v.maxLength(limits.consoleNamesMax)), at: moment }, async ({ pairs, at }, { files, signal, operationId }): Promise<Changed> => {
-    const when = at === undefined ? ({ kind: 'now' } as const) : whenNamed(at);
-    for (const [from, to] of pairs) await files.history.copy({ path: from, when }, to, { signal, operationId, times: 'kept', replace: at === undefined ? 'never' : 'allowed' });
-    return { operation: operationId, done: pairs.length };
-  }),
+  copy: one(
+    'user',
+    { pairs: v.pipe(v.array(v.tuple([path, path])), v.maxLength(limits.consoleNamesMax)), at: moment },
+    async ({ pairs, at }, { files, signal, operationId }): Promise<Changed> => {
+      const when = at === undefined ? ({ kind: 'now' } as const) : whenNamed(at);
+      for (const [from, to] of pairs)
+        await files.history.copy({ path: from, when }, to, {
+          signal,
+          operationId,
+          times: 'kept',
+          replace: at === undefined ? 'never' : 'allowed',
+        });
+      return { operation: operationId, done: pairs.length };
+    },
+  ),
 
   undo: one('user', { operation: drawnId }, async ({ operation }, { files, signal, operationId }): Promise<Changed> => {
-    const { taken, refused: [first] } = await files.history.undo({ operation: operation as OperationId }, { signal, operationId, conflicts: 'refuse' });
-    return { operation: operationId, done: taken, problem: first && `${baseName(first.path)}: ${first.reason === 'permission-denied' ? 'you may not take this back' : first.reason}` };
+    const {
+      taken,
+      refused: [first],
+    } = await files.history.undo({ operation: operation as OperationId }, { signal, operationId, conflicts: 'refuse' });
+    return {
+      operation: operationId,
+      done: taken,
+      problem:
+        first &&
+        `${baseName(first.path)}: ${first.reason === 'permission-denied' ? 'you may not take this back' : first.reason}`,
+    };
   }),
 
   /** Newest first, one line for each operation. */
   log: lines('user', { path }, async function* log(ask, { files, signal }) {
-    for await (const each of firstOf(files.history.log({ path: ask.path, each: 'operation' }, signal), limits.consoleRowsMax)) if (each.paths.length === 0 || each.paths.some(isShown)) yield each;
+    for await (const each of firstOf(
+      files.history.log({ path: ask.path, each: 'operation' }, signal),
+      limits.consoleRowsMax,
+    ))
+      if (each.paths.length === 0 || each.paths.some(isShown)) yield each;
   }),
 
   moment: one('user', { at: text }, (ask, { files, signal }) => files.history.indexOf(whenNamed(ask.at), signal)),
   past: one('user', { path }, async (ask, { files, signal }) => {
     const { usual, rules } = await files.retentions(ask.path, signal);
-    return { keptMs: rules.find(({ retention }) => retention.ageMs !== undefined)?.retention.ageMs ?? usual.ageMs, snapshots: await files.history.snapshots(signal) };
+    return {
+      keptMs: rules.find(({ retention }) => retention.ageMs !== undefined)?.retention.ageMs ?? usual.ageMs,
+      snapshots: await files.history.snapshots(signal),
+    };
   }),
 
   /** Versions with equal bytes are one line: Explorer makes three for each save. */
   versions: lines('user', { path }, async function* versions(ask, { files, me, signal }) {
     const users = new Map<number, string>();
-    for await (const { index, user } of firstOf(files.history.log({ path: ask.path, each: 'change' }, signal), limits.consoleRowsMax)) users.set(index, user);
+    for await (const { index, user } of firstOf(
+      files.history.log({ path: ask.path, each: 'change' }, signal),
+      limits.consoleRowsMax,
+    ))
+      users.set(index, user);
     let last: string | undefined;
     for await (const { index, node } of firstOf(files.history.versions(ask.path, signal), limits.consoleRowsMax)) {
       if (node.contentId !== last) yield { ...toEntry(baseName(ask.path), node, me), index, user: users.get(index) };
@@ -116,20 +201,32 @@ export const fileCalls = {
   /** The seeders that have the first chunks of a file; none for one that lives at the trackers. */
   disks: one('user', { path }, async (ask, { files, signal }) => {
     const seeders = new Set<string>();
-    for await (const place of firstOf(files.places(ask.path, signal), 64)) for (const each of place.seeders) seeders.add(each);
+    for await (const place of firstOf(files.places(ask.path, signal), 64))
+      for (const each of place.seeders) seeders.add(each);
     return [...seeders].sort();
   }),
 
   trash: lines('user', {}, async function* trash(_, { files, signal }) {
-    for await (const node of firstOf(removedTrees(files.history.removed(signal)), limits.consoleRowsMax)) if (isShown(node.path)) yield node;
+    for await (const node of firstOf(removedTrees(files.history.removed(signal)), limits.consoleRowsMax))
+      if (isShown(node.path)) yield node;
   }),
 
   putBack: one('user', { ino: count, to: path }, async (ask, caller) => {
-    const { files: { history }, signal } = caller;
+    const {
+      files: { history },
+      signal,
+    } = caller;
     for await (const node of history.removed(signal)) {
       if (node.ino !== (ask.ino as Ino)) continue;
-      const parts = (await partsOf(node, history, signal)).map(({ ino, below }) => ({ kind: 'attach', ino, path: ask.to + below, replace: 'never' }) as const);
-      const folder: Operation = { kind: 'make-directory', path: ask.to.slice(0, Math.max(1, ask.to.lastIndexOf('/'))), mode: 0o755, parents: 'make' };
+      const parts = (await partsOf(node, history, signal)).map(
+        ({ ino, below }) => ({ kind: 'attach', ino, path: ask.to + below, replace: 'never' }) as const,
+      );
+      const folder: Operation = {
+        kind: 'make-directory',
+        path: ask.to.slice(0, Math.max(1, ask.to.lastIndexOf('/'))),
+        mode: 0o755,
+        parents: 'make',
+      };
       if ((await statIfThere(caller.files, ask.to, 'never', signal)) !== undefined) throw new OffshoreError('exists');
       return change(caller, [folder, ...parts]);
     }
@@ -139,7 +236,16 @@ export const fileCalls = {
 
 export function toEntry(own: string, node: NodeInfo, me: Me): Entry {
   const { kind, mtimeMs, children, contentId: content } = node;
-  return { name: own, kind, bytes: node.treeBytes ?? node.bytes, mtimeMs, children, content, mayWrite: permits(me, node, 'w'), isOwn: node.uid === me.uid };
+  return {
+    name: own,
+    kind,
+    bytes: node.treeBytes ?? node.bytes,
+    mtimeMs,
+    children,
+    content,
+    mayWrite: permits(me, node, 'w'),
+    isOwn: node.uid === me.uid,
+  };
 }
 
 function isShown(shown: string): boolean {
@@ -148,8 +254,14 @@ function isShown(shown: string): boolean {
 
 async function change({ files, signal, operationId }: Caller, operations: readonly Operation[]): Promise<Changed> {
   const outcomes = await files.run(operations, { signal, operationId });
-  const failures = outcomes.flatMap((outcome) => (outcome.ok ? [] : [new OffshoreError(outcome.code, outcome.details)]));
+  const failures = outcomes.flatMap((outcome) =>
+    outcome.ok ? [] : [new OffshoreError(outcome.code, outcome.details)],
+  );
   const [first] = failures;
   if (first !== undefined && failures.length === outcomes.length) throw first;
-  return { operation: operationId, done: outcomes.length - failures.length, problem: first && `${baseName(String(first.details['path'] ?? ''))}: ${first.message}` };
+  return {
+    operation: operationId,
+    done: outcomes.length - failures.length,
+    problem: first && `${baseName(String(first.details['path'] ?? ''))}: ${first.message}`,
+  };
 }

@@ -26,7 +26,10 @@ export interface Watching {
   readonly lastsMs: number;
 }
 
-const unreachable: Sentence = { alarm: 'act', text: 'Files cannot be opened now: the trackers do not answer. Nothing is lost by that. Start them.' };
+const unreachable: Sentence = {
+  alarm: 'act',
+  text: 'Files cannot be opened now: the trackers do not answer. Nothing is lost by that. Start them.',
+};
 
 export class Newsroom {
   readonly #deps: { readonly clock: Clock; readonly verdictOf: (status: ClusterStatus) => Verdict };
@@ -36,7 +39,11 @@ export class Newsroom {
     this.#deps = deps;
   }
 
-  async *follow(files: RemoteFiles, { folder, after, withStatus, lastsMs }: Watching, outer: AbortSignal): AsyncGenerator<News, void, undefined> {
+  async *follow(
+    files: RemoteFiles,
+    { folder, after, withStatus, lastsMs }: Watching,
+    outer: AbortSignal,
+  ): AsyncGenerator<News, void, undefined> {
     const { clock } = this.#deps;
     const over = new AbortController();
     const signal = AbortSignal.any([outer, over.signal]);
@@ -47,7 +54,12 @@ export class Newsroom {
       seen.wake?.abort();
     };
     const watch = async (path: string): Promise<void> => {
-      for await (const { index, changes } of files.watch(path, { scope: 'itself', signal, ...(after === undefined ? {} : { after: after as LogIndex }) })) tell({ index, changed: changes.length > 0 });
+      for await (const { index, changes } of files.watch(path, {
+        scope: 'itself',
+        signal,
+        ...(after === undefined ? {} : { after: after as LogIndex }),
+      }))
+        tell({ index, changed: changes.length > 0 });
     };
     // The page lists the folder again, and then hears what is wrong with it.
     if (folder !== undefined) watch(folder).catch(() => Object.assign(seen, { isLost: true }));
@@ -65,7 +77,8 @@ export class Newsroom {
         }
         await sleep(limits.consoleNewsRestMs, clock, signal);
         seen.wake = new AbortController();
-        if (seen.news === undefined) await sleep(limits.consoleStatusMs, clock, seen.wake.signal).catch(() => undefined);
+        if (seen.news === undefined)
+          await sleep(limits.consoleStatusMs, clock, seen.wake.signal).catch(() => undefined);
       }
       if (seen.isLost === true) yield { changed: true, index: 0 };
     } finally {

@@ -17,32 +17,58 @@ export function sentenceOf(status: ClusterStatus, { alarm, word, text }: Verdict
   const sizeOf = (some: typeof rows): string => sizeText(some.reduce((sum, { bytes }) => sum + bytes, 0));
   const readable = rows.filter(({ state }) => state === 'readable');
   const losses = Math.min(...readable.map((row) => row.losses));
-  const seeders = status.seeders.filter(({ state, condition }) => ['suspect', 'down', 'maintenance'].includes(state) || condition === 'closed').map(({ name }) => name);
+  const seeders = status.seeders
+    .filter(({ state, condition }) => ['suspect', 'down', 'maintenance'].includes(state) || condition === 'closed')
+    .map(({ name }) => name);
   const trackers = status.trackers.filter(({ role }) => role === 'unreachable').map(({ name }) => name);
   const away = [...seeders, ...trackers];
-  const start = away.length === 0 ? '' : ` ${listText(away)} ${away.length === 1 ? 'does not answer. Start it' : 'do not answer. Start them'}.`;
+  const start =
+    away.length === 0
+      ? ''
+      : ` ${listText(away)} ${away.length === 1 ? 'does not answer. Start it' : 'do not answer. Start them'}.`;
   const { remainingMs } = status.repair;
   const repair = remainingMs === undefined ? '' : ` New copies are being made, about ${durationText(remainingMs)}.`;
   const say = (said: string, level = alarm): Sentence => ({ alarm: level, text: said });
   switch (word) {
     case 'OK':
       if (readable.length === 0) return say('All files are safe.');
-      return say(losses === 0 ? 'All files can be read. Some have only one copy.' : `All files are safe, even if ${losses === 1 ? 'a disk fails' : `${losses} disks fail`}.`);
+      return say(
+        losses === 0
+          ? 'All files can be read. Some have only one copy.'
+          : `All files are safe, even if ${losses === 1 ? 'a disk fails' : `${losses} disks fail`}.`,
+      );
     case 'CHECKING':
-      return say(`Files can be used.${start === '' ? ' The disks are still proving that they have everything.' : start}`);
+      return say(
+        `Files can be used.${start === '' ? ' The disks are still proving that they have everything.' : start}`,
+      );
     case 'DEGRADED': {
-      if (status.classes.every(({ belowClass }) => belowClass === 0)) return say(`All files are safe.${start === '' ? ` But ${text.replace(/^.*but /, '')}.` : start}`);
-      const next = start + repair === '' ? ' More disks are needed, or the copies are about to be made.' : start + repair;
-      if (losses === 0) return say(`If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} are lost.${next} Do not switch anything off.`, 'act');
-      return say(`All files can be read${readable.length === 0 ? '' : `, but ${sizeOf(readable.filter((row) => row.losses === losses))} have too few copies`}.${next}`);
+      if (status.classes.every(({ belowClass }) => belowClass === 0))
+        return say(`All files are safe.${start === '' ? ` But ${text.replace(/^.*but /, '')}.` : start}`);
+      const next =
+        start + repair === '' ? ' More disks are needed, or the copies are about to be made.' : start + repair;
+      if (losses === 0)
+        return say(
+          `If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} are lost.${next} Do not switch anything off.`,
+          'act',
+        );
+      return say(
+        `All files can be read${readable.length === 0 ? '' : `, but ${sizeOf(readable.filter((row) => row.losses === losses))} have too few copies`}.${next}`,
+      );
     }
     case 'NOT ALL READABLE':
-      return say(`${sizeOf(rows.filter(({ state }) => state === 'unreadable'))} cannot be read now. Nothing is lost.${start}`);
+      return say(
+        `${sizeOf(rows.filter(({ state }) => state === 'unreadable'))} cannot be read now. Nothing is lost.${start}`,
+      );
     case 'NO LEADER':
-      if (2 * trackers.length < status.trackers.length) return say('The trackers are choosing a leader. That takes seconds, and nothing is lost.', 'look');
-      return say(`Files cannot be opened now: ${trackers.length} of ${countText(status.trackers.length, 'tracker')} do not answer. Nothing is lost. Start ${listText(trackers)}.`);
+      if (2 * trackers.length < status.trackers.length)
+        return say('The trackers are choosing a leader. That takes seconds, and nothing is lost.', 'look');
+      return say(
+        `Files cannot be opened now: ${trackers.length} of ${countText(status.trackers.length, 'tracker')} do not answer. Nothing is lost. Start ${listText(trackers)}.`,
+      );
     case 'DATA LOST':
-      return say(`${sizeOf(rows.filter(({ state }) => state === 'lost'))} have no copy left. A disk that was put away may still have them.`);
+      return say(
+        `${sizeOf(rows.filter(({ state }) => state === 'lost'))} have no copy left. A disk that was put away may still have them.`,
+      );
     case 'FULL':
       return say('All disks are full. Delete files, or add a disk.');
     default:

@@ -21,10 +21,17 @@ const fileLine = v.object({ path, bytes: count, mtimeMs: v.pipe(v.number(), v.sa
 const folderOf = (upload: string): string => `${piecesPath}/~${upload}`;
 
 export const uploadCalls = {
-  makeFolders: one('user', { paths: v.pipe(v.array(path), v.maxLength(limits.consoleNamesMax)), operation: drawnId }, async (ask, { files, signal }) => {
-    const outcomes = await files.run(ask.paths.map((each) => ({ kind: 'make-directory', path: each, mode: 0o755, parents: 'make' })), { signal, operationId: ask.operation });
-    for (const outcome of outcomes) mustBeDone(outcome, { path: '' });
-  }),
+  makeFolders: one(
+    'user',
+    { paths: v.pipe(v.array(path), v.maxLength(limits.consoleNamesMax)), operation: drawnId },
+    async (ask, { files, signal }) => {
+      const outcomes = await files.run(
+        ask.paths.map((each) => ({ kind: 'make-directory', path: each, mode: 0o755, parents: 'make' })),
+        { signal, operationId: ask.operation },
+      );
+      for (const outcome of outcomes) mustBeDone(outcome, { path: '' });
+    },
+  ),
 
   /** Begins an upload, or goes on with it: answers the numbers of the pieces that are there. */
   pieces: one('user', { upload: drawnId }, async ({ upload }, caller) => {
@@ -35,27 +42,44 @@ export const uploadCalls = {
   }),
 
   /** A repeated one gets its answer again. */
-  publish: one('user', { upload: drawnId, operation: drawnId, pieces: v.pipe(count, v.maxValue(limits.consolePiecesMax)), ...fileLine.entries }, async (ask, { files, signal }) => {
-    const [folder, mtimeMs] = [folderOf(ask.upload), ask.mtimeMs as WallMillis];
-    const open = async (number: number, inner: AbortSignal) => {
-      const file = await files.open(`${folder}/${number}`, inner, 'none');
-      return { file, start: 0, end: file.node.bytes };
-    };
-    const publish = async (content: FileContent): Promise<Outcome> => {
-      const operations = [{ kind: 'publish', path: ask.path, content, attributes: { mtimeMs }, parents: 'make' } as const];
-      const [outcome] = await files.run(operations, { signal, operationId: ask.operation });
-      if (outcome?.ok === true) await files.run([{ kind: 'remove', path: folder, what: 'tree' }], { signal });
-      return outcome as Outcome;
-    };
-    try {
-      const source = joinedSource(await mapLimit(new Array(ask.pieces).keys(), limits.s3LooksAtOnce, open, signal), signal);
-      if (source.bytes !== ask.bytes) throw new OffshoreError('bad-request', {}, { message: 'The pieces are not as long as the file' });
-      await files.upload(source, ask.path, { signal, publish });
-    } catch (error) {
-      const there = isOffshoreError(error, 'not-found') ? await statIfThere(files, ask.path, 'final-symlink', signal) : undefined;
-      if (there?.bytes !== ask.bytes || there.mtimeMs !== mtimeMs) throw error;
-    }
-  }),
+  publish: one(
+    'user',
+    {
+      upload: drawnId,
+      operation: drawnId,
+      pieces: v.pipe(count, v.maxValue(limits.consolePiecesMax)),
+      ...fileLine.entries,
+    },
+    async (ask, { files, signal }) => {
+      const [folder, mtimeMs] = [folderOf(ask.upload), ask.mtimeMs as WallMillis];
+      const open = async (number: number, inner: AbortSignal) => {
+        const file = await files.open(`${folder}/${number}`, inner, 'none');
+        return { file, start: 0, end: file.node.bytes };
+      };
+      const publish = async (content: FileContent): Promise<Outcome> => {
+        const operations = [
+          { kind: 'publish', path: ask.path, content, attributes: { mtimeMs }, parents: 'make' } as const,
+        ];
+        const [outcome] = await files.run(operations, { signal, operationId: ask.operation });
+        if (outcome?.ok === true) await files.run([{ kind: 'remove', path: folder, what: 'tree' }], { signal });
+        return outcome as Outcome;
+      };
+      try {
+        const source = joinedSource(
+          await mapLimit(new Array(ask.pieces).keys(), limits.s3LooksAtOnce, open, signal),
+          signal,
+        );
+        if (source.bytes !== ask.bytes)
+          throw new OffshoreError('bad-request', {}, { message: 'The pieces are not as long as the file' });
+        await files.upload(source, ask.path, { signal, publish });
+      } catch (error) {
+        const there = isOffshoreError(error, 'not-found')
+          ? await statIfThere(files, ask.path, 'final-symlink', signal)
+          : undefined;
+        if (there?.bytes !== ask.bytes || there.mtimeMs !== mtimeMs) throw error;
+      }
+    },
+  ),
 };
 
 /** Calls whose body is bytes; the rest of what they take is in the query. */
@@ -64,42 +88,73 @@ export const byteCalls = {
   files: withBytes({ operation: drawnId }, async ({ operation }, body, { files, signal }) => {
     const refused: { readonly path: string; readonly code: string; readonly message: string }[] = [];
     const all = filesIn(body);
-    for await (const outcome of files.uploadTree((async function* each() { yield* all; })(), { signal, operationId: operation, parents: 'make' })) {
+    for await (const outcome of files.uploadTree(
+      (async function* each() {
+        yield* all;
+      })(),
+      { signal, operationId: operation, parents: 'make' },
+    )) {
       if (outcome.ok) continue;
       const { error } = outcome;
       // The page sends all of them again.
-      if (!isOffshoreError(error) || error.row.status === 401 || (error.row.status >= 499 && error.row.status !== 507)) throw error;
+      if (!isOffshoreError(error) || error.row.status === 401 || (error.row.status >= 499 && error.row.status !== 507))
+        throw error;
       refused.push({ path: outcome.path, code: error.code, message: error.message });
     }
     return refused;
   }),
 
-  piece: withBytes({ upload: drawnId, number: v.pipe(v.string(), v.regex(/^\d{1,7}$/)) }, async ({ upload, number }, body, { files, signal }) => {
-    await files.upload(inMemory(body), `${folderOf(upload)}/${Number(number)}`, { signal, follow: 'none' });
-  }),
+  piece: withBytes(
+    { upload: drawnId, number: v.pipe(v.string(), v.regex(/^\d{1,7}$/)) },
+    async ({ upload, number }, body, { files, signal }) => {
+      await files.upload(inMemory(body), `${folderOf(upload)}/${Number(number)}`, { signal, follow: 'none' });
+    },
+  ),
 
   /** Only the owner of a picture keeps its thumbnail, and only where none is stored. */
   thumbnail: withBytes({ path, content: v.string() }, async (ask, body, caller) => {
     const { files, me, signal } = caller;
     const node = await files.stat(ask.path, 'final-symlink', signal);
-    const isWanted = (await files.settings.list(signal)).some(({ name, value }) => name === 'thumbnails' && value === 'on');
-    if (!isWanted || node.uid !== me.uid || node.contentId !== ask.content || !isJpeg(body) || body.length > Math.min(limits.thumbnailBytesMax, node.bytes)) return;
+    const isWanted = (await files.settings.list(signal)).some(
+      ({ name, value }) => name === 'thumbnails' && value === 'on',
+    );
+    if (
+      !isWanted ||
+      node.uid !== me.uid ||
+      node.contentId !== ask.content ||
+      !isJpeg(body) ||
+      body.length > Math.min(limits.thumbnailBytesMax, node.bytes)
+    )
+      return;
     await ownFolder(caller, `${thumbnailsPath}/${me.uid}`, 0o711);
-    await files.upload(inMemory(body), `${thumbnailsPath}/${me.uid}/${node.contentId}`, { signal, follow: 'none', expect: { kind: 'absent' } }).catch((error: unknown) => {
-      if (!isOffshoreError(error, 'exists')) throw error;
-    });
+    await files
+      .upload(inMemory(body), `${thumbnailsPath}/${me.uid}/${node.contentId}`, {
+        signal,
+        follow: 'none',
+        expect: { kind: 'absent' },
+      })
+      .catch((error: unknown) => {
+        if (!isOffshoreError(error, 'exists')) throw error;
+      });
   }),
 };
 
 function withBytes<const Entries extends v.ObjectEntries, Line>(
   entries: Entries,
   run: (ask: v.InferOutput<v.ObjectSchema<Entries, undefined>>, body: Uint8Array, caller: Caller) => Promise<Line>,
-): Call<{ readonly query: v.InferInput<v.ObjectSchema<Entries, undefined>> & { readonly sha256?: string }; readonly body: Uint8Array }, Line> {
+): Call<
+  {
+    readonly query: v.InferInput<v.ObjectSchema<Entries, undefined>> & { readonly sha256?: string };
+    readonly body: Uint8Array;
+  },
+  Line
+> {
   return {
     who: 'user',
     async *run({ query, body }, caller) {
       // Bad memory and bad radio links have been caught so.
-      if (query.sha256 !== undefined && query.sha256 !== hash('sha256', body)) throw new OffshoreError('unreachable', {}, { message: 'The bytes were damaged on their way' });
+      if (query.sha256 !== undefined && query.sha256 !== hash('sha256', body))
+        throw new OffshoreError('unreachable', {}, { message: 'The bytes were damaged on their way' });
       yield await run(mustFit(v.object(entries), query), body, caller);
     },
   };
@@ -109,7 +164,9 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
 async function ownFolder({ files, me, signal }: Caller, folder: string, mode: number): Promise<void> {
   if ((await statIfThere(files, folder, 'never', signal)) === undefined) {
     await files.access.makeConsoleFolders(signal);
-    await files.run([{ kind: 'make-directory', path: folder, mode, parents: 'must-exist', follow: 'none' }], { signal });
+    await files.run([{ kind: 'make-directory', path: folder, mode, parents: 'must-exist', follow: 'none' }], {
+      signal,
+    });
   }
   const { kind, uid } = await files.stat(folder, 'never', signal);
   if (kind !== 'directory' || uid !== me.uid) throw new OffshoreError('permission-denied');
@@ -124,7 +181,11 @@ function filesIn(body: Uint8Array): readonly TreeFile[] {
     const { path: to, bytes, mtimeMs } = mustFit(fileLine, parseJson(body.subarray(at, start)));
     at = start + bytes;
     if (at > body.length) throw broken;
-    files.push({ path: to, source: inMemory(body.subarray(start, at)), attributes: { mtimeMs: mtimeMs as WallMillis } });
+    files.push({
+      path: to,
+      source: inMemory(body.subarray(start, at)),
+      attributes: { mtimeMs: mtimeMs as WallMillis },
+    });
   }
   return files;
 }

@@ -10,9 +10,13 @@ export function cameraThumbnail(head: Uint8Array): Uint8Array | undefined {
     if (view.getUint16(at) !== 0xffe1 || view.getUint32(at + 4) !== 0x45786966) return undefined;
     const tiff = at + 10;
     const isLittle = view.getUint16(tiff) === 0x4949;
-    const [short, long] = [(from: number) => view.getUint16(tiff + from, isLittle), (from: number) => view.getUint32(tiff + from, isLittle)];
+    const [short, long] = [
+      (from: number) => view.getUint16(tiff + from, isLittle),
+      (from: number) => view.getUint32(tiff + from, isLittle),
+    ];
     const valueIn = (directory: number, tag: number, read: typeof short): number | undefined => {
-      for (let entry = 0; entry < short(directory); entry += 1) if (short(directory + 2 + 12 * entry) === tag) return read(directory + 10 + 12 * entry);
+      for (let entry = 0; entry < short(directory); entry += 1)
+        if (short(directory + 2 + 12 * entry) === tag) return read(directory + 10 + 12 * entry);
       return undefined;
     };
     const first = long(4);

@@ -26,7 +26,14 @@ const later: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
 function Later({ load }: { readonly load: () => Promise<FunctionComponent> }) {
   const loaded = useSignal<{ readonly Shown?: FunctionComponent; readonly failure?: Failure }>({});
   useEffect(() => {
-    load().then((Shown) => { loaded.value = { Shown }; }, (error: unknown) => { loaded.value = { failure: toFailure(error) }; });
+    load().then(
+      (Shown) => {
+        loaded.value = { Shown };
+      },
+      (error: unknown) => {
+        loaded.value = { failure: toFailure(error) };
+      },
+    );
   }, [load, loaded]);
   const { Shown, failure } = loaded.value;
   return Shown === undefined ? <Trouble failure={failure} /> : <Shown />;

@@ -15,7 +15,12 @@ export interface ConditionList {
 /** Undefined for a header of another form. */
 export function parseIf(header: string): readonly ConditionList[] | undefined {
   const lists: ConditionList[] = [];
-  let [resource, open, isNot, end]: [string | undefined, Condition[] | undefined, boolean, number] = [undefined, undefined, false, 0];
+  let [resource, open, isNot, end]: [string | undefined, Condition[] | undefined, boolean, number] = [
+    undefined,
+    undefined,
+    false,
+    0,
+  ];
   for (const match of header.matchAll(/[\s,]*(?:<([^>]*)>|\[([^\]]*)\]|(\(|\)|not))/giy)) {
     const [whole, coded, tag, sign] = match;
     end += whole.length;
@@ -26,7 +31,8 @@ export function parseIf(header: string): readonly ConditionList[] | undefined {
     } else if (sign === ')' && open.length > 0) {
       lists.push({ resource, conditions: open });
       open = undefined;
-    } else if (sign === undefined) open.push({ isNot, kind: coded === undefined ? 'tag' : 'token', value: coded ?? tag ?? '' });
+    } else if (sign === undefined)
+      open.push({ isNot, kind: coded === undefined ? 'tag' : 'token', value: coded ?? tag ?? '' });
     else if (sign.length === 1) return undefined;
     isNot = sign?.length === 3;
   }
@@ -40,5 +46,7 @@ export function tokenUri(token: string): string {
 
 /** All of ours that a header names. */
 export function tokensIn(header: string | undefined): readonly string[] {
-  return [...(header ?? '').matchAll(/urn:uuid:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?![\w-])/g)].map(([, uuid = '']) => uuid.replaceAll('-', ''));
+  return [...(header ?? '').matchAll(/urn:uuid:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?![\w-])/g)].map(
+    ([, uuid = '']) => uuid.replaceAll('-', ''),
+  );
 }

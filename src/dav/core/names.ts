@@ -10,7 +10,9 @@ export function forExplorer(name: string): string {
 }
 
 export function fromExplorer(name: string): string {
-  const plain = name.replace(/[\uf03a\uf02a\uf03f\uf022\uf03c\uf03e\uf07c\uf05c]|[\uf02e\uf020]$/g, (sign) => String.fromCharCode(sign.charCodeAt(0) - 0xf000));
+  const plain = name.replace(/[\uf03a\uf02a\uf03f\uf022\uf03c\uf03e\uf07c\uf05c]|[\uf02e\uf020]$/g, (sign) =>
+    String.fromCharCode(sign.charCodeAt(0) - 0xf000),
+  );
   return plain === '.' || plain === '..' ? name : plain;
 }
 

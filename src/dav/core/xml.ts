@@ -16,7 +16,9 @@ const nameForm = /^[\p{L}_][\p{L}\p{N}\p{M}_.·-]*$/u;
 
 /** A character that XML cannot hold becomes U+FFFD: a client's parser would give up at it. */
 export function escapeXml(text: string): string {
-  return text.replace(/[&<>"\r]/g, (sign) => `&#${sign.charCodeAt(0)};`).replace(/[^\t\n -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
+  return text
+    .replace(/[&<>"\r]/g, (sign) => `&#${sign.charCodeAt(0)};`)
+    .replace(/[^\t\n -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
 }
 
 export function writeXml(node: DavElement | string): string {
@@ -31,11 +33,22 @@ export function writeXml(node: DavElement | string): string {
 /** Stored elements are users' input: only these are written again. */
 export function isElement(value: unknown, depth: number): value is DavElement {
   const { space, name, attributes = [], children } = Object(value) as Record<string, unknown>;
-  const isAttribute = (each: unknown): boolean => Array.isArray(each) && each.length === 3 && each.every((part) => typeof part === 'string') && nameForm.test(each[1] ?? '') && each[1] !== 'xmlns';
+  const isAttribute = (each: unknown): boolean =>
+    Array.isArray(each) &&
+    each.length === 3 &&
+    each.every((part) => typeof part === 'string') &&
+    nameForm.test(each[1] ?? '') &&
+    each[1] !== 'xmlns';
   return (
-    depth > 0 && typeof space === 'string' && typeof name === 'string' && nameForm.test(name) &&
-    Array.isArray(attributes) && attributes.every(isAttribute) && new Set(attributes.map((each) => `${each[0]} ${each[1]}`)).size === attributes.length &&
-    Array.isArray(children) && children.every((each) => typeof each === 'string' || isElement(each, depth - 1))
+    depth > 0 &&
+    typeof space === 'string' &&
+    typeof name === 'string' &&
+    nameForm.test(name) &&
+    Array.isArray(attributes) &&
+    attributes.every(isAttribute) &&
+    new Set(attributes.map((each) => `${each[0]} ${each[1]}`)).size === attributes.length &&
+    Array.isArray(children) &&
+    children.every((each) => typeof each === 'string' || isElement(each, depth - 1))
   );
 }
 
@@ -58,5 +71,8 @@ export function davChild(parent: DavElement | undefined, name: string): DavEleme
 }
 
 export function textIn({ children }: DavElement): string {
-  return children.filter((each) => typeof each === 'string').join('').trim();
+  return children
+    .filter((each) => typeof each === 'string')
+    .join('')
+    .trim();
 }

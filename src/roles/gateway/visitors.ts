@@ -57,12 +57,15 @@ export class Visitors {
     const isLocal = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/.test(header('host') ?? '');
     if (isLocal && header('x-forwarded-proto') !== 'https') return 'local';
     const base = await this.#setting('gateway', signal);
-    return base.startsWith('https:') && (header('x-forwarded-proto') === 'https' || header('host') === hostOf(base)) ? 'tls' : 'plain';
+    return base.startsWith('https:') && (header('x-forwarded-proto') === 'https' || header('host') === hostOf(base))
+      ? 'tls'
+      : 'plain';
   }
 
   async mustBeSafe(way: Way, signal: AbortSignal): Promise<void> {
     if (way !== 'plain' || !this.isClosed || (await this.#setting('console-http', signal)) === 'on') return;
-    const hint = 'Give the gateway a certificate, or put a proxy with TLS before it. On a network that you trust, root can allow it: offshore config set console-http on';
+    const hint =
+      'Give the gateway a certificate, or put a proxy with TLS before it. On a network that you trust, root can allow it: offshore config set console-http on';
     throw new OffshoreError('permission-denied', { hint }, { message: 'Keys do not travel without TLS' });
   }
 
@@ -70,12 +73,17 @@ export class Visitors {
   async mustBeOwnHost({ header, signal }: WebRequest): Promise<void> {
     const host = header('host') ?? '';
     if (this.isClosed || isHostName(host) || host === hostOf(await this.#setting('gateway', signal))) return;
-    throw new OffshoreError('permission-denied', {}, { message: `If ${host} is a name of this gateway, start it with --allowed-hosts` });
+    throw new OffshoreError(
+      'permission-denied',
+      {},
+      { message: `If ${host} is a name of this gateway, start it with --allowed-hosts` },
+    );
   }
 
   async mustBeOwnPage({ header, signal }: WebRequest): Promise<void> {
     const origin = hostOf(header('origin') ?? '');
-    if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway', signal)))) return;
+    if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway', signal))))
+      return;
     throw new OffshoreError('permission-denied', {}, { message: 'Only the page of this console may ask that' });
   }
 
@@ -84,10 +92,18 @@ export class Visitors {
     const { clients, clock } = this.#deps;
     if (this.isClosed && key === undefined) throw new OffshoreError('key-refused');
     const bearer = key === undefined || !this.isClosed ? '' : toBearer(key);
-    const { client: { files }, release } = clients.take(bearer);
+    const {
+      client: { files },
+      release,
+    } = clients.take(bearer);
     try {
       const known = this.#known.get(bearer);
-      const me = bearer === '' ? everybody : known !== undefined && known.untilMs > clock.monotonicMs() ? known.me : await this.#ask(files, bearer, known?.me, signal);
+      const me =
+        bearer === ''
+          ? everybody
+          : known !== undefined && known.untilMs > clock.monotonicMs()
+            ? known.me
+            : await this.#ask(files, bearer, known?.me, signal);
       return { files, me, release };
     } catch (error) {
       release();
@@ -96,12 +112,23 @@ export class Visitors {
   }
 
   /** Spends a code, and answers the new key. By plain HTTP it lasts a day, and is never root's. */
-  async logIn(code: string, { way, device }: { readonly way: Way; readonly device: string }, signal: AbortSignal): Promise<KeyPair> {
+  async logIn(
+    code: string,
+    { way, device }: { readonly way: Way; readonly device: string },
+    signal: AbortSignal,
+  ): Promise<KeyPair> {
     const invited = parseLoginCode(code);
     if (invited === undefined || !this.isClosed) throw new OffshoreError('invitation-refused');
-    if (way === 'plain' && invited.name === 'root') throw new OffshoreError('permission-denied', {}, { message: 'root does not log in without TLS' });
+    if (way === 'plain' && invited.name === 'root')
+      throw new OffshoreError('permission-denied', {}, { message: 'root does not log in without TLS' });
     const key = drawKeyPair();
-    const request: LoginRequest = { user: invited.name, token: invited.token, key: { id: key.id, hash: hashOfSecret(key.secret) }, name: device, browser: way === 'plain' ? 'day' : 'in-use' };
+    const request: LoginRequest = {
+      user: invited.name,
+      token: invited.token,
+      key: { id: key.id, hash: hashOfSecret(key.secret) },
+      name: device,
+      browser: way === 'plain' ? 'day' : 'in-use',
+    };
     await this.#deps.trackers.ask('login', request, addKeyAnswer, signal);
     return key;
   }
@@ -136,11 +163,24 @@ export class Visitors {
   async #ask(files: RemoteFiles, bearer: string, before: Me | undefined, outer: AbortSignal): Promise<Me> {
     const { clock } = this.#deps;
     const asking = (signal: AbortSignal): ReturnType<typeof files.access.me> => files.access.me(signal);
-    const user = await (before === undefined ? asking(outer) : within(outer, limits.consoleStatusMs, clock, asking)).catch((error: unknown) => {
+    const user = await (before === undefined
+      ? asking(outer)
+      : within(outer, limits.consoleStatusMs, clock, asking)
+    ).catch((error: unknown) => {
       if (before === undefined || (isOffshoreError(error) && error.row.status < 499)) throw error;
     });
-    const rank = user?.scopes.length !== 0 ? 'user' : user.uid === 0 ? 'root' : user.groups.includes(operators.gid) ? 'operator' : 'user';
-    const me = user === undefined ? before : ({ name: user.name, uid: user.uid, gid: user.gid, groups: user.groups, key: user.key, rank } as const);
+    const rank =
+      user?.scopes.length !== 0
+        ? 'user'
+        : user.uid === 0
+          ? 'root'
+          : user.groups.includes(operators.gid)
+            ? 'operator'
+            : 'user';
+    const me =
+      user === undefined
+        ? before
+        : ({ name: user.name, uid: user.uid, gid: user.gid, groups: user.groups, key: user.key, rank } as const);
     if (me === undefined) throw new OffshoreError('key-refused');
     if (this.#known.size >= limits.s3TicketsMax) this.#known.clear();
     this.#known.set(bearer, { me, untilMs: clock.monotonicMs() + limits.consoleSilenceMsMax });

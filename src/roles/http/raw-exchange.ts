@@ -30,7 +30,10 @@ export function signalOf(outgoing: ServerResponse): AbortSignal {
 }
 
 /** A client that waits for leave to send is given it when the first piece is asked for. */
-export async function* bodyOf(incoming: IncomingMessage, outgoing: ServerResponse): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* bodyOf(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+): AsyncGenerator<Uint8Array, void, undefined> {
   askForBody(outgoing);
   try {
     yield* { [Symbol.asyncIterator]: () => incoming.iterator({ destroyOnReturn: false }) };
@@ -40,13 +43,21 @@ export async function* bodyOf(incoming: IncomingMessage, outgoing: ServerRespons
 }
 
 /** What fails before the first piece is thrown while the client can still be told. Later its connection is cut, so that it takes no part for the whole. */
-export async function sendReply(outgoing: ServerResponse, { status, headers = {}, body = '' }: RawReply): Promise<void> {
+export async function sendReply(
+  outgoing: ServerResponse,
+  { status, headers = {}, body = '' }: RawReply,
+): Promise<void> {
   if (outgoing.destroyed || outgoing.headersSent) return void outgoing.destroy();
-  const given = Object.entries(headers).flatMap(([name, value]) => (value === undefined ? [] : [name === 'etag' ? 'ETag' : name, value]));
+  const given = Object.entries(headers).flatMap(([name, value]) =>
+    value === undefined ? [] : [name === 'etag' ? 'ETag' : name, value],
+  );
   if (typeof body === 'string' || outgoing.req.method === 'HEAD') {
     const bytes = Buffer.from(typeof body === 'string' ? body : '');
-    const isKnown = typeof body === 'string' && status !== 204 && status !== 304 && headers['content-length'] === undefined;
-    return void outgoing.writeHead(status, [...given, ...(isKnown ? ['content-length', String(bytes.length)] : [])]).end(bytes);
+    const isKnown =
+      typeof body === 'string' && status !== 204 && status !== 304 && headers['content-length'] === undefined;
+    return void outgoing
+      .writeHead(status, [...given, ...(isKnown ? ['content-length', String(bytes.length)] : [])])
+      .end(bytes);
   }
   const parts = (async function* all() {
     yield* body;
@@ -54,9 +65,12 @@ export async function sendReply(outgoing: ServerResponse, { status, headers = {}
   try {
     const first = await parts.next();
     outgoing.writeHead(status, given);
-    if (first.done === true || String(first.value.length) === headers['content-length']) return void outgoing.end(first.value);
+    if (first.done === true || String(first.value.length) === headers['content-length'])
+      return void outgoing.end(first.value);
     outgoing.write(first.value);
-    await pipeline(parts, outgoing).catch((cause: unknown) => Promise.reject(cause instanceof OffshoreError ? cause : hungUp(cause)));
+    await pipeline(parts, outgoing).catch((cause: unknown) =>
+      Promise.reject(cause instanceof OffshoreError ? cause : hungUp(cause)),
+    );
   } finally {
     await parts.return();
   }

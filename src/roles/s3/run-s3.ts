@@ -30,8 +30,13 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   const lifecycle = new Lifecycle({ clock });
   const access = lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
-  const cluster = lifecycle.own('clients', new ClusterForS3(options, { ...deps, access, hasher }), (each) => each.close());
-  const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
+  const cluster = lifecycle.own('clients', new ClusterForS3(options, { ...deps, access, hasher }), (each) =>
+    each.close(),
+  );
+  const accessLog =
+    options.accessLog === undefined
+      ? undefined
+      : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
   let fail: (error: Error) => void = () => undefined;
   const bug = new Promise<Error>((resolve) => {
     fail = resolve;
@@ -41,20 +46,44 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
     fail(error);
   };
   const app = createApi({ ...deps, cluster: () => undefined, gate: access, onBug: fail });
-  mountNodeRoutes(app, { ...deps, name, role: 's3', live: [], ready: [{ name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('it has not joined the cluster yet')) }] });
-  const first = s3Listener(domain, { ...deps, service: new S3Service({ domain }, { ...deps, cluster }), accessLog, onBug });
-  const tls = options.certificate === undefined ? identity.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
-  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app, first, bodies: 'endless', tls }, { clock }), (each) => each.close());
+  mountNodeRoutes(app, {
+    ...deps,
+    name,
+    role: 's3',
+    live: [],
+    ready: [
+      { name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('it has not joined the cluster yet')) },
+    ],
+  });
+  const first = s3Listener(domain, {
+    ...deps,
+    service: new S3Service({ domain }, { ...deps, cluster }),
+    accessLog,
+    onBug,
+  });
+  const tls =
+    options.certificate === undefined
+      ? identity.serverTls
+      : new OwnerCertificate(options.certificate, { ...deps, identity });
+  const server = lifecycle.own(
+    'http',
+    await startHttpServer({ ...options.listen, app, first, bodies: 'endless', tls }, { clock }),
+    (each) => each.close(),
+  );
   log.info('role.listening', { role: 's3', url: server.url });
   const startMs = clock.monotonicMs();
   const { entered, failed } = access.run({ incarnation: '', url: options.advertise });
   return {
     name,
     url: options.advertise,
-    ready: entered.then(() => log.info('role.ready', { role: 's3', ms: Math.round(clock.monotonicMs() - startMs) }), () => undefined),
+    ready: entered.then(
+      () => log.info('role.ready', { role: 's3', ms: Math.round(clock.monotonicMs() - startMs) }),
+      () => undefined,
+    ),
     failed: Promise.race([bug, failed]),
     stop: async () => {
-      for (const each of await lifecycle.stop()) log.error('process.stop-failed', { resource: each.resource, error: each.reason });
+      for (const each of await lifecycle.stop())
+        log.error('process.stop-failed', { resource: each.resource, error: each.reason });
     },
   };
 }

@@ -7,7 +7,14 @@ import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { usersAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
-import { type S3Place, type S3Ticket, type S3TicketRequest, s3KeysAnswer, s3Place, s3TicketAnswer } from '../../protocol/s3-api.ts';
+import {
+  type S3Place,
+  type S3Ticket,
+  type S3TicketRequest,
+  s3KeysAnswer,
+  s3Place,
+  s3TicketAnswer,
+} from '../../protocol/s3-api.ts';
 import type { Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
@@ -65,9 +72,18 @@ export class ClusterForS3 implements S3Cluster {
   }
 
   #make(credential: string): S3Client & { close(): Promise<void> } {
-    const { access: { identity }, clock, rng, hasher, log } = this.#deps;
+    const {
+      access: { identity },
+      clock,
+      rng,
+      hasher,
+      log,
+    } = this.#deps;
     const trackers = this.#urls;
-    const send = clientSend({ trackers, credential: { [headerNames.s3]: credential } }, { list: identity.list, context: identity.context, plain: this.#deps.send, clock, rng });
+    const send = clientSend(
+      { trackers, credential: { [headerNames.s3]: credential } },
+      { list: identity.list, context: identity.context, plain: this.#deps.send, clock, rng },
+    );
     const files = createOffshoreClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
     const own = this.#trackersOn(send);
     return {
@@ -79,6 +95,9 @@ export class ClusterForS3 implements S3Cluster {
   }
 
   #trackersOn(send: Send): TrackerClient {
-    return new TrackerClient({ trackers: this.#urls, timeoutMs: limits.requestTimeoutMs }, { ...this.#deps, send, identity: new ClusterIdentity() });
+    return new TrackerClient(
+      { trackers: this.#urls, timeoutMs: limits.requestTimeoutMs },
+      { ...this.#deps, send, identity: new ClusterIdentity() },
+    );
   }
 }

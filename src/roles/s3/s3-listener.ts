@@ -17,14 +17,25 @@ export interface S3ListenerDeps extends RoleDeps {
   readonly onBug: (error: Error) => void;
 }
 
-const nodePaths: readonly string[] = Object.values(routes).flatMap(({ roles, pattern }) => (roles.includes('s3') ? [pattern] : []));
+const nodePaths: readonly string[] = Object.values(routes).flatMap(({ roles, pattern }) =>
+  roles.includes('s3') ? [pattern] : [],
+);
 
 /** Answers false for a request that is for the node itself, such as `/readyz`. One with a signature of S3 means the bucket of that name. */
-export function s3Listener(domain: string | undefined, deps: S3ListenerDeps): (incoming: IncomingMessage, outgoing: ServerResponse) => boolean {
+export function s3Listener(
+  domain: string | undefined,
+  deps: S3ListenerDeps,
+): (incoming: IncomingMessage, outgoing: ServerResponse) => boolean {
   const refusals = new RefusalLog(deps);
   return (incoming, outgoing) => {
-    const { url = '', headers: { authorization = '', host = '' } } = incoming;
-    const isS3 = authorization.startsWith('AWS') || /Signature=/.test(url) || (domain !== undefined && host.includes(`.${domain}`));
+    const {
+      url = '',
+      headers: { authorization = '', host = '' },
+    } = incoming;
+    const isS3 =
+      authorization.startsWith('AWS') ||
+      /Signature=/.test(url) ||
+      (domain !== undefined && host.includes(`.${domain}`));
     if (!isS3 && nodePaths.includes(url.split('?', 1)[0] ?? '')) return false;
     serve(incoming, outgoing, { ...deps, refusals }).catch((error: unknown) => {
       outgoing.destroy();
@@ -34,7 +45,11 @@ export function s3Listener(domain: string | undefined, deps: S3ListenerDeps): (i
   };
 }
 
-async function serve(incoming: IncomingMessage, outgoing: ServerResponse, deps: S3ListenerDeps & { readonly refusals: RefusalLog }): Promise<void> {
+async function serve(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  deps: S3ListenerDeps & { readonly refusals: RefusalLog },
+): Promise<void> {
   const { clock, metrics, log } = deps;
   const { method = '', url = '' } = incoming;
   const connection = connectionOf(incoming.socket);
@@ -52,8 +67,14 @@ async function serve(incoming: IncomingMessage, outgoing: ServerResponse, deps: 
     },
     failed: (error, { status, code }) => {
       if (signal.aborted) return;
-      if (status === 403) deps.refusals.note(new OffshoreError(code === 'AccessDenied' ? 'permission-denied' : 'key-refused'), { route: exchange.operation ?? 's3', address: connection.address, user });
-      if (status === 500 || code === 'ServiceUnavailable') log.error('request.failed', { method, path: url.split('?', 1)[0] ?? '', ...errorFields(error) });
+      if (status === 403)
+        deps.refusals.note(new OffshoreError(code === 'AccessDenied' ? 'permission-denied' : 'key-refused'), {
+          route: exchange.operation ?? 's3',
+          address: connection.address,
+          user,
+        });
+      if (status === 500 || code === 'ServiceUnavailable')
+        log.error('request.failed', { method, path: url.split('?', 1)[0] ?? '', ...errorFields(error) });
     },
   };
   await deps.service.serve(exchange);
@@ -63,5 +84,13 @@ async function serve(incoming: IncomingMessage, outgoing: ServerResponse, deps: 
   if (status < 400 && method !== 'OPTIONS') connection.prove();
   metrics.count('offshore_requests_total', { route, status });
   metrics.observe('offshore_request_seconds', { route }, ms / 1000);
-  deps.accessLog?.write({ time: new Date(nowMs).toISOString(), address: connection.address, method, user, path: url.split('?', 1)[0] ?? '', status, ms: Math.round(ms) });
+  deps.accessLog?.write({
+    time: new Date(nowMs).toISOString(),
+    address: connection.address,
+    method,
+    user,
+    path: url.split('?', 1)[0] ?? '',
+    status,
+    ms: Math.round(ms),
+  });
 }

@@ -13,8 +13,16 @@ export interface Digest {
 }
 
 const crcs = {
-  CRC32: { bits: 32, polynomial: 0xedb88320n, update: (bytes: Uint8Array, seed: bigint) => BigInt(crc32(bytes, Number(seed))) },
-  CRC32C: { bits: 32, polynomial: 0x82f63b78n, update: (bytes: Uint8Array, seed: bigint) => BigInt(crc32c(bytes, Number(seed))) },
+  CRC32: {
+    bits: 32,
+    polynomial: 0xedb88320n,
+    update: (bytes: Uint8Array, seed: bigint) => BigInt(crc32(bytes, Number(seed))),
+  },
+  CRC32C: {
+    bits: 32,
+    polynomial: 0x82f63b78n,
+    update: (bytes: Uint8Array, seed: bigint) => BigInt(crc32c(bytes, Number(seed))),
+  },
   CRC64NVME: { bits: 64, polynomial: crc64Polynomial, update: crc64 },
 } as const;
 
@@ -35,7 +43,8 @@ export function startDigest(algorithm: ChecksumAlgorithm): Digest {
 /** Undefined for no name. Throws `InvalidRequest` for an unknown one. */
 export function algorithmNamed(name: string | undefined): ChecksumAlgorithm | undefined {
   const algorithm = checksumAlgorithms.find((each) => each === name?.toUpperCase());
-  if (name !== undefined && algorithm === undefined) throw new S3Error('InvalidRequest', `The checksums are ${checksumAlgorithms.join(', ')}`);
+  if (name !== undefined && algorithm === undefined)
+    throw new S3Error('InvalidRequest', `The checksums are ${checksumAlgorithms.join(', ')}`);
   return algorithm;
 }
 
@@ -44,11 +53,16 @@ export function checksumHeader(algorithm: ChecksumAlgorithm): string {
 }
 
 export function checksumHeaders(checksum: Checksum | undefined): Readonly<Record<string, string>> {
-  return checksum === undefined ? {} : { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type };
+  return checksum === undefined
+    ? {}
+    : { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type };
 }
 
 /** A CRC of the whole follows from those of the parts; a composite checksum is that of the parts' checksums. */
-export function joinChecksums({ algorithm, type }: Checksum, parts: readonly { readonly value: string; readonly bytes: number }[]): Checksum {
+export function joinChecksums(
+  { algorithm, type }: Checksum,
+  parts: readonly { readonly value: string; readonly bytes: number }[],
+): Checksum {
   if (type === 'COMPOSITE' || algorithm === 'SHA1' || algorithm === 'SHA256') {
     const digest = startDigest(algorithm);
     for (const { value } of parts) digest.update(Buffer.from(value, 'base64'));
@@ -69,7 +83,11 @@ export function joinChecksums({ algorithm, type }: Checksum, parts: readonly { r
 function shiftBy(bytes: number, crc: Crc): bigint {
   const one = 1n << BigInt(crc.bits - 1);
   let result = one;
-  for (let [left, square] = [bytes, one >> 8n]; left > 0; [left, square] = [Math.floor(left / 2), multiply(square, square, crc)])
+  for (
+    let [left, square] = [bytes, one >> 8n];
+    left > 0;
+    [left, square] = [Math.floor(left / 2), multiply(square, square, crc)]
+  )
     if (left % 2 === 1) result = multiply(result, square, crc);
   return result;
 }

@@ -18,15 +18,27 @@ const lineBytesMax = 4 * KiB;
 const emptyHash = hash('sha256', '');
 
 /** `trailer` is filled when the body has ended. */
-export async function* unframed(body: AsyncIterable<Uint8Array>, signing: FrameSigning | undefined, trailer: Map<string, string>): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* unframed(
+  body: AsyncIterable<Uint8Array>,
+  signing: FrameSigning | undefined,
+  trailer: Map<string, string>,
+): AsyncGenerator<Uint8Array, void, undefined> {
   const reader = new Reader(body);
   let before = signing?.signature ?? '';
   const check = (kind: string, hashes: string, given = ''): void => {
-    if (signing !== undefined && !isSameSecret(given, signV4(signing.signingKey, `AWS4-HMAC-SHA256-${kind}\n${signing.stamp}\n${before}\n${hashes}`))) throw new S3Error('SignatureDoesNotMatch');
+    if (
+      signing !== undefined &&
+      !isSameSecret(
+        given,
+        signV4(signing.signingKey, `AWS4-HMAC-SHA256-${kind}\n${signing.stamp}\n${before}\n${hashes}`),
+      )
+    )
+      throw new S3Error('SignatureDoesNotMatch');
     before = given;
   };
   for (let bytes = -1; bytes !== 0; ) {
-    const [, digits, signature] = /^([0-9a-f]{1,9})(?:;chunk-signature=([0-9a-f]{64}))?$/i.exec(await reader.line()) ?? [];
+    const [, digits, signature] =
+      /^([0-9a-f]{1,9})(?:;chunk-signature=([0-9a-f]{64}))?$/i.exec(await reader.line()) ?? [];
     if (digits === undefined) throw broken();
     bytes = Number.parseInt(digits, 16);
     const digest = signing && createHash('sha256');
@@ -39,9 +51,17 @@ export async function* unframed(body: AsyncIterable<Uint8Array>, signing: FrameS
     check('PAYLOAD', `${emptyHash}\n${digest?.digest('hex')}`, signature);
     if (bytes > 0 && (await reader.line()) !== '') throw broken();
   }
-  const lines = (await reader.rest()).split('\n').map((line) => splitAt(line.trim(), ':')).filter(([name]) => name !== '');
+  const lines = (await reader.rest())
+    .split('\n')
+    .map((line) => splitAt(line.trim(), ':'))
+    .filter(([name]) => name !== '');
   const fields = lines.filter(([name]) => name !== 'x-amz-trailer-signature');
-  if (lines.length > 0) check('TRAILER', hash('sha256', fields.map(([name, value]) => `${name}:${value}\n`).join('')), new Map(lines).get('x-amz-trailer-signature'));
+  if (lines.length > 0)
+    check(
+      'TRAILER',
+      hash('sha256', fields.map(([name, value]) => `${name}:${value}\n`).join('')),
+      new Map(lines).get('x-amz-trailer-signature'),
+    );
   for (const [name, value] of fields) trailer.set(name.toLowerCase(), value.trim());
 }
 
@@ -68,7 +88,9 @@ class Reader {
     let text = '';
     while (!text.endsWith('\n')) {
       if (text.length > lineBytesMax || !(await this.#hasMore())) throw broken();
-      text += Buffer.from(await this.some(this.#held.subarray(0, lineBytesMax).indexOf(10) + 1 || lineBytesMax)).toString('latin1');
+      text += Buffer.from(
+        await this.some(this.#held.subarray(0, lineBytesMax).indexOf(10) + 1 || lineBytesMax),
+      ).toString('latin1');
     }
     return text.trimEnd();
   }

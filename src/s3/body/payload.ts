@@ -37,17 +37,31 @@ export class Payload {
     this.#sent = sent;
     this.#options = options;
     const sha256 = headers.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD';
-    if (!/^(?:[0-9a-fA-F]{64}|UNSIGNED-PAYLOAD|STREAMING-UNSIGNED-PAYLOAD-TRAILER|STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?)$/.test(sha256))
+    if (
+      !/^(?:[0-9a-fA-F]{64}|UNSIGNED-PAYLOAD|STREAMING-UNSIGNED-PAYLOAD-TRAILER|STREAMING-AWS4-HMAC-SHA256-PAYLOAD(?:-TRAILER)?)$/.test(
+        sha256,
+      )
+    )
       throw new S3Error('InvalidArgument', 'x-amz-content-sha256 is not understood');
     const decoded = countIn(headers.get('x-amz-decoded-content-length'), 'x-amz-decoded-content-length');
-    this.#isFramed = sha256.startsWith('STREAMING-') || (decoded !== undefined && /aws-chunked/.test(headers.get('content-encoding') ?? ''));
+    this.#isFramed =
+      sha256.startsWith('STREAMING-') ||
+      (decoded !== undefined && /aws-chunked/.test(headers.get('content-encoding') ?? ''));
     this.bytes = this.#isFramed ? decoded : countIn(headers.get('content-length'), 'Content-Length');
     if ((this.bytes ?? 0) > options.bytesMax) throw new S3Error('EntityTooLarge');
-    if (!/^[A-Za-z0-9+/]{22}==$/.test(headers.get('content-md5') ?? `${'A'.repeat(22)}==`)) throw new S3Error('InvalidDigest');
-    const named = checksumAlgorithms.filter((each) => headers.has(checksumHeader(each)) || headers.get('x-amz-trailer')?.toLowerCase() === checksumHeader(each));
+    if (!/^[A-Za-z0-9+/]{22}==$/.test(headers.get('content-md5') ?? `${'A'.repeat(22)}==`))
+      throw new S3Error('InvalidDigest');
+    const named = checksumAlgorithms.filter(
+      (each) =>
+        headers.has(checksumHeader(each)) || headers.get('x-amz-trailer')?.toLowerCase() === checksumHeader(each),
+    );
     const { checksum } = options;
-    if (checksum !== 'other' && new Set([...named, ...(checksum === undefined ? [] : [checksum])]).size > 1) throw new S3Error('InvalidRequest', 'A request has one checksum, and a part has that of its upload');
-    this.#algorithm = checksum === 'other' ? undefined : (named[0] ?? checksum ?? algorithmNamed(headers.get('x-amz-sdk-checksum-algorithm')));
+    if (checksum !== 'other' && new Set([...named, ...(checksum === undefined ? [] : [checksum])]).size > 1)
+      throw new S3Error('InvalidRequest', 'A request has one checksum, and a part has that of its upload');
+    this.#algorithm =
+      checksum === 'other'
+        ? undefined
+        : (named[0] ?? checksum ?? algorithmNamed(headers.get('x-amz-sdk-checksum-algorithm')));
   }
 
   async *parts(): AsyncGenerator<Uint8Array, void, undefined> {
@@ -59,7 +73,9 @@ export class Payload {
     const checksum = algorithm && startDigest(algorithm);
     const trailer = new Map<string, string>();
     let bytes = 0;
-    for await (const part of this.#isFramed ? unframed(body, promised.startsWith('STREAMING-AWS4') ? signing : undefined, trailer) : body) {
+    for await (const part of this.#isFramed
+      ? unframed(body, promised.startsWith('STREAMING-AWS4') ? signing : undefined, trailer)
+      : body) {
       bytes += part.length;
       if (bytes > this.#options.bytesMax) throw new S3Error('EntityTooLarge');
       if (bytes > (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
@@ -67,14 +83,17 @@ export class Payload {
       yield part;
     }
     if (bytes !== (this.bytes ?? bytes)) throw new S3Error('IncompleteBody');
-    if (sha256 !== undefined && sha256.digest('hex') !== promised.toLowerCase()) throw new S3Error('XAmzContentSHA256Mismatch');
+    if (sha256 !== undefined && sha256.digest('hex') !== promised.toLowerCase())
+      throw new S3Error('XAmzContentSHA256Mismatch');
     this.md5 = md5?.digest('hex');
     const given = headers.get('content-md5');
-    if (given !== undefined && Buffer.from(given, 'base64').toString('hex') !== this.md5) throw new S3Error('BadDigest', 'Content-MD5 is not that of the body');
+    if (given !== undefined && Buffer.from(given, 'base64').toString('hex') !== this.md5)
+      throw new S3Error('BadDigest', 'Content-MD5 is not that of the body');
     if (algorithm === undefined || checksum === undefined) return;
     const value = checksum.digest().toString('base64');
     const name = checksumHeader(algorithm);
-    if ((headers.get(name) ?? trailer.get(name) ?? (headers.has('x-amz-trailer') ? '' : value)) !== value) throw new S3Error('BadDigest', `The ${algorithm} is not that of the body`);
+    if ((headers.get(name) ?? trailer.get(name) ?? (headers.has('x-amz-trailer') ? '' : value)) !== value)
+      throw new S3Error('BadDigest', `The ${algorithm} is not that of the body`);
     this.checksum = { algorithm, type: 'FULL_OBJECT', value };
   }
 

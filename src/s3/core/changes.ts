@@ -45,8 +45,14 @@ export function writeObject(state: KeyState, object: NewObject, random: string):
   const expect = isInPlace ? same(current.node) : absent;
   const lock = object.lock === undefined ? { name: s3Attributes.lock } : toAttribute(s3Attributes.lock, object.lock);
   const publish: GroupedOperation = {
-    kind: 'publish', path: pathIn(bucket, names), content: object.content, attributes: { mode: object.mode }, parents: 'must-exist', follow,
-    extended: [recordAttribute({ ...object.record, version }), lock], expect,
+    kind: 'publish',
+    path: pathIn(bucket, names),
+    content: object.content,
+    attributes: { mode: object.mode },
+    parents: 'must-exist',
+    follow,
+    extended: [recordAttribute({ ...object.record, version }), lock],
+    expect,
   };
   return { operations: [...way.operations, ...room.operations, publish], version };
 }
@@ -56,19 +62,28 @@ export function writeMarker({ bucket, key, place }: KeyState, record: ObjectReco
   const names = namesOf(key);
   const way = makeWay(bucket, names, place.way);
   const there = way.operations.length === 0 ? place.way[names.length - 1] : undefined;
-  return way.isPartial ? way : { operations: [...way.operations, label(pathIn(bucket, names), recordAttribute(record), there)] };
+  return way.isPartial
+    ? way
+    : { operations: [...way.operations, label(pathIn(bucket, names), recordAttribute(record), there)] };
 }
 
 /** Without a version id. */
 export function deleteKey(state: KeyState, random: string): Change {
   const { bucket, key, place, settings, current } = state;
-  if (settings.versioning === undefined || isMarker(key)) return { operations: current === undefined ? [] : [removal(current)] };
+  if (settings.versioning === undefined || isMarker(key))
+    return { operations: current === undefined ? [] : [removal(current)] };
   const room = makeRoom(state, 'always');
   if (room.isPartial) return room;
   const version = asDeleteMarker(newVersionName(place.index, random, settings.versioning.status));
   const content = { kind: 'inline', bytes: new Uint8Array(0) } as const;
   const path = pathIn(bucket, [...olderNames(key), version]);
-  return { operations: [...room.operations, { kind: 'publish', path, content, attributes: { mode: 0o660 }, parents: 'must-exist', follow, expect: absent }], version };
+  return {
+    operations: [
+      ...room.operations,
+      { kind: 'publish', path, content, attributes: { mode: 0o660 }, parents: 'must-exist', follow, expect: absent },
+    ],
+    version,
+  };
 }
 
 /** When the newest version goes, the next one moves to the key's own place, unless it is a delete marker. `lifted`: the version's lock is taken off first. */
@@ -76,9 +91,13 @@ export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifte
   const { bucket, key, place, current, older } = state;
   const version = versionWith(state, id);
   if (version === undefined) return { operations: [] };
-  const removed: readonly GroupedOperation[] = lock === 'kept'
-    ? [removal(version)]
-    : [label(version.path, { name: s3Attributes.lock }, version.node), { kind: 'remove', path: version.path, what: 'file', follow }];
+  const removed: readonly GroupedOperation[] =
+    lock === 'kept'
+      ? [removal(version)]
+      : [
+          label(version.path, { name: s3Attributes.lock }, version.node),
+          { kind: 'remove', path: version.path, what: 'file', follow },
+        ];
   const shelf = place.olderWay[olderNames(key).length - 1];
   if (isMarker(key) || shelf === undefined) return { operations: removed, version: version.name };
   const [next, ...rest] = older.filter((each) => each !== version);
@@ -88,18 +107,30 @@ export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifte
   const way = moves === undefined ? { operations: [] } : makeWay(bucket, names.slice(0, -1), place.way);
   if (way.isPartial) return way;
   const to = pathIn(bucket, names);
-  const moved: readonly GroupedOperation[] = moves === undefined ? [] : [
-    { kind: 'rename', from: moves.path, to, replace: 'never', follow },
-    label(to, recordAttribute({ ...moves.record, content: moves.node.contentId, version: moves.name })),
-  ];
+  const moved: readonly GroupedOperation[] =
+    moves === undefined
+      ? []
+      : [
+          { kind: 'rename', from: moves.path, to, replace: 'never', follow },
+          label(to, recordAttribute({ ...moves.record, content: moves.node.contentId, version: moves.name })),
+        ];
   const left = (shelf.children ?? 0) - (version === current ? 0 : 1) - (moves === undefined ? 0 : 1);
   const shelfPath = pathIn(bucket, olderNames(key));
-  const tidy: readonly GroupedOperation[] = left === 0 && rest.length === 0 ? [{ kind: 'remove', path: shelfPath, what: 'empty-directory', follow }] : [];
-  return { operations: [touch(shelfPath, shelf), ...removed, ...way.operations, ...moved, ...tidy], version: version.name };
+  const tidy: readonly GroupedOperation[] =
+    left === 0 && rest.length === 0 ? [{ kind: 'remove', path: shelfPath, what: 'empty-directory', follow }] : [];
+  return {
+    operations: [touch(shelfPath, shelf), ...removed, ...way.operations, ...moved, ...tidy],
+    version: version.name,
+  };
 }
 
 /** Changes the record of a version, and nothing else. It keeps its version id, although its file gets a new entry in the log. */
-export function relabel({ settings }: KeyState, version: Version, changed: ObjectRecord, more: readonly ExtendedChange[] = []): Change {
+export function relabel(
+  { settings }: KeyState,
+  version: Version,
+  changed: ObjectRecord,
+  more: readonly ExtendedChange[] = [],
+): Change {
   const { path, node, record, name } = version;
   const named = settings.versioning === undefined || node.kind !== 'file' ? {} : { version: name };
   const first = label(path, recordAttribute({ ...record, content: node.contentId, ...named, ...changed }), node);
@@ -127,14 +158,21 @@ export function makeWay(bucket: string, names: readonly string[], seen: readonly
     if (operations.length >= limits.s3WayOperationsMax) return { operations, isPartial: true };
     const path = pathIn(bucket, names.slice(0, depth + 1));
     // Trackers give it the owner and mode of the directory above.
-    const made = [{ kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const, label(path, implied)];
+    const made = [
+      { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const,
+      label(path, implied),
+    ];
     if (node !== undefined && (node.kind !== 'file' || !hasAttribute(node, s3Attributes.object))) throw obstacle(path);
     const aside = pathIn(bucket, [...names.slice(0, depth), `${reserved.self}-moves`]);
-    operations.push(...(node === undefined ? made : [
-      { kind: 'rename', from: path, to: aside, replace: 'never', follow, expect: same(node) } as const,
-      ...made,
-      { kind: 'rename', from: aside, to: `${path}/${reserved.self}`, replace: 'never', follow } as const,
-    ]));
+    operations.push(
+      ...(node === undefined
+        ? made
+        : [
+            { kind: 'rename', from: path, to: aside, replace: 'never', follow, expect: same(node) } as const,
+            ...made,
+            { kind: 'rename', from: aside, to: `${path}/${reserved.self}`, replace: 'never', follow } as const,
+          ]),
+    );
   }
   return { operations };
 }
@@ -143,7 +181,10 @@ const implied = toAttribute(s3Attributes.implied, '');
 
 /** An object belongs to its writer, and the other names of a file keep their bytes. */
 function replaceAlone(current: Version | undefined, { uid }: NewObject): Change {
-  return { operations: current === undefined || (current.node.uid === uid && current.node.links === 1) ? [] : [removal(current)] };
+  return {
+    operations:
+      current === undefined || (current.node.uid === uid && current.node.links === 1) ? [] : [removal(current)],
+  };
 }
 
 /** For a new version: the present one joins the older ones. While versioning is suspended, the version with the id `null` goes. */
@@ -154,13 +195,27 @@ function makeRoom(state: KeyState, shelf: 'if-needed' | 'always' = 'if-needed'):
   const dropped = settings.versioning?.status === 'Suspended' ? versionWith(state, 'null') : undefined;
   const kept = current === dropped ? undefined : current;
   const there = place.olderWay[names.length - 1];
-  const way = there === undefined && (kept !== undefined || shelf === 'always') ? makeWay(bucket, names, place.olderWay) : { operations: [] };
+  const way =
+    there === undefined && (kept !== undefined || shelf === 'always')
+      ? makeWay(bucket, names, place.olderWay)
+      : { operations: [] };
   if (way.isPartial) return way;
   return {
     operations: [
       ...(there === undefined ? way.operations : [touch(path, there)]),
       ...(dropped === undefined ? [] : [removal(dropped)]),
-      ...(kept === undefined ? [] : [{ kind: 'rename', from: kept.path, to: `${path}/${kept.name}`, replace: 'never', follow, expect: same(kept.node) } as const]),
+      ...(kept === undefined
+        ? []
+        : [
+            {
+              kind: 'rename',
+              from: kept.path,
+              to: `${path}/${kept.name}`,
+              replace: 'never',
+              follow,
+              expect: same(kept.node),
+            } as const,
+          ]),
     ],
   };
 }

@@ -7,10 +7,18 @@ type Headers = ReadonlyMap<string, string>;
 
 /** `prefix`: `x-amz-copy-source-` for the source of a copy. A condition on the ETag goes before one on the time. */
 export function judgeRead(headers: Headers, version: Version, prefix = ''): 'go' | 'unchanged' {
-  const [match, noneMatch, since, unmodified] = ['if-match', 'if-none-match', 'if-modified-since', 'if-unmodified-since'].map((name) => headers.get(prefix + name));
+  const [match, noneMatch, since, unmodified] = [
+    'if-match',
+    'if-none-match',
+    'if-modified-since',
+    'if-unmodified-since',
+  ].map((name) => headers.get(prefix + name));
   const modifiedMs = wholeSeconds(modifiedMsOf(version));
-  if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !names(match, version)) throw new S3Error('PreconditionFailed');
-  return (noneMatch === undefined ? modifiedMs <= Date.parse(since ?? '') : names(noneMatch, version)) ? 'unchanged' : 'go';
+  if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !names(match, version))
+    throw new S3Error('PreconditionFailed');
+  return (noneMatch === undefined ? modifiedMs <= Date.parse(since ?? '') : names(noneMatch, version))
+    ? 'unchanged'
+    : 'go';
 }
 
 export function isConditional(headers: Headers): boolean {
@@ -20,7 +28,11 @@ export function isConditional(headers: Headers): boolean {
 export function judgeWrite(headers: Headers, current: Version | undefined): void {
   const [match, noneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
   if (match !== undefined && current === undefined) throw new S3Error('NoSuchKey');
-  if (current !== undefined && ((match !== undefined && !names(match, current)) || (noneMatch !== undefined && names(noneMatch, current)))) throw new S3Error('PreconditionFailed');
+  if (
+    current !== undefined &&
+    ((match !== undefined && !names(match, current)) || (noneMatch !== undefined && names(noneMatch, current)))
+  )
+    throw new S3Error('PreconditionFailed');
 }
 
 export interface DeleteConditions {

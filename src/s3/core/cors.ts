@@ -14,23 +14,40 @@ export function checkCors(xml: Xml): void {
     mustKnow(rule, ['ID', 'AllowedOrigin', 'AllowedMethod', 'AllowedHeader', 'ExposeHeader', 'MaxAgeSeconds']);
     numberOf(rule, 'MaxAgeSeconds');
     const [origins, allowed] = [textsOf(rule, 'AllowedOrigin'), textsOf(rule, 'AllowedMethod')];
-    if (origins.length === 0 || allowed.length === 0) throw new S3Error('MalformedXML', 'A CORS rule has an origin and a method');
-    if (allowed.some((method) => !methods.includes(method))) throw new S3Error('InvalidRequest', `The methods of CORS are ${methods.join(', ')}`);
-    if ([...origins, ...textsOf(rule, 'AllowedHeader'), ...textsOf(rule, 'ExposeHeader')].some((each) => each.split('*').length > 2 || !printable.test(each)))
+    if (origins.length === 0 || allowed.length === 0)
+      throw new S3Error('MalformedXML', 'A CORS rule has an origin and a method');
+    if (allowed.some((method) => !methods.includes(method)))
+      throw new S3Error('InvalidRequest', `The methods of CORS are ${methods.join(', ')}`);
+    if (
+      [...origins, ...textsOf(rule, 'AllowedHeader'), ...textsOf(rule, 'ExposeHeader')].some(
+        (each) => each.split('*').length > 2 || !printable.test(each),
+      )
+    )
       throw new S3Error('InvalidRequest', 'Origins and headers are ASCII, with at most one *');
   }
 }
 
 /** Undefined when no rule allows the request. */
-export function corsHeaders(xml: Xml | undefined, method: string, headers: ReadonlyMap<string, string>): Readonly<Record<string, string | undefined>> | undefined {
+export function corsHeaders(
+  xml: Xml | undefined,
+  method: string,
+  headers: ReadonlyMap<string, string>,
+): Readonly<Record<string, string | undefined>> | undefined {
   const origin = headers.get('origin') ?? '';
   const wanted = headers.get('access-control-request-method') ?? method;
-  const names = (headers.get('access-control-request-headers') ?? '').toLowerCase().split(',').map((each) => each.trim()).filter((each) => each !== '');
+  const names = (headers.get('access-control-request-headers') ?? '')
+    .toLowerCase()
+    .split(',')
+    .map((each) => each.trim())
+    .filter((each) => each !== '');
   for (const rule of childrenOf(xml, 'CORSRule')) {
     const pattern = textsOf(rule, 'AllowedOrigin').find((each) => matches(each, origin));
-    const takesHeaders = names.every((name) => textsOf(rule, 'AllowedHeader').some((each) => matches(each.toLowerCase(), name)));
+    const takesHeaders = names.every((name) =>
+      textsOf(rule, 'AllowedHeader').some((each) => matches(each.toLowerCase(), name)),
+    );
     if (pattern === undefined || !takesHeaders || !textsOf(rule, 'AllowedMethod').includes(wanted)) continue;
-    const safe = (text: string | undefined): string | undefined => (text === undefined || text === '' || !printable.test(text) ? undefined : text);
+    const safe = (text: string | undefined): string | undefined =>
+      text === undefined || text === '' || !printable.test(text) ? undefined : text;
     return {
       'access-control-allow-origin': pattern === '*' ? '*' : origin,
       'access-control-allow-credentials': pattern === '*' ? undefined : 'true',
@@ -46,5 +63,7 @@ export function corsHeaders(xml: Xml | undefined, method: string, headers: Reado
 
 function matches(pattern: string, text: string): boolean {
   const [start = '', end] = pattern.split('*');
-  return end === undefined ? text === start : text.length >= start.length + end.length && text.startsWith(start) && text.endsWith(end);
+  return end === undefined
+    ? text === start
+    : text.length >= start.length + end.length && text.startsWith(start) && text.endsWith(end);
 }

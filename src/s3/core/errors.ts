@@ -1,6 +1,6 @@
 // S3's errors: their codes, statuses and usual messages, and what each of our own codes becomes. What cannot succeed is a 4xx, because clients repeat a 5xx.
 
-import { type ErrorCodeName } from '../../base/error-codes.ts';
+import type { ErrorCodeName } from '../../base/error-codes.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 
 const table = {

@@ -16,16 +16,21 @@ const unnamed = /^(?:policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*
 export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: number): SizeRange {
   const { expiration, conditions } = Object(parse(fields.get('policy') ?? '')) as Record<string, unknown>;
   const endsMs = typeof expiration === 'string' ? parseTime(expiration) : undefined;
-  if (endsMs === undefined || !Array.isArray(conditions) || conditions.length === 0) throw invalid('It needs an expiration in ISO 8601, and conditions');
+  if (endsMs === undefined || !Array.isArray(conditions) || conditions.length === 0)
+    throw invalid('It needs an expiration in ISO 8601, and conditions');
   const all = conditions.flatMap(toTriples);
-  const ranges = all.filter(([kind]) => kind === 'content-length-range').map(([, min, max]) => ({ min: lengthIn(min), max: lengthIn(max) }));
+  const ranges = all
+    .filter(([kind]) => kind === 'content-length-range')
+    .map(([, min, max]) => ({ min: lengthIn(min), max: lengthIn(max) }));
   if (endsMs <= nowMs) throw denied('Policy expired');
   const named = new Set<string>();
   for (const [kind, field, wanted] of all.filter((each) => each[0] !== 'content-length-range')) {
-    if ((kind !== 'eq' && kind !== 'starts-with') || typeof field !== 'string' || !field.startsWith('$')) throw invalid('A condition is not understood');
+    if ((kind !== 'eq' && kind !== 'starts-with') || typeof field !== 'string' || !field.startsWith('$'))
+      throw invalid('A condition is not understood');
     const name = field.slice(1).toLowerCase();
     const value = fields.get(name) ?? '';
-    if (kind === 'eq' ? value !== String(wanted) : !value.startsWith(String(wanted))) throw denied(`Policy Condition failed: ${name}`);
+    if (kind === 'eq' ? value !== String(wanted) : !value.startsWith(String(wanted)))
+      throw denied(`Policy Condition failed: ${name}`);
     named.add(name);
   }
   const extra = [...fields.keys()].find((name) => !named.has(name) && !unnamed.test(name));
@@ -35,8 +40,15 @@ export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: numb
 
 function toTriples(condition: unknown): readonly (readonly unknown[])[] {
   const isPlain = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
-  const triples = Array.isArray(condition) ? [condition] : Object.entries(Object(condition)).map(([name, value]) => ['eq', `$${name}`, value]);
-  if (typeof condition !== 'object' || triples.length === 0 || triples.some((each) => each.length !== 3 || !each.every(isPlain))) throw invalid('A condition is not understood');
+  const triples = Array.isArray(condition)
+    ? [condition]
+    : Object.entries(Object(condition)).map(([name, value]) => ['eq', `$${name}`, value]);
+  if (
+    typeof condition !== 'object' ||
+    triples.length === 0 ||
+    triples.some((each) => each.length !== 3 || !each.every(isPlain))
+  )
+    throw invalid('A condition is not understood');
   return triples.map(([kind, ...rest]) => [String(kind).toLowerCase(), ...rest]);
 }
 

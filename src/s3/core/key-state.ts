@@ -33,12 +33,24 @@ export interface KeyState {
 
 export type RecordReader = (node: NodeInfo) => ObjectRecord | undefined;
 
-export function keyStateOf(seen: Pick<KeyState, 'bucket' | 'key' | 'place' | 'settings'>, recordOf: RecordReader): KeyState {
+export function keyStateOf(
+  seen: Pick<KeyState, 'bucket' | 'key' | 'place' | 'settings'>,
+  recordOf: RecordReader,
+): KeyState {
   const { bucket, key, place, settings } = seen;
   const { names, node } = spotOf(key, place.way);
   const record = node && recordOf(node);
-  const current = node && { name: currentVersionName(node, record, settings, place.older[0]?.name), path: pathIn(bucket, names), node, record: record ?? {} };
-  const older = place.older.map((each) => ({ ...each, path: pathIn(bucket, [...olderNames(key), each.name]), record: recordOf(each.node) ?? {} }));
+  const current = node && {
+    name: currentVersionName(node, record, settings, place.older[0]?.name),
+    path: pathIn(bucket, names),
+    node,
+    record: record ?? {},
+  };
+  const older = place.older.map((each) => ({
+    ...each,
+    path: pathIn(bucket, [...olderNames(key), each.name]),
+    record: recordOf(each.node) ?? {},
+  }));
   return { ...seen, current, older };
 }
 

@@ -17,7 +17,10 @@ export function namesOf(key: string): readonly string[] {
   return (isMarker(key) ? key.slice(0, -1) : key).split('/').map((segment) => {
     if (exceedsUtf8(segment, limits.nameBytesMax)) throw new S3Error('KeyTooLongError');
     if (segment === '.' || segment === '..' || segment.includes('\0') || segment.startsWith(reservedPrefix))
-      throw new S3Error('InvalidArgument', `A key has no NUL, and no part that is "." or "..", or begins with "${reservedPrefix}"`);
+      throw new S3Error(
+        'InvalidArgument',
+        `A key has no NUL, and no part that is "." or "..", or begins with "${reservedPrefix}"`,
+      );
     return segment === '' ? reserved.empty : segment;
   });
 }
@@ -57,5 +60,8 @@ export function spotOf(key: string, way: readonly NodeInfo[]): Spot {
 
 /** One that S3 wrote as a key, or one that a user made and that is empty. */
 export function isKeyDirectory(node: NodeInfo): boolean {
-  return node.kind === 'directory' && (hasAttribute(node, s3Attributes.object) || (node.children === 0 && !hasAttribute(node, s3Attributes.implied)));
+  return (
+    node.kind === 'directory' &&
+    (hasAttribute(node, s3Attributes.object) || (node.children === 0 && !hasAttribute(node, s3Attributes.implied)))
+  );
 }

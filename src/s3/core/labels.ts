@@ -7,28 +7,53 @@ import { S3Error } from './errors.ts';
 import { decode, splitAt } from './request.ts';
 import { childOf, childrenOf, type Element, textOf } from './xml.ts';
 
-export const contentHeaders = ['content-type', 'cache-control', 'content-disposition', 'content-encoding', 'content-language', 'expires'] as const;
+export const contentHeaders = [
+  'content-type',
+  'cache-control',
+  'content-disposition',
+  'content-encoding',
+  'content-language',
+  'expires',
+] as const;
 export const objectTagsMax = 10;
 export const bucketTagsMax = 50;
 
 /** Refuses what would be a promise that is not kept, such as encryption. */
 export function labelsIn(headers: ReadonlyMap<string, string>): ObjectLabels {
   if ([...headers.keys()].some((name) => name.startsWith('x-amz-server-side-encryption')))
-    throw new S3Error('NotImplemented', 'Server-side encryption is not supported. Encrypt the disks, or encrypt in the client');
-  if (headers.has('x-amz-write-offset-bytes')) throw new S3Error('NotImplemented', 'Appending to an object is not supported');
-  if (!['STANDARD', 'REDUCED_REDUNDANCY', ''].includes(headers.get('x-amz-storage-class') ?? '')) throw new S3Error('InvalidStorageClass');
+    throw new S3Error(
+      'NotImplemented',
+      'Server-side encryption is not supported. Encrypt the disks, or encrypt in the client',
+    );
+  if (headers.has('x-amz-write-offset-bytes'))
+    throw new S3Error('NotImplemented', 'Appending to an object is not supported');
+  if (!['STANDARD', 'REDUCED_REDUNDANCY', ''].includes(headers.get('x-amz-storage-class') ?? ''))
+    throw new S3Error('InvalidStorageClass');
   const kept = [...headers].flatMap(([name, value]): Pairs => {
-    if (name !== 'content-encoding') return name.startsWith('x-amz-meta-') || contentHeaders.some((each) => each === name) ? [[name, value]] : [];
-    const codings = value.split(',').filter((each) => each.trim() !== 'aws-chunked').join(',').trim();
+    if (name !== 'content-encoding')
+      return name.startsWith('x-amz-meta-') || contentHeaders.some((each) => each === name) ? [[name, value]] : [];
+    const codings = value
+      .split(',')
+      .filter((each) => each.trim() !== 'aws-chunked')
+      .join(',')
+      .trim();
     return codings === '' ? [] : [[name, codings]];
   });
-  if (kept.some(([name, value]) => !/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || !isHeaderValue(value))) throw new S3Error('InvalidArgument', 'The metadata do not fit into headers');
+  if (kept.some(([name, value]) => !/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || !isHeaderValue(value)))
+    throw new S3Error('InvalidArgument', 'The metadata do not fit into headers');
   if (kept.flat().join('').length > limits.s3HeadersBytesMax) throw new S3Error('MetadataTooLarge');
-  const tags = (headers.get('x-amz-tagging') ?? '').split('&').filter((each) => each !== '').map((each) => {
-    const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
-    return [decode(name), decode(value)] as const;
-  });
-  return { headers: kept.length === 0 ? undefined : kept, tags: checked(tags, objectTagsMax), acl: aclInHeaders(headers) };
+  const tags = (headers.get('x-amz-tagging') ?? '')
+    .split('&')
+    .filter((each) => each !== '')
+    .map((each) => {
+      const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
+      return [decode(name), decode(value)] as const;
+    });
+  return {
+    headers: kept.length === 0 ? undefined : kept,
+    tags: checked(tags, objectTagsMax),
+    acl: aclInHeaders(headers),
+  };
 }
 
 export function isHeaderValue(text: string): boolean {
@@ -39,16 +64,36 @@ export function isHeaderValue(text: string): boolean {
 export function tagsIn(tagging: Xml, countMax: number): Pairs | undefined {
   const set = childOf(tagging, 'TagSet');
   if (set === undefined) throw new S3Error('MalformedXML');
-  return checked(childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']), countMax);
+  return checked(
+    childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']),
+    countMax,
+  );
 }
 
 export function toTagXml(tags: Pairs = []): Element {
-  return ['Tagging', [['TagSet', tags.map(([name, value]): Element => ['Tag', [['Key', name], ['Value', value]]])]]];
+  return [
+    'Tagging',
+    [
+      [
+        'TagSet',
+        tags.map(
+          ([name, value]): Element => [
+            'Tag',
+            [
+              ['Key', name],
+              ['Value', value],
+            ],
+          ],
+        ),
+      ],
+    ],
+  ];
 }
 
 function checked(tags: Pairs, countMax: number): Pairs | undefined {
   if (tags.length > countMax) throw new S3Error('InvalidTag', `There are at most ${countMax} tags`);
-  if (tags.some(([name, value]) => name === '' || name.length > 128 || value.length > 256)) throw new S3Error('InvalidTag', 'The key of a tag has 1 to 128 characters, and its value at most 256');
+  if (tags.some(([name, value]) => name === '' || name.length > 128 || value.length > 256))
+    throw new S3Error('InvalidTag', 'The key of a tag has 1 to 128 characters, and its value at most 256');
   if (new Map(tags).size < tags.length) throw new S3Error('InvalidTag', 'Two tags have the same key');
   return tags.length === 0 ? undefined : [...tags].sort(([left], [right]) => (left < right ? -1 : 1));
 }

@@ -34,12 +34,16 @@ export function readLifecycle(xml: Xml | undefined): readonly LifecycleRule[] {
   const all = childrenOf(xml, 'Rule');
   if (xml !== undefined && all.length === 0) throw new S3Error('MalformedXML');
   const rules = all.map(readRule);
-  if (new Set(rules.map(({ id }) => id)).size < rules.length) throw new S3Error('InvalidArgument', 'Two rules have the same ID');
+  if (new Set(rules.map(({ id }) => id)).size < rules.length)
+    throw new S3Error('InvalidArgument', 'Two rules have the same ID');
   return rules.filter((_, at) => textOf(all[at], 'Status') === 'Enabled');
 }
 
 /** The earliest end that a rule gives the newest version. */
-export function expiryOf(rules: readonly LifecycleRule[], object: Aging): { readonly id: string; readonly atMs: number } | undefined {
+export function expiryOf(
+  rules: readonly LifecycleRule[],
+  object: Aging,
+): { readonly id: string; readonly atMs: number } | undefined {
   return rules
     .filter((rule) => (rule.days ?? rule.dateMs) !== undefined && applies(rule, object))
     .map(({ id, days = 0, dateMs }) => ({ id, atMs: dateMs ?? dueMs(object.sinceMs, days) }))
@@ -47,17 +51,38 @@ export function expiryOf(rules: readonly LifecycleRule[], object: Aging): { read
 }
 
 /** `newer`: how many older versions of the key are newer than this one. */
-export function isOlderDue(rules: readonly LifecycleRule[], version: Aging & { readonly newer: number }, nowMs: number): boolean {
-  return rules.some((rule) => rule.olderDays !== undefined && version.newer >= rule.olderKept && applies(rule, version) && dueMs(version.sinceMs, rule.olderDays) <= nowMs);
+export function isOlderDue(
+  rules: readonly LifecycleRule[],
+  version: Aging & { readonly newer: number },
+  nowMs: number,
+): boolean {
+  return rules.some(
+    (rule) =>
+      rule.olderDays !== undefined &&
+      version.newer >= rule.olderKept &&
+      applies(rule, version) &&
+      dueMs(version.sinceMs, rule.olderDays) <= nowMs,
+  );
 }
 
 /** Of a delete marker that is the only version of its key. */
 export function isMarkerDue(rules: readonly LifecycleRule[], marker: Aging, nowMs: number): boolean {
-  return rules.some((rule) => applies(rule, marker) && (rule.removesMarkers || (rule.days !== undefined && dueMs(marker.sinceMs, rule.days) <= nowMs)));
+  return rules.some(
+    (rule) =>
+      applies(rule, marker) &&
+      (rule.removesMarkers || (rule.days !== undefined && dueMs(marker.sinceMs, rule.days) <= nowMs)),
+  );
 }
 
-export function isUploadDue(rules: readonly LifecycleRule[], { key, sinceMs }: Pick<Aging, 'key' | 'sinceMs'>, nowMs: number): boolean {
-  return rules.some(({ prefix, uploadDays }) => uploadDays !== undefined && key.startsWith(prefix) && dueMs(sinceMs, uploadDays) <= nowMs);
+export function isUploadDue(
+  rules: readonly LifecycleRule[],
+  { key, sinceMs }: Pick<Aging, 'key' | 'sinceMs'>,
+  nowMs: number,
+): boolean {
+  return rules.some(
+    ({ prefix, uploadDays }) =>
+      uploadDays !== undefined && key.startsWith(prefix) && dueMs(sinceMs, uploadDays) <= nowMs,
+  );
 }
 
 function dueMs(sinceMs: number, days: number): number {
@@ -71,9 +96,21 @@ function applies({ prefix, tags, largerThan, smallerThan }: LifecycleRule, objec
 
 function readRule(rule: Xml): LifecycleRule {
   if ((childOf(rule, 'Transition') ?? childOf(rule, 'NoncurrentVersionTransition')) !== undefined)
-    throw new S3Error('InvalidStorageClass', 'Transitions are not supported. To store a folder by erasure codes: offshore policy');
-  mustKnow(rule, ['ID', 'Status', 'Prefix', 'Filter', 'Expiration', 'NoncurrentVersionExpiration', 'AbortIncompleteMultipartUpload']);
-  if (!['Enabled', 'Disabled'].includes(textOf(rule, 'Status') ?? '')) throw new S3Error('MalformedXML', 'Status is Enabled or Disabled');
+    throw new S3Error(
+      'InvalidStorageClass',
+      'Transitions are not supported. To store a folder by erasure codes: offshore policy',
+    );
+  mustKnow(rule, [
+    'ID',
+    'Status',
+    'Prefix',
+    'Filter',
+    'Expiration',
+    'NoncurrentVersionExpiration',
+    'AbortIncompleteMultipartUpload',
+  ]);
+  if (!['Enabled', 'Disabled'].includes(textOf(rule, 'Status') ?? ''))
+    throw new S3Error('MalformedXML', 'Status is Enabled or Disabled');
   const id = textOf(rule, 'ID') ?? '';
   if (id.length > 255) throw new S3Error('InvalidArgument', 'The ID of a rule has at most 255 characters');
   const outer = childOf(rule, 'Filter');
@@ -100,12 +137,14 @@ function readRule(rule: Xml): LifecycleRule {
 
 function positive(parent: Xml | undefined, name: string): number | undefined {
   const value = numberOf(parent, name);
-  if (value !== undefined && (value < 1 || value > 1_000_000)) throw new S3Error('InvalidArgument', `${name} is from 1 to 1,000,000`);
+  if (value !== undefined && (value < 1 || value > 1_000_000))
+    throw new S3Error('InvalidArgument', `${name} is from 1 to 1,000,000`);
   return value;
 }
 
 function dateOf(text: string | undefined): number | undefined {
   const ms = text === undefined ? undefined : (parseTime(text) ?? 1);
-  if (ms !== undefined && ms % day !== 0) throw new S3Error('InvalidArgument', 'Date is midnight UTC, such as 2030-01-01T00:00:00Z');
+  if (ms !== undefined && ms % day !== 0)
+    throw new S3Error('InvalidArgument', 'Date is midnight UTC, such as 2030-01-01T00:00:00Z');
   return ms;
 }

@@ -10,7 +10,8 @@ type Retention = Pick<ObjectLock, 'mode' | 'untilMs'>;
 
 /** Throws for a configuration that is wrong. Undefined when it has no default. */
 export function defaultRetention(configuration: Xml | undefined, nowMs: number): Retention | undefined {
-  if (configuration !== undefined && textOf(configuration, 'ObjectLockEnabled') !== 'Enabled') throw new S3Error('MalformedXML');
+  if (configuration !== undefined && textOf(configuration, 'ObjectLockEnabled') !== 'Enabled')
+    throw new S3Error('MalformedXML');
   const rule = childOf(childOf(configuration, 'Rule'), 'DefaultRetention');
   if (rule === undefined) return undefined;
   const [mode, days, years] = [textOf(rule, 'Mode'), numberOf(rule, 'Days'), numberOf(rule, 'Years')];
@@ -21,17 +22,25 @@ export function defaultRetention(configuration: Xml | undefined, nowMs: number):
 }
 
 export function mustHaveLock({ place }: Pick<KeyState, 'place'>): void {
-  if (!hasAttribute(place.bucket, s3Attributes.lock)) throw new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration');
+  if (!hasAttribute(place.bucket, s3Attributes.lock))
+    throw new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration');
 }
 
 /** As the value of the attribute; undefined for an object without one. */
 export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState, nowMs: number): string | undefined {
-  const [mode, until, hold] = ['mode', 'retain-until-date', 'legal-hold'].map((name) => headers.get(`x-amz-object-lock-${name}`));
+  const [mode, until, hold] = ['mode', 'retain-until-date', 'legal-hold'].map((name) =>
+    headers.get(`x-amz-object-lock-${name}`),
+  );
   if ((mode ?? until ?? hold) !== undefined) mustHaveLock(state);
   if (hold !== undefined && !isHold(hold)) throw new S3Error('InvalidArgument', 'A legal hold is ON or OFF');
-  if ((mode ?? until) !== undefined && !isMode(mode)) throw new S3Error('InvalidArgument', 'The mode of a lock is GOVERNANCE or COMPLIANCE');
-  const retention = isMode(mode) ? { mode, untilMs: mustBeLater(until, nowMs) } : defaultRetention(state.settings.lock, nowMs);
-  return retention === undefined && hold === undefined ? undefined : formatLock({ ...noLock, ...retention, hold: hold ?? 'NONE' });
+  if ((mode ?? until) !== undefined && !isMode(mode))
+    throw new S3Error('InvalidArgument', 'The mode of a lock is GOVERNANCE or COMPLIANCE');
+  const retention = isMode(mode)
+    ? { mode, untilMs: mustBeLater(until, nowMs) }
+    : defaultRetention(state.settings.lock, nowMs);
+  return retention === undefined && hold === undefined
+    ? undefined
+    : formatLock({ ...noLock, ...retention, hold: hold ?? 'NONE' });
 }
 
 /** An empty one takes the retention off. */
@@ -48,7 +57,9 @@ export function isHold(text: string | undefined): text is 'ON' | 'OFF' {
 
 export function lockHeaders({ mode, untilMs, hold }: ObjectLock): Readonly<Record<string, string>> {
   return {
-    ...(mode === 'NONE' ? {} : { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': timeText(untilMs) }),
+    ...(mode === 'NONE'
+      ? {}
+      : { 'x-amz-object-lock-mode': mode, 'x-amz-object-lock-retain-until-date': timeText(untilMs) }),
     ...(hold === 'NONE' ? {} : { 'x-amz-object-lock-legal-hold': hold }),
   };
 }
@@ -59,6 +70,7 @@ function isMode(text: string | undefined): text is 'GOVERNANCE' | 'COMPLIANCE' {
 
 function mustBeLater(text: string | undefined, nowMs: number): number {
   const ms = parseTime(text ?? '');
-  if (ms === undefined || ms <= nowMs) throw new S3Error('InvalidArgument', 'The retain-until date is a time in the future');
+  if (ms === undefined || ms <= nowMs)
+    throw new S3Error('InvalidArgument', 'The retain-until date is a time in the future');
   return ms;
 }

@@ -10,7 +10,8 @@ import type { ObjectRecord } from '../../model/s3.ts';
 export function chunkBytesOfPart(bytes: number): number {
   const usual = limits.chunkBytesDefault;
   if (bytes <= usual || (bytes % (64 * KiB) !== 0 && bytes % 1000 !== 0)) return usual;
-  for (let count = Math.ceil(bytes / usual); bytes / count >= MiB; count += 1) if (bytes % count === 0) return bytes / count;
+  for (let count = Math.ceil(bytes / usual); bytes / count >= MiB; count += 1)
+    if (bytes % count === 0) return bytes / count;
   return usual;
 }
 

@@ -38,17 +38,28 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
   const { target, headers } = head;
   if (!target.startsWith('/')) throw new S3Error('InvalidURI');
   const [path, rawQuery] = splitAt(target, '?');
-  const parameters = rawQuery.split('&').filter((each) => each !== '').map((each) => {
-    const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
-    return [decode(name), decode(value)] as const;
-  });
+  const parameters = rawQuery
+    .split('&')
+    .filter((each) => each !== '')
+    .map((each) => {
+      const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
+      return [decode(name), decode(value)] as const;
+    });
   const host = (headers.get('host') ?? '').replace(/:\d+$/, '').toLowerCase();
   const hosted = domain !== undefined && host.endsWith(`.${domain}`) ? host.slice(0, -domain.length - 1) : undefined;
   const [bucket, key] = hosted === undefined ? splitAt(path.slice(1), '/') : [hosted, path.slice(1)];
   const query = new Map(parameters);
   // A signature of version 2 does not cover repeats as this map does.
   if (query.size < parameters.length) throw new S3Error('InvalidArgument', 'A parameter is given twice');
-  return { ...head, path, parameters, query, bucket: decode(bucket), key: decode(key), style: hosted === undefined ? 'path' : 'host' };
+  return {
+    ...head,
+    path,
+    parameters,
+    query,
+    bucket: decode(bucket),
+    key: decode(key),
+    style: hosted === undefined ? 'path' : 'host',
+  };
 }
 
 export function splitAt(text: string, sign: string): readonly [string, string] {
@@ -59,7 +70,9 @@ export function splitAt(text: string, sign: string): readonly [string, string] {
 /** Throws `InvalidURI` for what is not UTF-8. */
 export function decode(encoded: string): string {
   if (/^[ -$&-~]*$/.test(encoded)) return encoded;
-  const text = decodeUtf8(fromBinary(encoded.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))));
+  const text = decodeUtf8(
+    fromBinary(encoded.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))),
+  );
   if (text === undefined) throw new S3Error('InvalidURI');
   return text;
 }
@@ -80,6 +93,7 @@ export function countIn(text: string | undefined, name: string): number | undefi
 }
 
 export function mustVersionId(text: string | undefined): string | undefined {
-  if (text !== undefined && !/^(?:null|[0-9a-f]{20})$/.test(text)) throw new S3Error('InvalidArgument', 'Invalid version id specified');
+  if (text !== undefined && !/^(?:null|[0-9a-f]{20})$/.test(text))
+    throw new S3Error('InvalidArgument', 'Invalid version id specified');
   return text;
 }

@@ -26,7 +26,8 @@ const algorithm = 'AWS4-HMAC-SHA256';
 export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefined {
   const { headers, query } = request;
   const header = headers.get('authorization');
-  if (header !== undefined && (query.has('X-Amz-Algorithm') || query.has('Signature'))) throw new S3Error('InvalidArgument', 'A request has one signature');
+  if (header !== undefined && (query.has('X-Amz-Algorithm') || query.has('Signature')))
+    throw new S3Error('InvalidArgument', 'A request has one signature');
   if (header?.startsWith(`${algorithm} `)) return byHeader(request, header, sha256);
   if (header?.startsWith('AWS ')) return byOldHeader(request, header);
   if (header !== undefined) throw new S3Error('InvalidArgument', 'Unsupported Authorization Type');
@@ -42,7 +43,8 @@ export function withQueryHeaders(request: S3Request): S3Request {
 
 export function readCredential(credential: string): Pick<Claim, 'id'> & { readonly day: NonNullable<Claim['day']> } {
   const [, id, date, region] = /^([^/]*)\/(\d{8})\/([ -.0-~]{0,64})\/s3\/aws4_request$/.exec(credential) ?? [];
-  if (id === undefined || date === undefined || region === undefined) throw new S3Error('AuthorizationHeaderMalformed', 'The credential is not KEY/DATE/REGION/s3/aws4_request');
+  if (id === undefined || date === undefined || region === undefined)
+    throw new S3Error('AuthorizationHeaderMalformed', 'The credential is not KEY/DATE/REGION/s3/aws4_request');
   return { id, day: { date, region } };
 }
 
@@ -53,28 +55,59 @@ export function asBytes(text: string): string {
 
 function liftedHeaders({ headers, parameters }: S3Request): readonly (readonly [string, string])[] {
   if (headers.has('authorization')) return [];
-  return parameters.filter(([name]) => /^x-amz-/i.test(name)).map(([name, value]) => [name.toLowerCase(), asBytes(value)] as const);
+  return parameters
+    .filter(([name]) => /^x-amz-/i.test(name))
+    .map(([name, value]) => [name.toLowerCase(), asBytes(value)] as const);
 }
 
 function byHeader(request: S3Request, header: string, sha256: Sha256Hex): Claim {
-  const fields = new Map(header.slice(algorithm.length).split(',').map((each) => splitAt(each.trim(), '=')));
+  const fields = new Map(
+    header
+      .slice(algorithm.length)
+      .split(',')
+      .map((each) => splitAt(each.trim(), '=')),
+  );
   const { headers } = request;
   const timeMs = mustBeNow(request, headers.get('x-amz-date') ?? headers.get('date'));
   const payload = headers.get('x-amz-content-sha256');
-  if (payload === undefined) throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256');
-  return claimV4(request, { credential: fields.get('Credential'), signed: fields.get('SignedHeaders'), signature: fields.get('Signature'), timeMs, payload }, sha256);
+  if (payload === undefined)
+    throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256');
+  return claimV4(
+    request,
+    {
+      credential: fields.get('Credential'),
+      signed: fields.get('SignedHeaders'),
+      signature: fields.get('Signature'),
+      timeMs,
+      payload,
+    },
+    sha256,
+  );
 }
 
 function byQuery(request: S3Request, sha256: Sha256Hex): Claim {
   const { query, nowMs } = request;
   const timeMs = parseSigningTime(query.get('X-Amz-Date'));
-  const lastsMs = /^-?\d{1,12}$/.test(query.get('X-Amz-Expires') ?? '') ? 1000 * Number(query.get('X-Amz-Expires')) : undefined;
-  if (query.get('X-Amz-Algorithm') !== algorithm || timeMs === undefined || lastsMs === undefined) throw new S3Error('AuthorizationQueryParametersError');
+  const lastsMs = /^-?\d{1,12}$/.test(query.get('X-Amz-Expires') ?? '')
+    ? 1000 * Number(query.get('X-Amz-Expires'))
+    : undefined;
+  if (query.get('X-Amz-Algorithm') !== algorithm || timeMs === undefined || lastsMs === undefined)
+    throw new S3Error('AuthorizationQueryParametersError');
   if (lastsMs > limits.s3PresignedMsMax) throw new S3Error('AccessDenied', 'X-Amz-Expires is at most 604800 seconds');
   if (nowMs >= timeMs + lastsMs) throw new S3Error('AccessDenied', 'Request has expired');
   if (timeMs > nowMs + limits.s3ClockSkewMsMax) throw new S3Error('AccessDenied', 'Request is not valid yet');
   const payload = query.get('X-Amz-Content-Sha256') ?? 'UNSIGNED-PAYLOAD';
-  return claimV4(request, { credential: query.get('X-Amz-Credential'), signed: query.get('X-Amz-SignedHeaders'), signature: query.get('X-Amz-Signature'), timeMs, payload }, sha256);
+  return claimV4(
+    request,
+    {
+      credential: query.get('X-Amz-Credential'),
+      signed: query.get('X-Amz-SignedHeaders'),
+      signature: query.get('X-Amz-Signature'),
+      timeMs,
+      payload,
+    },
+    sha256,
+  );
 }
 
 interface Fields {
@@ -85,22 +118,39 @@ interface Fields {
   readonly payload: string;
 }
 
-function claimV4(request: S3Request, { credential, signed, signature, timeMs, payload }: Fields, sha256: Sha256Hex): Claim {
-  if (credential === undefined || signed === undefined || signature === undefined) throw new S3Error('AuthorizationHeaderMalformed');
+function claimV4(
+  request: S3Request,
+  { credential, signed, signature, timeMs, payload }: Fields,
+  sha256: Sha256Hex,
+): Claim {
+  if (credential === undefined || signed === undefined || signature === undefined)
+    throw new S3Error('AuthorizationHeaderMalformed');
   const { method, path, headers, parameters } = request;
   const { id, day } = readCredential(credential);
   const time = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '');
-  if (!time.startsWith(day.date)) throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
+  if (!time.startsWith(day.date))
+    throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
   const names = signed.split(';');
   // Else the holder of a presigned URL could add an ACL, or a source to copy.
-  const unsigned = ['host', ...headers.keys()].find((name) => /^(?:host$|x-amz-(?!content-sha256$|user-agent$))/.test(name) && !names.includes(name));
+  const unsigned = ['host', ...headers.keys()].find(
+    (name) => /^(?:host$|x-amz-(?!content-sha256$|user-agent$))/.test(name) && !names.includes(name),
+  );
   if (unsigned !== undefined) throw new S3Error('AccessDenied', `The header ${unsigned} is not signed`);
-  const sorted = parameters.filter(([name]) => name !== 'X-Amz-Signature').map(([name, value]) => `${encode(name)}\0${encode(value)}`).sort();
+  const sorted = parameters
+    .filter(([name]) => name !== 'X-Amz-Signature')
+    .map(([name, value]) => `${encode(name)}\0${encode(value)}`)
+    .sort();
   const lines = names.map((name) => `${name}:${(headers.get(name) ?? '').trim().replace(/[ \t]+/g, ' ')}\n`).join('');
   const rest = `${sorted.join('&').replaceAll('\0', '=')}\n${lines}\n${signed}\n${payload}`;
   const stamp = `${time}\n${day.date}/${day.region}/s3/aws4_request`;
   const paths = [...new Set([encodePath(decode(path)), path])];
-  return { id, day, signature, stamp, texts: paths.map((each) => `${algorithm}\n${stamp}\n${sha256(`${method}\n${each}\n${rest}`)}`) };
+  return {
+    id,
+    day,
+    signature,
+    stamp,
+    texts: paths.map((each) => `${algorithm}\n${stamp}\n${sha256(`${method}\n${each}\n${rest}`)}`),
+  };
 }
 
 function byOldHeader(request: S3Request, header: string): Claim {
@@ -113,20 +163,31 @@ function byOldHeader(request: S3Request, header: string): Claim {
 function byOldQuery(request: S3Request): Claim {
   const { query, nowMs } = request;
   const [id, signature, expires = ''] = ['AWSAccessKeyId', 'Signature', 'Expires'].map((name) => query.get(name));
-  if (id === undefined || signature === undefined || !/^\d{1,12}$/.test(expires)) throw new S3Error('AccessDenied', 'The query needs Signature, Expires and AWSAccessKeyId');
+  if (id === undefined || signature === undefined || !/^\d{1,12}$/.test(expires))
+    throw new S3Error('AccessDenied', 'The query needs Signature, Expires and AWSAccessKeyId');
   if (nowMs >= 1000 * Number(expires)) throw new S3Error('AccessDenied', 'Request has expired');
-  if (1000 * Number(expires) > nowMs + limits.s3PresignedMsMax + limits.s3ClockSkewMsMax) throw new S3Error('AccessDenied', 'A presigned URL lasts at most 7 days');
+  if (1000 * Number(expires) > nowMs + limits.s3PresignedMsMax + limits.s3ClockSkewMsMax)
+    throw new S3Error('AccessDenied', 'A presigned URL lasts at most 7 days');
   return { id, signature, texts: oldTexts(request, expires) };
 }
 
 /** Every parameter that chooses an operation is among them, so that none can be added to a signed request. */
-const oldSigned = /^(?:acl|attributes|cors|delete|encryption|legal-hold|lifecycle|location|logging|notification|object-lock|ownershipControls|partNumber|policy|policyStatus|publicAccessBlock|replication|requestPayment|response-.*|retention|tagging|torrent|uploadId|uploads|versionId|versioning|versions|website)$/;
+const oldSigned =
+  /^(?:acl|attributes|cors|delete|encryption|legal-hold|lifecycle|location|logging|notification|object-lock|ownershipControls|partNumber|policy|policyStatus|publicAccessBlock|replication|requestPayment|response-.*|retention|tagging|torrent|uploadId|uploads|versionId|versioning|versions|website)$/;
 
 function oldTexts(request: S3Request, time: string): readonly string[] {
   const { method, path, parameters, bucket, key, style } = request;
   const headers = new Map([...request.headers, ...liftedHeaders(request)]);
-  const lines = [...headers].filter(([name]) => name.startsWith('x-amz-')).map(([name, value]) => `${name}\0${value.trim()}\n`).sort().join('').replaceAll('\0', ':');
-  const signed = parameters.filter(([name]) => oldSigned.test(name)).map(([name, value]) => (value === '' ? name : `${name}=${asBytes(value)}`)).sort();
+  const lines = [...headers]
+    .filter(([name]) => name.startsWith('x-amz-'))
+    .map(([name, value]) => `${name}\0${value.trim()}\n`)
+    .sort()
+    .join('')
+    .replaceAll('\0', ':');
+  const signed = parameters
+    .filter(([name]) => oldSigned.test(name))
+    .map(([name, value]) => (value === '' ? name : `${name}=${asBytes(value)}`))
+    .sort();
   const resource = style === 'host' ? `/${bucket}${path}` : path;
   const resources = key === '' && !resource.endsWith('/') ? [resource, `${resource}/`] : [resource];
   const head = `${method}\n${headers.get('content-md5') ?? ''}\n${headers.get('content-type') ?? ''}\n${time}\n${lines}`;
@@ -134,8 +195,10 @@ function oldTexts(request: S3Request, time: string): readonly string[] {
 }
 
 function mustBeNow({ nowMs }: S3Request, text: string | undefined): number {
-  const timeMs = parseSigningTime(text) ?? (/ (?:GMT|UTC|[+-]\d{4})$/.test(text ?? '') ? Date.parse(text ?? '') : Number.NaN);
-  if (!(timeMs >= 0)) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header');
+  const timeMs =
+    parseSigningTime(text) ?? (/ (?:GMT|UTC|[+-]\d{4})$/.test(text ?? '') ? Date.parse(text ?? '') : Number.NaN);
+  if (!(timeMs >= 0))
+    throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header');
   if (Math.abs(timeMs - nowMs) > limits.s3ClockSkewMsMax) throw new S3Error('RequestTimeTooSkewed');
   return timeMs;
 }

@@ -17,9 +17,16 @@ export function newVersionName(index: number, random: string, status: 'Enabled' 
  * Of the file at the key itself. A file that the shell or a mount wrote has a name that follows from its entry in the log; so has a copy of an older version,
  * whose record names that one. `newestOlder`: the first name among the older versions.
  */
-export function currentVersionName(node: NodeInfo, record: ObjectRecord | undefined, bucket: BucketRecord, newestOlder: string | undefined): string {
-  if (record?.version !== undefined && (newestOlder === undefined || orderOf(record.version) < orderOf(newestOlder))) return record.version;
-  const isNull = node.kind === 'directory' || bucket.versioning === undefined || node.version <= bucket.versioning.since;
+export function currentVersionName(
+  node: NodeInfo,
+  record: ObjectRecord | undefined,
+  bucket: BucketRecord,
+  newestOlder: string | undefined,
+): string {
+  if (record?.version !== undefined && (newestOlder === undefined || orderOf(record.version) < orderOf(newestOlder)))
+    return record.version;
+  const isNull =
+    node.kind === 'directory' || bucket.versioning === undefined || node.version <= bucket.versioning.since;
   return stamp(2 * node.version) + (node.ino % 2 ** 32).toString(16).padStart(8, '0') + (isNull ? nullMark : '');
 }
 

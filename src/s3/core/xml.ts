@@ -11,7 +11,9 @@ const namespace = 'http://s3.amazonaws.com/doc/2006-03-01/';
 export const xmlHead = '<?xml version="1.0" encoding="UTF-8"?>\n';
 
 export function toDocument([name, content]: Element): string {
-  return xmlHead + write([name === 'Error' ? name : `${name} xmlns="${namespace}"`, content]);
+  return (
+    xmlHead + write([name === 'Error' || name === 'PostResponse' ? name : `${name} xmlns="${namespace}"`, content])
+  );
 }
 
 function write(element: Element | undefined): string {

@@ -31,23 +31,37 @@ const ok: S3Reply = { status: 200 };
 
 export const versioning: Methods = {
   GET: reading(({ settings }) => ['VersioningConfiguration', [['Status', settings.versioning?.status]]]),
-  PUT: changing(ok, (call) => xmlBody(call, 'VersioningConfiguration'), (xml, { settings, place }) => {
-    const status = textOf(xml, 'Status');
-    if (textOf(xml, 'MfaDelete') === 'Enabled') throw new S3Error('NotImplemented', 'MFA delete is not supported');
-    if (status !== 'Enabled' && status !== 'Suspended') throw new S3Error('MalformedXML');
-    if (status === 'Suspended' && hasAttribute(place.bucket, s3Attributes.lock)) throw new S3Error('InvalidBucketState', 'A bucket with object lock keeps its versions');
-    return { versioning: { status, since: settings.versioning?.since ?? place.index } };
-  }),
+  PUT: changing(
+    ok,
+    (call) => xmlBody(call, 'VersioningConfiguration'),
+    (xml, { settings, place }) => {
+      const status = textOf(xml, 'Status');
+      if (textOf(xml, 'MfaDelete') === 'Enabled') throw new S3Error('NotImplemented', 'MFA delete is not supported');
+      if (status !== 'Enabled' && status !== 'Suspended') throw new S3Error('MalformedXML');
+      if (status === 'Suspended' && hasAttribute(place.bucket, s3Attributes.lock))
+        throw new S3Error('InvalidBucketState', 'A bucket with object lock keeps its versions');
+      return { versioning: { status, since: settings.versioning?.since ?? place.index } };
+    },
+  ),
 };
 
 export const objectLock: Methods = {
   GET: reading(({ settings, place }) =>
-    hasAttribute(place.bucket, s3Attributes.lock) ? (settings.lock ?? ['ObjectLockConfiguration', [['ObjectLockEnabled', 'Enabled']]]) : 'ObjectLockConfigurationNotFoundError'),
-  PUT: changing(ok, (call) => xmlBody(call, 'ObjectLockConfiguration'), (lock, { settings }) => {
-    defaultRetention(lock, 0);
-    if (settings.versioning?.status !== 'Enabled') throw new S3Error('InvalidBucketState', 'Object lock needs versioning');
-    return { lock };
-  }, [lockLabel]),
+    hasAttribute(place.bucket, s3Attributes.lock)
+      ? (settings.lock ?? ['ObjectLockConfiguration', [['ObjectLockEnabled', 'Enabled']]])
+      : 'ObjectLockConfigurationNotFoundError',
+  ),
+  PUT: changing(
+    ok,
+    (call) => xmlBody(call, 'ObjectLockConfiguration'),
+    (lock, { settings }) => {
+      defaultRetention(lock, 0);
+      if (settings.versioning?.status !== 'Enabled')
+        throw new S3Error('InvalidBucketState', 'Object lock needs versioning');
+      return { lock };
+    },
+    [lockLabel],
+  ),
 };
 
 export const policy: Methods = {
@@ -56,30 +70,46 @@ export const policy: Methods = {
     if (settings.policy === undefined) throw new S3Error('NoSuchBucketPolicy');
     return { status: 200, headers: { 'content-type': 'application/json' }, body: settings.policy };
   },
-  PUT: changing(noContent, async (call) => decodeUtf8(await smallBody(call)) ?? '', (text, { bucket, settings }) => {
-    const grants = readPolicy(text, bucket);
-    if (grants.some(isPublic) && blocks(settings, 'BlockPublicPolicy')) throw new S3Error('AccessDenied', 'The bucket blocks public policies');
-    return { policy: text, ...usersOf(grants) };
-  }),
+  PUT: changing(
+    noContent,
+    async (call) => decodeUtf8(await smallBody(call)) ?? '',
+    (text, { bucket, settings }) => {
+      const grants = readPolicy(text, bucket);
+      if (grants.some(isPublic) && blocks(settings, 'BlockPublicPolicy'))
+        throw new S3Error('AccessDenied', 'The bucket blocks public policies');
+      return { policy: text, ...usersOf(grants) };
+    },
+  ),
   DELETE: removing({ policy: undefined, readers: undefined, writers: undefined }),
 };
 
 export const policyStatus: Methods = {
-  GET: reading(({ bucket, place, settings }) => ['PolicyStatus', [['IsPublic', aclOf(place.bucket, settings.acl) !== 'private' || grantsOf(settings.policy, bucket).some(isPublic)]]]),
+  GET: reading(({ bucket, place, settings }) => [
+    'PolicyStatus',
+    [['IsPublic', aclOf(place.bucket, settings.acl) !== 'private' || grantsOf(settings.policy, bucket).some(isPublic)]],
+  ]),
 };
 
 export const tagging: Methods = {
   GET: reading(({ settings }) => (settings.tags === undefined ? 'NoSuchTagSet' : toTagXml(settings.tags))),
-  PUT: changing(noContent, (call) => xmlBody(call, 'Tagging'), (xml) => ({ tags: tagsIn(xml, bucketTagsMax) })),
+  PUT: changing(
+    noContent,
+    (call) => xmlBody(call, 'Tagging'),
+    (xml) => ({ tags: tagsIn(xml, bucketTagsMax) }),
+  ),
   DELETE: removing({ tags: undefined }),
 };
 
 export const cors: Methods = {
   GET: reading(({ settings }) => settings.cors ?? 'NoSuchCORSConfiguration'),
-  PUT: changing(ok, (call) => xmlBody(call, 'CORSConfiguration'), (xml) => {
-    checkCors(xml);
-    return { cors: xml };
-  }),
+  PUT: changing(
+    ok,
+    (call) => xmlBody(call, 'CORSConfiguration'),
+    (xml) => {
+      checkCors(xml);
+      return { cors: xml };
+    },
+  ),
   DELETE: removing({ cors: undefined }),
 };
 
@@ -88,20 +118,31 @@ const smallestMoved = { 'x-amz-transition-default-minimum-object-size': 'all_sto
 
 export const lifecycle: Methods = {
   GET: reading(({ settings }) => settings.lifecycle ?? 'NoSuchLifecycleConfiguration', smallestMoved),
-  PUT: changing({ ...ok, headers: smallestMoved }, async (call) => withRuleIds(await xmlBody(call, 'LifecycleConfiguration'), call.id), (xml) => {
-    readLifecycle(xml);
-    return { lifecycle: xml };
-  }),
+  PUT: changing(
+    { ...ok, headers: smallestMoved },
+    async (call) => withRuleIds(await xmlBody(call, 'LifecycleConfiguration'), call.id),
+    (xml) => {
+      readLifecycle(xml);
+      return { lifecycle: xml };
+    },
+  ),
   DELETE: removing({ lifecycle: undefined }),
 };
 
 export const publicAccessBlock: Methods = {
   GET: reading(({ settings }) =>
-    settings.publicBlock === undefined ? 'NoSuchPublicAccessBlockConfiguration' : ['PublicAccessBlockConfiguration', publicBlocks.map((name): Element => [name, blocks(settings, name)])]),
-  PUT: changing(ok, (call) => xmlBody(call, 'PublicAccessBlockConfiguration'), (xml) => {
-    mustKnow(xml, publicBlocks);
-    return { publicBlock: xml };
-  }),
+    settings.publicBlock === undefined
+      ? 'NoSuchPublicAccessBlockConfiguration'
+      : ['PublicAccessBlockConfiguration', publicBlocks.map((name): Element => [name, blocks(settings, name)])],
+  ),
+  PUT: changing(
+    ok,
+    (call) => xmlBody(call, 'PublicAccessBlockConfiguration'),
+    (xml) => {
+      mustKnow(xml, publicBlocks);
+      return { publicBlock: xml };
+    },
+  ),
   DELETE: removing({ publicBlock: undefined }),
 };
 
@@ -118,23 +159,43 @@ function reading(read: (state: KeyState) => Element | S3Code, headers: S3Reply['
   };
 }
 
-function changing<Body>(reply: S3Reply, read: (call: Call) => Promise<Body>, changed: (body: Body, state: KeyState) => BucketRecord, more: readonly ExtendedChange[] = []): Operation {
+function changing<Body>(
+  reply: S3Reply,
+  read: (call: Call) => Promise<Body>,
+  changed: (body: Body, state: KeyState) => BucketRecord,
+  more: readonly ExtendedChange[] = [],
+): Operation {
   return async (call) => {
     const entered = await enter(call, { right: 'all', need: 'owner' });
     const body = await read(call);
     const path = pathIn(call.request.bucket);
     await entered.change((state) => ({
-      operations: [label(path, bucketLabel({ ...state.settings, ...changed(body, state) }), state.place.bucket), ...more.map((each) => label(path, each))],
+      operations: [
+        label(path, bucketLabel({ ...state.settings, ...changed(body, state) }), state.place.bucket),
+        ...more.map((each) => label(path, each)),
+      ],
     }));
     return reply;
   };
 }
 
 function removing(emptied: BucketRecord): Operation {
-  return changing(noContent, async () => undefined, () => emptied);
+  return changing(
+    noContent,
+    async () => undefined,
+    () => emptied,
+  );
 }
 
 function withRuleIds(xml: Xml, random: string): Xml {
   mustKnow(xml, ['Rule']);
-  return [xml[0], childrenOf(xml).map((rule, at): Xml => (childOf(rule, 'ID') === undefined ? ['Rule', [['ID', `${random.slice(0, 16)}-${at}`], ...childrenOf(rule)]] : rule))];
+  return [
+    xml[0],
+    childrenOf(xml).map(
+      (rule, at): Xml =>
+        childOf(rule, 'ID') === undefined
+          ? ['Rule', [['ID', `${random.slice(0, 16)}-${at}`], ...childrenOf(rule)]]
+          : rule,
+    ),
+  ];
 }

@@ -31,37 +31,75 @@ export async function listBuckets(call: Call): Promise<S3Reply> {
   const count = Math.max(1, countIn(query.get('max-buckets'), 'max-buckets') ?? Number.POSITIVE_INFINITY);
   const found: DirectoryEntry[] = [];
   for await (const { name, node } of candidates(call)) {
-    const isMine = node.kind === 'directory' && (owns(user, node) || user.groups.includes(node.gid)) && keyAllows(scopes, 'any', `${pathIn(name)}/`);
-    if (isMine && isBucketName(name) && name.startsWith(prefix) && name > after && found.push({ name, node }) > count) break;
+    const isMine =
+      node.kind === 'directory' &&
+      (owns(user, node) || user.groups.includes(node.gid)) &&
+      keyAllows(scopes, 'any', `${pathIn(name)}/`);
+    if (isMine && isBucketName(name) && name.startsWith(prefix) && name > after && found.push({ name, node }) > count)
+      break;
   }
-  const buckets = found.slice(0, count).map(({ name, node }): Element => ['Bucket', [['Name', name], ['CreationDate', timeText(bucketRecordOf(node).createdMs ?? node.ctimeMs)]]]);
-  return xmlReply(['ListAllMyBucketsResult', [person('Owner', user.name), ['Buckets', buckets], ['ContinuationToken', found.length > count ? found[count - 1]?.name : undefined], ['Prefix', query.get('prefix')]]]);
+  const buckets = found.slice(0, count).map(
+    ({ name, node }): Element => [
+      'Bucket',
+      [
+        ['Name', name],
+        ['CreationDate', timeText(bucketRecordOf(node).createdMs ?? node.ctimeMs)],
+      ],
+    ],
+  );
+  return xmlReply([
+    'ListAllMyBucketsResult',
+    [
+      person('Owner', user.name),
+      ['Buckets', buckets],
+      ['ContinuationToken', found.length > count ? found[count - 1]?.name : undefined],
+      ['Prefix', query.get('prefix')],
+    ],
+  ]);
 }
 
 /** Making one's own bucket again changes nothing, as in AWS's first region. */
 export async function createBucket(call: Call): Promise<S3Reply> {
   const { user, scopes } = mustSign(call);
-  const { request: { bucket, headers, nowMs }, signal, id: operationId } = call;
+  const {
+    request: { bucket, headers, nowMs },
+    signal,
+    id: operationId,
+  } = call;
   if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
   const path = pathIn(bucket);
   if (!keyAllows(scopes, 'any', `${path}/`)) throw new S3Error('AccessDenied');
   const acl = aclInHeaders(headers);
   const body = await smallBody(call);
-  const region = body.length === 0 ? undefined : textOf(readXml(body, 'CreateBucketConfiguration'), 'LocationConstraint') || undefined;
-  if (!/^[\w.-]{0,64}$/.test(region ?? '')) throw new S3Error('InvalidArgument', 'A region has letters, digits and dashes');
+  const region =
+    body.length === 0
+      ? undefined
+      : textOf(readXml(body, 'CreateBucketConfiguration'), 'LocationConstraint') || undefined;
+  if (!/^[\w.-]{0,64}$/.test(region ?? ''))
+    throw new S3Error('InvalidArgument', 'A region has letters, digits and dashes');
   const isLocked = headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() === 'true';
-  const record: BucketRecord = { createdMs: Math.floor(nowMs), region, acl, versioning: isLocked ? { status: 'Enabled', since: 0 } : undefined };
+  const record: BucketRecord = {
+    createdMs: Math.floor(nowMs),
+    region,
+    acl,
+    versioning: isLocked ? { status: 'Enabled', since: 0 } : undefined,
+  };
   const operations: readonly GroupedOperation[] = [
     { kind: 'make-directory', path, mode: directoryMode(acl), parents: 'must-exist', follow: 'none' },
     label(path, bucketLabel(record)),
     ...(isLocked ? [label(path, lockLabel)] : []),
   ];
   const { files } = clientFor(call, { as: 'caller' });
-  const [outcome] = keyAllows(scopes, 'write', `${bucketsPath}/`) ? await files.run([{ kind: 'together', operations }], { signal, operationId }) : [];
+  const [outcome] = keyAllows(scopes, 'write', `${bucketsPath}/`)
+    ? await files.run([{ kind: 'together', operations }], { signal, operationId })
+    : [];
   if (outcome?.ok === false && outcome.code !== 'exists') throw new OffshoreError(outcome.code, outcome.details);
   if (outcome?.ok !== true) {
     const there = await files.stat(path, 'none', signal);
-    const isSame = there.kind === 'directory' && aclOf(there, bucketRecordOf(there).acl) === (acl ?? 'private') && (!isLocked || hasAttribute(there, s3Attributes.lock));
+    const isSame =
+      there.kind === 'directory' &&
+      aclOf(there, bucketRecordOf(there).acl) === (acl ?? 'private') &&
+      (!isLocked || hasAttribute(there, s3Attributes.lock));
     if (!isSame || !(owns(user, there) || user.groups.includes(there.gid))) throw new S3Error('BucketAlreadyExists');
   }
   return { status: 200, headers: { location: `/${bucket}` } };
@@ -73,43 +111,66 @@ export async function headBucket(call: Call): Promise<S3Reply> {
 }
 
 export async function getLocation(call: Call): Promise<S3Reply> {
-  const { settings: { region = usualRegion } } = await enter(call, { right: 'any', need: 'list', action: 'GetBucketLocation' });
+  const {
+    settings: { region = usualRegion },
+  } = await enter(call, { right: 'any', need: 'list', action: 'GetBucketLocation' });
   return xmlReply(['LocationConstraint', region === usualRegion ? '' : region]);
 }
 
 /** Directories go one by one, each only if it is empty: an object that arrives meanwhile keeps its bucket. Open uploads go with the bucket. */
 export async function deleteBucket(call: Call): Promise<S3Reply> {
-  const { request: { bucket }, signal } = call;
+  const {
+    request: { bucket },
+    signal,
+  } = call;
   const entered = await enter(call, { right: 'remove', need: 'owner' });
   for (let from: string | undefined = ''; from !== undefined; ) {
-    const page: S3KeysAnswer = await inBucket(entered.client.keys({ bucket, prefix: '', delimiter: '', versions: 'all', from, limit: 1 }, signal));
+    const page: S3KeysAnswer = await inBucket(
+      entered.client.keys({ bucket, prefix: '', delimiter: '', versions: 'all', from, limit: 1 }, signal),
+    );
     if (page.rows.length > 0) throw new S3Error('BucketNotEmpty');
     from = page.next;
   }
   const uploads = pathIn(bucket, [reserved.uploads]);
   const removals: Operation[] = [];
-  for await (const { path } of directoriesIn(call, entered)) if (!path.startsWith(`${uploads}/`)) removals.push({ kind: 'remove', path, what: path === uploads ? 'tree' : 'empty-directory', follow: 'none' });
+  for await (const { path } of directoriesIn(call, entered))
+    if (!path.startsWith(`${uploads}/`))
+      removals.push({ kind: 'remove', path, what: path === uploads ? 'tree' : 'empty-directory', follow: 'none' });
   const last = await runAll(call, entered, removals.reverse());
-  if (last?.ok === false) throw last.code === 'not-found' ? new S3Error('NoSuchBucket') : new OffshoreError(last.code, last.details);
+  if (last?.ok === false)
+    throw last.code === 'not-found' ? new S3Error('NoSuchBucket') : new OffshoreError(last.code, last.details);
   return noContent;
 }
 
 export async function getBucketAcl(call: Call): Promise<S3Reply> {
-  const { state: { place, settings } } = await enter(call, { right: 'any', need: 'member' });
-  return xmlReply(toAclXml(aclOf(place.bucket, settings.acl), await call.cluster.userName(place.bucket.uid, call.signal)));
+  const {
+    state: { place, settings },
+  } = await enter(call, { right: 'any', need: 'member' });
+  return xmlReply(
+    toAclXml(aclOf(place.bucket, settings.acl), await call.cluster.userName(place.bucket.uid, call.signal)),
+  );
 }
 
 /** The directories that S3 has made in the bucket get its mode too. */
 export async function putBucketAcl(call: Call): Promise<S3Reply> {
   const entered = await enter(call, { right: 'all', need: 'owner' });
   const owner = await call.cluster.userName(entered.state.place.bucket.uid, call.signal);
-  const acl = aclInHeaders(call.request.headers) ?? aclInXml(readXml(await smallBody(call), 'AccessControlPolicy'), owner);
+  const acl =
+    aclInHeaders(call.request.headers) ?? aclInXml(readXml(await smallBody(call), 'AccessControlPolicy'), owner);
   mustAllowAcl(entered.settings, acl);
   const mode = directoryMode(acl);
-  const chmod = (path: string): GroupedOperation => ({ kind: 'set-attributes', path, change: { mode }, follow: 'none' });
-  await entered.change(({ bucket, place, settings }) => ({ operations: [label(pathIn(bucket), bucketLabel({ ...settings, acl }), place.bucket), chmod(pathIn(bucket))] }));
+  const chmod = (path: string): GroupedOperation => ({
+    kind: 'set-attributes',
+    path,
+    change: { mode },
+    follow: 'none',
+  });
+  await entered.change(({ bucket, place, settings }) => ({
+    operations: [label(pathIn(bucket), bucketLabel({ ...settings, acl }), place.bucket), chmod(pathIn(bucket))],
+  }));
   const changes: Operation[] = [];
-  for await (const { path, node } of directoriesIn(call, entered)) if (node.mode !== mode && hasAttribute(node, s3Attributes.implied)) changes.push(chmod(path));
+  for await (const { path, node } of directoriesIn(call, entered))
+    if (node.mode !== mode && hasAttribute(node, s3Attributes.implied)) changes.push(chmod(path));
   await runAll(call, entered, changes);
   return { status: 200 };
 }
@@ -123,8 +184,11 @@ function mustSign({ ticket }: Call): S3Ticket {
 async function* candidates(call: Call): AsyncGenerator<DirectoryEntry, void, undefined> {
   const { scopes } = mustSign(call);
   const { files } = clientFor(call, { as: 'caller' });
-  if (keyAllows(scopes, 'list', `${bucketsPath}/`)) return yield* files.list(bucketsPath, call.signal, undefined, 'none');
-  const names = scopes.flatMap(({ path = '' }) => (path.startsWith(`${bucketsPath}/`) ? path.split('/').slice(2, 3) : []));
+  if (keyAllows(scopes, 'list', `${bucketsPath}/`))
+    return yield* files.list(bucketsPath, call.signal, undefined, 'none');
+  const names = scopes.flatMap(({ path = '' }) =>
+    path.startsWith(`${bucketsPath}/`) ? path.split('/').slice(2, 3) : [],
+  );
   for (const name of [...new Set(names)].sort()) {
     const node = await statIfThere(files, pathIn(name), 'none', call.signal);
     if (node !== undefined) yield { name, node };
@@ -132,10 +196,18 @@ async function* candidates(call: Call): AsyncGenerator<DirectoryEntry, void, und
 }
 
 /** Parents first, the bucket itself among them. */
-async function* directoriesIn({ request, signal }: Call, { client }: Entered): AsyncGenerator<{ readonly path: string; readonly node: NodeInfo }, void, undefined> {
+async function* directoriesIn(
+  { request, signal }: Call,
+  { client }: Entered,
+): AsyncGenerator<{ readonly path: string; readonly node: NodeInfo }, void, undefined> {
   const top = pathIn(request.bucket);
   try {
-    for await (const found of client.files.find(top, { test: { kind: 'type', kinds: ['directory'] }, shownAs: top }, signal)) yield { path: found.below === '' ? top : `${top}/${found.below}`, node: found.node };
+    for await (const found of client.files.find(
+      top,
+      { test: { kind: 'type', kinds: ['directory'] }, shownAs: top },
+      signal,
+    ))
+      yield { path: found.below === '' ? top : `${top}/${found.below}`, node: found.node };
   } catch (error) {
     throw isOffshoreError(error, 'not-found') ? new S3Error('NoSuchBucket') : error;
   }
@@ -144,6 +216,7 @@ async function* directoriesIn({ request, signal }: Call, { client }: Entered): A
 /** Answers the outcome of the last one. */
 async function runAll({ signal, id: operationId }: Call, { client }: Entered, operations: readonly Operation[]) {
   let outcomes: Awaited<ReturnType<typeof client.files.run>> = [];
-  for (const part of partsOf(operations, limits.s3PageMax)) outcomes = await client.files.run(part, { signal, operationId });
+  for (const part of partsOf(operations, limits.s3PageMax))
+    outcomes = await client.files.run(part, { signal, operationId });
   return outcomes.at(-1);
 }

@@ -32,16 +32,37 @@ export async function completeUpload(call: Call): Promise<S3Reply> {
   const { bucket, key, query, style } = call.request;
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   const named = childrenOf(readXml(await smallBody(call, 'other'), 'CompleteMultipartUpload'), 'Part');
-  if (named.length === 0 || named.length > limits.s3PartsMax) throw new S3Error('MalformedXML', 'An upload has 1 to 10,000 parts');
+  if (named.length === 0 || named.length > limits.s3PartsMax)
+    throw new S3Error('MalformedXML', 'An upload has 1 to 10,000 parts');
   const done = join(call, entered, named).catch(async (error: unknown): Promise<Stored> => {
     // The object remembers its upload, so that a repeated request gets its answer again.
-    const { current } = error instanceof S3Error || isOffshoreError(error, 'not-found') ? await entered.look() : entered.state;
+    const { current } =
+      error instanceof S3Error || isOffshoreError(error, 'not-found') ? await entered.look() : entered.state;
     if (current === undefined || current.record.writer !== query.get('uploadId')) throw error;
-    return { record: current.record, headers: { etag: `"${current.record.etag}"`, ...versionHeader(entered.state, current) } };
+    return {
+      record: current.record,
+      headers: { etag: `"${current.record.etag}"`, ...versionHeader(entered.state, current) },
+    };
   });
   const location = `${style === 'path' ? `/${bucket}` : ''}/${encodePath(key)}`;
-  return patiently(call, done.then(({ record, headers: { etag, ...headers } }) =>
-    xmlReply(['CompleteMultipartUploadResult', [['Location', location], ['Bucket', bucket], ['Key', key], ['ETag', etag], ...checksumElements(record.checksum)]], headers)));
+  return patiently(
+    call,
+    done.then(({ record, headers: { etag, ...headers } }) =>
+      xmlReply(
+        [
+          'CompleteMultipartUploadResult',
+          [
+            ['Location', location],
+            ['Bucket', bucket],
+            ['Key', key],
+            ['ETag', etag],
+            ...checksumElements(record.checksum),
+          ],
+        ],
+        headers,
+      ),
+    ),
+  );
 }
 
 async function join(call: Call, entered: Entered, named: readonly Xml[]): Promise<Stored> {
@@ -50,27 +71,57 @@ async function join(call: Call, entered: Entered, named: readonly Xml[]): Promis
   const numbers = named.map((part) => numberOf(part, 'PartNumber') ?? 0);
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0))) throw new S3Error('InvalidPartOrder');
   checkWrite(call, entered, { ...upload.record, writer: upload.id });
-  const parts = await mapLimit(named, limits.s3LooksAtOnce, (part, inner) => openPart(entered, upload, part, inner), signal);
+  const parts = await mapLimit(
+    named,
+    limits.s3LooksAtOnce,
+    (part, inner) => openPart(entered, upload, part, inner),
+    signal,
+  );
   const lengths = parts.map(({ file }) => file.node.bytes);
   if (lengths.slice(0, -1).some((bytes) => bytes < limits.s3PartBytesMin)) throw new S3Error('EntityTooSmall');
-  const source = joinedSource(parts.map(({ file }) => ({ file, start: 0, end: file.node.bytes })), signal);
-  if (Number(request.headers.get('x-amz-mp-object-size') ?? source.bytes) !== source.bytes) throw new S3Error('InvalidRequest', 'x-amz-mp-object-size is not the length of the parts');
+  const source = joinedSource(
+    parts.map(({ file }) => ({ file, start: 0, end: file.node.bytes })),
+    signal,
+  );
+  if (Number(request.headers.get('x-amz-mp-object-size') ?? source.bytes) !== source.bytes)
+    throw new S3Error('InvalidRequest', 'x-amz-mp-object-size is not the length of the parts');
   const chunkBytes = parts[0]?.file.chunkBytes ?? limits.chunkBytesDefault;
   if (source.bytes > chunkBytes * limits.pageEntriesMax * limits.uploadPagesMax) throw new S3Error('EntityTooLarge');
   const { headers, tags, acl } = upload.record;
   const etag = `${hash('md5', Buffer.from(parts.map(({ record }) => record.etag).join(''), 'hex'))}-${parts.length}`;
-  const record = { headers, tags, acl, etag, writer: upload.id, parts: toRuns(lengths), ...checksumsOf(call, upload, parts) };
+  const record = {
+    headers,
+    tags,
+    acl,
+    etag,
+    writer: upload.id,
+    parts: toRuns(lengths),
+    ...checksumsOf(call, upload, parts),
+  };
   const lock = upload.record.lock ?? lockOfNew(new Map(), entered.state, request.nowMs);
-  return store(call, entered, { source, chunkBytes, record: () => record, lock, before: async () => [removalOf(await mustUpload(call, entered))] });
+  return store(call, entered, {
+    source,
+    chunkBytes,
+    record: () => record,
+    lock,
+    before: async () => [removalOf(await mustUpload(call, entered))],
+  });
 }
 
 async function openPart({ client }: Entered, upload: Upload, named: Xml, signal: AbortSignal): Promise<Part> {
-  const file = await client.files.open(`${upload.path}/${partName(numberOf(named, 'PartNumber'))}`, signal, 'none').catch((error: unknown) => {
-    throw isOffshoreError(error, 'not-found') ? new S3Error('InvalidPart') : error;
-  });
+  const file = await client.files
+    .open(`${upload.path}/${partName(numberOf(named, 'PartNumber'))}`, signal, 'none')
+    .catch((error: unknown) => {
+      throw isOffshoreError(error, 'not-found') ? new S3Error('InvalidPart') : error;
+    });
   const record = objectRecordOf(file.node);
   const { algorithm, value } = record?.checksum ?? {};
-  if (record === undefined || record.etag !== unquoted(textOf(named, 'ETag') ?? '') || (textOf(named, `Checksum${algorithm}`) ?? value) !== value) throw new S3Error('InvalidPart');
+  if (
+    record === undefined ||
+    record.etag !== unquoted(textOf(named, 'ETag') ?? '') ||
+    (textOf(named, `Checksum${algorithm}`) ?? value) !== value
+  )
+    throw new S3Error('InvalidPart');
   return { file, record };
 }
 
@@ -79,6 +130,10 @@ function checksumsOf({ request }: Call, { record: { checksum: wish } }: Upload, 
   const values = parts.map(({ file, record }) => ({ value: record.checksum?.value ?? '', bytes: file.node.bytes }));
   const checksum = joinChecksums(wish, values);
   const given = request.headers.get(checksumHeader(wish.algorithm)) ?? checksum.value;
-  if (given !== checksum.value && `${given}-${parts.length}` !== checksum.value) throw new S3Error('BadDigest', `The ${wish.algorithm} is not that of the parts`);
-  return { checksum, partChecksums: parts.length > limits.s3PartsKeptMax ? undefined : values.map(({ value }) => value) };
+  if (given !== checksum.value && `${given}-${parts.length}` !== checksum.value)
+    throw new S3Error('BadDigest', `The ${wish.algorithm} is not that of the parts`);
+  return {
+    checksum,
+    partChecksums: parts.length > limits.s3PartsKeptMax ? undefined : values.map(({ value }) => value),
+  };
 }

@@ -26,54 +26,105 @@ export interface CopySource extends Opened {
 export async function copyObject(call: Call): Promise<S3Reply> {
   const { headers, nowMs } = call.request;
   const given = labelsIn(headers);
-  const [newHeaders, newTags] = ['metadata', 'tagging'].map((what) => isReplaced(headers.get(`x-amz-${what}-directive`)));
+  const [newHeaders, newTags] = ['metadata', 'tagging'].map((what) =>
+    isReplaced(headers.get(`x-amz-${what}-directive`)),
+  );
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   const source = await openSource(call);
   const algorithm = algorithmNamed(headers.get('x-amz-checksum-algorithm'));
   if (source.isTarget && !newHeaders && algorithm === undefined && !headers.has('x-amz-storage-class'))
-    throw new S3Error('InvalidRequest', 'This copy request is illegal because it is trying to copy an object to itself without changing the metadata');
+    throw new S3Error(
+      'InvalidRequest',
+      'This copy request is illegal because it is trying to copy an object to itself without changing the metadata',
+    );
   checkWrite(call, entered, given);
   const lock = lockOfNew(headers, entered.state, nowMs);
   const { record: old } = source.version;
   const range = { start: 0, end: bytesOf(source.version) };
-  return patiently(call, (async () => {
-    const kept = old.checksum?.type === 'FULL_OBJECT' ? old.checksum : undefined;
-    const checksum = algorithm === undefined || algorithm === kept?.algorithm ? kept : await checksumOf(call, source, range, algorithm);
-    const record = { headers: newHeaders ? given.headers : old.headers, tags: newTags ? given.tags : old.tags, acl: given.acl, etag: etagOf(source.version), parts: old.parts, checksum };
-    const stored = await store(call, entered, { source: rangeOf(call, source, range), chunkBytes: source.file?.chunkBytes, record: () => record, lock });
-    const { etag, ...rest } = stored.headers;
-    return xmlReply(['CopyObjectResult', [['ETag', etag], ['LastModified', timeText(call.clock.wallMs())], ...checksumElements(checksum)]], { ...rest, ...source.headers });
-  })());
+  return patiently(
+    call,
+    (async () => {
+      const kept = old.checksum?.type === 'FULL_OBJECT' ? old.checksum : undefined;
+      const checksum =
+        algorithm === undefined || algorithm === kept?.algorithm
+          ? kept
+          : await checksumOf(call, source, range, algorithm);
+      const record = {
+        headers: newHeaders ? given.headers : old.headers,
+        tags: newTags ? given.tags : old.tags,
+        acl: given.acl,
+        etag: etagOf(source.version),
+        parts: old.parts,
+        checksum,
+      };
+      const stored = await store(call, entered, {
+        source: rangeOf(call, source, range),
+        chunkBytes: source.file?.chunkBytes,
+        record: () => record,
+        lock,
+      });
+      const { etag, ...rest } = stored.headers;
+      return xmlReply(
+        [
+          'CopyObjectResult',
+          [['ETag', etag], ['LastModified', timeText(call.clock.wallMs())], ...checksumElements(checksum)],
+        ],
+        { ...rest, ...source.headers },
+      );
+    })(),
+  );
 }
 
 export async function openSource(call: Call): Promise<CopySource> {
   const { request } = call;
   const [path, query] = splitAt((request.headers.get('x-amz-copy-source') ?? '').replace(/^\//, ''), '?versionId=');
   const [bucket, key] = splitAt(decode(path).replace(/^\//, ''), '/');
-  if (bucket === '' || key === '') throw new S3Error('InvalidArgument', 'Copy Source must mention the source bucket and key: sourcebucket/sourcekey');
+  if (bucket === '' || key === '')
+    throw new S3Error('InvalidArgument', 'Copy Source must mention the source bucket and key: sourcebucket/sourcekey');
   const id = mustVersionId(query === '' ? undefined : query);
-  const entered = await enter(call, { bucket, key, version: id, right: 'read', need: 'object', action: id === undefined ? 'GetObject' : 'GetObjectVersion' });
+  const entered = await enter(call, {
+    bucket,
+    key,
+    version: id,
+    right: 'read',
+    need: 'object',
+    action: id === undefined ? 'GetObject' : 'GetObjectVersion',
+  });
   const opened = await openVersion(entered, call.signal);
-  if (judgeRead(request.headers, opened.version, 'x-amz-copy-source-') === 'unchanged') throw new S3Error('PreconditionFailed');
+  if (judgeRead(request.headers, opened.version, 'x-amz-copy-source-') === 'unchanged')
+    throw new S3Error('PreconditionFailed');
   const isTarget = id === undefined && bucket === request.bucket && key === request.key;
   return { ...opened, isTarget, headers: versionHeader(entered.state, opened.version, 'x-amz-copy-source-version-id') };
 }
 
 export function rangeOf({ signal }: Call, { file, version }: Opened, range: ByteRange): FileSource {
-  return file === undefined ? inMemory(Buffer.from(version.record.body ?? '', 'base64').subarray(range.start, range.end)) : joinedSource([{ file, ...range }], signal);
+  return file === undefined
+    ? inMemory(Buffer.from(version.record.body ?? '', 'base64').subarray(range.start, range.end))
+    : joinedSource([{ file, ...range }], signal);
 }
 
-export async function checksumOf(call: Call, source: Opened, range: ByteRange, algorithm: ChecksumAlgorithm): Promise<Checksum> {
+export async function checksumOf(
+  call: Call,
+  source: Opened,
+  range: ByteRange,
+  algorithm: ChecksumAlgorithm,
+): Promise<Checksum> {
   const digest = startDigest(algorithm);
   for await (const part of bytesIn(call, source, range)) digest.update(part);
   return { algorithm, type: 'FULL_OBJECT', value: digest.digest().toString('base64') };
 }
 
 export function checksumElements(checksum: Checksum | undefined): readonly Element[] {
-  return checksum === undefined ? [] : [[`Checksum${checksum.algorithm}`, checksum.value], ['ChecksumType', checksum.type]];
+  return checksum === undefined
+    ? []
+    : [
+        [`Checksum${checksum.algorithm}`, checksum.value],
+        ['ChecksumType', checksum.type],
+      ];
 }
 
 function isReplaced(directive = 'COPY'): boolean {
-  if (directive !== 'COPY' && directive !== 'REPLACE') throw new S3Error('InvalidArgument', 'A directive is COPY or REPLACE');
+  if (directive !== 'COPY' && directive !== 'REPLACE')
+    throw new S3Error('InvalidArgument', 'A directive is COPY or REPLACE');
   return directive === 'REPLACE';
 }

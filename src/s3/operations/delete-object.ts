@@ -22,22 +22,42 @@ interface Deletion extends DeleteConditions {
 
 export async function deleteObject(call: Call): Promise<S3Reply> {
   const { key, query, headers } = call.request;
-  const conditions = { etag: headers.get('if-match'), bytes: headers.get('x-amz-if-match-size'), modified: headers.get('x-amz-if-match-last-modified-time') };
+  const conditions = {
+    etag: headers.get('if-match'),
+    bytes: headers.get('x-amz-if-match-size'),
+    modified: headers.get('x-amz-if-match-last-modified-time'),
+  };
   const name = await remove(call, { key, id: query.get('versionId'), ...conditions });
-  return { status: 204, headers: name === undefined ? {} : { 'x-amz-version-id': versionIdOf(name), 'x-amz-delete-marker': isDeleteMarker(name) ? 'true' : undefined } };
+  return {
+    status: 204,
+    headers:
+      name === undefined
+        ? {}
+        : { 'x-amz-version-id': versionIdOf(name), 'x-amz-delete-marker': isDeleteMarker(name) ? 'true' : undefined },
+  };
 }
 
 export async function deleteObjects(call: Call): Promise<S3Reply> {
   const list = await xmlBody(call, 'Delete');
   const deletions = childrenOf(list, 'Object').map(toDeletion);
-  if (deletions.length === 0 || deletions.length > limits.s3PageMax) throw new S3Error('MalformedXML', 'A request deletes 1 to 1,000 keys');
+  if (deletions.length === 0 || deletions.length > limits.s3PageMax)
+    throw new S3Error('MalformedXML', 'A request deletes 1 to 1,000 keys');
   const isQuiet = textOf(list, 'Quiet')?.toLowerCase() === 'true';
   const gone = await removePlain(call, deletions);
   const tell = async (deletion: Deletion): Promise<Element | undefined> => {
-    const named: readonly Element[] = [['Key', deletion.key], ['VersionId', deletion.id]];
+    const named: readonly Element[] = [
+      ['Key', deletion.key],
+      ['VersionId', deletion.id],
+    ];
     try {
       const name = gone.has(deletion) ? undefined : await remove(call, deletion);
-      const marker: readonly Element[] = name !== undefined && isDeleteMarker(name) ? [['DeleteMarker', true], ['DeleteMarkerVersionId', versionIdOf(name)]] : [];
+      const marker: readonly Element[] =
+        name !== undefined && isDeleteMarker(name)
+          ? [
+              ['DeleteMarker', true],
+              ['DeleteMarkerVersionId', versionIdOf(name)],
+            ]
+          : [];
       return isQuiet ? undefined : ['Deleted', [...named, ...marker]];
     } catch (error) {
       const { code, message } = toS3Error(error);
@@ -45,22 +65,36 @@ export async function deleteObjects(call: Call): Promise<S3Reply> {
       return ['Error', [...named, ['Code', code], ['Message', message]]];
     }
   };
-  return patiently(call, mapLimit(deletions, limits.s3LooksAtOnce, tell, call.signal).then((told) => xmlReply(['DeleteResult', told])));
+  return patiently(
+    call,
+    mapLimit(deletions, limits.s3LooksAtOnce, tell, call.signal).then((told) => xmlReply(['DeleteResult', told])),
+  );
 }
 
 /** Answers the name of the version that went, or of the delete marker that came; undefined in a bucket without versions. */
 async function remove(call: Call, deletion: Deletion): Promise<string | undefined> {
   const id = mustVersionId(deletion.id);
   if (deletion.key === '') throw new S3Error('InvalidArgument', 'The key is empty');
-  const entered = await enter(call, { key: deletion.key, version: id, right: 'remove', need: 'write', action: id === undefined ? 'DeleteObject' : 'DeleteObjectVersion' });
-  const bypasses = entered.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
+  const entered = await enter(call, {
+    key: deletion.key,
+    version: id,
+    right: 'remove',
+    need: 'write',
+    action: id === undefined ? 'DeleteObject' : 'DeleteObjectVersion',
+  });
+  const bypasses =
+    entered.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
   const { change } = await entered.change((state, random) => {
     const version = id === undefined ? (state.current ?? state.older[0]) : versionWith(state, id);
     if (version !== undefined) judgeDelete(deletion, version);
     if (id === undefined) return deleteKey(state, random);
     const lock = version && lockOf(version.node);
     // Trackers refuse the rest.
-    return deleteVersion(state, id, lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypasses ? 'lifted' : 'kept');
+    return deleteVersion(
+      state,
+      id,
+      lock !== undefined && isLocked(lock, call.request.nowMs) && lock.hold !== 'ON' && bypasses ? 'lifted' : 'kept',
+    );
   });
   return entered.settings.versioning === undefined ? undefined : change.version;
 }
@@ -72,15 +106,36 @@ async function removePlain(call: Call, deletions: readonly Deletion[]): Promise<
     // The policy may still allow single keys.
     if (toS3Error(error).code !== 'AccessDenied') throw error;
   });
-  if (ticket === undefined || entered?.has('member') !== true || entered.settings.versioning !== undefined) return new Set();
-  const plain = deletions.filter(({ key, id = 'null', etag, bytes, modified }) =>
-    id === 'null' && (etag ?? bytes ?? modified) === undefined && isKey(key) && !isMarker(key) && keyAllows(ticket.scopes, 'remove', `${pathIn(request.bucket)}/${key}`));
-  const outcomes = await entered.client.files.run(plain.map(({ key }) => ({ kind: 'remove', path: pathIn(request.bucket, namesOf(key)), what: 'file', follow: 'none' })), { signal, operationId });
-  return new Set(plain.filter((_, at) => outcomes[at]?.ok === true || (outcomes[at]?.ok === false && outcomes[at].code === 'not-found')));
+  if (ticket === undefined || entered?.has('member') !== true || entered.settings.versioning !== undefined)
+    return new Set();
+  const plain = deletions.filter(
+    ({ key, id = 'null', etag, bytes, modified }) =>
+      id === 'null' &&
+      (etag ?? bytes ?? modified) === undefined &&
+      isKey(key) &&
+      !isMarker(key) &&
+      keyAllows(ticket.scopes, 'remove', `${pathIn(request.bucket)}/${key}`),
+  );
+  const outcomes = await entered.client.files.run(
+    plain.map(({ key }) => ({
+      kind: 'remove',
+      path: pathIn(request.bucket, namesOf(key)),
+      what: 'file',
+      follow: 'none',
+    })),
+    { signal, operationId },
+  );
+  return new Set(
+    plain.filter(
+      (_, at) => outcomes[at]?.ok === true || (outcomes[at]?.ok === false && outcomes[at].code === 'not-found'),
+    ),
+  );
 }
 
 function toDeletion(object: Xml): Deletion {
-  const [key, id, etag, bytes, modified] = ['Key', 'VersionId', 'ETag', 'Size', 'LastModifiedTime'].map((name) => textOf(object, name));
+  const [key, id, etag, bytes, modified] = ['Key', 'VersionId', 'ETag', 'Size', 'LastModifiedTime'].map((name) =>
+    textOf(object, name),
+  );
   if (key === undefined) throw new S3Error('MalformedXML');
   return { key, id: id === '' ? undefined : id, etag, bytes, modified };
 }

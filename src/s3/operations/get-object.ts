@@ -31,12 +31,25 @@ export interface Opened {
 export async function getObject(call: Call): Promise<S3Reply> {
   const { request } = call;
   const id = mustVersionId(request.query.get('versionId'));
-  const entered = await enter(call, { version: id, right: 'read', need: 'object', action: id === undefined ? 'GetObject' : 'GetObjectVersion' });
-  const { version, file } = request.method === 'HEAD' ? { version: entered.mustVersion('r'), file: undefined } : await openVersion(entered, call.signal);
+  const entered = await enter(call, {
+    version: id,
+    right: 'read',
+    need: 'object',
+    action: id === undefined ? 'GetObject' : 'GetObjectVersion',
+  });
+  const { version, file } =
+    request.method === 'HEAD'
+      ? { version: entered.mustVersion('r'), file: undefined }
+      : await openVersion(entered, call.signal);
   const { node, record } = version;
   const tags = record.tags ?? [];
-  const about = { etag: `"${etagOf(version)}"`, 'last-modified': formatHttpDate(modifiedMsOf(version)), ...versionHeader(entered.state, version) };
-  if (judgeRead(request.headers, version) === 'unchanged') return { status: 304, headers: { ...about, 'cache-control': new Map(record.headers).get('cache-control') } };
+  const about = {
+    etag: `"${etagOf(version)}"`,
+    'last-modified': formatHttpDate(modifiedMsOf(version)),
+    ...versionHeader(entered.state, version),
+  };
+  if (judgeRead(request.headers, version) === 'unchanged')
+    return { status: 304, headers: { ...about, 'cache-control': new Map(record.headers).get('cache-control') } };
   const { range, headers: ofPart } = wantedPart(request, version);
   const headers = {
     'content-type': record.etag === undefined ? mediaTypeOf(request.key).type : 'binary/octet-stream',
@@ -45,33 +58,70 @@ export async function getObject(call: Call): Promise<S3Reply> {
     ...about,
     ...ofPart,
     ...lockHeaders(lockOf(node)),
-    ...(version === entered.state.current ? expiryHeader(entered.state, { bytes: node.bytes, tags, sinceMs: node.mtimeMs }) : {}),
+    ...(version === entered.state.current
+      ? expiryHeader(entered.state, { bytes: node.bytes, tags, sinceMs: node.mtimeMs })
+      : {}),
     'accept-ranges': 'bytes',
     'content-length': String(range.end - range.start),
     'x-amz-tagging-count': tags.length === 0 ? undefined : String(tags.length),
   };
   const status = ofPart['content-range'] === undefined ? 200 : 206;
-  return request.method === 'HEAD' ? { status, headers } : { status, headers, body: bytesIn(call, { version, file }, range) };
+  return request.method === 'HEAD'
+    ? { status, headers }
+    : { status, headers, body: bytesIn(call, { version, file }, range) };
 }
 
 export async function getObjectAttributes(call: Call): Promise<S3Reply> {
   const { headers, query } = call.request;
-  const entered = await enter(call, { version: mustVersionId(query.get('versionId')), right: 'read', need: 'object', action: 'GetObjectAttributes' });
+  const entered = await enter(call, {
+    version: mustVersionId(query.get('versionId')),
+    right: 'read',
+    need: 'object',
+    action: 'GetObjectAttributes',
+  });
   const version = entered.mustVersion('r');
   const { checksum, partChecksums } = version.record;
   const lengths = partLengths(version.record);
-  const [after = 0, count = limits.s3PageMax] = ['x-amz-part-number-marker', 'x-amz-max-parts'].map((name) => countIn(headers.get(name), name));
-  const parts = lengths.slice(after, after + count).map((bytes, at): Element => ['Part', [['PartNumber', after + at + 1], ['Size', bytes], checksum && [`Checksum${checksum.algorithm}`, partChecksums?.[after + at]]]]);
-  const page: readonly Element[] = [['PartsCount', lengths.length], ['PartNumberMarker', after], ['NextPartNumberMarker', after + parts.length], ['MaxParts', count], ['IsTruncated', after + count < lengths.length]];
+  const [after = 0, count = limits.s3PageMax] = ['x-amz-part-number-marker', 'x-amz-max-parts'].map((name) =>
+    countIn(headers.get(name), name),
+  );
+  const parts = lengths
+    .slice(after, after + count)
+    .map(
+      (bytes, at): Element => [
+        'Part',
+        [
+          ['PartNumber', after + at + 1],
+          ['Size', bytes],
+          checksum && [`Checksum${checksum.algorithm}`, partChecksums?.[after + at]],
+        ],
+      ],
+    );
+  const page: readonly Element[] = [
+    ['PartsCount', lengths.length],
+    ['PartNumberMarker', after],
+    ['NextPartNumberMarker', after + parts.length],
+    ['MaxParts', count],
+    ['IsTruncated', after + count < lengths.length],
+  ];
   const all: readonly Element[] = [
     ['ETag', etagOf(version)],
-    ['Checksum', checksum && [[`Checksum${checksum.algorithm}`, checksum.value], ['ChecksumType', checksum.type]]],
+    [
+      'Checksum',
+      checksum && [
+        [`Checksum${checksum.algorithm}`, checksum.value],
+        ['ChecksumType', checksum.type],
+      ],
+    ],
     ['ObjectParts', lengths.length === 0 ? undefined : [...page, ...parts]],
     ['StorageClass', 'STANDARD'],
     ['ObjectSize', bytesOf(version)],
   ];
   const wanted = (headers.get('x-amz-object-attributes') ?? '').split(',').map((each) => each.trim());
-  return xmlReply(['GetObjectAttributesResponse', all.filter(([name]) => wanted.includes(name))], { 'last-modified': formatHttpDate(modifiedMsOf(version)), ...versionHeader(entered.state, version) });
+  return xmlReply(['GetObjectAttributesResponse', all.filter(([name]) => wanted.includes(name))], {
+    'last-modified': formatHttpDate(modifiedMsOf(version)),
+    ...versionHeader(entered.state, version),
+  });
 }
 
 /** Looks again when the file was replaced or moved between the look and the opening. */
@@ -88,22 +138,33 @@ export async function openVersion(entered: Entered, signal: AbortSignal): Promis
 }
 
 /** While many downloads read ahead, a further one takes small steps: slow readers then hold little memory, and make no request wait. */
-export async function* bytesIn({ fastReads, cache, signal }: Call, { version, file }: Opened, { start, end }: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* bytesIn(
+  { fastReads, cache, signal }: Call,
+  { version, file }: Opened,
+  { start, end }: ByteRange,
+): AsyncGenerator<Uint8Array, void, undefined> {
   if (file === undefined) {
     yield Buffer.from(version.record.body ?? '', 'base64').subarray(start, end);
     return;
   }
-  const release = end - start > limits.s3SmallBodyBytesMax && fastReads.free > 0 ? await fastReads.acquire(signal) : undefined;
+  const release =
+    end - start > limits.s3SmallBodyBytesMax && fastReads.free > 0 ? await fastReads.acquire(signal) : undefined;
   const step = release === undefined ? limits.s3SmallBodyBytesMax : end - start;
   try {
     for (let at = start; at < end; at += step)
-      yield* file.read({ start: at, end: Math.min(end, at + step) }, { signal, fetch: 'blocks', cache, chunksInFlight: limits.s3ChunksAhead });
+      yield* file.read(
+        { start: at, end: Math.min(end, at + step) },
+        { signal, fetch: 'blocks', cache, chunksInFlight: limits.s3ChunksAhead },
+      );
   } finally {
     release?.();
   }
 }
 
-function wantedPart({ headers, query }: S3Request, version: Version): { readonly range: ByteRange; readonly headers: Readonly<Record<string, string | undefined>> } {
+function wantedPart(
+  { headers, query }: S3Request,
+  version: Version,
+): { readonly range: ByteRange; readonly headers: Readonly<Record<string, string | undefined>> } {
   const { record } = version;
   const bytes = bytesOf(version);
   const checksum = headers.get('x-amz-checksum-mode')?.toUpperCase() === 'ENABLED' ? record.checksum : undefined;
@@ -119,10 +180,20 @@ function wantedPart({ headers, query }: S3Request, version: Version): { readonly
     const range = { start: Math.min(start, bytes), end: Math.min(start + length, bytes) };
     const value = record.partChecksums?.[number - 1];
     const ofPart = checksumHeaders(checksum === undefined || value === undefined ? undefined : { ...checksum, value });
-    return { range, headers: { ...ofPart, 'content-range': length === 0 ? undefined : formatContentRange(range, bytes), 'x-amz-mp-parts-count': String(lengths.length) } };
+    return {
+      range,
+      headers: {
+        ...ofPart,
+        'content-range': length === 0 ? undefined : formatContentRange(range, bytes),
+        'x-amz-mp-parts-count': String(lengths.length),
+      },
+    };
   }
   const condition = headers.get('if-range');
-  const isSame = condition === undefined || condition === `"${etagOf(version)}"` || condition === formatHttpDate(modifiedMsOf(version));
+  const isSame =
+    condition === undefined ||
+    condition === `"${etagOf(version)}"` ||
+    condition === formatHttpDate(modifiedMsOf(version));
   const selection = selectParts(isSame ? headers.get('range') : undefined, Math.max(1, bytes), 1);
   if (selection.kind === 'whole') return whole;
   const [range] = selection.kind === 'parts' && bytes > 0 ? selection.parts : [];
@@ -136,7 +207,9 @@ function overridden({ request, ticket }: Call): Readonly<Record<string, string>>
     const value = request.query.get(`response-${name}`);
     return value === undefined ? [] : [[name, asBytes(value)] as const];
   });
-  if (given.length > 0 && ticket === undefined) throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests');
-  if (!given.every(([, value]) => isHeaderValue(value))) throw new S3Error('InvalidArgument', 'A response header has a control character');
+  if (given.length > 0 && ticket === undefined)
+    throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests');
+  if (!given.every(([, value]) => isHeaderValue(value)))
+    throw new S3Error('InvalidArgument', 'A response header has a control character');
   return Object.fromEntries(given);
 }

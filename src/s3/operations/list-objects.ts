@@ -30,35 +30,79 @@ export async function listObjects(call: Call): Promise<S3Reply> {
   const isSecond = query.get('list-type') === '2';
   const token = isSecond ? query.get('continuation-token') : undefined;
   const start = query.get(isSecond ? 'start-after' : 'marker');
-  const { rows, last } = await page(call, options, { after: token === undefined || token === '' ? start : keyInToken(token) });
+  const { rows, last } = await page(call, options, {
+    after: token === undefined || token === '' ? start : keyInToken(token),
+  });
   const place: readonly Element[] = isSecond
-    ? [['Prefix', shown(prefix)], ['StartAfter', shown(start)], ['ContinuationToken', token], ['NextContinuationToken', last && toBase64Url(encodeUtf8(last.key))], ['KeyCount', rows.length]]
-    // boto3 decodes the prefix of version 2 only.
-    : [['Prefix', prefix], ['Marker', shown(start ?? '')], ['NextMarker', delimiter === '' ? undefined : shown(last?.key)]];
-  const entries = await toElements(call, rows, { shown, owners: !isSecond || query.get('fetch-owner')?.toLowerCase() === 'true' });
-  return xmlReply(['ListBucketResult', [['Name', bucket], ...place, ['MaxKeys', count], ...common, ['IsTruncated', last !== undefined], ...entries]]);
+    ? [
+        ['Prefix', shown(prefix)],
+        ['StartAfter', shown(start)],
+        ['ContinuationToken', token],
+        ['NextContinuationToken', last && toBase64Url(encodeUtf8(last.key))],
+        ['KeyCount', rows.length],
+      ]
+    : // boto3 decodes the prefix of version 2 only.
+      [
+        ['Prefix', prefix],
+        ['Marker', shown(start ?? '')],
+        ['NextMarker', delimiter === '' ? undefined : shown(last?.key)],
+      ];
+  const entries = await toElements(call, rows, {
+    shown,
+    owners: !isSecond || query.get('fetch-owner')?.toLowerCase() === 'true',
+  });
+  return xmlReply([
+    'ListBucketResult',
+    [['Name', bucket], ...place, ['MaxKeys', count], ...common, ['IsTruncated', last !== undefined], ...entries],
+  ]);
 }
 
 export async function listVersions(call: Call): Promise<S3Reply> {
   const { bucket, query } = call.request;
   const options = listOptions(query, 'max-keys');
   const { prefix, count, shown, common } = options;
-  const [after, afterVersion] = [query.get('key-marker') || undefined, mustVersionId(query.get('version-id-marker') || undefined)];
-  if (after === undefined && afterVersion !== undefined) throw new S3Error('InvalidArgument', 'A version-id marker cannot be specified without a key marker');
+  const [after, afterVersion] = [
+    query.get('key-marker') || undefined,
+    mustVersionId(query.get('version-id-marker') || undefined),
+  ];
+  if (after === undefined && afterVersion !== undefined)
+    throw new S3Error('InvalidArgument', 'A version-id marker cannot be specified without a key marker');
   const { rows, last } = await page(call, options, { after, afterVersion, versions: 'all' });
-  return xmlReply(['ListVersionsResult', [
-    ['Name', bucket], ['Prefix', shown(prefix)], ['KeyMarker', shown(after ?? '')], ['VersionIdMarker', afterVersion ?? ''],
-    // The place of a version still says where to go on when the version has been deleted; the id `null` would not.
-    ['NextKeyMarker', shown(last?.key)], ['NextVersionIdMarker', last?.version && orderOf(last.version.name)],
-    ['MaxKeys', count], ...common, ['IsTruncated', last !== undefined], ...(await toElements(call, rows, { shown, owners: true })),
-  ]]);
+  return xmlReply([
+    'ListVersionsResult',
+    [
+      ['Name', bucket],
+      ['Prefix', shown(prefix)],
+      ['KeyMarker', shown(after ?? '')],
+      ['VersionIdMarker', afterVersion ?? ''],
+      // The place of a version still says where to go on when the version has been deleted; the id `null` would not.
+      ['NextKeyMarker', shown(last?.key)],
+      ['NextVersionIdMarker', last?.version && orderOf(last.version.name)],
+      ['MaxKeys', count],
+      ...common,
+      ['IsTruncated', last !== undefined],
+      ...(await toElements(call, rows, { shown, owners: true })),
+    ],
+  ]);
 }
 
 export function listOptions(query: Query, countName: string): ListOptions {
-  const [prefix = '', delimiter = '', encoding] = ['prefix', 'delimiter', 'encoding-type'].map((name) => query.get(name));
-  if (encoding !== undefined && encoding !== 'url') throw new S3Error('InvalidArgument', 'Invalid Encoding Method specified in Request');
+  const [prefix = '', delimiter = '', encoding] = ['prefix', 'delimiter', 'encoding-type'].map((name) =>
+    query.get(name),
+  );
+  if (encoding !== undefined && encoding !== 'url')
+    throw new S3Error('InvalidArgument', 'Invalid Encoding Method specified in Request');
   const shown: ListOptions['shown'] = (key) => (key === undefined || encoding === undefined ? key : encodePath(key));
-  return { prefix, delimiter, count: pageSize(query, countName), shown, common: [['Delimiter', delimiter === '' ? undefined : shown(delimiter)], ['EncodingType', encoding]] };
+  return {
+    prefix,
+    delimiter,
+    count: pageSize(query, countName),
+    shown,
+    common: [
+      ['Delimiter', delimiter === '' ? undefined : shown(delimiter)],
+      ['EncodingType', encoding],
+    ],
+  };
 }
 
 export function pageSize(query: Query, name: string): number {
@@ -66,31 +110,73 @@ export function pageSize(query: Query, name: string): number {
 }
 
 /** `last` is there when more follows. */
-async function page(call: Call, { prefix, delimiter, count }: ListOptions, start: Pick<S3KeysQuery, 'after' | 'afterVersion' | 'versions'>): Promise<{ readonly rows: readonly KeyRow[]; readonly last: KeyRow | undefined }> {
-  if ([prefix, delimiter, start.after ?? ''].some((each) => exceedsUtf8(each, limits.s3KeyBytesMax))) throw new S3Error('KeyTooLongError');
-  const { client } = await enter(call, { prefix, right: 'list', need: 'list', action: start.versions === undefined ? 'ListBucket' : 'ListBucketVersions' });
+async function page(
+  call: Call,
+  { prefix, delimiter, count }: ListOptions,
+  start: Pick<S3KeysQuery, 'after' | 'afterVersion' | 'versions'>,
+): Promise<{ readonly rows: readonly KeyRow[]; readonly last: KeyRow | undefined }> {
+  if ([prefix, delimiter, start.after ?? ''].some((each) => exceedsUtf8(each, limits.s3KeyBytesMax)))
+    throw new S3Error('KeyTooLongError');
+  const { client } = await enter(call, {
+    prefix,
+    right: 'list',
+    need: 'list',
+    action: start.versions === undefined ? 'ListBucket' : 'ListBucketVersions',
+  });
   const rows: KeyRow[] = [];
   for (let from: string | undefined = ''; from !== undefined && count > 0 && rows.length <= count; ) {
-    const answer: S3KeysAnswer = await inBucket(client.keys({ bucket: call.request.bucket, prefix, delimiter, ...start, from, limit: count + 1 - rows.length }, call.signal));
+    const answer: S3KeysAnswer = await inBucket(
+      client.keys(
+        { bucket: call.request.bucket, prefix, delimiter, ...start, from, limit: count + 1 - rows.length },
+        call.signal,
+      ),
+    );
     rows.push(...answer.rows);
     from = answer.next;
   }
   return { rows: rows.slice(0, count), last: rows.length > count ? rows[count - 1] : undefined };
 }
 
-async function toElements({ cluster, signal }: Call, rows: readonly KeyRow[], { shown, owners }: Pick<ListOptions, 'shown'> & { readonly owners: boolean }): Promise<readonly Element[]> {
+async function toElements(
+  { cluster, signal }: Call,
+  rows: readonly KeyRow[],
+  { shown, owners }: Pick<ListOptions, 'shown'> & { readonly owners: boolean },
+): Promise<readonly Element[]> {
   const names = new Map<number, string>();
-  for (const { object } of owners ? rows : []) if (object !== undefined && !names.has(object.uid)) names.set(object.uid, await cluster.userName(object.uid, signal));
+  for (const { object } of owners ? rows : [])
+    if (object !== undefined && !names.has(object.uid))
+      names.set(object.uid, await cluster.userName(object.uid, signal));
   const objects = rows.flatMap(({ key, object, version }): readonly Element[] => {
     if (object === undefined) return [];
     const name = names.get(object.uid);
     const isMarker = version !== undefined && isDeleteMarker(version.name);
-    const bytes: readonly Element[] = isMarker ? [] : [['ETag', `"${object.etag}"`], ['Size', object.bytes], ['StorageClass', 'STANDARD']];
-    return [[version === undefined ? 'Contents' : isMarker ? 'DeleteMarker' : 'Version', [
-      ['Key', shown(key)], ['VersionId', version && versionIdOf(version.name)], ['IsLatest', version?.isLatest], ['LastModified', timeText(object.modifiedMs)], ...bytes, name === undefined ? undefined : person('Owner', name),
-    ]]];
+    const bytes: readonly Element[] = isMarker
+      ? []
+      : [
+          ['ETag', `"${object.etag}"`],
+          ['Size', object.bytes],
+          ['StorageClass', 'STANDARD'],
+        ];
+    return [
+      [
+        version === undefined ? 'Contents' : isMarker ? 'DeleteMarker' : 'Version',
+        [
+          ['Key', shown(key)],
+          ['VersionId', version && versionIdOf(version.name)],
+          ['IsLatest', version?.isLatest],
+          ['LastModified', timeText(object.modifiedMs)],
+          ...bytes,
+          name === undefined ? undefined : person('Owner', name),
+        ],
+      ],
+    ];
   });
-  return [...objects, ...rows.filter(({ object }) => object === undefined).map(({ key }): Element => ['CommonPrefixes', [['Prefix', shown(key)]]])];
+  return [
+    ...objects,
+    ...rows
+      .filter(({ object }) => object === undefined)
+      .map(({ key }): Element => ['CommonPrefixes', [['Prefix', shown(key)]]]),
+  ];
 }
 
 function keyInToken(token: string): string {

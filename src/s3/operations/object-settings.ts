@@ -1,7 +1,15 @@
 // Tags, ACL, retention and legal hold of one version of an object. None of them makes a new version.
 
 import { owns } from '../../model/permission.ts';
-import { formatLock, isWeakened, lockOf, type ObjectLock, type Pairs, s3Attributes, toAttribute } from '../../model/s3.ts';
+import {
+  formatLock,
+  isWeakened,
+  lockOf,
+  type ObjectLock,
+  type Pairs,
+  s3Attributes,
+  toAttribute,
+} from '../../model/s3.ts';
 import { type Call, smallBody, xmlBody, xmlReply } from '../call.ts';
 import { aclInHeaders, aclInXml, aclOf, mustAllowAcl, objectMode, toAclXml } from '../core/acl.ts';
 import { type Change, relabel } from '../core/changes.ts';
@@ -29,7 +37,13 @@ export async function putTags(call: Call): Promise<S3Reply> {
 }
 
 export async function deleteTags(call: Call): Promise<S3Reply> {
-  return { ...(await setTags(await enterVersion(call, { right: 'write', need: 'object', action: 'DeleteObjectTagging' }), undefined)), status: 204 };
+  return {
+    ...(await setTags(
+      await enterVersion(call, { right: 'write', need: 'object', action: 'DeleteObjectTagging' }),
+      undefined,
+    )),
+    status: 204,
+  };
 }
 
 export async function getObjectAcl(call: Call): Promise<S3Reply> {
@@ -37,7 +51,10 @@ export async function getObjectAcl(call: Call): Promise<S3Reply> {
   const version = entered.mustVersion('r');
   const { node, record } = version;
   if (!owns(entered.user, node) && !entered.has('member')) throw new S3Error('AccessDenied');
-  return xmlReply(toAclXml(aclOf(node, record.acl), await call.cluster.userName(node.uid, call.signal)), versionHeader(entered.state, version));
+  return xmlReply(
+    toAclXml(aclOf(node, record.acl), await call.cluster.userName(node.uid, call.signal)),
+    versionHeader(entered.state, version),
+  );
 }
 
 /** It can make the object public, so the key must be allowed to read it. */
@@ -46,20 +63,34 @@ export async function putObjectAcl(call: Call): Promise<S3Reply> {
   mustHaveRight(call, 'read');
   const { node } = entered.mustVersion('w');
   if (call.ticket === undefined || !owns(entered.user, node)) throw new S3Error('AccessDenied');
-  const acl = aclInHeaders(call.request.headers) ?? aclInXml(readXml(await smallBody(call), 'AccessControlPolicy'), await call.cluster.userName(node.uid, call.signal));
+  const acl =
+    aclInHeaders(call.request.headers) ??
+    aclInXml(readXml(await smallBody(call), 'AccessControlPolicy'), await call.cluster.userName(node.uid, call.signal));
   mustAllowAcl(entered.settings, acl);
   return changeVersion(entered, (state, version) => {
     // The mode of a directory is about the keys below it.
     if (version.node.kind !== 'file') return { operations: [] };
     const change = relabel(state, version, { acl });
-    return { ...change, operations: [...change.operations, { kind: 'set-attributes', path: version.path, change: { mode: objectMode(acl) }, follow: 'none' }] };
+    return {
+      ...change,
+      operations: [
+        ...change.operations,
+        { kind: 'set-attributes', path: version.path, change: { mode: objectMode(acl) }, follow: 'none' },
+      ],
+    };
   });
 }
 
 export async function getRetention(call: Call): Promise<S3Reply> {
   const { mode, untilMs } = await readLock(call);
   if (mode === 'NONE') throw new S3Error('NoSuchObjectLockConfiguration');
-  return xmlReply(['Retention', [['Mode', mode], ['RetainUntilDate', timeText(untilMs)]]]);
+  return xmlReply([
+    'Retention',
+    [
+      ['Mode', mode],
+      ['RetainUntilDate', timeText(untilMs)],
+    ],
+  ]);
 }
 
 export async function getLegalHold(call: Call): Promise<S3Reply> {
@@ -69,7 +100,9 @@ export async function getLegalHold(call: Call): Promise<S3Reply> {
 }
 
 export function putRetention(call: Call): Promise<S3Reply> {
-  return changeLock(call, async () => retentionIn(await xmlBody(call, 'Retention', 'ObjectLockRetention'), call.request.nowMs));
+  return changeLock(call, async () =>
+    retentionIn(await xmlBody(call, 'Retention', 'ObjectLockRetention'), call.request.nowMs),
+  );
 }
 
 export function putLegalHold(call: Call): Promise<S3Reply> {
@@ -90,7 +123,10 @@ function setTags(entered: Entered, tags: Pairs | undefined): Promise<S3Reply> {
 
 async function changeVersion(entered: Entered, plan: (state: KeyState, version: Version) => Change): Promise<S3Reply> {
   const { change } = await entered.change((state) => plan(state, entered.mustVersion('w', state)));
-  return { status: 200, headers: change.version === undefined ? {} : versionHeader(entered.state, { name: change.version }) };
+  return {
+    status: 200,
+    headers: change.version === undefined ? {} : versionHeader(entered.state, { name: change.version }),
+  };
 }
 
 async function readLock(call: Call): Promise<ObjectLock> {
@@ -105,16 +141,19 @@ async function changeLock(call: Call, read: () => Promise<Partial<ObjectLock>>):
   mustHaveLock(entered.state);
   const wish = await read();
   return changeVersion(entered, (state, version) => {
-    if (version.node.kind !== 'file') throw new S3Error('InvalidRequest', 'A key that ends with a slash is a directory, and cannot be locked');
+    if (version.node.kind !== 'file')
+      throw new S3Error('InvalidRequest', 'A key that ends with a slash is a directory, and cannot be locked');
     const before = lockOf(version.node);
     const after = { ...before, ...wish };
     const weakens = isWeakened(before, after, nowMs);
-    if (weakens && headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true') throw new S3Error('AccessDenied', 'The object is locked');
+    if (weakens && headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true')
+      throw new S3Error('AccessDenied', 'The object is locked');
     if (weakens || (before.hold === 'ON' && after.hold !== 'ON')) mustHaveRight(call, 'remove');
     return relabel(state, version, {}, [toAttribute(s3Attributes.lock, formatLock(after))]);
   });
 }
 
 function mustHaveRight({ ticket, request: { bucket, key } }: Call, right: 'read' | 'remove'): void {
-  if (!keyAllows(ticket?.scopes ?? [], right, `${pathIn(bucket)}/${key}`)) throw new S3Error('AccessDenied', `This needs a key with the right ${right}`);
+  if (!keyAllows(ticket?.scopes ?? [], right, `${pathIn(bucket)}/${key}`))
+    throw new S3Error('AccessDenied', `This needs a key with the right ${right}`);
 }

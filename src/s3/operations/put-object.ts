@@ -28,23 +28,53 @@ export async function putObject(call: Call): Promise<S3Reply> {
 export async function postObject(call: Call): Promise<S3Reply> {
   const { request } = call;
   const { fields, file } = await readFields(call);
-  const key = fields.get('key')?.replaceAll('${filename}', () => file.fileName?.replace(/^.*[/\\]/, '') ?? '') ?? '';
+  const key = fields.get('key')?.replace(/\$\{filename\}/g, () => file.fileName?.replace(/^.*[/\\]/, '') ?? '') ?? '';
   if (key === '') throw new S3Error('InvalidArgument', "Bucket POST must contain a field named 'key'");
   const claim = claimIn(fields);
   const ticket = claim && (await call.signatures.check(claim, call.signal));
-  const range = claim === undefined ? undefined : checkFormPolicy(new Map([...fields, ['bucket', request.bucket], ['key', key]]), request.nowMs);
-  const headers = new Map([...fields].flatMap(([name, value]) => (/^(?:content-length|x-amz-(?:content-sha256|decoded-.*|trailer))$|^if-/.test(name) ? [] : [[name === 'acl' ? 'x-amz-acl' : name, asBytes(value)] as const])));
+  const range =
+    claim === undefined
+      ? undefined
+      : checkFormPolicy(new Map([...fields, ['bucket', request.bucket], ['key', key]]), request.nowMs);
+  const headers = new Map(
+    [...fields].flatMap(([name, value]) =>
+      /^(?:content-length|x-amz-(?:content-sha256|decoded-.*|trailer))$|^if-/.test(name)
+        ? []
+        : [[name === 'acl' ? 'x-amz-acl' : name, asBytes(value)] as const],
+    ),
+  );
   const tagging = fields.get('tagging');
   const tags = tagging === undefined ? {} : { tags: tagsIn(readXml(Buffer.from(tagging), 'Tagging'), objectTagsMax) };
   const sent = { headers, body: within(file.content, range), signing: undefined };
-  const stored = await put({ ...call, ticket, sent, request: { ...request, key, headers } }, { ...labelsIn(headers), ...tags });
+  const stored = await put(
+    { ...call, ticket, sent, request: { ...request, key, headers } },
+    { ...labelsIn(headers), ...tags },
+  );
   const redirect = fields.get('success_action_redirect') ?? fields.get('redirect') ?? '';
   const found = `bucket=${encode(request.bucket)}&key=${encode(key)}&etag=${encode(stored['etag'] ?? '')}`;
-  if (/^https?:\/\/[!-~]+$/.test(redirect)) return { status: 303, headers: { ...stored, location: `${redirect}${redirect.includes('?') ? '&' : '?'}${found}` } };
+  if (/^https?:\/\/[!-~]+$/.test(redirect))
+    return {
+      status: 303,
+      headers: { ...stored, location: `${redirect}${redirect.includes('?') ? '&' : '?'}${found}` },
+    };
   const location = `${request.style === 'path' ? `/${request.bucket}` : ''}/${encodePath(key)}`;
   const status = fields.get('success_action_status');
   if (status !== '201') return { status: status === '200' ? 200 : 204, headers: { ...stored, location } };
-  return { ...xmlReply(['PostResponse', [['Location', location], ['Bucket', request.bucket], ['Key', key], ['ETag', stored['etag']]]], { ...stored, location }), status: 201 };
+  return {
+    ...xmlReply(
+      [
+        'PostResponse',
+        [
+          ['Location', location],
+          ['Bucket', request.bucket],
+          ['Key', key],
+          ['ETag', stored['etag']],
+        ],
+      ],
+      { ...stored, location },
+    ),
+    status: 201,
+  };
 }
 
 async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<S3Reply['headers']>> {
@@ -55,14 +85,19 @@ async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<S3Repl
   const writer = invocation && `${entered.user.uid} ${invocation}`;
   checkWrite(call, entered, { ...labels, writer });
   const lock = lockOfNew(headers, entered.state, nowMs);
-  const payload = new Payload(call.sent, { bytesMax: limits.s3PutBytesMax, ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }) });
+  const payload = new Payload(call.sent, {
+    bytesMax: limits.s3PutBytesMax,
+    ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }),
+  });
   const record = () => ({ ...labels, writer, etag: payload.md5, checksum: payload.checksum });
   const stored = await store(call, entered, { source: await sourceOf(payload), record, lock });
   return { ...stored.headers, ...checksumHeaders(stored.record.checksum) };
 }
 
 /** Fields by their names in lower case. Those behind the file count for nothing. */
-async function readFields({ sent }: Call): Promise<{ readonly fields: ReadonlyMap<string, string>; readonly file: FormPart }> {
+async function readFields({
+  sent,
+}: Call): Promise<{ readonly fields: ReadonlyMap<string, string>; readonly file: FormPart }> {
   const fields = new Map<string, string>();
   let bytes = 0;
   const count = (more: number): void => {
@@ -89,11 +124,19 @@ function claimIn(fields: ReadonlyMap<string, string>): Claim | undefined {
   const [policy, credential, id] = [fields.get('policy'), fields.get('x-amz-credential'), fields.get('awsaccesskeyid')];
   const signature = fields.get(credential === undefined ? 'signature' : 'x-amz-signature');
   if ((policy ?? credential ?? id ?? signature) === undefined) return undefined;
-  if (policy === undefined || signature === undefined || (credential ?? id) === undefined) throw new S3Error('InvalidArgument', 'A signed form has a key id, a policy and a signature');
-  return { ...(credential === undefined ? { id: id ?? '' } : readCredential(credential)), signature, texts: [asBytes(policy)] };
+  if (policy === undefined || signature === undefined || (credential ?? id) === undefined)
+    throw new S3Error('InvalidArgument', 'A signed form has a key id, a policy and a signature');
+  return {
+    ...(credential === undefined ? { id: id ?? '' } : readCredential(credential)),
+    signature,
+    texts: [asBytes(policy)],
+  };
 }
 
-async function* within(content: AsyncIterable<Uint8Array>, range: SizeRange | undefined): AsyncGenerator<Uint8Array, void, undefined> {
+async function* within(
+  content: AsyncIterable<Uint8Array>,
+  range: SizeRange | undefined,
+): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0;
   for await (const part of content) {
     bytes += part.length;

@@ -37,7 +37,12 @@ export interface Stored {
 export function checkWrite({ request }: Call, { state }: Entered, { acl, writer }: ObjectRecord): void {
   mustAllowAcl(state.settings, acl);
   if (!isRepeat(state, writer)) judgeWrite(request.headers, state.current);
-  if (!isMarker(state.key)) writeObject(state, { content: { kind: 'inline', bytes: new Uint8Array(0) }, record: {}, mode: 0, lock: undefined, uid: 0 }, '');
+  if (!isMarker(state.key))
+    writeObject(
+      state,
+      { content: { kind: 'inline', bytes: new Uint8Array(0) }, record: {}, mode: 0, lock: undefined, uid: 0 },
+      '',
+    );
 }
 
 export async function store(call: Call, entered: Entered, writing: Writing): Promise<Stored> {
@@ -45,7 +50,11 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
   const { files } = entered.client;
   const beganMs = clock.monotonicMs();
   let stored: Stored = { record: {}, headers: {} };
-  const commit = async (own: ObjectRecord, bytes: number, write: (state: KeyState, random: string) => Change): Promise<Outcome | undefined> => {
+  const commit = async (
+    own: ObjectRecord,
+    bytes: number,
+    write: (state: KeyState, random: string) => Change,
+  ): Promise<Outcome | undefined> => {
     // The settings of the bucket may have changed while the bytes came.
     if (clock.monotonicMs() - beganMs > limits.s3LookMsMax) await entered.look();
     let record = own;
@@ -60,43 +69,82 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
       return planned.isPartial ? planned : { ...planned, operations: [...first, ...planned.operations] };
     });
     const expiry = expiryHeader(entered.state, { bytes, tags: record.tags ?? [], sinceMs: clock.wallMs() });
-    stored = { record, headers: { etag: `"${record.etag}"`, 'x-amz-version-id': change.version && shownVersionId(change.version), ...expiry } };
+    stored = {
+      record,
+      headers: {
+        etag: `"${record.etag}"`,
+        'x-amz-version-id': change.version && shownVersionId(change.version),
+        ...expiry,
+      },
+    };
     return outcome;
   };
   if (isMarker(entered.state.key)) {
-    if (writing.lock !== undefined && request.headers.has('x-amz-object-lock-mode')) throw new S3Error('InvalidRequest', 'A key that ends with a slash is a directory, and cannot be locked');
+    if (writing.lock !== undefined && request.headers.has('x-amz-object-lock-mode'))
+      throw new S3Error('InvalidRequest', 'A key that ends with a slash is a directory, and cannot be locked');
     const body = await markerBody(writing.source);
     const { acl: _acl, ...labels } = writing.record();
-    const record = { ...labels, etag: labels.etag ?? fastEtag(await files.contents.idOf(body)), body: body.toString('base64'), writtenMs: Math.floor(clock.wallMs()) };
+    const record = {
+      ...labels,
+      etag: labels.etag ?? fastEtag(await files.contents.idOf(body)),
+      body: body.toString('base64'),
+      writtenMs: Math.floor(clock.wallMs()),
+    };
     await commit(record, body.length, (state) => writeMarker(state, record));
     return stored;
   }
   const publish = async (content: FileContent): Promise<Outcome> => {
-    const [id, bytes] = content.kind === 'inline' ? [await files.contents.idOf(content.bytes), content.bytes.length] : [content.contentId, content.bytes];
+    const [id, bytes] =
+      content.kind === 'inline'
+        ? [await files.contents.idOf(content.bytes), content.bytes.length]
+        : [content.contentId, content.bytes];
     const given = writing.record();
     const record = { ...given, content: id, etag: given.etag ?? fastEtag(id) };
     const object = { content, record, mode: objectMode(record.acl), lock: writing.lock, uid: entered.user.uid };
-    return (await commit(record, bytes, (state, random) => writeObject(state, object, random))) ?? { ok: true, index: entered.state.place.index as never, contentId: id };
+    return (
+      (await commit(record, bytes, (state, random) => writeObject(state, object, random))) ?? {
+        ok: true,
+        index: entered.state.place.index as never,
+        contentId: id,
+      }
+    );
   };
   const { bucket, key, place } = entered.state;
   const cut = writing.chunkBytes === undefined ? {} : { chunkBytes: writing.chunkBytes };
-  await files.upload(writing.source, pathIn(bucket, spotOf(key, place.way).names), { signal, operationId: call.id, storageClass: entered.storageClass, ...cut, publish });
+  await files.upload(writing.source, pathIn(bucket, spotOf(key, place.way).names), {
+    signal,
+    operationId: call.id,
+    storageClass: entered.storageClass,
+    ...cut,
+    publish,
+  });
   return stored;
 }
 
 /** A short body is read whole: a stream takes the memory of a full chunk. */
 export async function sourceOf(payload: Payload): Promise<UploadSource> {
-  return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.s3SmallBodyBytesMax ? inMemory(await payload.whole()) : { kind: 'stream', stream: payload.parts() };
+  return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.s3SmallBodyBytesMax
+    ? inMemory(await payload.whole())
+    : { kind: 'stream', stream: payload.parts() };
 }
 
 /** Absent in a bucket that never had versions. */
-export function versionHeader({ settings }: KeyState, { name }: Pick<Version, 'name'>, header = 'x-amz-version-id'): Readonly<Record<string, string>> {
+export function versionHeader(
+  { settings }: KeyState,
+  { name }: Pick<Version, 'name'>,
+  header = 'x-amz-version-id',
+): Readonly<Record<string, string>> {
   return settings.versioning === undefined ? {} : { [header]: versionIdOf(name) };
 }
 
-export function expiryHeader({ key, settings }: KeyState, object: Omit<Parameters<typeof expiryOf>[1], 'key'>): Readonly<Record<string, string>> {
+export function expiryHeader(
+  { key, settings }: KeyState,
+  object: Omit<Parameters<typeof expiryOf>[1], 'key'>,
+): Readonly<Record<string, string>> {
   const expiry = expiryOf(readLifecycle(settings.lifecycle), { ...object, key });
-  return expiry === undefined ? {} : { 'x-amz-expiration': `expiry-date="${new Date(expiry.atMs).toUTCString()}", rule-id="${encode(expiry.id)}"` };
+  return expiry === undefined
+    ? {}
+    : { 'x-amz-expiration': `expiry-date="${new Date(expiry.atMs).toUTCString()}", rule-id="${encode(expiry.id)}"` };
 }
 
 /** AWS names no version in the answer to a write while versioning is suspended. */
@@ -109,7 +157,10 @@ function isRepeat({ current }: KeyState, writer: string | undefined): boolean {
 }
 
 async function markerBody(source: UploadSource): Promise<Buffer> {
-  const tooLarge = new S3Error('EntityTooLarge', 'A key that ends with a slash is a directory, and holds at most 1 KiB');
+  const tooLarge = new S3Error(
+    'EntityTooLarge',
+    'A key that ends with a slash is a directory, and holds at most 1 KiB',
+  );
   if (source.kind === 'file' && source.bytes > limits.inlineBytesMax) throw tooLarge;
   let body = Buffer.alloc(0);
   for await (const part of source.kind === 'file' ? [await source.read(0, source.bytes)] : source.stream) {

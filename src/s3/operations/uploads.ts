@@ -38,31 +38,66 @@ export async function createUpload(call: Call): Promise<S3Reply> {
   const labels = labelsIn(headers);
   const checksum = checksumWish(headers);
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
-  if (isMarker(key)) throw new S3Error('InvalidArgument', 'A key that ends with a slash is a directory, and holds at most 1 KiB');
+  if (isMarker(key))
+    throw new S3Error('InvalidArgument', 'A key that ends with a slash is a directory, and holds at most 1 KiB');
   mustAllowAcl(entered.settings, labels.acl);
   // The bucket's default retention counts from the completion.
-  const lock = [...headers.keys()].some((name) => name.startsWith('x-amz-object-lock-')) ? lockOfNew(headers, entered.state, nowMs) : undefined;
+  const lock = [...headers.keys()].some((name) => name.startsWith('x-amz-object-lock-'))
+    ? lockOfNew(headers, entered.state, nowMs)
+    : undefined;
   // Ids sort by their time, as lists of uploads do.
   const id = Math.floor(nowMs).toString(16).padStart(12, '0') + call.id.slice(0, 20);
   const path = pathIn(bucket, [reserved.uploads, id]);
   await entered.change(async () => {
     const all = await statIfThere(entered.client.files, pathIn(bucket, [reserved.uploads]), 'none', call.signal);
-    if ((all?.children ?? 0) >= limits.s3UploadsMax) throw new S3Error('QuotaExceeded', `A bucket has at most ${limits.s3UploadsMax} open uploads`);
+    if ((all?.children ?? 0) >= limits.s3UploadsMax)
+      throw new S3Error('QuotaExceeded', `A bucket has at most ${limits.s3UploadsMax} open uploads`);
     const made: GroupedOperation = { kind: 'make-directory', path, mode: 0o770, parents: 'must-exist', follow: 'none' };
     const record = recordAttribute({ ...labels, key, checksum, lock, writtenMs: Math.floor(nowMs) });
-    return { operations: [...makeWay(bucket, [reserved.uploads], all === undefined ? [] : [all]).operations, made, label(path, record)] };
+    return {
+      operations: [
+        ...makeWay(bucket, [reserved.uploads], all === undefined ? [] : [all]).operations,
+        made,
+        label(path, record),
+      ],
+    };
   });
-  return xmlReply(['InitiateMultipartUploadResult', [['Bucket', bucket], ['Key', key], ['UploadId', id]]], { 'x-amz-checksum-algorithm': checksum?.algorithm, 'x-amz-checksum-type': checksum?.type });
+  return xmlReply(
+    [
+      'InitiateMultipartUploadResult',
+      [
+        ['Bucket', bucket],
+        ['Key', key],
+        ['UploadId', id],
+      ],
+    ],
+    { 'x-amz-checksum-algorithm': checksum?.algorithm, 'x-amz-checksum-type': checksum?.type },
+  );
 }
 
 export async function uploadPart(call: Call): Promise<S3Reply> {
   const name = partName(call.request.query.get('partNumber'));
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   const upload = await mustUpload(call, entered);
-  const payload = new Payload(call.sent, { bytesMax: limits.s3PutBytesMax, checksum: upload.record.checksum?.algorithm, ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }) });
-  const part = { path: `${upload.path}/${name}`, source: await sourceOf(payload), chunkBytes: chunkBytesOfPart(payload.bytes ?? 0), record: () => ({ etag: payload.md5, checksum: payload.checksum }) };
+  const payload = new Payload(call.sent, {
+    bytesMax: limits.s3PutBytesMax,
+    checksum: upload.record.checksum?.algorithm,
+    ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }),
+  });
+  const part = {
+    path: `${upload.path}/${name}`,
+    source: await sourceOf(payload),
+    chunkBytes: chunkBytesOfPart(payload.bytes ?? 0),
+    record: () => ({ etag: payload.md5, checksum: payload.checksum }),
+  };
   const { etag, checksum } = await storePart(call, entered, part);
-  return { status: 200, headers: { etag: `"${etag}"`, ...(checksum === undefined ? {} : { [checksumHeader(checksum.algorithm)]: checksum.value }) } };
+  return {
+    status: 200,
+    headers: {
+      etag: `"${etag}"`,
+      ...(checksum === undefined ? {} : { [checksumHeader(checksum.algorithm)]: checksum.value }),
+    },
+  };
 }
 
 export async function copyPart(call: Call): Promise<S3Reply> {
@@ -73,19 +108,38 @@ export async function copyPart(call: Call): Promise<S3Reply> {
   const source = await openSource(call);
   const bytes = bytesOf(source.version);
   const [, first, last] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(headers.get('x-amz-copy-source-range') ?? '') ?? [];
-  if (headers.has('x-amz-copy-source-range') && !(Number(first) <= Number(last))) throw new S3Error('InvalidArgument', 'x-amz-copy-source-range is bytes=FIRST-LAST');
+  if (headers.has('x-amz-copy-source-range') && !(Number(first) <= Number(last)))
+    throw new S3Error('InvalidArgument', 'x-amz-copy-source-range is bytes=FIRST-LAST');
   const range = first === undefined ? { start: 0, end: bytes } : { start: Number(first), end: Number(last) + 1 };
   if (range.end > bytes) throw new S3Error('InvalidRange');
   if (range.end - range.start > limits.s3PutBytesMax) throw new S3Error('EntityTooLarge');
   const cut = source.file?.chunkBytes;
   const isAligned = cut !== undefined && range.start % cut === 0 && (range.end % cut === 0 || range.end === bytes);
   const algorithm = upload.record.checksum?.algorithm;
-  return patiently(call, (async () => {
-    const checksum = algorithm && (await checksumOf(call, source, range, algorithm));
-    const chunkBytes = isAligned ? cut : chunkBytesOfPart(range.end - range.start);
-    const { etag } = await storePart(call, entered, { path: `${upload.path}/${name}`, source: rangeOf(call, source, range), chunkBytes, record: () => ({ checksum }) });
-    return xmlReply(['CopyPartResult', [['ETag', `"${etag}"`], ['LastModified', timeText(call.clock.wallMs())], ...checksumElements(checksum).slice(0, 1)]], source.headers);
-  })());
+  return patiently(
+    call,
+    (async () => {
+      const checksum = algorithm && (await checksumOf(call, source, range, algorithm));
+      const chunkBytes = isAligned ? cut : chunkBytesOfPart(range.end - range.start);
+      const { etag } = await storePart(call, entered, {
+        path: `${upload.path}/${name}`,
+        source: rangeOf(call, source, range),
+        chunkBytes,
+        record: () => ({ checksum }),
+      });
+      return xmlReply(
+        [
+          'CopyPartResult',
+          [
+            ['ETag', `"${etag}"`],
+            ['LastModified', timeText(call.clock.wallMs())],
+            ...checksumElements(checksum).slice(0, 1),
+          ],
+        ],
+        source.headers,
+      );
+    })(),
+  );
 }
 
 export async function abortUpload(call: Call): Promise<S3Reply> {
@@ -109,7 +163,8 @@ export async function mustUpload({ request, signal }: Call, { client }: Entered)
 }
 
 export function partName(number: string | number | undefined): string {
-  if (!/^\d{1,5}$/.test(String(number)) || Number(number) < 1 || Number(number) > limits.s3PartsMax) throw new S3Error('InvalidArgument', 'Part number must be an integer between 1 and 10000, inclusive');
+  if (!/^\d{1,5}$/.test(String(number)) || Number(number) < 1 || Number(number) > limits.s3PartsMax)
+    throw new S3Error('InvalidArgument', 'Part number must be an integer between 1 and 10000, inclusive');
   return String(Number(number)).padStart(5, '0');
 }
 
@@ -120,19 +175,38 @@ interface NewPart {
   readonly record: () => ObjectRecord;
 }
 
-async function storePart({ signal, id: operationId }: Call, { client: { files }, storageClass }: Entered, part: NewPart): Promise<ObjectRecord> {
+async function storePart(
+  { signal, id: operationId }: Call,
+  { client: { files }, storageClass }: Entered,
+  part: NewPart,
+): Promise<ObjectRecord> {
   const { path, source, chunkBytes } = part;
   let record: ObjectRecord = {};
   const publish = async (content: FileContent): Promise<Outcome> => {
     const id = content.kind === 'inline' ? await files.contents.idOf(content.bytes) : content.contentId;
     const given = part.record();
     record = { ...given, content: id, etag: given.etag ?? id.slice(0, 32) };
-    const [outcome] = await files.run([{ kind: 'publish', path, content, attributes: { mode: 0o660 }, parents: 'must-exist', follow: 'none', extended: [recordAttribute(record)] }], { signal, operationId });
+    const [outcome] = await files.run(
+      [
+        {
+          kind: 'publish',
+          path,
+          content,
+          attributes: { mode: 0o660 },
+          parents: 'must-exist',
+          follow: 'none',
+          extended: [recordAttribute(record)],
+        },
+      ],
+      { signal, operationId },
+    );
     return outcome as Outcome;
   };
-  await files.upload(source, path, { signal, operationId, storageClass, chunkBytes, publish }).catch((error: unknown) => {
-    throw isOffshoreError(error, 'not-found') ? new S3Error('NoSuchUpload') : error;
-  });
+  await files
+    .upload(source, path, { signal, operationId, storageClass, chunkBytes, publish })
+    .catch((error: unknown) => {
+      throw isOffshoreError(error, 'not-found') ? new S3Error('NoSuchUpload') : error;
+    });
   return record;
 }
 
@@ -140,6 +214,7 @@ function checksumWish(headers: ReadonlyMap<string, string>): Checksum | undefine
   const algorithm = algorithmNamed(headers.get('x-amz-checksum-algorithm'));
   if (algorithm === undefined) return undefined;
   const type = headers.get('x-amz-checksum-type') ?? (algorithm === 'CRC64NVME' ? 'FULL_OBJECT' : 'COMPOSITE');
-  if (type === 'COMPOSITE' ? algorithm === 'CRC64NVME' : type !== 'FULL_OBJECT' || algorithm.startsWith('SHA')) throw new S3Error('InvalidRequest', `The checksum ${algorithm} has no type ${type}`);
+  if (type === 'COMPOSITE' ? algorithm === 'CRC64NVME' : type !== 'FULL_OBJECT' || algorithm.startsWith('SHA'))
+    throw new S3Error('InvalidRequest', `The checksum ${algorithm} has no type ${type}`);
   return { algorithm, type: type === 'COMPOSITE' ? type : 'FULL_OBJECT', value: '' };
 }

@@ -12,13 +12,21 @@ export async function editLocks(view: PinnedView, path: string, now: Moment): Pr
   const top = utf8(path === '/' ? '' : path);
   // `0` is the character behind the slash.
   const below = await view.scan(editLockTable, { from: `${top}/\0`, to: `${top}0` }, limits.editLocksShownMax);
-  const rows = [...[...pathsAbove(path), path].map((at) => [at, view.get(editLockTable, at) ?? []] as const), ...below.map(({ body, row }) => [readUtf8(body, 0), row] as const)];
+  const rows = [
+    ...[...pathsAbove(path), path].map((at) => [at, view.get(editLockTable, at) ?? []] as const),
+    ...below.map(({ body, row }) => [readUtf8(body, 0), row] as const),
+  ];
   return rows.flatMap(([at, holds]) =>
-    holds.filter((hold) => !hasEnded(hold.ends, now) || isRevivable(view, at, hold, now))
-      .map(({ ends, ...hold }) => ({ ...hold, path: at, leftMs: hasEnded(ends, now) ? 0 : ends.wallMs - now.wallMs })));
+    holds
+      .filter((hold) => !hasEnded(hold.ends, now) || isRevivable(view, at, hold, now))
+      .map(({ ends, ...hold }) => ({ ...hold, path: at, leftMs: hasEnded(ends, now) ? 0 : ends.wallMs - now.wallMs })),
+  );
 }
 
 export async function editLocksDue(view: PinnedView, now: Moment): Promise<readonly string[]> {
   const rows = await view.scan(editLockTable, {}, limits.editLocksShownMax);
-  return rows.filter(({ row }) => row.some(({ ends }) => isForgotten(ends, now))).slice(0, limits.locksMax).map(({ body }) => readUtf8(body, 0));
+  return rows
+    .filter(({ row }) => row.some(({ ends }) => isForgotten(ends, now)))
+    .slice(0, limits.locksMax)
+    .map(({ body }) => readUtf8(body, 0));
 }

@@ -16,5 +16,10 @@ await client.unlock(name, token);
 await client.copyFile('/npm/a', '/npm/b');
 await client.moveFile(name, '/npm/moved');
 const all = await client.getDirectoryContents('/npm', { deep: true });
-assert.deepEqual(all.map(({ filename }) => filename).sort(), ['/npm/a', '/npm/b', name.replace('/a/', '/b/'), '/npm/moved']);
+assert.deepEqual(all.map(({ filename }) => filename).sort(), [
+  '/npm/a',
+  '/npm/b',
+  name.replace('/a/', '/b/'),
+  '/npm/moved',
+]);
 assert.ok(readFileSync(`${tree}/large`).equals(await client.getFileContents('/npm/moved')));

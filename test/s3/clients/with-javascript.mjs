@@ -29,5 +29,8 @@ for (const [name, value] of Object.entries({ ...fields, file: new Blob(['by form
 assert.equal((await fetch(url, { method: 'POST', body })).status, 204);
 assert.equal(String(await fetched('form')), 'by form');
 
-await client.deleteObjects({ Bucket, Delete: { Objects: ['stream', 'parts', 'form', Key].map((each) => ({ Key: each })) } });
+await client.deleteObjects({
+  Bucket,
+  Delete: { Objects: ['stream', 'parts', 'form', Key].map((each) => ({ Key: each })) },
+});
 await client.deleteBucket({ Bucket });

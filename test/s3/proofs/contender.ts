@@ -10,7 +10,10 @@ const user = new S3User(url, key);
 process.on('message', async (path: string) => {
   const asking = { body: name, headers: { 'if-none-match': '*', 'amz-sdk-invocation-id': randomUUID() } };
   for (;;) {
-    const status = await user.ask('PUT', path, asking).then((answer) => answer.status, () => 503);
+    const status = await user.ask('PUT', path, asking).then(
+      (answer) => answer.status,
+      () => 503,
+    );
     if (status < 500) return process.send?.(status);
     await pause(200);
   }

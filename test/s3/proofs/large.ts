@@ -8,10 +8,16 @@ import { type LiveCluster, peakMemoryMiB } from '../../cluster/live-cluster.ts';
 import { fill } from '../../large-state/fill.ts';
 import { encoded, type S3User, textsIn } from '../s3-user.ts';
 
-const median = (times: readonly number[]): number => [...times].sort((left, right) => left - right)[times.length >> 1] ?? 0;
+const median = (times: readonly number[]): number =>
+  [...times].sort((left, right) => left - right)[times.length >> 1] ?? 0;
 
 /** The keys are files that a client has written, 999 in each directory. */
-export async function listManyKeys(cluster: LiveCluster, user: S3User, inodes: number, say: (line: string) => void): Promise<string> {
+export async function listManyKeys(
+  cluster: LiveCluster,
+  user: S3User,
+  inodes: number,
+  say: (line: string) => void,
+): Promise<string> {
   const filled = await fill(cluster.trackerUrls, inodes, say);
   await cluster.must(['mv', '/large', '/s3/large']);
   const page = async (query: string): Promise<{ readonly text: string; readonly ms: number }> => {
@@ -32,12 +38,22 @@ export async function listManyKeys(cluster: LiveCluster, user: S3User, inodes: n
   }
   assert.is(count, (filled.inodes / 1000) * 999);
   const tenth = Math.ceil(times.length / 10);
-  say(`${count} keys in ${(times.reduce((sum, ms) => sum + ms) / 1000).toFixed(1)} s; a page of the first tenth takes ${median(times.slice(0, tenth)).toFixed(0)} ms, of the last ${median(times.slice(-tenth)).toFixed(0)} ms`);
+  say(
+    `${count} keys in ${(times.reduce((sum, ms) => sum + ms) / 1000).toFixed(1)} s; a page of the first tenth takes ${median(times.slice(0, tenth)).toFixed(0)} ms, of the last ${median(times.slice(-tenth)).toFixed(0)} ms`,
+  );
   const end = last.slice(0, 7);
-  for (const query of ['delimiter=%2F', `delimiter=%2F&prefix=${encoded('000000/')}`, `delimiter=%2F&prefix=${encoded(end)}`, 'delimiter=-', `prefix=${encoded(`${end}file-99`)}`]) {
+  for (const query of [
+    'delimiter=%2F',
+    `delimiter=%2F&prefix=${encoded('000000/')}`,
+    `delimiter=%2F&prefix=${encoded(end)}`,
+    'delimiter=-',
+    `prefix=${encoded(`${end}file-99`)}`,
+  ]) {
     const pages = [];
     for (let round = 0; round < 5; round += 1) pages.push(await page(query));
-    say(`${decodeURIComponent(query)}: ${textsIn(pages[0]?.text ?? '', 'KeyCount')} entries in ${median(pages.map(({ ms }) => ms)).toFixed(0)} ms`);
+    say(
+      `${decodeURIComponent(query)}: ${textsIn(pages[0]?.text ?? '', 'KeyCount')} entries in ${median(pages.map(({ ms }) => ms)).toFixed(0)} ms`,
+    );
   }
   return `the role's memory was at most ${peakMemoryMiB(cluster.pid('s3-1') ?? 0).toFixed(0)} MiB`;
 }
@@ -49,12 +65,21 @@ export async function joinManyParts(user: S3User): Promise<string> {
   await user.must('PUT', '/parts/source', { body: part });
   const { id } = await user.uploadParts('/parts/joined', []);
   const numbers = Array.from({ length: limits.s3PartsMax }, (_, at) => at + 1);
-  const named = await mapLimit(numbers, 32, async (number) => {
-    const { text } = await user.must('PUT', `/parts/joined?partNumber=${number}&uploadId=${id}`, { headers: { 'x-amz-copy-source': '/parts/source' } });
-    return `<Part><PartNumber>${number}</PartNumber><ETag>${textsIn(text, 'ETag')}</ETag></Part>`;
-  }, new AbortController().signal);
+  const named = await mapLimit(
+    numbers,
+    32,
+    async (number) => {
+      const { text } = await user.must('PUT', `/parts/joined?partNumber=${number}&uploadId=${id}`, {
+        headers: { 'x-amz-copy-source': '/parts/source' },
+      });
+      return `<Part><PartNumber>${number}</PartNumber><ETag>${textsIn(text, 'ETag')}</ETag></Part>`;
+    },
+    new AbortController().signal,
+  );
   const beganMs = performance.now();
-  await user.must('POST', `/parts/joined?uploadId=${id}`, { body: `<CompleteMultipartUpload>${named.join('')}</CompleteMultipartUpload>` });
+  await user.must('POST', `/parts/joined?uploadId=${id}`, {
+    body: `<CompleteMultipartUpload>${named.join('')}</CompleteMultipartUpload>`,
+  });
   const seconds = (performance.now() - beganMs) / 1000;
   const { bytes, headers } = await user.must('GET', '/parts/joined?partNumber=10000');
   assert.ok(bytes.equals(part));

@@ -9,7 +9,11 @@ import type { S3User } from '../s3-user.ts';
 export async function raceForLocks(cluster: LiveCluster, user: S3User, rounds: number): Promise<string> {
   await user.must('PUT', '/locks');
   const names = ['one', 'two'];
-  const contenders = names.map((name) => fork(new URL('./contender.mjs', import.meta.url), { env: { ...process.env, CONTENDER: JSON.stringify({ url: user.url, key: user.key, name }) } }));
+  const contenders = names.map((name) =>
+    fork(new URL('./contender.mjs', import.meta.url), {
+      env: { ...process.env, CONTENDER: JSON.stringify({ url: user.url, key: user.key, name }) },
+    }),
+  );
   const wins = [0, 0];
   let [kills, killing] = [0, Promise.resolve()];
   try {
@@ -19,7 +23,10 @@ export async function raceForLocks(cluster: LiveCluster, user: S3User, rounds: n
         const leader = await cluster.leader();
         kills += 1;
         // The rounds go on meanwhile, so that the leader dies in the middle of one.
-        killing = cluster.cluster('kill', leader).then(() => cluster.cluster('start', leader)).then(() => undefined);
+        killing = cluster
+          .cluster('kill', leader)
+          .then(() => cluster.cluster('start', leader))
+          .then(() => undefined);
       }
       const path = `/locks/${round % 10}.lock`;
       const asked = contenders.map((each) => once(each, 'message'));

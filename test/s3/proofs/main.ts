@@ -10,8 +10,17 @@ import { raceForLocks } from './lock-race.ts';
 import { shareOneTree } from './shared-tree.ts';
 
 const options = toldOptions(
-  { name: 's3-proofs', about: 'Locks while the leader dies, one tree for S3, WebDAV, shell and mount, very many keys, and 10,000 parts.', names: ['locks', 'tree', 'keys', 'parts'] },
-  { rounds: whole(1000, 'locks: how many'), steps: whole(300, 'tree: random steps'), seed: whole(1, 'tree: the seed'), keys: whole(1_002_000, 'keys: files and directories') },
+  {
+    name: 's3-proofs',
+    about: 'Locks while the leader dies, one tree for S3, WebDAV, shell and mount, very many keys, and 10,000 parts.',
+    names: ['locks', 'tree', 'keys', 'parts'],
+  },
+  {
+    rounds: whole(1000, 'locks: how many'),
+    steps: whole(300, 'tree: random steps'),
+    seed: whole(1, 'tree: the seed'),
+    keys: whole(1_002_000, 'keys: files and directories'),
+  },
 );
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -37,6 +46,8 @@ const proofs = {
 for (const name of options.names) {
   // One tracker takes a million files three times as fast, and lists them no faster.
   const shape = name === 'locks' ? {} : { trackers: 1, seeders: 1 };
-  say(`${name}: ${await withCluster({ ...shape, s3: 1, gateways: name === 'tree' ? 1 : 0 }, async (cluster) => proofs[name](cluster, new S3User(cluster.url('s3-1'), await addS3Key(cluster))))}`);
+  say(
+    `${name}: ${await withCluster({ ...shape, s3: 1, gateways: name === 'tree' ? 1 : 0 }, async (cluster) => proofs[name](cluster, new S3User(cluster.url('s3-1'), await addS3Key(cluster))))}`,
+  );
 }
 say(`${options.names.length} passed, 0 failed`);

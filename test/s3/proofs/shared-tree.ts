@@ -20,15 +20,26 @@ interface Way {
   list(): Promise<readonly string[]>;
 }
 
-const keys = ['', 'a/', 'a/b/', 'a b/'].flatMap((directory) => ['a.txt', 'ä+&<%.bin', 'z'].map((name) => directory + name));
+const keys = ['', 'a/', 'a/b/', 'a b/'].flatMap((directory) =>
+  ['a.txt', 'ä+&<%.bin', 'z'].map((name) => directory + name),
+);
 const sizes = [0, 10, 3000, 300_000, 5_000_000];
 const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
 /** `user` is root's, like the shell and the mount. `point`: where the cluster is mounted; absent on a machine that cannot mount. */
-export async function shareOneTree(cluster: LiveCluster, user: S3User, { steps, seed, point }: { steps: number; seed: number; point: string | undefined }): Promise<string> {
+export async function shareOneTree(
+  cluster: LiveCluster,
+  user: S3User,
+  { steps, seed, point }: { steps: number; seed: number; point: string | undefined },
+): Promise<string> {
   const bucket = `shared-${seed}`;
   await user.must('PUT', `/${bucket}`);
-  const ways = { s3: byS3(user, bucket), dav: byDav(await DavUser.withKey(cluster), `/dav/s3/${bucket}`), shell: byShell(cluster, `/s3/${bucket}`), ...(point === undefined ? {} : { mount: byMount(`${point}/s3/${bucket}`) }) };
+  const ways = {
+    s3: byS3(user, bucket),
+    dav: byDav(await DavUser.withKey(cluster), `/dav/s3/${bucket}`),
+    shell: byShell(cluster, `/s3/${bucket}`),
+    ...(point === undefined ? {} : { mount: byMount(`${point}/s3/${bucket}`) }),
+  };
   const rng = seededRng(seed);
   const pick = <Item>(items: readonly Item[]): Item => items[randomInt(rng, 0, items.length - 1)] as Item;
   const model = new Map<string, Buffer>();
@@ -51,29 +62,43 @@ export async function shareOneTree(cluster: LiveCluster, user: S3User, { steps, 
 }
 
 /** Each way changes keys of its own in one directory, and all of them overwrite and read one key, which must never be a mixture. */
-async function atOnce(ways: readonly Way[], model: Map<string, Buffer>, { steps, pick }: { steps: number; pick: <Item>(items: readonly Item[]) => Item }): Promise<void> {
+async function atOnce(
+  ways: readonly Way[],
+  model: Map<string, Buffer>,
+  { steps, pick }: { steps: number; pick: <Item>(items: readonly Item[]) => Item },
+): Promise<void> {
   const contested = 'a/contested';
   const written = [randomBytes(10)];
   await ways[0]?.put(contested, written[0] as Buffer);
   // A mount believes for a second that a name is missing.
   await new Promise((resolve) => setTimeout(resolve, 1100));
-  const mustBeWritten = (bytes: Buffer): void => assert.ok(written.some((each) => each.equals(bytes)), `the contested key has ${bytes.length} bytes that no way has written`);
-  await Promise.all(ways.map(async (way, number) => {
-    const own = [1, 2, 3].map((each) => `a/${number}-${each}`);
-    for (let step = 0; step < steps; step += 1) {
-      const [key, from, bytes] = [pick(own), pick(own.filter((each) => model.has(each))), randomBytes(pick(sizes.slice(1, -1)))];
-      const what = from === undefined || from === key ? 'put' : pick(['copy', 'move', 'remove', 'contest'] as const);
-      if (what === 'contest') {
-        written.push(bytes);
-        await way.put(contested, bytes);
-        mustBeWritten(await way.get(contested));
-        continue;
+  const mustBeWritten = (bytes: Buffer): void =>
+    assert.ok(
+      written.some((each) => each.equals(bytes)),
+      `the contested key has ${bytes.length} bytes that no way has written`,
+    );
+  await Promise.all(
+    ways.map(async (way, number) => {
+      const own = [1, 2, 3].map((each) => `a/${number}-${each}`);
+      for (let step = 0; step < steps; step += 1) {
+        const [key, from, bytes] = [
+          pick(own),
+          pick(own.filter((each) => model.has(each))),
+          randomBytes(pick(sizes.slice(1, -1))),
+        ];
+        const what = from === undefined || from === key ? 'put' : pick(['copy', 'move', 'remove', 'contest'] as const);
+        if (what === 'contest') {
+          written.push(bytes);
+          await way.put(contested, bytes);
+          mustBeWritten(await way.get(contested));
+          continue;
+        }
+        await (what === 'put' ? way.put(key, bytes) : what === 'remove' ? way.remove(from) : way[what](from, key));
+        if (what !== 'remove') model.set(key, what === 'put' ? bytes : (model.get(from) as Buffer));
+        if (what === 'remove' || what === 'move') model.delete(from);
       }
-      await (what === 'put' ? way.put(key, bytes) : what === 'remove' ? way.remove(from) : way[what](from, key));
-      if (what !== 'remove') model.set(key, what === 'put' ? bytes : (model.get(from) as Buffer));
-      if (what === 'remove' || what === 'move') model.delete(from);
-    }
-  }));
+    }),
+  );
   await new Promise((resolve) => setTimeout(resolve, 1100));
   model.set(contested, await (ways[0] as Way).get(contested));
   mustBeWritten(model.get(contested) as Buffer);
@@ -99,12 +124,16 @@ function byDav(user: DavUser, top: string): Way {
     remove: (key) => must('DELETE', at(key)),
     copy: (from, to) => room(to).then(() => must('COPY', at(from), { destination: at(to) })),
     move: (from, to) => room(to).then(() => must('MOVE', at(from), { destination: at(to) })),
-    list: async () => (await user.list(top, { depth: 'infinity' })).filter((href) => !href.endsWith('/')).map((href) => href.slice(top.length + 1)),
+    list: async () =>
+      (await user.list(top, { depth: 'infinity' }))
+        .filter((href) => !href.endsWith('/'))
+        .map((href) => href.slice(top.length + 1)),
   };
 }
 
 function byS3(user: S3User, bucket: string): Way {
-  const copy = (from: string, to: string) => user.must('PUT', target(bucket, to), { headers: { 'x-amz-copy-source': target(bucket, from) } });
+  const copy = (from: string, to: string) =>
+    user.must('PUT', target(bucket, to), { headers: { 'x-amz-copy-source': target(bucket, from) } });
   const remove = (key: string) => user.must('DELETE', target(bucket, key));
   return {
     copy,
@@ -123,7 +152,11 @@ function byShell(cluster: LiveCluster, top: string): Way {
   const room = (key: string): string => `mkdir -p '${dirname(`${top}/${key}`)}'`;
   return {
     put: (key, bytes) => fs.writeFile(file, bytes).then(() => run(room(key), `put -f transfer ${at(key)}`)),
-    get: (key) => fs.rm(file, { force: true }).then(() => run(`get ${at(key)} transfer`)).then(() => fs.readFile(file)),
+    get: (key) =>
+      fs
+        .rm(file, { force: true })
+        .then(() => run(`get ${at(key)} transfer`))
+        .then(() => fs.readFile(file)),
     remove: (key) => run(`rm ${at(key)}`),
     copy: (from, to) => run(room(to), `cp ${at(from)} ${at(to)}`),
     move: (from, to) => run(room(to), `mv ${at(from)} ${at(to)}`),

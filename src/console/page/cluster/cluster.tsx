@@ -23,11 +23,22 @@ const pages = [
 ] as const;
 
 export function Cluster() {
-  if (me.value?.rank === 'user') return <Page title="Cluster"><p class="empty">These pages are for the group “operators”.</p></Page>;
+  if (me.value?.rank === 'user')
+    return (
+      <Page title="Cluster">
+        <p class="empty">These pages are for the group “operators”.</p>
+      </Page>
+    );
   const page = pages.find(({ path }) => path === place.value.path) ?? pages[0];
   return (
     <>
-      <nav class="tabs" aria-label="Cluster">{pages.map(({ path, text }) => <a key={path} href={`/cluster${path}`} aria-current={path === page.path ? 'page' : undefined}>{text}</a>)}</nav>
+      <nav class="tabs" aria-label="Cluster">
+        {pages.map(({ path, text }) => (
+          <a key={path} href={`/cluster${path}`} aria-current={path === page.path ? 'page' : undefined}>
+            {text}
+          </a>
+        ))}
+      </nav>
       <page.Shown />
     </>
   );

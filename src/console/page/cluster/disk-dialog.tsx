@@ -17,34 +17,74 @@ interface Option {
 export function askDiskChange({ id: seeder, name, state, zone, partitions }: Seeder): Promise<void> {
   const options: readonly Option[] = [
     state === 'maintenance' || state === 'draining'
-      ? { text: 'Let it take part again', verb: `Let ${name} take part`, change: { kind: 'maintenance', seeder, to: 'off' } }
-      : { text: 'Begin maintenance: it will be off for a while', verb: 'Begin maintenance', change: { kind: 'maintenance', seeder, to: 'on' } },
+      ? {
+          text: 'Let it take part again',
+          verb: `Let ${name} take part`,
+          change: { kind: 'maintenance', seeder, to: 'off' },
+        }
+      : {
+          text: 'Begin maintenance: it will be off for a while',
+          verb: 'Begin maintenance',
+          change: { kind: 'maintenance', seeder, to: 'on' },
+        },
     partitions === 0
-      ? { text: 'Remove it: it holds nothing', verb: `Remove ${name}`, change: { kind: 'remove', seeder, data: 'moved' } }
+      ? {
+          text: 'Remove it: it holds nothing',
+          verb: `Remove ${name}`,
+          change: { kind: 'remove', seeder, data: 'moved' },
+        }
       : { text: 'Drain it: move its data to the others', verb: `Drain ${name}`, change: { kind: 'drain', seeder } },
-    { text: 'Give it up for good: its disk is dead', verb: `Give up ${name}`, change: { kind: 'remove', seeder, data: 'lost' } },
+    {
+      text: 'Give it up for good: its disk is dead',
+      verb: `Give up ${name}`,
+      change: { kind: 'remove', seeder, data: 'lost' },
+    },
     { text: 'Put it into another zone', verb: 'Change the zone', change: { kind: 'label', seeder } },
   ];
   const choose = async (option: Option | undefined): Promise<void> => {
     if (option?.change.kind !== 'label') return option && plan(option);
-    const label = (field: (name: string) => string): Promise<void> => plan({ ...option, change: { kind: 'label', seeder, label: field('zone') } });
-    void showDialog(`Zone of ${name}`, <Form verb="Show what it means" does={label}><Field label="Zone, such as a room or a building" name="zone" value={zone} /></Form>);
+    const label = (field: (name: string) => string): Promise<void> =>
+      plan({ ...option, change: { kind: 'label', seeder, label: field('zone') } });
+    void showDialog(
+      `Zone of ${name}`,
+      <Form verb="Show what it means" does={label}>
+        <Field label="Zone, such as a room or a building" name="zone" value={zone} />
+      </Form>,
+    );
   };
-  return showDialog(`Change ${name}`, <Form verb="Go on" does={(field) => choose(options[Number(field('what'))])}><Choice label="What do you want to do?" name="what" options={options.map(({ text }, at) => [at, text])} /></Form>);
+  return showDialog(
+    `Change ${name}`,
+    <Form verb="Go on" does={(field) => choose(options[Number(field('what'))])}>
+      <Choice label="What do you want to do?" name="what" options={options.map(({ text }, at) => [at, text])} />
+    </Form>,
+  );
 }
 
 /** A change that would make data unreadable is refused here; the shell can force it. */
 async function plan({ verb, change }: Option): Promise<void> {
-  const { bytes, ms, risk, pillars } = await call('changeSeeder', { request: { change, mode: 'plan', danger: 'refuse' } });
+  const { bytes, ms, risk, pillars } = await call('changeSeeder', {
+    request: { change, mode: 'plan', danger: 'refuse' },
+  });
   const run = async (): Promise<void> => {
     const { job } = await call('changeSeeder', { request: { change, mode: 'run', danger: 'refuse' } });
     notice.value = { text: job === undefined ? 'Done.' : 'The job has begun. The overview shows how far it is.' };
     closeDialog();
   };
-  void showDialog(verb, (
+  void showDialog(
+    verb,
     <Form verb={verb} does={run}>
-      <p>{bytes === 0 ? 'No data moves.' : `${sizeText(bytes)} move to other disks. That takes about ${durationText(ms)}.`}</p>
-      <p class={risk.length === 0 ? undefined : 'look'}>{risk.length === 0 ? 'Files stay as safe as they are.' : pillars.length === 0 ? 'Meanwhile files survive fewer losses than now.' : `Meanwhile the loss of ${listText(pillars)} would lose data.`}</p>
-    </Form>
-  ));
+      <p>
+        {bytes === 0
+          ? 'No data moves.'
+          : `${sizeText(bytes)} move to other disks. That takes about ${durationText(ms)}.`}
+      </p>
+      <p class={risk.length === 0 ? undefined : 'look'}>
+        {risk.length === 0
+          ? 'Files stay as safe as they are.'
+          : pillars.length === 0
+            ? 'Meanwhile files survive fewer losses than now.'
+            : `Meanwhile the loss of ${listText(pillars)} would lose data.`}
+      </p>
+    </Form>,
+  );
 }

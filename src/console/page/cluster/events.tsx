@@ -22,7 +22,12 @@ export function Events() {
   return (
     <Page title="Events" about="Nodes remember these until they restart. Their logs have all of them.">
       <h2>Warnings</h2>
-      <Paged of={troubles} rows={troubles.item?.filter((each) => !isRefusal(each))} columns={columns} empty="No node has warned of anything." />
+      <Paged
+        of={troubles}
+        rows={troubles.item?.filter((each) => !isRefusal(each))}
+        columns={columns}
+        empty="No node has warned of anything."
+      />
       <h2>The cluster’s story</h2>
       <Paged of={story} rows={story.item} columns={columns} empty="Nothing has happened yet." />
     </Page>
@@ -31,16 +36,29 @@ export function Events() {
 
 export function Audit() {
   const isClosed = me.value?.key !== undefined;
-  const [deeds, troubles] = [useAnswer('deeds', isClosed ? {} : undefined), useAnswer('events', { of: 'troubles' }, 5000)];
-  if (!isClosed) return <Page title="Audit"><p class="empty">An open cluster does not know who does what.</p></Page>;
+  const [deeds, troubles] = [
+    useAnswer('deeds', isClosed ? {} : undefined),
+    useAnswer('events', { of: 'troubles' }, 5000),
+  ];
+  if (!isClosed)
+    return (
+      <Page title="Audit">
+        <p class="empty">An open cluster does not know who does what.</p>
+      </Page>
+    );
   return (
     <Page title="Audit">
       <h2>Administration</h2>
-      <Paged of={deeds} rows={deeds.items} empty="Nothing has been changed yet." columns={[
-        { head: 'What was done', kind: 'main', cell: ({ what }) => <bdi>{what}</bdi> },
-        { head: 'By', cell: ({ user, key }) => <span title={key}>{user}</span> },
-        { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
-      ]} />
+      <Paged
+        of={deeds}
+        rows={deeds.items}
+        empty="Nothing has been changed yet."
+        columns={[
+          { head: 'What was done', kind: 'main', cell: ({ what }) => <bdi>{what}</bdi> },
+          { head: 'By', cell: ({ user, key }) => <span title={key}>{user}</span> },
+          { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
+        ]}
+      />
       <h2>Refused requests</h2>
       <Paged of={troubles} rows={troubles.item?.filter(isRefusal)} columns={columns} empty="No request was refused." />
     </Page>
@@ -48,23 +66,41 @@ export function Audit() {
 }
 
 function Told({ about, event, level, fields, cure }: Happening) {
-  const facts = Object.entries(fields).map(([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`);
+  const facts = Object.entries(fields).map(
+    ([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
   return (
     <>
       {level === 'error' && <strong class="act">Error. </strong>}
       {about === '' ? event : about.replace(/^./, (first) => first.toUpperCase())}
       {cure !== undefined && <div class="look">{cure}</div>}
-      <div class="soft"><bdi>{facts.join(' · ').slice(0, 300)}</bdi></div>
+      <div class="soft">
+        <bdi>{facts.join(' · ').slice(0, 300)}</bdi>
+      </div>
     </>
   );
 }
 
-function Paged<Row>({ of, rows, columns: own, empty }: { readonly of: Answer<unknown>; readonly rows: readonly Row[] | undefined; readonly columns: readonly Column<Row>[]; readonly empty: string }) {
+function Paged<Row>({
+  of,
+  rows,
+  columns: own,
+  empty,
+}: {
+  readonly of: Answer<unknown>;
+  readonly rows: readonly Row[] | undefined;
+  readonly columns: readonly Column<Row>[];
+  readonly empty: string;
+}) {
   const [most, setMost] = useState(pageRows / 5);
   return (
     <>
       <Table of={of} rows={rows?.slice(0, most)} columns={own} empty={empty} />
-      {rows !== undefined && rows.length > most && <div class="buttons"><Button does={() => setMost(most + pageRows)}>Show older ones</Button></div>}
+      {rows !== undefined && rows.length > most && (
+        <div class="buttons">
+          <Button does={() => setMost(most + pageRows)}>Show older ones</Button>
+        </div>
+      )}
     </>
   );
 }

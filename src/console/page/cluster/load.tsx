@@ -16,29 +16,64 @@ interface Measure {
   readonly text: (value: number) => string;
 }
 
-const sum = (nodes: readonly (readonly Minute[])[], field: Exclude<keyof Minute, 'freeBytes'>): number => nodes.flat().reduce((total, each) => total + each[field], 0);
+const sum = (nodes: readonly (readonly Minute[])[], field: Exclude<keyof Minute, 'freeBytes'>): number =>
+  nodes.flat().reduce((total, each) => total + each[field], 0);
 const measures: readonly Measure[] = [
   { title: 'Written to the disks', role: 'seeder', value: (nodes) => sum(nodes, 'bytesIn'), text: sizeText },
   { title: 'Read from the disks', role: 'seeder', value: (nodes) => sum(nodes, 'bytesOut'), text: sizeText },
-  { title: 'Time of a request to a tracker', role: 'tracker', value: (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests')), text: (ms) => `${ms.toFixed(1)} ms` },
-  { title: 'Free space on the disks', role: 'seeder', value: (nodes) => nodes.reduce((total, minutes) => total + (minutes.findLast(({ freeBytes }) => freeBytes !== undefined)?.freeBytes ?? 0), 0), text: sizeText },
+  {
+    title: 'Time of a request to a tracker',
+    role: 'tracker',
+    value: (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests')),
+    text: (ms) => `${ms.toFixed(1)} ms`,
+  },
+  {
+    title: 'Free space on the disks',
+    role: 'seeder',
+    value: (nodes) =>
+      nodes.reduce(
+        (total, minutes) => total + (minutes.findLast(({ freeBytes }) => freeBytes !== undefined)?.freeBytes ?? 0),
+        0,
+      ),
+    text: sizeText,
+  },
   { title: 'Copies made again', role: 'seeder', value: (nodes) => sum(nodes, 'repaired'), text: numberText },
 ];
 const bars = 60;
 
 export function Load() {
   const { item: nodes, failure } = useAnswer('load', {}, 30_000);
-  const all = nodes?.flatMap(({ minutes = [] }) => [minutes[0]?.minute, minutes.at(-1)?.minute].filter((minute) => minute !== undefined)) ?? [];
+  const all =
+    nodes?.flatMap(({ minutes = [] }) =>
+      [minutes[0]?.minute, minutes.at(-1)?.minute].filter((minute) => minute !== undefined),
+    ) ?? [];
   const last = Math.max(0, ...all);
   const barMinutes = Math.max(1, Math.min(24, Math.ceil((last - Math.min(last, ...all) + 1) / bars)));
   const starts = Array.from({ length: bars }, (_, at) => last + 1 - (bars - at) * barMinutes);
   return (
-    <Page title="Load" about={nodes && `The last ${barMinutes === 1 ? 'hour' : `${barMinutes} hours`}. A bar is ${barMinutes === 1 ? 'a minute' : `${barMinutes} minutes`}. A node forgets its numbers when it restarts.`}>
-      {nodes === undefined ? (failure ? <Trouble failure={failure} /> : <Loading />) : (
+    <Page
+      title="Load"
+      about={
+        nodes &&
+        `The last ${barMinutes === 1 ? 'hour' : `${barMinutes} hours`}. A bar is ${barMinutes === 1 ? 'a minute' : `${barMinutes} minutes`}. A node forgets its numbers when it restarts.`
+      }
+    >
+      {nodes === undefined ? (
+        failure ? (
+          <Trouble failure={failure} />
+        ) : (
+          <Loading />
+        )
+      ) : (
         <div class="charts">
           {measures.map((measure) => {
             const own = nodes.filter(({ role }) => role === measure.role).map(({ minutes = [] }) => minutes);
-            const points = starts.map((start) => ({ ms: start * 60_000, value: measure.value(own.map((minutes) => minutes.filter(({ minute }) => minute >= start && minute < start + barMinutes))) }));
+            const points = starts.map((start) => ({
+              ms: start * 60_000,
+              value: measure.value(
+                own.map((minutes) => minutes.filter(({ minute }) => minute >= start && minute < start + barMinutes)),
+              ),
+            }));
             return <Chart key={measure.title} measure={measure} points={points} />;
           })}
         </div>
@@ -47,22 +82,40 @@ export function Load() {
   );
 }
 
-function Chart({ measure: { title, text }, points }: { readonly measure: Measure; readonly points: readonly { readonly ms: number; readonly value: number }[] }) {
+function Chart({
+  measure: { title, text },
+  points,
+}: {
+  readonly measure: Measure;
+  readonly points: readonly { readonly ms: number; readonly value: number }[];
+}) {
   const most = Math.max(...points.map(({ value }) => value));
   const summary = most === 0 ? 'none' : `at most ${text(most)}`;
   return (
     <section>
-      <h2>{title} <span class="soft">{summary}</span></h2>
+      <h2>
+        {title} <span class="soft">{summary}</span>
+      </h2>
       <svg role="img" aria-label={`${title}: ${summary}`} viewBox={`0 0 ${bars} 1`} preserveAspectRatio="none">
         <path d={points.map(({ value }, x) => (value === 0 ? '' : `M${x} 1h.8v${-value / most}h-.8z`)).join('')} />
       </svg>
-      <div class="neighbours soft"><span>{clockText(points[0]?.ms ?? 0)}</span><span>now</span></div>
+      <div class="neighbours soft">
+        <span>{clockText(points[0]?.ms ?? 0)}</span>
+        <span>now</span>
+      </div>
       <details>
-        <summary>Numbers<span class="unseen"> of {title}</span></summary>
-        <Table of={{ isDone: true }} rows={points.filter(({ value }) => value > 0).reverse()} empty="All are zero." columns={[
-          { head: 'From', kind: 'main', cell: ({ ms }) => clockText(ms) },
-          { head: title, kind: 'number', cell: ({ value }) => text(value) },
-        ]} />
+        <summary>
+          Numbers<span class="unseen"> of {title}</span>
+        </summary>
+        <Table
+          of={{ isDone: true }}
+          rows={points.filter(({ value }) => value > 0).reverse()}
+          empty="All are zero."
+          columns={[
+            { head: 'From', kind: 'main', cell: ({ ms }) => clockText(ms) },
+            { head: title, kind: 'number', cell: ({ value }) => text(value) },
+          ]}
+        />
       </details>
     </section>
   );

@@ -24,34 +24,88 @@ export function Machines() {
   const now = status.value;
   const rows = useAnswer('seeders', {}, 2000).item;
   const [lost, setLost] = useState<readonly string[]>([]);
-  if (now === undefined) return <Page title="Machines"><Loading /></Page>;
+  if (now === undefined)
+    return (
+      <Page title="Machines">
+        <Loading />
+      </Page>
+    );
   const parts: readonly Part[] = [
-    ...now.seeders.filter(({ state }) => state !== 'removed').map(({ name, url, zone, state, condition = 'open' }) => {
-      const seeder = rows?.find((row) => row.name === name && row.state !== 'removed');
-      return { name, host: new URL(url).hostname, zone, seeder, words: seeder === undefined ? state : diskWords(seeder), isWell: state === 'up' && condition !== 'full' && condition !== 'closed' };
-    }),
-    ...now.trackers.map(({ name, url, role }) => ({ name, host: new URL(url).hostname, words: role === 'unreachable' ? 'does not answer' : role === 'leader' ? 'leads' : 'follows', isWell: role !== 'unreachable' })),
+    ...now.seeders
+      .filter(({ state }) => state !== 'removed')
+      .map(({ name, url, zone, state, condition = 'open' }) => {
+        const seeder = rows?.find((row) => row.name === name && row.state !== 'removed');
+        return {
+          name,
+          host: new URL(url).hostname,
+          zone,
+          seeder,
+          words: seeder === undefined ? state : diskWords(seeder),
+          isWell: state === 'up' && condition !== 'full' && condition !== 'closed',
+        };
+      }),
+    ...now.trackers.map(({ name, url, role }) => ({
+      name,
+      host: new URL(url).hostname,
+      words: role === 'unreachable' ? 'does not answer' : role === 'leader' ? 'leads' : 'follows',
+      isWell: role !== 'unreachable',
+    })),
   ];
   const hosts = [...new Set(parts.map(({ host }) => host))];
   const box = (names: readonly string[]) => {
     const isLost = names.every((name) => lost.includes(name));
-    return <input type="checkbox" checked={isLost} onChange={() => setLost([...lost.filter((name) => !names.includes(name)), ...(isLost ? [] : names)])} />;
+    return (
+      <input
+        type="checkbox"
+        checked={isLost}
+        onChange={() => setLost([...lost.filter((name) => !names.includes(name)), ...(isLost ? [] : names)])}
+      />
+    );
   };
   return (
-    <Page title="Machines" about="Tick a machine or a disk to see what its loss would mean. That changes nothing." actions={<a class="button" href="/cluster/add">Add a machine</a>}>
-      <div class="what-if" role="status">{lost.length > 0 && <WhatIf lose={lost} />}</div>
+    <Page
+      title="Machines"
+      about="Tick a machine or a disk to see what its loss would mean. That changes nothing."
+      actions={
+        <a class="button" href="/cluster/add">
+          Add a machine
+        </a>
+      }
+    >
+      <div class="what-if" role="status">
+        {lost.length > 0 && <WhatIf lose={lost} />}
+      </div>
       <div class={hosts.length > 50 ? 'machines many' : 'machines'}>
         {hosts.map((host) => {
-          const own = parts.filter((part) => part.host === host).sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
+          const own = parts
+            .filter((part) => part.host === host)
+            .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }));
           const zones = [...new Set(own.flatMap(({ zone }) => (zone && zone !== 'default' ? [zone] : [])))];
           return (
             <fieldset key={host}>
-              <legend><label>{box(own.map(({ name }) => name))}<strong>{host}</strong>{zones.length === 1 && <span class="soft">in <bdi>{zones[0]}</bdi></span>}</label></legend>
+              <legend>
+                <label>
+                  {box(own.map(({ name }) => name))}
+                  <strong>{host}</strong>
+                  {zones.length === 1 && (
+                    <span class="soft">
+                      in <bdi>{zones[0]}</bdi>
+                    </span>
+                  )}
+                </label>
+              </legend>
               {own.map(({ name, words, isWell, seeder }) => (
                 <div key={name} class={lost.includes(name) ? 'part is-lost' : 'part'}>
-                  <label>{box([name])}{name}</label>
+                  <label>
+                    {box([name])}
+                    {name}
+                  </label>
                   <span class={isWell ? 'soft' : 'look'}>{words}</span>
-                  {seeder !== undefined && <Button look="quiet" label={`Change ${name}`} does={() => askDiskChange(seeder)}>Change</Button>}
+                  {seeder !== undefined && (
+                    <Button look="quiet" label={`Change ${name}`} does={() => askDiskChange(seeder)}>
+                      Change
+                    </Button>
+                  )}
                 </div>
               ))}
             </fieldset>
@@ -63,8 +117,13 @@ export function Machines() {
 }
 
 function diskWords({ state, condition, usedBytes = 0, capacityBytes, wantedBytes = 0, silentMs }: Seeder): string {
-  if (state === 'suspect' || state === 'down') return silentMs === undefined ? 'does not answer' : `silent for ${durationText(silentMs)}`;
+  if (state === 'suspect' || state === 'down')
+    return silentMs === undefined ? 'does not answer' : `silent for ${durationText(silentMs)}`;
   if (state === 'wiped') return 'came back empty';
-  const notes = [state === 'up' ? '' : state, condition === 'full' ? 'full' : condition === 'closed' ? 'cannot write' : '', wantedBytes > 0 ? `lacks ${sizeText(wantedBytes)}` : ''];
+  const notes = [
+    state === 'up' ? '' : state,
+    condition === 'full' ? 'full' : condition === 'closed' ? 'cannot write' : '',
+    wantedBytes > 0 ? `lacks ${sizeText(wantedBytes)}` : '',
+  ];
   return [`${sizeText(usedBytes)} of ${sizeText(capacityBytes)}`, ...notes.filter(Boolean)].join(', ');
 }

@@ -21,15 +21,54 @@ export function People() {
   const users = useAnswer('users', {});
   const [shown, setShown] = useState(me.value?.name);
   const isRoot = me.value?.rank === 'root';
-  if (me.value?.key === undefined) return <Page title="People and keys"><p class="empty">An open cluster has no users.</p></Page>;
+  if (me.value?.key === undefined)
+    return (
+      <Page title="People and keys">
+        <p class="empty">An open cluster has no users.</p>
+      </Page>
+    );
   return (
-    <Page title="People and keys" actions={isRoot && <Button look="first" does={askNewUser}>Add a person</Button>}>
-      <Table of={users} rows={users.item?.users} empty="No users." columns={[
-        { head: 'Name', kind: 'main', cell: ({ name, state }) => <>{name}{state === 'off' && <span class="look"> locked out</span>}</> },
-        { head: 'Groups', cell: ({ groups, name }) => groups.filter((group) => group !== name).join(', ') || 'none' },
-        { head: 'Keys', cell: ({ name, keys }) => (isRoot ? <Button look="quiet" does={() => setShown(name)}>{countText(keys, 'key')}<span class="unseen"> of {name}</span></Button> : countText(keys, 'key')) },
-        { head: 'Actions', kind: 'actions', cell: (user) => isRoot && user.uid !== 0 && <Actions user={user} /> },
-      ]} />
+    <Page
+      title="People and keys"
+      actions={
+        isRoot && (
+          <Button look="first" does={askNewUser}>
+            Add a person
+          </Button>
+        )
+      }
+    >
+      <Table
+        of={users}
+        rows={users.item?.users}
+        empty="No users."
+        columns={[
+          {
+            head: 'Name',
+            kind: 'main',
+            cell: ({ name, state }) => (
+              <>
+                {name}
+                {state === 'off' && <span class="look"> locked out</span>}
+              </>
+            ),
+          },
+          { head: 'Groups', cell: ({ groups, name }) => groups.filter((group) => group !== name).join(', ') || 'none' },
+          {
+            head: 'Keys',
+            cell: ({ name, keys }) =>
+              isRoot ? (
+                <Button look="quiet" does={() => setShown(name)}>
+                  {countText(keys, 'key')}
+                  <span class="unseen"> of {name}</span>
+                </Button>
+              ) : (
+                countText(keys, 'key')
+              ),
+          },
+          { head: 'Actions', kind: 'actions', cell: (user) => isRoot && user.uid !== 0 && <Actions user={user} /> },
+        ]}
+      />
       <h2>Keys of {shown}</h2>
       <KeyTable user={shown} />
     </Page>
@@ -37,9 +76,17 @@ export function People() {
 }
 
 function Actions({ user: { name, state, groups } }: { readonly user: User }) {
-  const turn = () => attempt(`${name} stays as before`, () => call('changeUser', { change: { kind: 'state', name, state: state === 'on' ? 'off' : 'on' } }));
-  const regroup = (text: string): Promise<void> => call('changeUser', { change: { kind: 'groups', name, groups: words(text) } }).then(closeDialog);
-  const form = <Form verb="Save the groups" does={(field) => regroup(field('groups'))}><Field label={groupsLabel} name="groups" value={groups.filter((group) => group !== name).join(' ')} isOptional /></Form>;
+  const turn = () =>
+    attempt(`${name} stays as before`, () =>
+      call('changeUser', { change: { kind: 'state', name, state: state === 'on' ? 'off' : 'on' } }),
+    );
+  const regroup = (text: string): Promise<void> =>
+    call('changeUser', { change: { kind: 'groups', name, groups: words(text) } }).then(closeDialog);
+  const form = (
+    <Form verb="Save the groups" does={(field) => regroup(field('groups'))}>
+      <Field label={groupsLabel} name="groups" value={groups.filter((group) => group !== name).join(' ')} isOptional />
+    </Form>
+  );
   return (
     <>
       <Button does={() => attempt('No link was made', () => invite(name))}>New login link</Button>{' '}
@@ -54,17 +101,29 @@ function askNewUser(): Promise<void> {
     await call('changeUser', { change: { kind: 'add', name: field('name'), groups: words(field('groups')) } });
     await invite(field('name'));
   };
-  return showDialog('Add a person', <Form verb="Add the person" does={add}><Field label="Name, in small letters" name="name" /><Field label={groupsLabel} name="groups" isOptional /></Form>);
+  return showDialog(
+    'Add a person',
+    <Form verb="Add the person" does={add}>
+      <Field label="Name, in small letters" name="name" />
+      <Field label={groupsLabel} name="groups" isOptional />
+    </Form>,
+  );
 }
 
 async function invite(name: string): Promise<void> {
   const { code, invitation, endsMs } = await call('invite', { role: 'user', name });
-  void showDialog(`Login link for ${name}`, (
+  void showDialog(
+    `Login link for ${name}`,
     <>
-      <p>Send it to {name} alone. It works once, until {timeText(endsMs)}.</p>
+      <p>
+        Send it to {name} alone. It works once, until {timeText(endsMs)}.
+      </p>
       <CopyLink url={`${location.origin}/#${code}`} />
-      <details><summary>For a terminal instead</summary><CopyText label="Paste this into “offshore login”" text={invitation} /></details>
+      <details>
+        <summary>For a terminal instead</summary>
+        <CopyText label="Paste this into “offshore login”" text={invitation} />
+      </details>
       <Close />
-    </>
-  ));
+    </>,
+  );
 }

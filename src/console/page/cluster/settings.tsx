@@ -8,17 +8,48 @@ import { useAnswer } from '../state/use-answer.ts';
 
 type Setting = Item<'settings'>[number];
 
-const asSentence = (text: string): string => text.replace(/^./, (first) => first.toUpperCase()).replace(/([^.])$/, '$1.');
+const asSentence = (text: string): string =>
+  text.replace(/^./, (first) => first.toUpperCase()).replace(/([^.])$/, '$1.');
 
 export function Settings() {
   const settings = useAnswer('settings', {});
   return (
     <Page title="Settings" about="They hold for the whole cluster. “offshore config” shows the same.">
-      <Table of={settings} rows={settings.item} empty="No settings." columns={[
-        { head: 'Setting', kind: 'main', cell: ({ name, about }) => <><strong>{name}</strong><div class="soft">{asSentence(about)}</div></> },
-        { head: 'Value', cell: ({ value, usual }) => <span><bdi>{value}</bdi>{value !== usual && <span class="soft"> (usually {usual})</span>}</span> },
-        { head: 'Actions', kind: 'actions', cell: (setting) => <Button label={`Change ${setting.name}`} does={() => askValue(setting)}>Change</Button> },
-      ]} />
+      <Table
+        of={settings}
+        rows={settings.item}
+        empty="No settings."
+        columns={[
+          {
+            head: 'Setting',
+            kind: 'main',
+            cell: ({ name, about }) => (
+              <>
+                <strong>{name}</strong>
+                <div class="soft">{asSentence(about)}</div>
+              </>
+            ),
+          },
+          {
+            head: 'Value',
+            cell: ({ value, usual }) => (
+              <span>
+                <bdi>{value}</bdi>
+                {value !== usual && <span class="soft"> (usually {usual})</span>}
+              </span>
+            ),
+          },
+          {
+            head: 'Actions',
+            kind: 'actions',
+            cell: (setting) => (
+              <Button label={`Change ${setting.name}`} does={() => askValue(setting)}>
+                Change
+              </Button>
+            ),
+          },
+        ]}
+      />
     </Page>
   );
 }
@@ -31,7 +62,19 @@ function askValue({ name, value, usual, takes, about }: Setting): Promise<void> 
       notice.value = { text: `${name} is now ${after.value}.` };
       closeDialog();
     };
-    void showDialog(`Set ${name} to ${after.value}`, <Form verb={`Set ${name}`} does={run}><p>{asSentence(about)}</p><p>It is {before.value} now. The change holds on every machine at once.</p></Form>);
+    void showDialog(
+      `Set ${name} to ${after.value}`,
+      <Form verb={`Set ${name}`} does={run}>
+        <p>{asSentence(about)}</p>
+        <p>It is {before.value} now. The change holds on every machine at once.</p>
+      </Form>,
+    );
   };
-  return showDialog(`Change ${name}`, <Form verb="Go on" does={(field) => plan(field('value'))}><p>{asSentence(about)}</p><Field label={`${asSentence(takes)} Usually ${usual}.`} name="value" value={value} /></Form>);
+  return showDialog(
+    `Change ${name}`,
+    <Form verb="Go on" does={(field) => plan(field('value'))}>
+      <p>{asSentence(about)}</p>
+      <Field label={`${asSentence(takes)} Usually ${usual}.`} name="value" value={value} />
+    </Form>,
+  );
 }

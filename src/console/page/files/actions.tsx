@@ -10,7 +10,9 @@ import { below, href, nameOf } from '../state/place.ts';
 import { numbered } from './kinds.ts';
 
 /** What Ctrl+X or Ctrl+C has taken. */
-export const clipboard = signal<{ readonly folder: string; readonly names: string[]; readonly how: 'move' | 'copy' } | undefined>(undefined);
+export const clipboard = signal<
+  { readonly folder: string; readonly names: string[]; readonly how: 'move' | 'copy' } | undefined
+>(undefined);
 /** Servers and proxies refuse longer ones. */
 const urlCharsMax = 7000;
 
@@ -19,11 +21,22 @@ function what(names: readonly string[], count = names.length): string {
 }
 
 export async function remove(folder: string, names: string[]): Promise<boolean> {
-  return names.length > 0 && change(`Could not delete ${what(names)}`, () => call('remove', { folder, names }), (count) => `Deleted ${what(names, count)}.`);
+  return (
+    names.length > 0 &&
+    change(
+      `Could not delete ${what(names)}`,
+      () => call('remove', { folder, names }),
+      (count) => `Deleted ${what(names, count)}.`,
+    )
+  );
 }
 
 export function move(folder: string, names: string[], to: string): Promise<boolean> {
-  return change(`Could not move ${what(names)}`, () => call('move', { folder, names, to }), (count) => `Moved ${what(names, count)} to “${nameOf(to)}”.`);
+  return change(
+    `Could not move ${what(names)}`,
+    () => call('move', { folder, names, to }),
+    (count) => `Moved ${what(names, count)} to “${nameOf(to)}”.`,
+  );
 }
 
 export function copy(folder: string, names: string[], to: string): Promise<boolean> {
@@ -42,15 +55,30 @@ export async function paste(to: string): Promise<void> {
 
 export function bringBack(folder: string, names: readonly string[], at: string): Promise<boolean> {
   const pairs = names.map((name): [string, string] => [below(folder, name), below(folder, name)]);
-  return change(`Could not bring back ${what(names)}`, () => call('copy', { pairs, at }), (count) => `Brought back ${what(names, count)}.`);
+  return change(
+    `Could not bring back ${what(names)}`,
+    () => call('copy', { pairs, at }),
+    (count) => `Brought back ${what(names, count)}.`,
+  );
 }
 
 /** For each name itself, or the first of `name (2)`, `name (3)` that the folder does not have. `avoided` are about to be taken. */
-export async function freeNames(folder: string, names: readonly string[], avoided: readonly string[] = []): Promise<ReadonlyMap<string, string>> {
+export async function freeNames(
+  folder: string,
+  names: readonly string[],
+  avoided: readonly string[] = [],
+): Promise<ReadonlyMap<string, string>> {
   const [free, given] = [new Map<string, string>(), new Set(avoided)];
   for (let number = 1; free.size < names.length; number += 1) {
-    const tries = names.filter((name) => !free.has(name)).map((name) => [name, number === 1 ? name : numbered(name, number)] as const);
-    const taken = (await existing(folder, tries.map(([, tried]) => tried))).entries;
+    const tries = names
+      .filter((name) => !free.has(name))
+      .map((name) => [name, number === 1 ? name : numbered(name, number)] as const);
+    const taken = (
+      await existing(
+        folder,
+        tries.map(([, tried]) => tried),
+      )
+    ).entries;
     for (const [name, tried] of tries) {
       if (taken.has(tried) || given.has(tried)) continue;
       free.set(name, tried);
@@ -61,7 +89,10 @@ export async function freeNames(folder: string, names: readonly string[], avoide
 }
 
 /** `editors`: who has a file open for editing, by its path. */
-export async function existing(folder: string, names: readonly string[]): Promise<{ readonly entries: ReadonlyMap<string, Entry>; readonly editors: ReadonlyMap<string, string> }> {
+export async function existing(
+  folder: string,
+  names: readonly string[],
+): Promise<{ readonly entries: ReadonlyMap<string, Entry>; readonly editors: ReadonlyMap<string, string> }> {
   const [entries, editors] = [new Map<string, Entry>(), new Map<string, string>()];
   for (let at = 0; at < names.length; at += 1000) {
     const found = await call('existing', { folder, names: names.slice(at, at + 1000) });
@@ -74,23 +105,42 @@ export async function existing(folder: string, names: readonly string[]): Promis
 /** Undefined when the names do not fit into a URL. */
 export function downloadUrl(folder: string, entries: readonly Entry[], at: string | undefined): string | undefined {
   const [first] = entries;
-  if (entries.length === 1 && first !== undefined) return href('files', below(folder, first.name), { at, [first.kind === 'directory' ? 'zip' : 'save']: '' });
-  const url = href('files', folder, { at, zip: '' }) + entries.map(({ name }) => `&name=${encodeURIComponent(name)}`).join('');
+  if (entries.length === 1 && first !== undefined)
+    return href('files', below(folder, first.name), { at, [first.kind === 'directory' ? 'zip' : 'save']: '' });
+  const url =
+    href('files', folder, { at, zip: '' }) + entries.map(({ name }) => `&name=${encodeURIComponent(name)}`).join('');
   return url.length > urlCharsMax ? undefined : url;
 }
 
 export function askFolderName(folder: string): Promise<void> {
   const make = async (name: string): Promise<void> => {
-    notice.value = { text: `Made the folder “${name}”.`, operation: (await call('makeFolder', { folder, name })).operation };
+    notice.value = {
+      text: `Made the folder “${name}”.`,
+      operation: (await call('makeFolder', { folder, name })).operation,
+    };
     closeDialog();
   };
-  return showDialog('New folder', <Form verb="Make the folder" does={(field) => make(field('name'))}><Field label="Name" name="name" /></Form>);
+  return showDialog(
+    'New folder',
+    <Form verb="Make the folder" does={(field) => make(field('name'))}>
+      <Field label="Name" name="name" />
+    </Form>,
+  );
 }
 
 export function askName(folder: string, from: string): Promise<void> {
   const rename = async (name: string): Promise<void> => {
-    if (name !== from) notice.value = { text: `Renamed “${from}” to “${name}”.`, operation: (await call('rename', { folder, from, name })).operation };
+    if (name !== from)
+      notice.value = {
+        text: `Renamed “${from}” to “${name}”.`,
+        operation: (await call('rename', { folder, from, name })).operation,
+      };
     closeDialog();
   };
-  return showDialog(`Rename “${from}”`, <Form verb="Rename" does={(field) => rename(field('name'))}><Field label="New name" name="name" value={from} /></Form>);
+  return showDialog(
+    `Rename “${from}”`,
+    <Form verb="Rename" does={(field) => rename(field('name'))}>
+      <Field label="New name" name="name" value={from} />
+    </Form>,
+  );
 }

@@ -13,13 +13,42 @@ export function Activity() {
   const log = useAnswer('log', { path });
   const mayUndo = (user: string): boolean => me.value?.rank === 'root' || me.value?.name === user;
   return (
-    <Page title="Activity" about={path !== '/' && <>In <bdi>{nameOf(path)}</bdi>. <a class="inline" href="/activity">Show all activity</a></>}>
-      <Table of={log} rows={log.items} empty="Nothing has happened here yet." columns={[
-        { head: 'What happened', kind: 'main', cell: (each) => <bdi>{deedWords(each)}</bdi> },
-        { head: 'In', cell: ({ paths: [first] }) => first && <a href={href('browse', parentOf(first))}><bdi>{nameOf(parentOf(first))}</bdi></a> },
-        { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
-        { head: 'Actions', kind: 'actions', cell: ({ operation, user }) => mayUndo(user) && <Button does={() => undo(operation)}>Undo</Button> },
-      ]} />
+    <Page
+      title="Activity"
+      about={
+        path !== '/' && (
+          <>
+            In <bdi>{nameOf(path)}</bdi>.{' '}
+            <a class="inline" href="/activity">
+              Show all activity
+            </a>
+          </>
+        )
+      }
+    >
+      <Table
+        of={log}
+        rows={log.items}
+        empty="Nothing has happened here yet."
+        columns={[
+          { head: 'What happened', kind: 'main', cell: (each) => <bdi>{deedWords(each)}</bdi> },
+          {
+            head: 'In',
+            cell: ({ paths: [first] }) =>
+              first && (
+                <a href={href('browse', parentOf(first))}>
+                  <bdi>{nameOf(parentOf(first))}</bdi>
+                </a>
+              ),
+          },
+          { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
+          {
+            head: 'Actions',
+            kind: 'actions',
+            cell: ({ operation, user }) => mayUndo(user) && <Button does={() => undo(operation)}>Undo</Button>,
+          },
+        ]}
+      />
     </Page>
   );
 }

@@ -19,7 +19,9 @@ export function Browse() {
   useEffect(() => {
     if (at !== undefined || !isThere) return undefined;
     watched.value = path;
-    return () => { watched.value = undefined; };
+    return () => {
+      watched.value = undefined;
+    };
   }, [path, at, isThere]);
   // A file that another program has changed is loaded again, like one that this page has changed.
   useEffect(() => {
@@ -31,13 +33,25 @@ export function Browse() {
   const isMissing = failure?.problem.code === 'not-found';
   return (
     <>
-      {(at !== undefined || query.has('time')) && isFolder.current && <TimeMachine key={path} path={path} at={at} entry={entry} />}
+      {(at !== undefined || query.has('time')) && isFolder.current && (
+        <TimeMachine key={path} path={path} at={at} entry={entry} />
+      )}
       <Crumbs path={path} at={at} />
       {entry === undefined ? (
         <>
-          <div class="head"><Title text={nameOf(path)} /></div>
+          <div class="head">
+            <Title text={nameOf(path)} />
+          </div>
           {isMissing && at !== undefined ? <p class="empty">It did not exist then.</p> : null}
-          {isMissing && at === undefined ? <p class="empty">Nothing has this name. Look in the <a class="inline" href="/trash">trash</a>.</p> : null}
+          {isMissing && at === undefined ? (
+            <p class="empty">
+              Nothing has this name. Look in the{' '}
+              <a class="inline" href="/trash">
+                trash
+              </a>
+              .
+            </p>
+          ) : null}
           {failure === undefined ? <Loading /> : !isMissing && <Trouble failure={failure} />}
         </>
       ) : entry.kind === 'directory' ? (
@@ -53,5 +67,13 @@ function Crumbs({ path, at }: { readonly path: string; readonly at: string | und
   const above: string[] = [];
   for (let each = path; each !== '/'; each = parentOf(each)) above.unshift(parentOf(each));
   if (above.length === 0) return <div class="crumbs" />;
-  return <nav class="crumbs" aria-label="Folders above">{above.map((each) => <a key={each} href={href('browse', each, { at })}><bdi>{nameOf(each)}</bdi></a>)}</nav>;
+  return (
+    <nav class="crumbs" aria-label="Folders above">
+      {above.map((each) => (
+        <a key={each} href={href('browse', each, { at })}>
+          <bdi>{nameOf(each)}</bdi>
+        </a>
+      ))}
+    </nav>
+  );
 }

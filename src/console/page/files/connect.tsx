@@ -12,7 +12,8 @@ import { shellWord } from '../../../base/shell-word.ts';
 
 const programs = {
   Finder: 'In Finder, choose Go, then Connect to Server, and enter these.',
-  'Windows Explorer': 'Right-click This PC, choose Map network drive, and enter these. Explorer needs HTTPS, and stops at files of 50 MB until the last line below has run as administrator. “rclone mount” is faster.',
+  'Windows Explorer':
+    'Right-click This PC, choose Map network drive, and enter these. Explorer needs HTTPS, and stops at files of 50 MB until the last line below has run as administrator. “rclone mount” is faster.',
   'Phone app': 'Add a WebDAV account in the app, and enter these.',
   'Linux file manager': 'Choose Other Locations, and enter these.',
   rclone: 'Run this line. Then “rclone ls offshore:” lists the folder.',
@@ -33,20 +34,39 @@ export function Connect() {
   const isClosed = user?.key !== undefined;
   const make = async (field: (name: string) => string): Promise<void> => {
     const [program, path] = [field('program') as Program, `/${field('folder').split('/').filter(Boolean).join('/')}`];
-    const key = isClosed ? await call('addKey', { name: program, path, mayWrite: field('rights') === 'write', s3: false }) : { id: 'anyone', secret: 'anything' };
+    const key = isClosed
+      ? await call('addKey', { name: program, path, mayWrite: field('rights') === 'write', s3: false })
+      : { id: 'anyone', secret: 'anything' };
     setMade({ program, url: location.origin + href('dav', path), ...key });
   };
   return (
-    <Page title="Connect a program" about="Programs reach your files by WebDAV. Each gets a key of its own, which opens one folder and can be ended alone.">
+    <Page
+      title="Connect a program"
+      about="Programs reach your files by WebDAV. Each gets a key of its own, which opens one folder and can be ended alone."
+    >
       <Form isInPage verb={isClosed ? 'Make a key' : 'Show what to type'} does={make}>
         <div class="buttons filters">
           <Choice label="Program" name="program" options={Object.keys(programs).map((name) => [name, name])} />
           <Field label="Folder" name="folder" value={user?.rank === 'root' ? '/' : `/home/${user?.name}`} />
-          {isClosed && <Choice label="It may" name="rights" options={[['write', 'read and change'], ['read', 'only read']]} />}
+          {isClosed && (
+            <Choice
+              label="It may"
+              name="rights"
+              options={[
+                ['write', 'read and change'],
+                ['read', 'only read'],
+              ]}
+            />
+          )}
         </div>
       </Form>
       <div role="status">{made !== undefined && <Steps {...made} />}</div>
-      {isClosed && <><h2>Your keys and devices</h2><KeyTable user={undefined} /></>}
+      {isClosed && (
+        <>
+          <h2>Your keys and devices</h2>
+          <KeyTable user={undefined} />
+        </>
+      )}
     </Page>
   );
 }
@@ -56,7 +76,12 @@ function Steps({ program, url, id, secret }: Made) {
     <>
       <h2>{program}</h2>
       <p>{programs[program]} The password is not shown again.</p>
-      {program === 'rclone' ? <CopyText label="Command" text={`rclone config create offshore webdav vendor=owncloud url=${shellWord(url)} user=${id} pass=${secret} --obscure`} /> : (
+      {program === 'rclone' ? (
+        <CopyText
+          label="Command"
+          text={`rclone config create offshore webdav vendor=owncloud url=${shellWord(url)} user=${id} pass=${secret} --obscure`}
+        />
+      ) : (
         <>
           <CopyText label="Address" text={program === 'Linux file manager' ? url.replace(/^http/, 'dav') : url} />
           <CopyText label="User name" text={id} />

@@ -5,13 +5,29 @@ import type { Item } from '../state/api.ts';
 import { nameOf, parentOf } from '../state/place.ts';
 
 const verbs: Partial<Record<Item<'log'>['what'], string>> = {
-  publish: 'saved', 'make-directory': 'made the folder', remove: 'deleted', copy: 'copied', attach: 'brought in', 'copy-node': 'copied', symlink: 'linked', link: 'linked',
-  'take-back': 'undid a change of', 'set-quota': 'set the quota of', 'make-snapshot': 'made a snapshot', 'drop-snapshot': 'deleted a snapshot',
+  publish: 'saved',
+  'make-directory': 'made the folder',
+  remove: 'deleted',
+  copy: 'copied',
+  attach: 'brought in',
+  'copy-node': 'copied',
+  symlink: 'linked',
+  link: 'linked',
+  'take-back': 'undid a change of',
+  'set-quota': 'set the quota of',
+  'make-snapshot': 'made a snapshot',
+  'drop-snapshot': 'deleted a snapshot',
 };
 
 export function deedWords({ user, what, paths: [from, to], changes = 1 }: Item<'log'>): string {
   const name = from === undefined ? '' : ` “${nameOf(from)}”`;
-  const more = changes === 1 ? '' : what === 'remove' ? ` and ${numberText(changes - 1)} more` : `, with ${countText(changes - 1, 'more change')}`;
-  if (what !== 'rename' || from === undefined || to === undefined) return `${user} ${verbs[what] ?? 'changed'}${name}${more}`;
+  const more =
+    changes === 1
+      ? ''
+      : what === 'remove'
+        ? ` and ${numberText(changes - 1)} more`
+        : `, with ${countText(changes - 1, 'more change')}`;
+  if (what !== 'rename' || from === undefined || to === undefined)
+    return `${user} ${verbs[what] ?? 'changed'}${name}${more}`;
   return `${user} ${parentOf(from) === parentOf(to) ? `renamed${name} to “${nameOf(to)}”` : `moved${name} to “${nameOf(parentOf(to))}”`}${more}`;
 }

@@ -20,13 +20,24 @@ import { Listing, rowsMax, sortedMax } from './listing.ts';
 import { askWhereTo } from './move-dialog.tsx';
 import { askShare } from './share-dialog.tsx';
 
-export function Folder({ path, at, entry }: { readonly path: string; readonly at: string | undefined; readonly entry: Entry }) {
+export function Folder({
+  path,
+  at,
+  entry,
+}: {
+  readonly path: string;
+  readonly at: string | undefined;
+  readonly entry: Entry;
+}) {
   const isLarge = (entry.children ?? 0) > sortedMax;
   const listing = useMemo(() => new Listing(path, at, isLarge), [path, at, isLarge]);
   const mayAdd = entry.mayWrite && at === undefined;
   const [wished, isOver] = [useSignal(remembered(`look ${path}`)), useDrops(mayAdd ? path : undefined)];
   const entries = listing.entries.value;
-  const hasPictures = useMemo(() => 2 * entries.slice(0, 200).filter((each) => kindOf(each) === 'picture').length > Math.min(200, entries.length), [entries]);
+  const hasPictures = useMemo(
+    () => 2 * entries.slice(0, 200).filter((each) => kindOf(each) === 'picture').length > Math.min(200, entries.length),
+    [entries],
+  );
   const look = wished.value ?? (hasPictures ? 'tiles' : 'list');
   const [filePicker, folderPicker] = [useRef<HTMLInputElement>(null), useRef<HTMLInputElement>(null)];
   useReloads(listing, entry);
@@ -45,31 +56,69 @@ export function Folder({ path, at, entry }: { readonly path: string; readonly at
         <div class="buttons tools">
           {mayAdd && (
             <>
-              <Button look="first" does={() => filePicker.current?.click()}><Icon name="up" />Upload</Button>
-              <span class="wide"><Button does={() => folderPicker.current?.click()}>Upload a folder</Button></span>
-              <Button isOff={isResting.value} does={() => askFolderName(path)}>New folder</Button>
+              <Button look="first" does={() => filePicker.current?.click()}>
+                <Icon name="up" />
+                Upload
+              </Button>
+              <span class="wide">
+                <Button does={() => folderPicker.current?.click()}>Upload a folder</Button>
+              </span>
+              <Button isOff={isResting.value} does={() => askFolderName(path)}>
+                New folder
+              </Button>
               {clipboard.value !== undefined && <Button does={() => paste(path)}>Paste</Button>}
               <input ref={filePicker} type="file" multiple hidden onChange={onPick} />
               <input ref={folderPicker} type="file" {...{ webkitdirectory: true }} hidden onChange={onPick} />
             </>
           )}
-          <Button look="quiet" label={look === 'list' ? 'Show as tiles' : 'Show as a list'} does={turnLook}><Icon name={look === 'list' ? 'tiles' : 'list'} /></Button>
-          {at === undefined && !place.value.query.has('time') && <Button look="quiet" label="Time machine" does={() => go(href('browse', path, { time: '' }))}><Icon name="clock" /><span class="wide">Time machine</span></Button>}
+          <Button look="quiet" label={look === 'list' ? 'Show as tiles' : 'Show as a list'} does={turnLook}>
+            <Icon name={look === 'list' ? 'tiles' : 'list'} />
+          </Button>
+          {at === undefined && !place.value.query.has('time') && (
+            <Button look="quiet" label="Time machine" does={() => go(href('browse', path, { time: '' }))}>
+              <Icon name="clock" />
+              <span class="wide">Time machine</span>
+            </Button>
+          )}
         </div>
       </div>
       {isLarge && (
         <label class="field">
           {numberText(entry.children ?? 0)} entries are too many to sort by size or date. Show the names that begin with
-          <input type="search" autocapitalize="none" onInput={({ currentTarget }) => listing.beginWith(currentTarget.value)} />
+          <input
+            type="search"
+            autocapitalize="none"
+            onInput={({ currentTarget }) => listing.beginWith(currentTarget.value)}
+          />
         </label>
       )}
       {entries.length > 0 && <Grid listing={listing} look={look} mayChange={mayAdd} />}
       <Trouble failure={listing.failure.value} />
-      {entries.length === 0 && listing.failure.value === undefined && (listing.state.value === 'loading' ? <Loading /> : (
-        <p class="empty">{isLarge ? 'No name begins with that.' : at !== undefined ? 'It was empty then.' : mayAdd ? 'Nothing here yet. Drop files on this page, or press Upload.' : 'Nothing here yet.'}</p>
-      ))}
-      {entries.length >= rowsMax && <p class="empty">These are the first {numberText(entries.length)}. Type the beginning of a name above to see others.</p>}
-      {entries.length > 0 && listing.state.value === 'whole' && <p class="soft sum">{countText(entries.length, 'item')}, {sizeText(entries.reduce((sum, { bytes }) => sum + bytes, 0))}</p>}
+      {entries.length === 0 &&
+        listing.failure.value === undefined &&
+        (listing.state.value === 'loading' ? (
+          <Loading />
+        ) : (
+          <p class="empty">
+            {isLarge
+              ? 'No name begins with that.'
+              : at !== undefined
+                ? 'It was empty then.'
+                : mayAdd
+                  ? 'Nothing here yet. Drop files on this page, or press Upload.'
+                  : 'Nothing here yet.'}
+          </p>
+        ))}
+      {entries.length >= rowsMax && (
+        <p class="empty">
+          These are the first {numberText(entries.length)}. Type the beginning of a name above to see others.
+        </p>
+      )}
+      {entries.length > 0 && listing.state.value === 'whole' && (
+        <p class="soft sum">
+          {countText(entries.length, 'item')}, {sizeText(entries.reduce((sum, { bytes }) => sum + bytes, 0))}
+        </p>
+      )}
       <Chosen listing={listing} mayChange={mayAdd} />
     </div>
   );
@@ -85,13 +134,23 @@ function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly ma
   return (
     <fieldset class="line chosen" disabled={isResting.value} aria-label="Chosen entries">
       <strong>{numberText(chosen.length)} chosen</strong>
-      {at !== undefined && <Button look="first" does={() => bringBack(path, names, at)}>Bring back</Button>}
-      {url !== undefined && <a class="button" href={url} download>Download</a>}
+      {at !== undefined && (
+        <Button look="first" does={() => bringBack(path, names, at)}>
+          Bring back
+        </Button>
+      )}
+      {url !== undefined && (
+        <a class="button" href={url} download>
+          Download
+        </a>
+      )}
       {at === undefined && chosen.length === 1 && <Button does={() => askShare(path, first)}>Share</Button>}
       {mayChange && <Button does={() => askWhereTo(path, names)}>Move or copy…</Button>}
       {mayChange && chosen.length === 1 && <Button does={() => askName(path, first.name)}>Rename</Button>}
       {mayChange && <Button does={() => remove(path, names)}>Delete</Button>}
-      <Button look="quiet" does={() => listing.choose([])}>Clear</Button>
+      <Button look="quiet" does={() => listing.choose([])}>
+        Clear
+      </Button>
     </fieldset>
   );
 }
@@ -104,7 +163,8 @@ function useReloads(listing: Listing, entry: Entry): void {
     const first = folderNews.peek();
     const look = async (): Promise<void> => {
       const now = await call('stat', { path: listing.path });
-      if (JSON.stringify(now) !== JSON.stringify(seen.current) || listing.failure.peek() !== undefined) listing.reload();
+      if (JSON.stringify(now) !== JSON.stringify(seen.current) || listing.failure.peek() !== undefined)
+        listing.reload();
     };
     const stops = [
       ownChanges.subscribe(() => listing.reload()),

@@ -29,30 +29,62 @@ export function Grid({ listing, look, mayChange }: Shown) {
   const entries = listing.entries.value;
   const [grid, end] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const [keptBlocks, setKeptBlocks] = useState(1);
-  const blocks = useMemo(() => Array.from({ length: Math.ceil(entries.length / blockRows) }, (_, at) => entries.slice(at * blockRows, (at + 1) * blockRows)), [entries]);
+  const blocks = useMemo(
+    () =>
+      Array.from({ length: Math.ceil(entries.length / blockRows) }, (_, at) =>
+        entries.slice(at * blockRows, (at + 1) * blockRows),
+      ),
+    [entries],
+  );
   const activeRow = entries.findIndex(({ name }) => name === listing.active.value);
   useEffect(() => {
     if (!document.activeElement?.closest('[data-keeps-focus], dialog')) focusAfterMove(grid.current);
   }, []);
   // One block a turn, so that no click waits for a thousand rows.
   useEffect(() => {
-    const timer = entries.length <= keptRowsMax && keptBlocks < blocks.length ? setTimeout(() => setKeptBlocks(keptBlocks + 1), 150) : undefined;
+    const timer =
+      entries.length <= keptRowsMax && keptBlocks < blocks.length
+        ? setTimeout(() => setKeptBlocks(keptBlocks + 1), 150)
+        : undefined;
     return () => clearTimeout(timer);
   }, [keptBlocks, blocks, entries]);
   useEffect(() => {
-    const observer = new IntersectionObserver((seen) => seen.some(({ isIntersecting }) => isIntersecting) && listing.more(), { rootMargin: '8000px' });
+    const observer = new IntersectionObserver(
+      (seen) => seen.some(({ isIntersecting }) => isIntersecting) && listing.more(),
+      { rootMargin: '8000px' },
+    );
     if (end.current !== null && entries.length > 0) observer.observe(end.current);
     return () => observer.disconnect();
   }, [listing, entries]);
   useEffect(() => {
-    if (grid.current?.matches(':focus-visible')) document.getElementById(`row-${activeRow}`)?.scrollIntoView({ block: 'nearest' });
+    if (grid.current?.matches(':focus-visible'))
+      document.getElementById(`row-${activeRow}`)?.scrollIntoView({ block: 'nearest' });
   }, [activeRow]);
   return (
     <>
-      <div ref={grid} class={`grid ${look}`} role="grid" tabIndex={0} aria-label={nameOf(listing.path)} aria-multiselectable aria-rowcount={listing.state.value === 'whole' ? entries.length + 1 : -1}
-        aria-activedescendant={activeRow < 0 ? undefined : `row-${activeRow}`} onKeyDown={(event) => onGridKey(event, listing, mayChange)}>
+      <div
+        ref={grid}
+        class={`grid ${look}`}
+        role="grid"
+        tabIndex={0}
+        aria-label={nameOf(listing.path)}
+        aria-multiselectable
+        aria-rowcount={listing.state.value === 'whole' ? entries.length + 1 : -1}
+        aria-activedescendant={activeRow < 0 ? undefined : `row-${activeRow}`}
+        onKeyDown={(event) => onGridKey(event, listing, mayChange)}
+      >
         <Heads listing={listing} />
-        {blocks.map((rows, at) => <Block key={at} listing={listing} look={look} mayChange={mayChange} rows={rows} first={at * blockRows} isKept={at < keptBlocks || at === Math.floor(activeRow / blockRows)} />)}
+        {blocks.map((rows, at) => (
+          <Block
+            key={at}
+            listing={listing}
+            look={look}
+            mayChange={mayChange}
+            rows={rows}
+            first={at * blockRows}
+            isKept={at < keptBlocks || at === Math.floor(activeRow / blockRows)}
+          />
+        ))}
       </div>
       <div ref={end} />
     </>
@@ -64,12 +96,26 @@ function Heads({ listing }: { readonly listing: Listing }) {
   const isAll = listing.chosen.value.size >= listing.entries.value.length;
   const head = (own: Order['by'], text: string) => (
     <div role="columnheader" class={own} aria-sort={own !== by ? undefined : sign === 1 ? 'ascending' : 'descending'}>
-      <button type="button" class="quiet" disabled={listing.isLarge} onClick={() => { order.value = { by: own, sign: (own === by ? sign === -1 : own === 'name') ? 1 : -1 }; }}>{text}</button>
+      <button
+        type="button"
+        class="quiet"
+        disabled={listing.isLarge}
+        onClick={() => {
+          order.value = { by: own, sign: (own === by ? sign === -1 : own === 'name') ? 1 : -1 };
+        }}
+      >
+        {text}
+      </button>
     </div>
   );
   return (
     <div role="row" class="row heads" aria-rowindex={1}>
-      <div role="columnheader" class="check"><label><input type="checkbox" checked={isAll} onChange={() => listing.choose(isAll ? [] : listing.entries.value)} /><span class="unseen">Choose all</span></label></div>
+      <div role="columnheader" class="check">
+        <label>
+          <input type="checkbox" checked={isAll} onChange={() => listing.choose(isAll ? [] : listing.entries.value)} />
+          <span class="unseen">Choose all</span>
+        </label>
+      </div>
       {head('name', 'Name')}
       {head('mtimeMs', 'Changed')}
       {head('bytes', 'Size')}
@@ -77,18 +123,38 @@ function Heads({ listing }: { readonly listing: Listing }) {
   );
 }
 
-function Block({ listing, look, mayChange, rows, first, isKept }: Shown & { readonly rows: readonly Entry[]; readonly first: number; readonly isKept: boolean }) {
+function Block({
+  listing,
+  look,
+  mayChange,
+  rows,
+  first,
+  isKept,
+}: Shown & { readonly rows: readonly Entry[]; readonly first: number; readonly isKept: boolean }) {
   const element = useRef<HTMLDivElement>(null);
   const [isNear, setNear] = useState(false);
   useEffect(() => {
-    const observer = new IntersectionObserver((seen) => setNear(seen.at(-1)?.isIntersecting === true), { rootMargin: '1200px' });
+    const observer = new IntersectionObserver((seen) => setNear(seen.at(-1)?.isIntersecting === true), {
+      rootMargin: '1200px',
+    });
     if (element.current !== null) observer.observe(element.current);
     return () => observer.disconnect();
   }, []);
   const isFilled = isKept || isNear;
   // The same elements again spare their rows all work when the keyboard moves.
-  const filling = useMemo(() => isFilled && rows.map((entry, at) => <Row key={entry.name} listing={listing} look={look} mayChange={mayChange} entry={entry} row={first + at} />), [isFilled, rows, listing, look, mayChange, first]);
-  return <div ref={element} class="block" role={isFilled ? 'rowgroup' : 'presentation'} style={{ '--rows': rows.length }}>{filling}</div>;
+  const filling = useMemo(
+    () =>
+      isFilled &&
+      rows.map((entry, at) => (
+        <Row key={entry.name} listing={listing} look={look} mayChange={mayChange} entry={entry} row={first + at} />
+      )),
+    [isFilled, rows, listing, look, mayChange, first],
+  );
+  return (
+    <div ref={element} class="block" role={isFilled ? 'rowgroup' : 'presentation'} style={{ '--rows': rows.length }}>
+      {filling}
+    </div>
+  );
 }
 
 function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry: Entry; readonly row: number }) {
@@ -106,7 +172,10 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
     }
     if (kind !== 'folder' || isChosen || !transfer?.types.includes(draggedType)) return;
     event.preventDefault();
-    const dragged = event.type === 'drop' ? (JSON.parse(transfer.getData(draggedType)) as { folder: string; names: string[] }) : undefined;
+    const dragged =
+      event.type === 'drop'
+        ? (JSON.parse(transfer.getData(draggedType)) as { folder: string; names: string[] })
+        : undefined;
     if (dragged !== undefined && !dragged.names.includes(name)) void move(dragged.folder, dragged.names, path);
   };
   const onLongPress = (event: MouseEvent): void => {
@@ -115,17 +184,53 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
     listing.toggle(name);
   };
   return (
-    <div id={`row-${row}`} role="row" class={isActive ? 'row is-active' : 'row'} aria-rowindex={row + 2} aria-selected={isChosen} draggable={mayChange} onDragStart={onDrag} onDragOver={onDrag} onDrop={onDrag} onContextMenu={onLongPress}>
-      <div role="gridcell" class="check"><label><input type="checkbox" tabIndex={-1} aria-label={`Choose ${name}`} checked={isChosen} onChange={() => listing.toggle(name)} /></label></div>
+    <div
+      id={`row-${row}`}
+      role="row"
+      class={isActive ? 'row is-active' : 'row'}
+      aria-rowindex={row + 2}
+      aria-selected={isChosen}
+      draggable={mayChange}
+      onDragStart={onDrag}
+      onDragOver={onDrag}
+      onDrop={onDrag}
+      onContextMenu={onLongPress}
+    >
+      <div role="gridcell" class="check">
+        <label>
+          <input
+            type="checkbox"
+            tabIndex={-1}
+            aria-label={`Choose ${name}`}
+            checked={isChosen}
+            onChange={() => listing.toggle(name)}
+          />
+        </label>
+      </div>
       <div role="gridcell" class="name">
         <a href={href('browse', path, { at })} tabIndex={-1} draggable={false} title={name}>
-          {look === 'tiles' ? <Thumbnail key={entry.content} path={path} at={at} entry={entry} /> : <Icon name={kind} />}
+          {look === 'tiles' ? (
+            <Thumbnail key={entry.content} path={path} at={at} entry={entry} />
+          ) : (
+            <Icon name={kind} />
+          )}
           <bdi>{name}</bdi>
         </a>
-        {mark !== undefined && at !== undefined && <span class="mark">{mark} since <button type="button" tabIndex={-1} onClick={() => void bringBack(folder, [name], at)}>Bring back</button></span>}
+        {mark !== undefined && at !== undefined && (
+          <span class="mark">
+            {mark} since{' '}
+            <button type="button" tabIndex={-1} onClick={() => void bringBack(folder, [name], at)}>
+              Bring back
+            </button>
+          </span>
+        )}
       </div>
-      <div role="gridcell" class="mtimeMs soft"><Time ms={entry.mtimeMs} /></div>
-      <div role="gridcell" class="bytes soft">{entry.children === 0 ? 'empty' : sizeText(entry.bytes)}</div>
+      <div role="gridcell" class="mtimeMs soft">
+        <Time ms={entry.mtimeMs} />
+      </div>
+      <div role="gridcell" class="bytes soft">
+        {entry.children === 0 ? 'empty' : sizeText(entry.bytes)}
+      </div>
     </div>
   );
 }

@@ -16,17 +16,36 @@ export function Links() {
   const links = useAnswer('links', isClosed ? {} : undefined);
   const mayEndAll = me.value?.rank === 'root' && (!isClosed || links.items.length > 1);
   return (
-    <Page title="Links" about="A link lets people without a login see a file or folder, or send you files." actions={mayEndAll && <Button does={() => askEnd(undefined)}>End all links</Button>}>
+    <Page
+      title="Links"
+      about="A link lets people without a login see a file or folder, or send you files."
+      actions={mayEndAll && <Button does={() => askEnd(undefined)}>End all links</Button>}
+    >
       {isClosed ? (
-        <Table of={links} rows={links.items} empty="No links yet. Choose a file or folder, and press Share." columns={[
-          { head: 'Link to', kind: 'main', cell: ({ path }) => <a href={href('browse', path)}><bdi>{nameOf(path)}</bdi></a> },
-          { head: 'People can', cell: ({ kind }) => uses[kind] },
-          { head: 'Made by', cell: ({ user }) => user },
-          { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
-          { head: 'Ends', cell: ({ endsMs }) => <Time ms={endsMs} /> },
-          { head: 'Actions', kind: 'actions', cell: (link) => <Button does={() => askEnd(link)}>End</Button> },
-        ]} />
-      ) : <p class="empty">An open cluster keeps no list of its links. They can only be ended all at once.</p>}
+        <Table
+          of={links}
+          rows={links.items}
+          empty="No links yet. Choose a file or folder, and press Share."
+          columns={[
+            {
+              head: 'Link to',
+              kind: 'main',
+              cell: ({ path }) => (
+                <a href={href('browse', path)}>
+                  <bdi>{nameOf(path)}</bdi>
+                </a>
+              ),
+            },
+            { head: 'People can', cell: ({ kind }) => uses[kind] },
+            { head: 'Made by', cell: ({ user }) => user },
+            { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
+            { head: 'Ends', cell: ({ endsMs }) => <Time ms={endsMs} /> },
+            { head: 'Actions', kind: 'actions', cell: (link) => <Button does={() => askEnd(link)}>End</Button> },
+          ]}
+        />
+      ) : (
+        <p class="empty">An open cluster keeps no list of its links. They can only be ended all at once.</p>
+      )}
     </Page>
   );
 }
@@ -39,5 +58,10 @@ function askEnd(link: Item<'links'> | undefined): Promise<void> {
     notice.value = { text: `Ended ${what}.` };
     closeDialog();
   };
-  return showDialog(`End ${what}`, <Form verb={link === undefined ? 'End all links' : 'End the link'} does={end}><p>An ended link never works again. The files stay.</p></Form>);
+  return showDialog(
+    `End ${what}`,
+    <Form verb={link === undefined ? 'End all links' : 'End the link'} does={end}>
+      <p>An ended link never works again. The files stay.</p>
+    </Form>,
+  );
 }

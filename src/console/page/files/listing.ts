@@ -29,7 +29,9 @@ export class Listing {
   /** In the past: what has become of each name. */
   readonly marks = signal<ReadonlyMap<string, 'gone' | 'changed'>>(new Map());
   readonly #read = signal<readonly Entry[]>([]);
-  readonly entries = computed(() => this.#inOrder(this.#read.value.filter(({ name }) => !isExtraFile(name) && below(this.path, name) !== systemPath)));
+  readonly entries = computed(() =>
+    this.#inOrder(this.#read.value.filter(({ name }) => !isExtraFile(name) && below(this.path, name) !== systemPath)),
+  );
   #prefix = '';
   #reading: AbortController | undefined;
   #isStale = false;
@@ -43,12 +45,17 @@ export class Listing {
   /** What is on screen stays until the new list is whole. Calls that come meanwhile make one more round. */
   reload(): void {
     if (this.#reading !== undefined) this.#isStale = true;
-    else void this.#load([], this.isLarge ? Math.min(sortedMax, Math.max(pageRows, this.#read.peek().length)) : sortedMax + 1);
+    else
+      void this.#load(
+        [],
+        this.isLarge ? Math.min(sortedMax, Math.max(pageRows, this.#read.peek().length)) : sortedMax + 1,
+      );
   }
 
   more(): void {
     const read = this.#read.peek();
-    if (this.#reading === undefined && this.state.peek() === 'more' && read.length < rowsMax) void this.#load(read, pageRows);
+    if (this.#reading === undefined && this.state.peek() === 'more' && read.length < rowsMax)
+      void this.#load(read, pageRows);
   }
 
   beginWith(prefix: string): void {
@@ -130,6 +137,10 @@ export class Listing {
     if (this.isLarge) return entries;
     const { by, sign } = order.value;
     const rank = ({ kind }: Entry): number => (kind === 'directory' ? 0 : 1);
-    return entries.sort((one, other) => rank(one) - rank(other) || sign * ((by === 'name' ? 0 : one[by] - other[by]) || collator.compare(one.name, other.name)));
+    return entries.sort(
+      (one, other) =>
+        rank(one) - rank(other) ||
+        sign * ((by === 'name' ? 0 : one[by] - other[by]) || collator.compare(one.name, other.name)),
+    );
   }
 }

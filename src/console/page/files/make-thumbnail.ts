@@ -10,9 +10,13 @@ const edgePixels = 384;
 /** A JPEG, because Safari cannot write WebP. Rejects when this browser cannot read the file. */
 export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | undefined> {
   const source = await (kindOf(entry) === 'film' ? frameOf(url) : pictureOf(url));
-  const [width, height] = source instanceof Image ? [source.naturalWidth, source.naturalHeight] : [source.videoWidth, source.videoHeight];
+  const [width, height] =
+    source instanceof Image ? [source.naturalWidth, source.naturalHeight] : [source.videoWidth, source.videoHeight];
   const scale = Math.min(1, edgePixels / Math.max(width, height));
-  const canvas = Object.assign(document.createElement('canvas'), { width: Math.ceil(width * scale), height: Math.ceil(height * scale) });
+  const canvas = Object.assign(document.createElement('canvas'), {
+    width: Math.ceil(width * scale),
+    height: Math.ceil(height * scale),
+  });
   const context = canvas.getContext('2d');
   if (context === null) return undefined;
   Object.assign(context, { fillStyle: '#fff', imageSmoothingQuality: 'high' });
@@ -27,7 +31,8 @@ export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | u
 }
 
 export async function keepThumbnail(path: string, { isOwn, content, bytes }: Entry, made: Blob): Promise<void> {
-  if (isOwn && content !== undefined && made.size < bytes) await sendBytes('thumbnail', { path, content }, await made.arrayBuffer());
+  if (isOwn && content !== undefined && made.size < bytes)
+    await sendBytes('thumbnail', { path, content }, await made.arrayBuffer());
 }
 
 async function pictureOf(src: string): Promise<HTMLImageElement> {
@@ -39,7 +44,9 @@ async function pictureOf(src: string): Promise<HTMLImageElement> {
 function frameOf(src: string): Promise<HTMLVideoElement> {
   return new Promise((resolve, reject) => {
     const video = Object.assign(document.createElement('video'), { src, muted: true, preload: 'metadata' });
-    video.onloadedmetadata = () => { video.currentTime = Math.min(1, video.duration / 2); };
+    video.onloadedmetadata = () => {
+      video.currentTime = Math.min(1, video.duration / 2);
+    };
     video.onseeked = () => resolve(video);
     video.onerror = reject;
     setTimeout(reject, 15_000);

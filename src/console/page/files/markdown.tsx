@@ -16,21 +16,78 @@ export function markdown(text: string, folder: string): ComponentChildren {
   const all = (tokens: readonly Token[] = []): ComponentChildren => tokens.map((token) => one(token as MarkedToken));
   const one = (token: MarkedToken): ComponentChildren => {
     switch (token.type) {
-      case 'heading': return h(`h${Math.min(6, token.depth + 1)}`, {}, all(token.tokens));
-      case 'paragraph': return <p>{all(token.tokens)}</p>;
-      case 'blockquote': case 'strong': case 'em': case 'del': return h(token.type, {}, all(token.tokens));
-      case 'br': case 'hr': return h(token.type, {});
-      case 'code': return <pre>{token.text}</pre>;
-      case 'codespan': return <code>{token.text}</code>;
-      case 'list': return h(token.ordered ? 'ol' : 'ul', {}, all(token.items));
-      case 'list_item': return <li>{all(token.tokens)}</li>;
-      case 'link': return h('a', { class: 'inline', rel: 'noreferrer', href: /^(?:https?|mailto):/i.test(token.href) ? token.href : inside('browse', token.href) } as object, all(token.tokens));
-      case 'image': return inside('files', token.href) === undefined ? token.text : <img src={inside('files', token.href)} alt={token.text} />;
-      case 'table': return h('table', {}, h('thead', {}, h('tr', {}, token.header.map((cell) => h('th', {}, all(cell.tokens))))), h('tbody', {}, token.rows.map((row) => h('tr', {}, row.map((cell) => h('td', {}, all(cell.tokens)))))));
-      case 'text': return token.tokens === undefined ? token.raw.replace(/&(amp|lt|gt|quot|nbsp);/g, (_, name: string) => entities[name] ?? '') : all(token.tokens);
-      case 'escape': return token.text;
-      case 'def': case 'space': return null;
-      default: return token.raw;
+      case 'heading':
+        return h(`h${Math.min(6, token.depth + 1)}`, {}, all(token.tokens));
+      case 'paragraph':
+        return <p>{all(token.tokens)}</p>;
+      case 'blockquote':
+      case 'strong':
+      case 'em':
+      case 'del':
+        return h(token.type, {}, all(token.tokens));
+      case 'br':
+      case 'hr':
+        return h(token.type, {});
+      case 'code':
+        return <pre>{token.text}</pre>;
+      case 'codespan':
+        return <code>{token.text}</code>;
+      case 'list':
+        return h(token.ordered ? 'ol' : 'ul', {}, all(token.items));
+      case 'list_item':
+        return <li>{all(token.tokens)}</li>;
+      case 'link':
+        return h(
+          'a',
+          {
+            class: 'inline',
+            rel: 'noreferrer',
+            href: /^(?:https?|mailto):/i.test(token.href) ? token.href : inside('browse', token.href),
+          } as object,
+          all(token.tokens),
+        );
+      case 'image':
+        return inside('files', token.href) === undefined ? (
+          token.text
+        ) : (
+          <img src={inside('files', token.href)} alt={token.text} />
+        );
+      case 'table':
+        return h(
+          'table',
+          {},
+          h(
+            'thead',
+            {},
+            h(
+              'tr',
+              {},
+              token.header.map((cell) => h('th', {}, all(cell.tokens))),
+            ),
+          ),
+          h(
+            'tbody',
+            {},
+            token.rows.map((row) =>
+              h(
+                'tr',
+                {},
+                row.map((cell) => h('td', {}, all(cell.tokens))),
+              ),
+            ),
+          ),
+        );
+      case 'text':
+        return token.tokens === undefined
+          ? token.raw.replace(/&(amp|lt|gt|quot|nbsp);/g, (_, name: string) => entities[name] ?? '')
+          : all(token.tokens);
+      case 'escape':
+        return token.text;
+      case 'def':
+      case 'space':
+        return null;
+      default:
+        return token.raw;
     }
   };
   return all(Lexer.lex(text));

@@ -12,14 +12,22 @@ import { copy, move } from './actions.tsx';
 import { sortedMax } from './listing.ts';
 
 export function askWhereTo(folder: string, names: string[]): Promise<void> {
-  return showDialog(`Move or copy ${names.length === 1 ? `“${names[0]}”` : countText(names.length, 'item')}`, <WhereTo folder={folder} names={names} />);
+  return showDialog(
+    `Move or copy ${names.length === 1 ? `“${names[0]}”` : countText(names.length, 'item')}`,
+    <WhereTo folder={folder} names={names} />,
+  );
 }
 
 function WhereTo({ folder, names }: { readonly folder: string; readonly names: string[] }) {
   const [to, setTo] = useState(folder);
   const head = useRef<HTMLParagraphElement>(null);
   const { items, isDone, failure } = useAnswer('list', { path: to, limit: sortedMax });
-  const folders = items.filter(({ kind, name }) => kind === 'directory' && below(to, name) !== systemPath && !(to === folder && names.includes(name))).slice(0, 1000);
+  const folders = items
+    .filter(
+      ({ kind, name }) =>
+        kind === 'directory' && below(to, name) !== systemPath && !(to === folder && names.includes(name)),
+    )
+    .slice(0, 1000);
   const enter = (path: string): void => {
     setTo(path);
     head.current?.focus();
@@ -30,15 +38,33 @@ function WhereTo({ folder, names }: { readonly folder: string; readonly names: s
   };
   return (
     <>
-      <p ref={head} tabIndex={-1}>To <strong><bdi>{to === '/' ? nameOf(to) : to}</bdi></strong></p>
+      <p ref={head} tabIndex={-1}>
+        To{' '}
+        <strong>
+          <bdi>{to === '/' ? nameOf(to) : to}</bdi>
+        </strong>
+      </p>
       <div class="stack folders">
-        {to !== '/' && <Button look="quiet" does={() => enter(parentOf(to))}><span>‹ Up to <bdi>{nameOf(parentOf(to))}</bdi></span></Button>}
-        {folders.map(({ name }) => <Button key={name} look="quiet" does={() => enter(below(to, name))}><Icon name="folder" /><bdi>{name}</bdi></Button>)}
+        {to !== '/' && (
+          <Button look="quiet" does={() => enter(parentOf(to))}>
+            <span>
+              ‹ Up to <bdi>{nameOf(parentOf(to))}</bdi>
+            </span>
+          </Button>
+        )}
+        {folders.map(({ name }) => (
+          <Button key={name} look="quiet" does={() => enter(below(to, name))}>
+            <Icon name="folder" />
+            <bdi>{name}</bdi>
+          </Button>
+        ))}
         {isDone && folders.length === 0 && <p class="soft">No folders in here.</p>}
       </div>
       <Trouble failure={failure} />
       <div class="buttons">
-        <Button look="first" isOff={to === folder} does={() => finish(move)}>Move here</Button>
+        <Button look="first" isOff={to === folder} does={() => finish(move)}>
+          Move here
+        </Button>
         <Button does={() => finish(copy)}>Copy here</Button>
         <Button does={closeDialog}>Cancel</Button>
       </div>

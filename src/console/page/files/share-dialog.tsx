@@ -14,19 +14,43 @@ export function askShare(folder: string, { name, kind, mayWrite }: Entry): Promi
     const use = field('kind') === 'add' ? 'add' : 'read';
     const link = await call('share', { path: below(folder, name), kind: use, lastsMs: Number(field('lasts')) });
     // A gateway on the loopback address is of no use to other people.
-    const base = link.gateway === undefined || /\/\/(?:127\.|localhost)/.test(link.gateway) ? location.origin : link.gateway;
-    void showDialog(`Link to “${name}”`, (
+    const base =
+      link.gateway === undefined || /\/\/(?:127\.|localhost)/.test(link.gateway) ? location.origin : link.gateway;
+    void showDialog(
+      `Link to “${name}”`,
       <>
-        <p>People with this link can {use === 'add' ? 'send files into the folder' : 'see and download it'} until {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy it now: it is not shown again.</p>
+        <p>
+          People with this link can {use === 'add' ? 'send files into the folder' : 'see and download it'} until{' '}
+          {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy it now: it is not shown again.
+        </p>
         <CopyLink url={base + link.path} />
         <Close />
-      </>
-    ));
+      </>,
+    );
   };
-  return showDialog(`Share “${name}”`, (
+  return showDialog(
+    `Share “${name}”`,
     <Form verb="Make a link" does={make}>
-      {kind === 'directory' && mayWrite && <Choice label="People with the link can" name="kind" options={[['read', 'see and download'], ['add', 'send files, and see nothing']]} />}
-      <Choice label="The link works for" name="lasts" options={[[7 * dayMs, 'a week'], [dayMs / 24, 'an hour'], [dayMs, 'a day'], [30 * dayMs, '30 days']]} />
-    </Form>
-  ));
+      {kind === 'directory' && mayWrite && (
+        <Choice
+          label="People with the link can"
+          name="kind"
+          options={[
+            ['read', 'see and download'],
+            ['add', 'send files, and see nothing'],
+          ]}
+        />
+      )}
+      <Choice
+        label="The link works for"
+        name="lasts"
+        options={[
+          [7 * dayMs, 'a week'],
+          [dayMs / 24, 'an hour'],
+          [dayMs, 'a day'],
+          [30 * dayMs, '30 days'],
+        ]}
+      />
+    </Form>,
+  );
 }

@@ -22,7 +22,12 @@ export function Thumbnail({ path, at, entry }: Wanted) {
   const first = useRef({ path, at, entry });
   useEffect(() => {
     const wanted = first.current;
-    if (element.current === null || wanted.entry.content === undefined || !['picture', 'film'].includes(kindOf(wanted.entry))) return undefined;
+    if (
+      element.current === null ||
+      wanted.entry.content === undefined ||
+      !['picture', 'film'].includes(kindOf(wanted.entry))
+    )
+      return undefined;
     const own: { url?: string; isGone?: true } = {};
     const job = async (): Promise<void> => {
       observer.disconnect();
@@ -31,11 +36,14 @@ export function Thumbnail({ path, at, entry }: Wanted) {
       own.url = URL.createObjectURL(blob);
       setUrl(own.url);
     };
-    const observer = new IntersectionObserver((seen) => {
-      if (seen.at(-1)?.isIntersecting === true) waiting.add(job);
-      else waiting.delete(job);
-      void work();
-    }, { rootMargin: '300px' });
+    const observer = new IntersectionObserver(
+      (seen) => {
+        if (seen.at(-1)?.isIntersecting === true) waiting.add(job);
+        else waiting.delete(job);
+        void work();
+      },
+      { rootMargin: '300px' },
+    );
     observer.observe(element.current);
     return () => {
       observer.disconnect();
@@ -44,7 +52,11 @@ export function Thumbnail({ path, at, entry }: Wanted) {
       if (own.url !== undefined) URL.revokeObjectURL(own.url);
     };
   }, []);
-  return <span ref={element} class="thumbnail">{url === undefined ? <Icon name={kindOf(entry)} /> : <img src={url} alt="" draggable={false} />}</span>;
+  return (
+    <span ref={element} class="thumbnail">
+      {url === undefined ? <Icon name={kindOf(entry)} /> : <img src={url} alt="" draggable={false} />}
+    </span>
+  );
 }
 
 async function work(): Promise<void> {

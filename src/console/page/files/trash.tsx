@@ -15,14 +15,41 @@ export function Trash() {
   const trash = useAnswer('trash', {});
   const keptMs = useAnswer('past', { path: '/' }).item?.keptMs;
   return (
-    <Page title="Trash" about={keptMs !== undefined && `Deleted files stay here for ${durationText(keptMs)}, unless their folder has a rule of its own.`}>
-      <Table of={trash} rows={trash.items} empty="The trash is empty." columns={[
-        { head: 'Name', kind: 'main', cell: ({ path, kind }) => <span class="named"><Icon name={kindOf({ name: path, kind })} /><bdi>{nameOf(path)}</bdi></span> },
-        { head: 'Was in', cell: ({ path }) => <bdi>{nameOf(parentOf(path))}</bdi> },
-        { head: 'Deleted', cell: ({ wallMs, user }) => <span><Time ms={wallMs} /> by {user}</span> },
-        { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
-        { head: 'Actions', kind: 'actions', cell: (node) => <Button does={() => putBack(node)}>Put back</Button> },
-      ]} />
+    <Page
+      title="Trash"
+      about={
+        keptMs !== undefined &&
+        `Deleted files stay here for ${durationText(keptMs)}, unless their folder has a rule of its own.`
+      }
+    >
+      <Table
+        of={trash}
+        rows={trash.items}
+        empty="The trash is empty."
+        columns={[
+          {
+            head: 'Name',
+            kind: 'main',
+            cell: ({ path, kind }) => (
+              <span class="named">
+                <Icon name={kindOf({ name: path, kind })} />
+                <bdi>{nameOf(path)}</bdi>
+              </span>
+            ),
+          },
+          { head: 'Was in', cell: ({ path }) => <bdi>{nameOf(parentOf(path))}</bdi> },
+          {
+            head: 'Deleted',
+            cell: ({ wallMs, user }) => (
+              <span>
+                <Time ms={wallMs} /> by {user}
+              </span>
+            ),
+          },
+          { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
+          { head: 'Actions', kind: 'actions', cell: (node) => <Button does={() => putBack(node)}>Put back</Button> },
+        ]}
+      />
     </Page>
   );
 }

@@ -37,9 +37,24 @@ export function Viewer({ path, at, entry }: Viewed) {
       <div class="head">
         <Title text={entry.name} />
         <fieldset class="buttons tools" disabled={isResting.value} aria-label="This file">
-          {at !== undefined && <Button look="first" does={async () => (await bringBack(folder, [entry.name], at)) && go(href('browse', path))}>Bring back</Button>}
-          <a class="button" href={href('files', path, { at, save: '' })} download>Download</a>
-          {at === undefined ? <Button does={() => askShare(folder, entry)}>Share</Button> : <a class="button" href={href('browse', path)}>Back to now</a>}
+          {at !== undefined && (
+            <Button
+              look="first"
+              does={async () => (await bringBack(folder, [entry.name], at)) && go(href('browse', path))}
+            >
+              Bring back
+            </Button>
+          )}
+          <a class="button" href={href('files', path, { at, save: '' })} download>
+            Download
+          </a>
+          {at === undefined ? (
+            <Button does={() => askShare(folder, entry)}>Share</Button>
+          ) : (
+            <a class="button" href={href('browse', path)}>
+              Back to now
+            </a>
+          )}
           {at === undefined && entry.mayWrite && <Button does={discard}>Delete</Button>}
         </fieldset>
       </div>
@@ -50,7 +65,9 @@ export function Viewer({ path, at, entry }: Viewed) {
           {after !== undefined && <a href={after}>Next ›</a>}
         </nav>
       )}
-      <div class="view"><Content key={`${path} ${entry.content}`} path={path} at={at} entry={entry} /></div>
+      <div class="view">
+        <Content key={`${path} ${entry.content}`} path={path} at={at} entry={entry} />
+      </div>
       <Details path={path} at={at} entry={entry} />
     </>
   );
@@ -62,7 +79,13 @@ function Content({ path, at, entry }: Viewed) {
   const url = href('files', path, { at, content: entry.content });
   const [kind, fail] = [kindOf(entry), (): void => setFailed(true)];
   if (entry.content === undefined && entry.bytes > 0) return <p class="empty">You may not read this file.</p>;
-  if (hasFailed || kind === 'other') return <p class="empty">{hasFailed ? 'This browser cannot show the file now.' : 'There is no preview for this kind of file.'} Download it to open it.</p>;
+  if (hasFailed || kind === 'other')
+    return (
+      <p class="empty">
+        {hasFailed ? 'This browser cannot show the file now.' : 'There is no preview for this kind of file.'} Download
+        it to open it.
+      </p>
+    );
   if (kind === 'picture') return <img src={url} alt={entry.name} onError={fail} />;
   if (kind === 'film') return <video src={url} controls preload="metadata" onError={fail} />;
   if (kind === 'sound') return <audio src={url} controls onError={fail} />;
@@ -70,18 +93,42 @@ function Content({ path, at, entry }: Viewed) {
   return <Text url={url} path={path} entry={entry} fail={setFailed} />;
 }
 
-function Text({ url, path, entry: { bytes }, fail }: { readonly url: string; readonly path: string; readonly entry: Entry; readonly fail: (has: true) => void }) {
+function Text({
+  url,
+  path,
+  entry: { bytes },
+  fail,
+}: {
+  readonly url: string;
+  readonly path: string;
+  readonly entry: Entry;
+  readonly fail: (has: true) => void;
+}) {
   const [shown, setShown] = useState<ComponentChildren>(<Loading />);
   useEffect(() => {
     const load = async (): Promise<ComponentChildren> => {
-      const response = await fetch(url, bytes > textBytesMax ? { headers: { range: `bytes=0-${textBytesMax - 1}` } } : {});
+      const response = await fetch(
+        url,
+        bytes > textBytesMax ? { headers: { range: `bytes=0-${textBytesMax - 1}` } } : {},
+      );
       if (!response.ok) throw new Error(response.statusText);
       const text = decoded(new Uint8Array(await response.arrayBuffer()));
-      return endingOf(path) === 'md' ? (await import('./markdown.tsx')).markdown(text, parentOf(path)) : <pre>{text}</pre>;
+      return endingOf(path) === 'md' ? (
+        (await import('./markdown.tsx')).markdown(text, parentOf(path))
+      ) : (
+        <pre>{text}</pre>
+      );
     };
     load().then(setShown, () => fail(true));
   }, [url, path, bytes, fail]);
-  return <div class="prose">{shown}{bytes > textBytesMax && <p class="soft">These are the first {sizeText(textBytesMax)}. Download the file to see all of it.</p>}</div>;
+  return (
+    <div class="prose">
+      {shown}
+      {bytes > textBytesMax && (
+        <p class="soft">These are the first {sizeText(textBytesMax)}. Download the file to see all of it.</p>
+      )}
+    </div>
+  );
 }
 
 /** Windows programs save UTF-16 with a mark at the start, and old ones their code page. */
@@ -97,19 +144,43 @@ function decoded(bytes: Uint8Array): string {
 function Details({ path, at, entry }: Viewed) {
   const versions = useAnswer('versions', { path });
   const disks = useAnswer('disks', at === undefined ? { path } : undefined).item;
-  const isPresent = (version: (typeof versions.items)[number]): boolean => at === undefined && version === versions.items[0];
+  const isPresent = (version: (typeof versions.items)[number]): boolean =>
+    at === undefined && version === versions.items[0];
   return (
     <>
       <h2>Versions</h2>
-      <Table of={versions} rows={versions.items} empty="No versions are kept." columns={[
-        { head: 'Changed', kind: 'main', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
-        { head: 'By', cell: ({ user }) => user },
-        { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
-        { head: 'Actions', kind: 'actions', cell: (version) => (isPresent(version) ? <span class="soft">the present one</span> : (
-          <><a class="button" href={href('browse', path, { at: String(version.index) })}>Open</a> <Button does={() => bringBack(parentOf(path), [entry.name], String(version.index))}>Bring back</Button></>
-        )) },
-      ]} />
-      {disks !== undefined && <p class="soft">{disks.length === 0 ? 'This file is so small that each tracker keeps it.' : `Stored on ${listText(disks)}.`}</p>}
+      <Table
+        of={versions}
+        rows={versions.items}
+        empty="No versions are kept."
+        columns={[
+          { head: 'Changed', kind: 'main', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
+          { head: 'By', cell: ({ user }) => user },
+          { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
+          {
+            head: 'Actions',
+            kind: 'actions',
+            cell: (version) =>
+              isPresent(version) ? (
+                <span class="soft">the present one</span>
+              ) : (
+                <>
+                  <a class="button" href={href('browse', path, { at: String(version.index) })}>
+                    Open
+                  </a>{' '}
+                  <Button does={() => bringBack(parentOf(path), [entry.name], String(version.index))}>
+                    Bring back
+                  </Button>
+                </>
+              ),
+          },
+        ]}
+      />
+      {disks !== undefined && (
+        <p class="soft">
+          {disks.length === 0 ? 'This file is so small that each tracker keeps it.' : `Stored on ${listText(disks)}.`}
+        </p>
+      )}
     </>
   );
 }
@@ -117,7 +188,11 @@ function Details({ path, at, entry }: Viewed) {
 /** The addresses of the files before and after this one; the arrow keys lead there. */
 function useNeighbours(folder: string, at: string | undefined, name: string): readonly (string | undefined)[] {
   const listing = useMemo(() => {
-    if (neighbours?.path !== folder || neighbours.at !== at || !neighbours.entries.peek().some((each) => each.name === name)) {
+    if (
+      neighbours?.path !== folder ||
+      neighbours.at !== at ||
+      !neighbours.entries.peek().some((each) => each.name === name)
+    ) {
       neighbours?.close();
       neighbours = new Listing(folder, at, false);
       neighbours.reload();
@@ -126,10 +201,19 @@ function useNeighbours(folder: string, at: string | undefined, name: string): re
   }, [folder, at, name]);
   const files = listing.entries.value.filter(({ kind }) => kind === 'file');
   const own = files.findIndex((each) => each.name === name);
-  const [before, after] = (own < 0 ? [] : [files[own - 1], files[own + 1]]).map((each) => each && href('browse', below(folder, each.name), { at }));
+  const [before, after] = (own < 0 ? [] : [files[own - 1], files[own + 1]]).map(
+    (each) => each && href('browse', below(folder, each.name), { at }),
+  );
   useEffect(() => {
     const onKey = ({ key, target, altKey }: KeyboardEvent): void => {
-      const to = key === 'ArrowLeft' ? before : key === 'ArrowRight' ? after : key === 'Escape' ? href('browse', folder, { at }) : undefined;
+      const to =
+        key === 'ArrowLeft'
+          ? before
+          : key === 'ArrowRight'
+            ? after
+            : key === 'Escape'
+              ? href('browse', folder, { at })
+              : undefined;
       if (to !== undefined && !altKey && !(target as Element).closest('input, video, audio, dialog')) go(to);
     };
     addEventListener('keydown', onKey);

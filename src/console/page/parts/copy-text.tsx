@@ -16,11 +16,19 @@ export function CopyText({ label, text }: { readonly label: string; readonly tex
     <div class="copy">
       <span class="soft">{label}</span>
       <pre ref={element}>{text}</pre>
-      <Button does={copy}>{isCopied.value ? 'Copied' : 'Copy'}<span class="unseen"> {label}</span></Button>
+      <Button does={copy}>
+        {isCopied.value ? 'Copied' : 'Copy'}
+        <span class="unseen"> {label}</span>
+      </Button>
     </div>
   );
 }
 
 export function CopyLink({ url }: { readonly url: string }) {
-  return <><CopyText label="Link" text={url} /><QrCode text={url} /></>;
+  return (
+    <>
+      <CopyText label="Link" text={url} />
+      <QrCode text={url} />
+    </>
+  );
 }

@@ -18,7 +18,9 @@ const shown = signal<Shown | undefined>(undefined);
 /** Resolves when it is closed, or another takes its place. */
 export function showDialog(title: string, content: ComponentChildren): Promise<void> {
   shown.peek()?.closed();
-  return new Promise((closed) => { shown.value = { title, content, closed }; });
+  return new Promise((closed) => {
+    shown.value = { title, content, closed };
+  });
 }
 
 export function closeDialog(): void {
@@ -37,14 +39,26 @@ export function Dialogs() {
   }, [now]);
   return now === undefined ? null : (
     <dialog ref={element} aria-labelledby="dialog-title" onCancel={closeDialog}>
-      <h2 id="dialog-title"><bdi>{now.title}</bdi></h2>
+      <h2 id="dialog-title">
+        <bdi>{now.title}</bdi>
+      </h2>
       <div key={now.title}>{now.content}</div>
     </dialog>
   );
 }
 
 /** A failure is shown in the form, and what was typed stays. */
-export function Form({ verb, does, children, isInPage }: { readonly verb: string; readonly does: (field: (name: string) => string) => Promise<unknown>; readonly children?: ComponentChildren; readonly isInPage?: boolean }) {
+export function Form({
+  verb,
+  does,
+  children,
+  isInPage,
+}: {
+  readonly verb: string;
+  readonly does: (field: (name: string) => string) => Promise<unknown>;
+  readonly children?: ComponentChildren;
+  readonly isInPage?: boolean;
+}) {
   const [failure, isBusy] = [useSignal<Failure | undefined>(undefined), useSignal(false)];
   const submit = async (form: HTMLFormElement): Promise<void> => {
     if (isBusy.value) return;
@@ -55,23 +69,80 @@ export function Form({ verb, does, children, isInPage }: { readonly verb: string
     ownChanges.value += 1;
   };
   return (
-    <form aria-busy={isBusy.value} onSubmit={(event) => { event.preventDefault(); void submit(event.currentTarget); }}>
+    <form
+      aria-busy={isBusy.value}
+      onSubmit={(event) => {
+        event.preventDefault();
+        void submit(event.currentTarget);
+      }}
+    >
       {children}
       <Trouble failure={failure.value} />
-      <div class="buttons"><button type="submit" class="first">{verb}</button>{!isInPage && <Button does={closeDialog}>Cancel</Button>}</div>
+      <div class="buttons">
+        <button type="submit" class="first">
+          {verb}
+        </button>
+        {!isInPage && <Button does={closeDialog}>Cancel</Button>}
+      </div>
     </form>
   );
 }
 
-export function Field({ label, name, value, isOptional }: { readonly label: string; readonly name: string; readonly value?: string; readonly isOptional?: boolean }) {
-  return <label class="field">{label}<input name={name} defaultValue={value ?? ''} required={!isOptional} autocomplete="off" autocapitalize="none" spellcheck={false} onFocus={({ currentTarget }) => currentTarget.select()} /></label>;
+export function Field({
+  label,
+  name,
+  value,
+  isOptional,
+}: {
+  readonly label: string;
+  readonly name: string;
+  readonly value?: string;
+  readonly isOptional?: boolean;
+}) {
+  return (
+    <label class="field">
+      {label}
+      <input
+        name={name}
+        defaultValue={value ?? ''}
+        required={!isOptional}
+        autocomplete="off"
+        autocapitalize="none"
+        spellcheck={false}
+        onFocus={({ currentTarget }) => currentTarget.select()}
+      />
+    </label>
+  );
 }
 
 /** Pairs of value and text. The first is chosen. */
-export function Choice({ label, name, options }: { readonly label: string; readonly name: string; readonly options: readonly (readonly [string | number, string])[] }) {
-  return <label class="field">{label}<select name={name}>{options.map(([value, text]) => <option key={value} value={value}>{text}</option>)}</select></label>;
+export function Choice({
+  label,
+  name,
+  options,
+}: {
+  readonly label: string;
+  readonly name: string;
+  readonly options: readonly (readonly [string | number, string])[];
+}) {
+  return (
+    <label class="field">
+      {label}
+      <select name={name}>
+        {options.map(([value, text]) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
 }
 
 export function Close() {
-  return <div class="buttons"><Button does={closeDialog}>Close</Button></div>;
+  return (
+    <div class="buttons">
+      <Button does={closeDialog}>Close</Button>
+    </div>
+  );
 }

@@ -15,10 +15,26 @@ import { LoginForm } from './login.tsx';
 import { Button } from './page.tsx';
 import { clockText } from './time.tsx';
 
-const pages = [['browse', 'Files'], ['activity', 'Activity'], ['trash', 'Trash'], ['links', 'Links'], ['cluster', 'Cluster']] as const;
+const pages = [
+  ['browse', 'Files'],
+  ['activity', 'Activity'],
+  ['trash', 'Trash'],
+  ['links', 'Links'],
+  ['cluster', 'Cluster'],
+] as const;
 const keys = [
-  ['Arrows, Home, End', 'move in a folder'], ['Letters', 'jump to a name'], ['Enter', 'open'], ['Backspace', 'go to the folder above'], ['Space', 'choose'], ['Ctrl+A', 'choose all'],
-  ['Ctrl+X, Ctrl+C, Ctrl+V', 'cut, copy, paste'], ['F2', 'rename'], ['Delete', 'delete'], ['Ctrl+Z', 'undo'], ['/', 'search'], ['?', 'show this list'],
+  ['Arrows, Home, End', 'move in a folder'],
+  ['Letters', 'jump to a name'],
+  ['Enter', 'open'],
+  ['Backspace', 'go to the folder above'],
+  ['Space', 'choose'],
+  ['Ctrl+A', 'choose all'],
+  ['Ctrl+X, Ctrl+C, Ctrl+V', 'cut, copy, paste'],
+  ['F2', 'rename'],
+  ['Delete', 'delete'],
+  ['Ctrl+Z', 'undo'],
+  ['/', 'search'],
+  ['?', 'show this list'],
 ] as const;
 
 export function Frame({ children }: { readonly children: ComponentChildren }) {
@@ -43,25 +59,50 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
     <>
       <header>
         <div class="bar">
-          <a class="brand" href="/">OFFSHORE</a>
+          <a class="brand" href="/">
+            OFFSHORE
+          </a>
           <nav aria-label="Pages">
-            {pages.filter(([name]) => name !== 'cluster' || me.value?.rank !== 'user').map(([name, text]) => (
-              <a key={name} href={name === 'browse' ? '/' : href(name, name === 'activity' ? folder : '/')} aria-current={name === page ? 'page' : undefined}>{text}</a>
-            ))}
+            {pages
+              .filter(([name]) => name !== 'cluster' || me.value?.rank !== 'user')
+              .map(([name, text]) => (
+                <a
+                  key={name}
+                  href={name === 'browse' ? '/' : href(name, name === 'activity' ? folder : '/')}
+                  aria-current={name === page ? 'page' : undefined}
+                >
+                  {text}
+                </a>
+              ))}
           </nav>
           <search>
-            <form onSubmit={(event) => { event.preventDefault(); go(href('search', folder, { words: search.current?.value })); }}>
-              <input ref={search} type="search" aria-label="Search" placeholder="Search" defaultValue={query.get('words') ?? ''} />
+            <form
+              onSubmit={(event) => {
+                event.preventDefault();
+                go(href('search', folder, { words: search.current?.value }));
+              }}
+            >
+              <input
+                ref={search}
+                type="search"
+                aria-label="Search"
+                placeholder="Search"
+                defaultValue={query.get('words') ?? ''}
+              />
             </form>
           </search>
-          <Button look="quiet" does={showAccount}>{me.value?.name}</Button>
+          <Button look="quiet" does={showAccount}>
+            {me.value?.name}
+          </Button>
         </div>
         <Waterline />
       </header>
       <main>{children}</main>
       <footer>
         <UploadLine />
-        <div role="status"><NoticeLine /></div>
+        <div role="status">
+          <NoticeLine />
+        </div>
       </footer>
     </>
   );
@@ -73,11 +114,19 @@ function Waterline() {
   const { alarm, text } = hasLoginEnded.value
     ? { alarm: 'look', text: 'Your login has ended. Uploads wait.' }
     : lost !== undefined
-      ? { alarm: 'look', text: `The gateway does not answer. You see things as of ${clockText(lost)}. The page keeps trying.` }
+      ? {
+          alarm: 'look',
+          text: `The gateway does not answer. You see things as of ${clockText(lost)}. The page keeps trying.`,
+        }
       : (sentence.value ?? { alarm: 'unknown', text: 'Asking the cluster…' });
   return (
     <p class={`waterline is-${alarm}`} role="status">
-      <span>{text} {hasLoginEnded.value && <Button does={() => showDialog('Log in', <LoginForm enter={enter} />)}>Log in again to go on</Button>}</span>
+      <span>
+        {text}{' '}
+        {hasLoginEnded.value && (
+          <Button does={() => showDialog('Log in', <LoginForm enter={enter} />)}>Log in again to go on</Button>
+        )}
+      </span>
     </p>
   );
 }
@@ -90,32 +139,63 @@ function NoticeLine() {
     <div class="line">
       <span class={isTrouble ? 'act' : undefined}>{text}</span>
       {operation !== undefined && <Button does={() => undo(operation)}>Undo</Button>}
-      <Button look="quiet" label="Hide this line" does={() => { notice.value = undefined; }}><Icon name="close" /></Button>
+      <Button
+        look="quiet"
+        label="Hide this line"
+        does={() => {
+          notice.value = undefined;
+        }}
+      >
+        <Icon name="close" />
+      </Button>
     </div>
   );
 }
 
 function showAccount(): void {
   const hasKey = me.value?.key !== undefined;
-  void showDialog(hasKey ? `Logged in as ${me.value?.name}` : 'This cluster asks for no login', (
+  void showDialog(
+    hasKey ? `Logged in as ${me.value?.name}` : 'This cluster asks for no login',
     <>
       <div class="stack">
         {hasKey && <Button does={addDevice}>Add a device</Button>}
-        <a class="button" href="/connect" onClick={closeDialog}>Connect a program</a>
+        <a class="button" href="/connect" onClick={closeDialog}>
+          Connect a program
+        </a>
         <Button does={showKeys}>Show keyboard shortcuts</Button>
         {hasKey && <Button does={() => attempt('You are still logged in', logOut).then(closeDialog)}>Log out</Button>}
       </div>
       <Close />
-    </>
-  ));
+    </>,
+  );
 }
 
 async function addDevice(): Promise<void> {
   const invited = await attempt('No link was made', () => call('addDevice', {}));
   if (invited === undefined) return closeDialog();
-  await showDialog('Add a device', <><p>Scan the code with your phone, or open the link there. It works once, until {clockText(invited.endsMs)}.</p><CopyLink url={`${location.origin}/#${invited.code}`} /><Close /></>);
+  await showDialog(
+    'Add a device',
+    <>
+      <p>Scan the code with your phone, or open the link there. It works once, until {clockText(invited.endsMs)}.</p>
+      <CopyLink url={`${location.origin}/#${invited.code}`} />
+      <Close />
+    </>,
+  );
 }
 
 function showKeys(): void {
-  void showDialog('Keyboard shortcuts', <><dl>{keys.map(([key, does]) => <div key={key}><dt>{key}</dt><dd>{does}</dd></div>)}</dl><Close /></>);
+  void showDialog(
+    'Keyboard shortcuts',
+    <>
+      <dl>
+        {keys.map(([key, does]) => (
+          <div key={key}>
+            <dt>{key}</dt>
+            <dd>{does}</dd>
+          </div>
+        ))}
+      </dl>
+      <Close />
+    </>,
+  );
 }

@@ -15,5 +15,9 @@ const strokes = {
 } as const;
 
 export function Icon({ name }: { readonly name: keyof typeof strokes }) {
-  return <svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d={strokes[name]} /></svg>;
+  return (
+    <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">
+      <path d={strokes[name]} />
+    </svg>
+  );
 }

@@ -14,19 +14,41 @@ type Key = Item<'keys'>[number];
 export function KeyTable({ user }: { readonly user: string | undefined }) {
   const keys = useAnswer('keys', { user });
   return (
-    <Table of={keys} rows={keys.item} empty="No keys." columns={[
-      { head: 'Name', kind: 'main', cell: ({ name, id }) => <><bdi>{name}</bdi>{id === me.value?.key && <span class="soft"> (this browser)</span>}</> },
-      { head: 'Opens', cell: (key) => <bdi>{opens(key)}</bdi> },
-      { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
-      { head: 'Ends', cell: ({ endsMs }) => <Time ms={endsMs} /> },
-      { head: 'Actions', kind: 'actions', cell: (key) => key.id !== me.value?.key && <Button does={() => askEnd(key)}>End</Button> },
-    ]} />
+    <Table
+      of={keys}
+      rows={keys.item}
+      empty="No keys."
+      columns={[
+        {
+          head: 'Name',
+          kind: 'main',
+          cell: ({ name, id }) => (
+            <>
+              <bdi>{name}</bdi>
+              {id === me.value?.key && <span class="soft"> (this browser)</span>}
+            </>
+          ),
+        },
+        { head: 'Opens', cell: (key) => <bdi>{opens(key)}</bdi> },
+        { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
+        { head: 'Ends', cell: ({ endsMs }) => <Time ms={endsMs} /> },
+        {
+          head: 'Actions',
+          kind: 'actions',
+          cell: (key) => key.id !== me.value?.key && <Button does={() => askEnd(key)}>End</Button>,
+        },
+      ]}
+    />
   );
 }
 
 function opens({ use, scopes }: Key): string {
   if (use === 'metrics') return 'metrics';
-  return scopes.map(({ path = 'a deleted folder', rights }) => `${path}${rights.includes('write') ? '' : ' (to read)'}`).join(', ') || 'everything';
+  return (
+    scopes
+      .map(({ path = 'a deleted folder', rights }) => `${path}${rights.includes('write') ? '' : ' (to read)'}`)
+      .join(', ') || 'everything'
+  );
 }
 
 function askEnd({ id, name }: Key): Promise<void> {
@@ -35,5 +57,10 @@ function askEnd({ id, name }: Key): Promise<void> {
     notice.value = { text: `Ended the key “${name}”.` };
     closeDialog();
   };
-  return showDialog(`End “${name}”`, <Form verb="End the key" does={end}><p>The program or device with this key is locked out for good. The files stay.</p></Form>);
+  return showDialog(
+    `End “${name}”`,
+    <Form verb="End the key" does={end}>
+      <p>The program or device with this key is locked out for good. The files stay.</p>
+    </Form>,
+  );
 }

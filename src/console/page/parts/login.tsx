@@ -15,9 +15,12 @@ export function Login() {
   useEffect(() => {
     let isOver = code !== undefined;
     void (async () => {
-      for (let failures = 0; !isOver; await backOff(failures++)) await learnMe().catch((error: unknown) => setFailure(toFailure(error)));
+      for (let failures = 0; !isOver; await backOff(failures++))
+        await learnMe().catch((error: unknown) => setFailure(toFailure(error)));
     })();
-    return () => { isOver = true; };
+    return () => {
+      isOver = true;
+    };
   }, [code]);
   if (code === undefined && failure === undefined) return null;
   const enter = async (given: string): Promise<void> => {
@@ -29,7 +32,9 @@ export function Login() {
       <p class="brand">OFFSHORE</p>
       <Title text={code === undefined ? 'Log in' : 'Welcome'} />
       {code !== undefined ? (
-        <Form isInPage verb={`Log in as ${parseLoginCode(code)?.name}`} does={() => enter(code)}><p>This link works once. This browser then stays logged in.</p></Form>
+        <Form isInPage verb={`Log in as ${parseLoginCode(code)?.name}`} does={() => enter(code)}>
+          <p>This link works once. This browser then stays logged in.</p>
+        </Form>
       ) : failure?.problem.status === 401 ? (
         <LoginForm enter={enter} isInPage />
       ) : (
@@ -39,10 +44,19 @@ export function Login() {
   );
 }
 
-export function LoginForm({ enter, isInPage = false }: { readonly enter: (code: string) => Promise<void>; readonly isInPage?: boolean }) {
+export function LoginForm({
+  enter,
+  isInPage = false,
+}: {
+  readonly enter: (code: string) => Promise<void>;
+  readonly isInPage?: boolean;
+}) {
   return (
     <Form isInPage={isInPage} verb="Log in" does={(field) => enter(field('link').trim().replace(/^.*#/, ''))}>
-      <p>There are no passwords: a link logs you in. Get one with <em>Add a device</em> where you are logged in, with <code>offshore console</code> in a terminal, or from the cluster's owner.</p>
+      <p>
+        There are no passwords: a link logs you in. Get one with <em>Add a device</em> where you are logged in, with{' '}
+        <code>offshore console</code> in a terminal, or from the cluster's owner.
+      </p>
       <Field label="Login link" name="link" />
     </Form>
   );

@@ -13,13 +13,30 @@ export function Title({ text }: { readonly text: string }) {
     document.title = `${text} · OFFSHORE`;
     if (!document.activeElement?.closest('[data-keeps-focus]')) focusAfterMove(head.current);
   }, [text]);
-  return <h1 ref={head} tabIndex={-1}><bdi>{text}</bdi></h1>;
+  return (
+    <h1 ref={head} tabIndex={-1}>
+      <bdi>{text}</bdi>
+    </h1>
+  );
 }
 
-export function Page({ title, about, actions, children }: { readonly title: string; readonly about?: ComponentChildren; readonly actions?: ComponentChildren; readonly children: ComponentChildren }) {
+export function Page({
+  title,
+  about,
+  actions,
+  children,
+}: {
+  readonly title: string;
+  readonly about?: ComponentChildren;
+  readonly actions?: ComponentChildren;
+  readonly children: ComponentChildren;
+}) {
   return (
     <>
-      <div class="head"><Title text={title} />{actions && <div class="buttons">{actions}</div>}</div>
+      <div class="head">
+        <Title text={title} />
+        {actions && <div class="buttons">{actions}</div>}
+      </div>
       {about && <p class="soft about">{about}</p>}
       {children}
     </>
@@ -27,7 +44,11 @@ export function Page({ title, about, actions, children }: { readonly title: stri
 }
 
 export function Trouble({ failure }: { readonly failure: Failure | undefined }) {
-  return failure === undefined ? null : <p class="act" role="alert">{failureText(failure)}</p>;
+  return failure === undefined ? null : (
+    <p class="act" role="alert">
+      {failureText(failure)}
+    </p>
+  );
 }
 
 export interface Column<Row> {
@@ -37,12 +58,41 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren;
 }
 
-export function Table<Row>({ of, rows, columns, empty }: { readonly of: Pick<Answer<unknown>, 'isDone' | 'failure'>; readonly rows: readonly Row[] | undefined; readonly columns: readonly Column<Row>[]; readonly empty: string }) {
-  if (rows === undefined || rows.length === 0) return of.failure ? <Trouble failure={of.failure} /> : of.isDone ? <p class="empty">{empty}</p> : <Loading />;
+export function Table<Row>({
+  of,
+  rows,
+  columns,
+  empty,
+}: {
+  readonly of: Pick<Answer<unknown>, 'isDone' | 'failure'>;
+  readonly rows: readonly Row[] | undefined;
+  readonly columns: readonly Column<Row>[];
+  readonly empty: string;
+}) {
+  if (rows === undefined || rows.length === 0)
+    return of.failure ? <Trouble failure={of.failure} /> : of.isDone ? <p class="empty">{empty}</p> : <Loading />;
   return (
     <table>
-      <thead><tr>{columns.map(({ head, kind }) => <th key={head} class={kind} scope="col"><span class={kind === 'actions' ? 'unseen' : undefined}>{head}</span></th>)}</tr></thead>
-      <tbody>{rows.map((row, at) => <tr key={at}>{columns.map(({ head, kind, cell }) => <td key={head} class={kind} data-head={kind === 'main' || kind === 'actions' ? undefined : head}>{cell(row)}</td>)}</tr>)}</tbody>
+      <thead>
+        <tr>
+          {columns.map(({ head, kind }) => (
+            <th key={head} class={kind} scope="col">
+              <span class={kind === 'actions' ? 'unseen' : undefined}>{head}</span>
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((row, at) => (
+          <tr key={at}>
+            {columns.map(({ head, kind, cell }) => (
+              <td key={head} class={kind} data-head={kind === 'main' || kind === 'actions' ? undefined : head}>
+                {cell(row)}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
     </table>
   );
 }
@@ -52,6 +102,22 @@ export function Loading() {
   return <p class="empty loading">Loading…</p>;
 }
 
-export function Button({ does, children, look, isOff, label }: { readonly does: () => unknown; readonly children: ComponentChildren; readonly look?: 'first' | 'quiet'; readonly isOff?: boolean; readonly label?: string }) {
-  return <button type="button" class={look} disabled={isOff} aria-label={label} title={label} onClick={() => void does()}>{children}</button>;
+export function Button({
+  does,
+  children,
+  look,
+  isOff,
+  label,
+}: {
+  readonly does: () => unknown;
+  readonly children: ComponentChildren;
+  readonly look?: 'first' | 'quiet';
+  readonly isOff?: boolean;
+  readonly label?: string;
+}) {
+  return (
+    <button type="button" class={look} disabled={isOff} aria-label={label} title={label} onClick={() => void does()}>
+      {children}
+    </button>
+  );
 }

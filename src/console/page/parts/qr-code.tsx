@@ -9,5 +9,9 @@ export function QrCode({ text }: { readonly text: string }) {
     import('uqr').then(({ encode }) => setRows(encode(text, { border: 3 }).data)).catch(() => undefined);
   }, [text]);
   const path = rows.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('');
-  return <svg class="qr" role="img" aria-label="The link as a QR code" viewBox={`0 0 ${rows.length} ${rows.length}`}><path d={path} /></svg>;
+  return (
+    <svg class="qr" role="img" aria-label="The link as a QR code" viewBox={`0 0 ${rows.length} ${rows.length}`}>
+      <path d={path} />
+    </svg>
+  );
 }

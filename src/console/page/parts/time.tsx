@@ -21,7 +21,9 @@ export function timeText(ms: number): string {
   const [then, now] = [new Date(ms), new Date()];
   const daysAgo = Math.round((new Date(now).setHours(12, 0, 0, 0) - new Date(ms).setHours(12, 0, 0, 0)) / 86_400_000);
   if (Number.isNaN(daysAgo)) return 'unknown';
-  const day = { 0: 'today', 1: 'yesterday', '-1': 'tomorrow' }[daysAgo] ?? (daysAgo > 0 && daysAgo < 7 ? formats.weekday.format(ms) : undefined);
+  const day =
+    { 0: 'today', 1: 'yesterday', '-1': 'tomorrow' }[daysAgo] ??
+    (daysAgo > 0 && daysAgo < 7 ? formats.weekday.format(ms) : undefined);
   if (day !== undefined) return `${day} ${clockText(ms)}`;
   return (then.getFullYear() === now.getFullYear() ? formats.day : formats.year).format(ms);
 }

@@ -31,14 +31,21 @@ export class Failure extends Error {
 export const hasLoginEnded = signal(false);
 
 export function toFailure(error: unknown): Failure {
-  return error instanceof Failure ? error : new Failure({ code: 'no-answer', status: 0, message: 'The gateway does not answer' });
+  return error instanceof Failure
+    ? error
+    : new Failure({ code: 'no-answer', status: 0, message: 'The gateway does not answer' });
 }
 
 /** Yields the items that came together. */
-export async function* request<Each>(path: string, body: BodyInit, abort?: AbortSignal): AsyncGenerator<Each[], void, undefined> {
+export async function* request<Each>(
+  path: string,
+  body: BodyInit,
+  abort?: AbortSignal,
+): AsyncGenerator<Each[], void, undefined> {
   const response = await fetch(`/api/${path}`, { method: 'POST', body, signal: abort ?? null });
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-  if (reader === undefined || response.headers.get('content-type') !== 'application/x-ndjson') throw fromProxy(response.status);
+  if (reader === undefined || response.headers.get('content-type') !== 'application/x-ndjson')
+    throw fromProxy(response.status);
   for (let rest = ''; ; ) {
     const { value, done } = await reader.read();
     if (done) throw toFailure(undefined);
@@ -55,7 +62,11 @@ export async function* request<Each>(path: string, body: BodyInit, abort?: Abort
   }
 }
 
-export function stream<Name extends CallName>(name: Name, ask: Ask<Name>, abort?: AbortSignal): AsyncGenerator<Item<Name>[], void, undefined> {
+export function stream<Name extends CallName>(
+  name: Name,
+  ask: Ask<Name>,
+  abort?: AbortSignal,
+): AsyncGenerator<Item<Name>[], void, undefined> {
   return request(name, JSON.stringify(ask), abort);
 }
 
@@ -65,12 +76,21 @@ export async function gathered<Each>(parts: AsyncIterable<Each[]>): Promise<Each
   return all.flat();
 }
 
-export async function call<Name extends CallName>(name: Name, ask: Ask<Name>, abort?: AbortSignal): Promise<Item<Name>> {
+export async function call<Name extends CallName>(
+  name: Name,
+  ask: Ask<Name>,
+  abort?: AbortSignal,
+): Promise<Item<Name>> {
   return (await gathered(stream(name, ask, abort)))[0] as Item<Name>;
 }
 
 /** Browsers can hash only on pages that came by TLS or from their own machine. */
-export async function sendBytes<Name extends keyof ByteCalls>(name: Name, query: Readonly<Record<string, string>>, body: ArrayBuffer, abort?: AbortSignal): Promise<ItemOf<ByteCalls[Name]>> {
+export async function sendBytes<Name extends keyof ByteCalls>(
+  name: Name,
+  query: Readonly<Record<string, string>>,
+  body: ArrayBuffer,
+  abort?: AbortSignal,
+): Promise<ItemOf<ByteCalls[Name]>> {
   const asked = new URLSearchParams(query);
   if (isSecureContext) asked.set('sha256', toHex(new Uint8Array(await crypto.subtle.digest('SHA-256', body))));
   return (await gathered(request(`${name}?${asked}`, body, abort)))[0] as ItemOf<ByteCalls[Name]>;
@@ -86,5 +106,10 @@ function toHex(bytes: Uint8Array): string {
 
 function fromProxy(status: number): Failure {
   if (status !== 413) return toFailure(undefined);
-  return new Failure({ code: 'proxy', status, message: 'A proxy before the gateway refuses requests of 16 MiB', hint: 'Raise its limit. In nginx: client_max_body_size 20m' });
+  return new Failure({
+    code: 'proxy',
+    status,
+    message: 'A proxy before the gateway refuses requests of 16 MiB',
+    hint: 'Raise its limit. In nginx: client_max_body_size 20m',
+  });
 }

@@ -39,7 +39,10 @@ export function followNews(): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   document.addEventListener('visibilitychange', () => {
     clearTimeout(timer);
-    if (document.hidden) timer = setTimeout(() => { isHidden.value = true; }, 10_000);
+    if (document.hidden)
+      timer = setTimeout(() => {
+        isHidden.value = true;
+      }, 10_000);
     else isHidden.value = false;
   });
   for (const name of ['focus', 'online']) addEventListener(name, wakeAll);
@@ -55,16 +58,27 @@ function wakeAll(): void {
   for (const wake of sleepers) wake();
 }
 
-async function follow({ folder, withStatus }: { readonly folder: string | undefined; readonly withStatus: boolean }, over: AbortSignal): Promise<void> {
+async function follow(
+  { folder, withStatus }: { readonly folder: string | undefined; readonly withStatus: boolean },
+  over: AbortSignal,
+): Promise<void> {
   let [after, failures, heardMs] = [0, 0, Date.now()];
   while (!over.aborted) {
-    const query = new URLSearchParams({ ...(folder && { folder }), ...(withStatus && { status: '' }), ...(mustWait && { wait: '10' }), after: String(after) });
+    const query = new URLSearchParams({
+      ...(folder && { folder }),
+      ...(withStatus && { status: '' }),
+      ...(mustWait && { wait: '10' }),
+      after: String(after),
+    });
     const silent = new AbortController();
     const stop = (): void => silent.abort();
-    let timer = setTimeout(() => {
-      mustWait ||= failures === 0;
-      stop();
-    }, mustWait ? 20_000 : 5000);
+    let timer = setTimeout(
+      () => {
+        mustWait ||= failures === 0;
+        stop();
+      },
+      mustWait ? 20_000 : 5000,
+    );
     over.addEventListener('abort', stop);
     try {
       for await (const lines of request<News>(`live?${query}`, '', silent.signal)) {

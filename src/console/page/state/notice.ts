@@ -31,15 +31,27 @@ export async function attempt<Result>(failed: string, work: () => Promise<Result
   }
 }
 
-export async function change(failed: string, work: () => Promise<Changed>, done: (count: number) => string): Promise<boolean> {
+export async function change(
+  failed: string,
+  work: () => Promise<Changed>,
+  done: (count: number) => string,
+): Promise<boolean> {
   const changed = await attempt(failed, work);
   if (changed === undefined) return false;
   const { operation, done: count, problem } = changed;
   const said = count === 0 && problem !== undefined ? `${failed}.` : done(count);
-  notice.value = { text: problem === undefined ? said : `${said} ${problem}.`, isTrouble: problem !== undefined, operation: count > 0 ? operation : undefined };
+  notice.value = {
+    text: problem === undefined ? said : `${said} ${problem}.`,
+    isTrouble: problem !== undefined,
+    operation: count > 0 ? operation : undefined,
+  };
   return count > 0;
 }
 
 export function undo(operation: string): Promise<boolean> {
-  return change('Nothing was undone', () => call('undo', { operation }), () => 'Undone.');
+  return change(
+    'Nothing was undone',
+    () => call('undo', { operation }),
+    () => 'Undone.',
+  );
 }

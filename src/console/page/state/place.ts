@@ -19,7 +19,9 @@ export const place = signal(readPlace());
 let hasMoved = false;
 
 export function href(page: string, path = '/', query: Query = {}): string {
-  const asked = new URLSearchParams(Object.entries(query).filter((pair): pair is [string, string] => pair[1] !== undefined)).toString();
+  const asked = new URLSearchParams(
+    Object.entries(query).filter((pair): pair is [string, string] => pair[1] !== undefined),
+  ).toString();
   return `/${page}${path.split('/').map(encodeURIComponent).join('/')}${asked === '' ? '' : `?${asked}`}`;
 }
 
@@ -36,7 +38,9 @@ export function focusAfterMove(element: HTMLElement | null): void {
 }
 
 export function followLinks(): void {
-  addEventListener('popstate', () => { place.value = readPlace(); });
+  addEventListener('popstate', () => {
+    place.value = readPlace();
+  });
   addEventListener('click', (event) => {
     const link = (event.target as Element).closest('a');
     const isPlain = !(event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey);
@@ -62,7 +66,13 @@ function readPlace(): Place {
   const [page = 'home', ...names] = location.pathname.split('/').filter((name) => name !== '');
   const query = new URLSearchParams(location.search);
   const code = location.hash.slice(1);
-  return { page, path: `/${names.map(decoded).join('/')}`, query, at: query.get('at') ?? undefined, code: parseLoginCode(code) && code };
+  return {
+    page,
+    path: `/${names.map(decoded).join('/')}`,
+    query,
+    at: query.get('at') ?? undefined,
+    code: parseLoginCode(code) && code,
+  };
 }
 
 function decoded(name: string): string {

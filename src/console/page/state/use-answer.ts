@@ -16,10 +16,16 @@ export interface Answer<Each> {
 const nothing = { items: [], item: undefined, isDone: false };
 
 /** Without `ask` nothing is asked. `everyMs`: it is asked again after so long. */
-export function useAnswer<Name extends CallName>(name: Name, ask: Ask<Name> | undefined, everyMs?: number): Answer<Item<Name>> {
+export function useAnswer<Name extends CallName>(
+  name: Name,
+  ask: Ask<Name> | undefined,
+  everyMs?: number,
+): Answer<Item<Name>> {
   const asked = JSON.stringify(ask) as string | undefined;
   const round = ownChanges.value;
-  const [state, setState] = useState<Answer<Item<Name>> & { readonly asked?: string; readonly round?: number }>(nothing);
+  const [state, setState] = useState<Answer<Item<Name>> & { readonly asked?: string; readonly round?: number }>(
+    nothing,
+  );
   useEffect(() => {
     if (asked === undefined) return undefined;
     const over = new AbortController();
@@ -28,7 +34,9 @@ export function useAnswer<Name extends CallName>(name: Name, ask: Ask<Name> | un
       for await (const part of stream(name, JSON.parse(asked), over.signal)) {
         const soFar = items.concat(part);
         items = soFar;
-        setState((old) => (old.asked === asked && old.isDone ? old : { items: soFar, item: soFar[0], isDone: false, asked, round }));
+        setState((old) =>
+          old.asked === asked && old.isDone ? old : { items: soFar, item: soFar[0], isDone: false, asked, round },
+        );
       }
       setState({ items, item: items[0], isDone: true, asked, round });
     };
@@ -36,7 +44,13 @@ export function useAnswer<Name extends CallName>(name: Name, ask: Ask<Name> | un
       for (let failures = 0; !over.signal.aborted; ) {
         const failure = await load().then(() => undefined, toFailure);
         if (over.signal.aborted) return;
-        if (failure !== undefined) setState((old) => ({ ...(old.asked === asked && failure.isPassing ? old : nothing), isDone: true, failure, asked }));
+        if (failure !== undefined)
+          setState((old) => ({
+            ...(old.asked === asked && failure.isPassing ? old : nothing),
+            isDone: true,
+            failure,
+            asked,
+          }));
         if (failure?.isPassing === true) await backOff(failures++);
         else if (everyMs === undefined) return;
         else await new Promise((resolve) => setTimeout(resolve, everyMs));

@@ -23,11 +23,15 @@ async function* walk(entries: readonly FileSystemEntry[], above: string): AsyncG
     const below = above + entry.name;
     if (isExtraFile(entry.name)) continue;
     if (entry.isFile) {
-      yield { below, file: await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)) };
+      yield {
+        below,
+        file: await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)),
+      };
       continue;
     }
     const reader = (entry as FileSystemDirectoryEntry).createReader();
-    const read = (): Promise<FileSystemEntry[]> => new Promise((resolve, reject) => reader.readEntries(resolve, reject));
+    const read = (): Promise<FileSystemEntry[]> =>
+      new Promise((resolve, reject) => reader.readEntries(resolve, reject));
     // Chrome gives 100 names a call.
     let some = await read();
     if (some.length === 0) yield { below };

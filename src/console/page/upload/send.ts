@@ -46,7 +46,10 @@ export async function patiently<Result>(progress: Progress, work: () => Promise<
       progress.abort.throwIfAborted();
       if (!toFailure(error).isPassing) throw error;
       progress.waits(toFailure(error));
-      await Promise.race([backOff(failures), new Promise((resolve) => progress.abort.addEventListener('abort', resolve))]);
+      await Promise.race([
+        backOff(failures),
+        new Promise((resolve) => progress.abort.addEventListener('abort', resolve)),
+      ]);
     }
   }
 }
@@ -69,14 +72,20 @@ async function sendBatch(batch: readonly Sending[], progress: Progress): Promise
   const parts: BlobPart[] = [];
   for (const { path, file } of batch) {
     await read(file).then(
-      (bytes) => parts.push(`${JSON.stringify({ path, bytes: bytes.byteLength, mtimeMs: file.lastModified })}\n`, bytes),
+      (bytes) =>
+        parts.push(`${JSON.stringify({ path, bytes: bytes.byteLength, mtimeMs: file.lastModified })}\n`, bytes),
       (failure: Failure) => progress.refused(path, failure.message),
     );
   }
   const body = await new Blob(parts).arrayBuffer();
-  const refused = await patiently(progress, () => sendBytes('files', { operation: progress.operation }, body, progress.abort));
+  const refused = await patiently(progress, () =>
+    sendBytes('files', { operation: progress.operation }, body, progress.abort),
+  );
   for (const { path, message } of refused) progress.refused(path, message);
-  progress.sent(parts.length / 2 - refused.length, batch.reduce((sum, { file }) => sum + file.size, 0));
+  progress.sent(
+    parts.length / 2 - refused.length,
+    batch.reduce((sum, { file }) => sum + file.size, 0),
+  );
 }
 
 async function sendLarge({ path, file }: Sending, progress: Progress): Promise<void> {
@@ -89,10 +98,13 @@ async function sendLarge({ path, file }: Sending, progress: Progress): Promise<v
   await atOnce([...new Array(pieces).keys()], async (number) => {
     const piece = file.slice(number * pieceBytes, (number + 1) * pieceBytes);
     const body = there.has(number) ? undefined : await read(piece);
-    if (body !== undefined) await patiently(progress, () => sendBytes('piece', { upload, number: String(number) }, body, abort));
+    if (body !== undefined)
+      await patiently(progress, () => sendBytes('piece', { upload, number: String(number) }, body, abort));
     progress.sent(0, piece.size);
   });
-  await patiently(progress, () => call('publish', { upload, operation, pieces, path, bytes: file.size, mtimeMs: file.lastModified }, abort));
+  await patiently(progress, () =>
+    call('publish', { upload, operation, pieces, path, bytes: file.size, mtimeMs: file.lastModified }, abort),
+  );
   remember(key, undefined);
   progress.sent(1, 0);
 }

@@ -10,7 +10,10 @@ import { type Running, running } from './upload.tsx';
 export function UploadLine() {
   useEffect(() => {
     const folder = remembered('unfinished');
-    if (folder !== undefined) notice.value = { text: `The upload to “${folder}” was interrupted. Drop the same files again: only the rest is sent.` };
+    if (folder !== undefined)
+      notice.value = {
+        text: `The upload to “${folder}” was interrupted. Drop the same files again: only the rest is sent.`,
+      };
     remember('unfinished', undefined);
     const warn = (event: Event): void => void (running.peek() && event.preventDefault());
     addEventListener('beforeunload', warn);
@@ -27,7 +30,13 @@ export function UploadLine() {
 }
 
 function progressText({ files, bytes, filesSent, bytesSent, beganMs, waits }: Running): string {
-  const done = beganMs === undefined ? 'Looking at the files' : `${numberText(filesSent)} of ${countText(files, 'file')} · ${sizeText(bytesSent)} of ${sizeText(bytes)}`;
-  if (waits !== undefined) return `${done} · waiting for ${waits.problem.status === 401 ? 'your login' : waits.problem.status === 0 ? 'the gateway' : 'the cluster'}`;
-  return beganMs === undefined || bytesSent === 0 ? done : `${done} · ${durationText(((Date.now() - beganMs) * (bytes - bytesSent)) / bytesSent)} left`;
+  const done =
+    beganMs === undefined
+      ? 'Looking at the files'
+      : `${numberText(filesSent)} of ${countText(files, 'file')} · ${sizeText(bytesSent)} of ${sizeText(bytes)}`;
+  if (waits !== undefined)
+    return `${done} · waiting for ${waits.problem.status === 401 ? 'your login' : waits.problem.status === 0 ? 'the gateway' : 'the cluster'}`;
+  return beganMs === undefined || bytesSent === 0
+    ? done
+    : `${done} · ${durationText(((Date.now() - beganMs) * (bytes - bytesSent)) / bytesSent)} left`;
 }

@@ -63,23 +63,36 @@ async function run(folder: string, found: AsyncIterable<Found>): Promise<void> {
     skipped = all.length - files.length;
     await mustFit(folder, bytes, progress);
     update({ files: files.length, bytes, beganMs: Date.now() });
-    for (let at = 0; at < folders.length; at += 200) await patiently(progress, () => call('makeFolders', { paths: folders.slice(at, at + 200), operation: progress.operation }));
+    for (let at = 0; at < folders.length; at += 200)
+      await patiently(progress, () =>
+        call('makeFolders', { paths: folders.slice(at, at + 200), operation: progress.operation }),
+      );
     await sendAll(files, progress);
     // The tiles make those that are missing.
     makeThumbnails(files).catch(() => undefined);
   } catch (error) {
-    trouble = stopped.signal.aborted ? 'You stopped the rest.' : error instanceof Failure ? failureText(error) : 'The browser could not read the files.';
+    trouble = stopped.signal.aborted
+      ? 'You stopped the rest.'
+      : error instanceof Failure
+        ? failureText(error)
+        : 'The browser could not read the files.';
   }
   stopped.abort();
   remember('unfinished', undefined);
   const said = [
-    state.filesSent > 0 ? `Uploaded ${countText(state.filesSent, 'file')} to “${nameOf(folder)}”.` : 'No file was uploaded.',
+    state.filesSent > 0
+      ? `Uploaded ${countText(state.filesSent, 'file')} to “${nameOf(folder)}”.`
+      : 'No file was uploaded.',
     skipped > 0 ? `${countText(skipped, 'file was', 'files were')} there already.` : '',
     refusals.length > 0 ? `${countText(refusals.length, 'file was', 'files were')} refused. ${refusals[0]}` : '',
     trouble,
   ];
   running.value = undefined;
-  notice.value = { text: said.filter(Boolean).join(' '), isTrouble: trouble !== '' || refusals.length > 0, operation: state.filesSent > 0 ? progress.operation : undefined };
+  notice.value = {
+    text: said.filter(Boolean).join(' '),
+    isTrouble: trouble !== '' || refusals.length > 0,
+    operation: state.filesSent > 0 ? progress.operation : undefined,
+  };
   ownChanges.value += 1;
 }
 
@@ -117,32 +130,59 @@ async function withoutClashes(all: readonly Sending[], progress: Progress): Prom
   return fresh;
 }
 
-async function askAboutClashes(names: readonly string[], editors: readonly string[]): Promise<'replace' | 'both' | 'skip'> {
+async function askAboutClashes(
+  names: readonly string[],
+  editors: readonly string[],
+): Promise<'replace' | 'both' | 'skip'> {
   let choice: 'replace' | 'both' | 'skip' = 'skip';
   const choose = (chosen: typeof choice) => (): void => {
     choice = chosen;
     closeDialog();
   };
-  await showDialog(names.length === 1 ? 'A file has this name already' : `${countText(names.length, 'name')} are taken already`, (
+  await showDialog(
+    names.length === 1 ? 'A file has this name already' : `${countText(names.length, 'name')} are taken already`,
     <>
-      <p><bdi>{listText(names)}</bdi>. A file that you replace keeps its old version.</p>
-      {editors.length > 0 && <p class="look">{listText(editors)} {editors.length === 1 ? 'is' : 'are'} editing {names.length === 1 ? 'it' : 'some of them'} right now.</p>}
-      <div class="buttons"><Button look="first" does={choose('both')}>Keep both</Button><Button does={choose('replace')}>Replace</Button><Button does={choose('skip')}>Skip</Button></div>
-    </>
-  ));
+      <p>
+        <bdi>{listText(names)}</bdi>. A file that you replace keeps its old version.
+      </p>
+      {editors.length > 0 && (
+        <p class="look">
+          {listText(editors)} {editors.length === 1 ? 'is' : 'are'} editing {names.length === 1 ? 'it' : 'some of them'}{' '}
+          right now.
+        </p>
+      )}
+      <div class="buttons">
+        <Button look="first" does={choose('both')}>
+          Keep both
+        </Button>
+        <Button does={choose('replace')}>Replace</Button>
+        <Button does={choose('skip')}>Skip</Button>
+      </div>
+    </>,
+  );
   return choice;
 }
 
 async function mustFit(folder: string, bytes: number, progress: Progress): Promise<void> {
   const { freeBytes, usedBytes, quota } = await patiently(progress, () => call('room', { path: folder }));
   if (bytes <= freeBytes) return;
-  const room = quota === undefined ? `the disks have ${sizeText(freeBytes)} left` : `“${nameOf(quota)}” may hold ${sizeText(usedBytes + freeBytes)} and has ${sizeText(freeBytes)} left`;
-  throw new Failure({ code: 'no-room', status: 507, message: `${sizeText(bytes)} do not fit: ${room}`, hint: 'Sort a folder by size to see what is large' });
+  const room =
+    quota === undefined
+      ? `the disks have ${sizeText(freeBytes)} left`
+      : `“${nameOf(quota)}” may hold ${sizeText(usedBytes + freeBytes)} and has ${sizeText(freeBytes)} left`;
+  throw new Failure({
+    code: 'no-room',
+    status: 507,
+    message: `${sizeText(bytes)} do not fit: ${room}`,
+    hint: 'Sort a folder by size to see what is large',
+  });
 }
 
 /** From the files on this device, which may be the only one that reads their format. */
 async function makeThumbnails(files: readonly Sending[]): Promise<void> {
-  const pictures = files.filter(({ file }) => kindOf({ name: file.name, kind: 'file' }) === 'picture' && file.size <= originalBytesMax);
+  const pictures = files.filter(
+    ({ file }) => kindOf({ name: file.name, kind: 'file' }) === 'picture' && file.size <= originalBytesMax,
+  );
   for (const [folder, group] of byFolder(pictures)) {
     const { entries } = await existing(folder, namesOf(group));
     for (const { path, file } of group) {

@@ -106,7 +106,10 @@ export class Custodian implements Duty {
   sealS3Secret(id: string, secret: string, signal: AbortSignal): Promise<string> {
     const { s3Secrets, drawSecret } = this.#deps;
     return this.#alone.run(signal, async () => {
-      const first = s3Secrets.sealed(this.#rows(), id, secret) === undefined ? s3Secrets.keptUnder(this.#rows(), this.mustSecret(), drawSecret()) : undefined;
+      const first =
+        s3Secrets.sealed(this.#rows(), id, secret) === undefined
+          ? s3Secrets.keptUnder(this.#rows(), this.mustSecret(), drawSecret())
+          : undefined;
       if (first !== undefined) await this.#propose(first, signal);
       const sealed = s3Secrets.sealed(this.#rows(), id, secret);
       if (sealed === undefined) throw new OffshoreError('starting', { reason: 'the secret has just changed' });
@@ -174,9 +177,19 @@ export class Custodian implements Duty {
   }
 
   /** The keys for S3 go on only where the old secret vouches for the new one. */
-  async #name(next: ClusterSecret, { fact, by, ...rest }: Rotation & { readonly endorsement?: string }, signal: AbortSignal): Promise<void> {
+  async #name(
+    next: ClusterSecret,
+    { fact, by, ...rest }: Rotation & { readonly endorsement?: string },
+    signal: AbortSignal,
+  ): Promise<void> {
     const { proposer, s3Secrets } = this.#deps;
-    const change: AccessChange = { kind: 'rotate', replaces: fact.authority.number, authority: next.authority, firstKey: firstKeyOf(next), ...rest };
+    const change: AccessChange = {
+      kind: 'rotate',
+      replaces: fact.authority.number,
+      authority: next.authority,
+      firstKey: firstKeyOf(next),
+      ...rest,
+    };
     const kept = rest.endorsement === undefined ? undefined : s3Secrets.keptUnder(this.#rows(), next);
     await changeAll(proposer, { by, changes: kept === undefined ? [change] : [change, kept] }, signal);
   }

@@ -36,9 +36,16 @@ export async function change(
 }
 
 /** In one entry of the log. Throws when one of them is refused. */
-export async function changeAll(proposer: Pick<Proposer, 'propose'>, { by, changes }: { readonly by: Asker | undefined; readonly changes: readonly AccessChange[] }, signal: AbortSignal): Promise<void> {
-  const commands = changes.map((each, at) => ({ kind: 'access', ...(by === undefined || at > 0 ? {} : { by }), change: each }) as const);
-  for (const result of (await proposer.propose(commands, signal, 'frees')).results) if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
+export async function changeAll(
+  proposer: Pick<Proposer, 'propose'>,
+  { by, changes }: { readonly by: Asker | undefined; readonly changes: readonly AccessChange[] },
+  signal: AbortSignal,
+): Promise<void> {
+  const commands = changes.map(
+    (each, at) => ({ kind: 'access', ...(by === undefined || at > 0 ? {} : { by }), change: each }) as const,
+  );
+  for (const result of (await proposer.propose(commands, signal, 'frees')).results)
+    if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
 }
 
 /** Before a command of an administrator runs, so that none runs unrecorded. Callers without a key leave no deed. */

@@ -7,14 +7,32 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Actor, hasEnded, later, type Moment, type Trust } from '../../../model/access.ts';
 import { invitationString } from '../../../model/access-strings.ts';
-import { type InvitationsAnswer, type InviteAnswer, inviteRequest, type JoinAnswer, joinRequest, type NodesAnswer, type PassAnswer, passRequest, removeNodeRequest, withdrawRequest, type InviteRequest } from '../../../protocol/access-api.ts';
+import {
+  type InvitationsAnswer,
+  type InviteAnswer,
+  inviteRequest,
+  type JoinAnswer,
+  joinRequest,
+  type NodesAnswer,
+  type PassAnswer,
+  passRequest,
+  removeNodeRequest,
+  withdrawRequest,
+  type InviteRequest,
+} from '../../../protocol/access-api.ts';
 import { keyName, toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
 import { dayOf, formatTicket, proofOf, type Ticket } from '../../../security/ticket.ts';
 import { trustOf } from '../../../storage/meta/access/lists.ts';
 import { liveKey } from '../../../storage/meta/core/access/actor.ts';
-import { accessFact, invitationsFact, keyTable, nodesFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import {
+  accessFact,
+  invitationsFact,
+  keyTable,
+  nodesFact,
+  userTable,
+} from '../../../storage/meta/core/access/records.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { answerJson, frameOf, knockOf, mount, readJson } from '../../http/exchange.ts';
 import type { Caller } from '../../http/gate.ts';
@@ -33,13 +51,20 @@ export interface NodesApiDeps extends DeskDeps, GuestDeps {
 }
 
 export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
-  mount(app, 'invite', async (c, signal) => invite(c, await readJson(c, inviteRequest, limits.jsonBodyBytesMax, signal), deps, signal));
+  mount(app, 'invite', async (c, signal) =>
+    invite(c, await readJson(c, inviteRequest, limits.jsonBodyBytesMax, signal), deps, signal),
+  );
   mount(app, 'inviteSelf', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     const { name, scopes } = mustActorOf(c);
     const { by } = frameOf(c).caller;
     // The key that comes of it would be able to do more than this one.
-    if (by?.kind !== 'key' || by.as !== undefined || scopes.length > 0 || fixedEndOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined)
+    if (
+      by?.kind !== 'key' ||
+      by.as !== undefined ||
+      scopes.length > 0 ||
+      fixedEndOf(metaMachine(deps.raft).rows.get(keyTable, by.id)) !== undefined
+    )
       throw new OffshoreError('permission-denied', { hint: 'This needs a key without --path and without an end.' });
     return invite(c, { role: 'user', name, lastsMs: limits.loginCodeMs }, deps, signal);
   });
@@ -78,7 +103,12 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
   });
 }
 
-async function invite(c: Context, { role, name, lastsMs }: InviteRequest, deps: NodesApiDeps, signal: AbortSignal): Promise<Response> {
+async function invite(
+  c: Context,
+  { role, name, lastsMs }: InviteRequest,
+  deps: NodesApiDeps,
+  signal: AbortSignal,
+): Promise<Response> {
   mustLead(deps.raft);
   const { authority } = deps.custodian.mustSecret();
   const token = deps.drawSecret();

@@ -6,9 +6,28 @@ import { limits } from '../../../base/limits.ts';
 import { later, type Scope } from '../../../model/access.ts';
 import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
 import { isAlmighty } from '../../../model/permission.ts';
-import { type AddKeyAnswer, addKeyRequest, type DeedsAnswer, deedsQuery, type KeysAnswer, keysQuery, loginRequest, type MeAnswer, noteUseRequest, removeKeyRequest, type UsersAnswer, userChangeRequest } from '../../../protocol/access-api.ts';
+import {
+  type AddKeyAnswer,
+  addKeyRequest,
+  type DeedsAnswer,
+  deedsQuery,
+  type KeysAnswer,
+  keysQuery,
+  loginRequest,
+  type MeAnswer,
+  noteUseRequest,
+  removeKeyRequest,
+  type UsersAnswer,
+  userChangeRequest,
+} from '../../../protocol/access-api.ts';
 import { deeds, keysOfUser, shownScopes } from '../../../storage/meta/access/lists.ts';
-import { accessFact, keyTable, peopleFact, userTable, s3SecretTable } from '../../../storage/meta/core/access/records.ts';
+import {
+  accessFact,
+  keyTable,
+  peopleFact,
+  userTable,
+  s3SecretTable,
+} from '../../../storage/meta/core/access/records.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { mustLead } from '../must-lead.ts';
@@ -178,10 +197,17 @@ async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Pro
       rights,
     });
   }
-  const changes: AccessChange[] = [{ kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) }];
+  const changes: AccessChange[] = [
+    { kind: 'add-key', ...key, user, scopes, ...(lastsMs === undefined ? {} : { ends: later(nowOf(deps), lastsMs) }) },
+  ];
   if (s3Secret !== undefined) {
-    if (!isSecretOf(key.key.hash, s3Secret)) throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'is not the secret of the key' });
-    changes.push({ kind: 'keep-s3-secret', key: key.key, sealed: await deps.custodian.sealS3Secret(key.key.id, s3Secret, signal) });
+    if (!isSecretOf(key.key.hash, s3Secret))
+      throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'is not the secret of the key' });
+    changes.push({
+      kind: 'keep-s3-secret',
+      key: key.key,
+      sealed: await deps.custodian.sealS3Secret(key.key.id, s3Secret, signal),
+    });
   }
   await changeAll(deps.proposer, { by: frameOf(c).caller.by, changes }, signal);
   return answerJson(c, wayIn({ user, id: key.key.id }, deps));

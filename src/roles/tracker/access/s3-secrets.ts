@@ -36,7 +36,9 @@ export class S3Secrets {
 
   /** The change that makes `key`, or the present one, the key under this secret of the cluster. Undefined when there is none to keep. */
   keptUnder(rows: Rows, secret: ClusterSecret, key = this.#key(rows)?.toString('hex')): AccessChange | undefined {
-    return key === undefined ? undefined : { kind: 'keep-s3-key', authority: secret.authority.key, sealed: seal(secret.stateKey(), keyName, key) };
+    return key === undefined
+      ? undefined
+      : { kind: 'keep-s3-key', authority: secret.authority.key, sealed: seal(secret.stateKey(), keyName, key) };
   }
 
   proofFor(id: string, secret: string, nowMs: number): string {
@@ -47,7 +49,8 @@ export class S3Secrets {
   /** The id of the key that a proof of today or yesterday stands for. */
   keyOf(rows: Rows, proof: string, nowMs: number): string | undefined {
     const [, id, digits, mac = ''] = /^([A-Z2-7]{20})\.(\d{1,9})\.([\w-]{43})$/.exec(proof) ?? [];
-    const secret = id === undefined || Math.abs(Number(digits) - Math.floor(nowMs / day)) > 1 ? undefined : this.secretOf(rows, id);
+    const secret =
+      id === undefined || Math.abs(Number(digits) - Math.floor(nowMs / day)) > 1 ? undefined : this.secretOf(rows, id);
     return secret !== undefined && isSameSecret(mac, dayProofOf(secret, Number(digits))) ? id : undefined;
   }
 

@@ -50,7 +50,12 @@ export function trackerAccess(
     );
   };
   const s3Secrets = new S3Secrets({ secrets: identity?.secrets });
-  const gate: TrackerGate = new TrackerGate({ ...deps, list, s3Secrets, used: (credential) => keeper.noteUse(credential) });
+  const gate: TrackerGate = new TrackerGate({
+    ...deps,
+    list,
+    s3Secrets,
+    used: (credential) => keeper.noteUse(credential),
+  });
   const keeper = new Keeper(options, { ...deps, fact: () => gate.fact(), trackers });
   const custodian = new Custodian({ chunks: options.chunks ?? 'tls' }, { ...deps, s3Secrets });
   const mount = (app: Hono): void => {

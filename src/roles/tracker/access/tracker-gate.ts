@@ -13,7 +13,14 @@ import { isSecretOf, parseBearer } from '../../../security/key-pair.ts';
 import { type LinkToken, parseLinkToken } from '../../../security/link-token.ts';
 import type { Peer } from '../../../security/peers.ts';
 import { liveKey, liveLink, mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { type AccessFact, accessFact, keyTable, type LinkRow, linkTable, userTable } from '../../../storage/meta/core/access/records.ts';
+import {
+  type AccessFact,
+  accessFact,
+  keyTable,
+  type LinkRow,
+  linkTable,
+  userTable,
+} from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/tables.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';
@@ -74,7 +81,8 @@ export class TrackerGate implements Gate {
     if (this.fact() === undefined && this.isClosed()) throw new OffshoreError('starting');
     const caller = this.#callerOf(knock);
     if (caller !== undefined) return caller;
-    if ((knock.header(headerNames.key) ?? knock.header(headerNames.s3)) !== undefined) throw new OffshoreError('key-refused');
+    if ((knock.header(headerNames.key) ?? knock.header(headerNames.s3)) !== undefined)
+      throw new OffshoreError('key-refused');
     if (knock.header(headerNames.link) !== undefined) throw new OffshoreError('link-over');
     return stranger;
   }

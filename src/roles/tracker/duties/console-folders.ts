@@ -35,7 +35,9 @@ export class ConsoleFolders implements Duty {
   /** They keep no past. */
   async make(signal: AbortSignal): Promise<void> {
     if (this.#isThere()) return;
-    const shared = [piecesPath, thumbnailsPath].map((path) => ({ kind: 'make-directory', path, mode: 0o1777, parents: 'make' }) as const);
+    const shared = [piecesPath, thumbnailsPath].map(
+      (path) => ({ kind: 'make-directory', path, mode: 0o1777, parents: 'make' }) as const,
+    );
     await this.#run([...shared, { kind: 'set-retention', path: systemPath, retention: { ageMs: 0 } }], signal);
   }
 
@@ -45,18 +47,26 @@ export class ConsoleFolders implements Duty {
     if (paths.length > 0) await this.#deps.proposer.one({ kind: 'expire-locks', paths }, signal, 'frees');
     if (!this.#isThere()) return undefined;
     await this.#sweep(piecesPath, async (_view, { node }) => node.mtimeMs + limits.s3UploadIdleMs < now.wallMs, signal);
-    const owners = await this.#read((view) => list(view, thumbnailsPath, { limit: limits.listPageMax, follow: 'none' }));
+    const owners = await this.#read((view) =>
+      list(view, thumbnailsPath, { limit: limits.listPageMax, follow: 'none' }),
+    );
     for (const { name } of owners.entries) await this.#sweep(`${thumbnailsPath}/${name}`, isUnused, signal);
     return undefined;
   }
 
-  async #sweep(path: string, isDue: (view: PinnedView, entry: DirectoryEntry) => Promise<boolean>, signal: AbortSignal): Promise<void> {
+  async #sweep(
+    path: string,
+    isDue: (view: PinnedView, entry: DirectoryEntry) => Promise<boolean>,
+    signal: AbortSignal,
+  ): Promise<void> {
     for (let after: string | undefined = ''; after !== undefined; ) {
       const page = { limit: limits.listPageDefault, follow: 'none', ...(after === '' ? {} : { after }) } as const;
       const due: Operation[] = [];
       after = await this.#read(async (view): Promise<string | undefined> => {
         const { entries, next } = await list(view, path, page);
-        for (const entry of entries) if (await isDue(view, entry)) due.push({ kind: 'remove', path: `${path}/${entry.name}`, what: 'tree', follow: 'none' });
+        for (const entry of entries)
+          if (await isDue(view, entry))
+            due.push({ kind: 'remove', path: `${path}/${entry.name}`, what: 'tree', follow: 'none' });
         return next;
       }).catch((error: unknown) => {
         // A user has put something else there.
@@ -78,11 +88,21 @@ export class ConsoleFolders implements Duty {
 
   async #run(operations: readonly Operation[], signal: AbortSignal): Promise<void> {
     const { raft, recalls, drawSecret } = this.#deps;
-    const by = metaMachine(raft).rows.get(accessFact, 'only') === undefined ? {} : ({ by: { kind: 's3', id: '', as: 'upkeep' } } as const);
-    await recalls.change({ kind: 'batch', operation: drawSecret().slice(0, 32) as OperationId, user: 'cluster', operations, ...by }, signal, 'frees');
+    const by =
+      metaMachine(raft).rows.get(accessFact, 'only') === undefined
+        ? {}
+        : ({ by: { kind: 's3', id: '', as: 'upkeep' } } as const);
+    await recalls.change(
+      { kind: 'batch', operation: drawSecret().slice(0, 32) as OperationId, user: 'cluster', operations, ...by },
+      signal,
+      'frees',
+    );
   }
 }
 
 async function isUnused(view: PinnedView, { name }: DirectoryEntry): Promise<boolean> {
-  return !/^[0-9a-f]{64}$/.test(name) || (await view.scan(contentIndexTable, { from: hex(name), to: `${hex(name)}\xff` }, 1)).length === 0;
+  return (
+    !/^[0-9a-f]{64}$/.test(name) ||
+    (await view.scan(contentIndexTable, { from: hex(name), to: `${hex(name)}\xff` }, 1)).length === 0
+  );
 }

@@ -73,21 +73,35 @@ export class BucketSweeper implements Duty {
     await this.#removeAbandoned(pathIn(bucket), { beforeMs: now.wallMs - keptMs, remove }, signal);
   }
 
-  async #removeAbandoned(path: string, how: { readonly beforeMs: number; readonly remove: (removals: Removals) => Promise<number> }, signal: AbortSignal): Promise<void> {
+  async #removeAbandoned(
+    path: string,
+    how: { readonly beforeMs: number; readonly remove: (removals: Removals) => Promise<number> },
+    signal: AbortSignal,
+  ): Promise<void> {
     const removals: Removals[number][] = [];
     for await (const { name, node } of this.#directoriesIn(path, signal)) {
       const below = `${path}/${name}`;
-      if (isAbandoned(node, how.beforeMs)) removals.push([{ kind: 'remove', path: below, what: 'empty-directory', follow: 'none', expect: same(node) }]);
-      else if (node.children !== 0 && below.length < limits.pathBytesMax / 4) await this.#removeAbandoned(below, how, signal);
+      if (isAbandoned(node, how.beforeMs))
+        removals.push([{ kind: 'remove', path: below, what: 'empty-directory', follow: 'none', expect: same(node) }]);
+      else if (node.children !== 0 && below.length < limits.pathBytesMax / 4)
+        await this.#removeAbandoned(below, how, signal);
       if (removals.length >= limits.s3RemovalsAtOnce) await how.remove(removals.splice(0));
     }
     await how.remove(removals);
   }
 
-  async *#directoriesIn(path: string, signal: AbortSignal): AsyncGenerator<{ readonly name: string; readonly node: NodeInfo }, void, undefined> {
+  async *#directoriesIn(
+    path: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<{ readonly name: string; readonly node: NodeInfo }, void, undefined> {
     let after: string | undefined;
     do {
-      const page = { limit: limits.listPageDefault, follow: 'none', wants: (_: string, kind: string) => kind === 'directory', ...(after === undefined ? {} : { after }) } as const;
+      const page = {
+        limit: limits.listPageDefault,
+        follow: 'none',
+        wants: (_: string, kind: string) => kind === 'directory',
+        ...(after === undefined ? {} : { after }),
+      } as const;
       const { entries, next } = await this.#read((view) => list(view, path, page), signal);
       yield* entries;
       after = next;
@@ -109,7 +123,11 @@ export class BucketSweeper implements Duty {
     let done = 0;
     for (const part of partsOf(removals, limits.s3RemovalsInEntry)) {
       const operations = part.map((each) => ({ kind: 'together', operations: each }) as const);
-      const { results } = await recalls.change({ kind: 'batch', operation: drawSecret().slice(0, 32) as OperationId, user: 'lifecycle', operations, by }, signal, 'frees');
+      const { results } = await recalls.change(
+        { kind: 'batch', operation: drawSecret().slice(0, 32) as OperationId, user: 'lifecycle', operations, by },
+        signal,
+        'frees',
+      );
       done += results.kind === 'batch' ? results.outcomes.filter(({ ok }) => ok).length : 0;
     }
     return done;

@@ -20,15 +20,22 @@ async function after(days: number, world: BucketWorld): Promise<string[]> {
   world.world.wallMs += days * day;
   const sweep = { bucket, actor: root, nowMs: world.world.wallMs, random: '0123abcd' };
   for (let count = 1; count > 0; ) {
-    const removals = await world.read(async (view) => [...(await dueKeys(view, sweep, '')).removals, ...(await dueUploads(view, sweep))]);
+    const removals = await world.read(async (view) => [
+      ...(await dueKeys(view, sweep, '')).removals,
+      ...(await dueUploads(view, sweep)),
+    ]);
     for (const operations of removals) await world.world.must({ kind: 'together', operations });
     count = removals.length;
   }
-  return (await world.list({ versions: 'all' })).map(({ key, object, version }) => `${key} ${isDeleteMarker(version?.name ?? '') ? 'marker' : object?.bytes}`);
+  return (await world.list({ versions: 'all' })).map(
+    ({ key, object, version }) => `${key} ${isDeleteMarker(version?.name ?? '') ? 'marker' : object?.bytes}`,
+  );
 }
 
 test('an object expires after its days, if it passes every filter', async () => {
-  const world = await withRule('<Filter><And><Prefix>logs/</Prefix><Tag><Key>a</Key><Value>1</Value></Tag><ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></And></Filter><Expiration><Days>3</Days></Expiration>');
+  const world = await withRule(
+    '<Filter><And><Prefix>logs/</Prefix><Tag><Key>a</Key><Value>1</Value></Tag><ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></And></Filter><Expiration><Days>3</Days></Expiration>',
+  );
   const tags = [['a', '1']] as const;
   await world.put('logs/goes', 'xx', { tags });
   await world.put('logs/small', 'x', { tags });
@@ -39,7 +46,10 @@ test('an object expires after its days, if it passes every filter', async () => 
 });
 
 test('with versions an object expires by a delete marker; older versions count from their replacement, and a lone marker goes last', async () => {
-  const world = await withRule('<Expiration><Days>2</Days></Expiration><NoncurrentVersionExpiration><NoncurrentDays>5</NoncurrentDays></NoncurrentVersionExpiration>', 'versioned');
+  const world = await withRule(
+    '<Expiration><Days>2</Days></Expiration><NoncurrentVersionExpiration><NoncurrentDays>5</NoncurrentDays></NoncurrentVersionExpiration>',
+    'versioned',
+  );
   for (const text of ['x', 'xx']) await world.put('k', text);
   assert.equal(await after(3, world), ['k marker', 'k 2', 'k 1']);
   assert.equal(await after(3, world), ['k marker', 'k 2']);
@@ -47,27 +57,36 @@ test('with versions an object expires by a delete marker; older versions count f
 });
 
 test('the newest older versions stay as the rule says, and so does a locked one', async () => {
-  const world = await withRule('<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>2</NewerNoncurrentVersions></NoncurrentVersionExpiration>', 'versioned');
+  const world = await withRule(
+    '<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>2</NewerNoncurrentVersions></NoncurrentVersionExpiration>',
+    'versioned',
+  );
   await world.put('k', '', { lock: formatLock({ mode: 'NONE', untilMs: 0, hold: 'ON' }) });
   for (const text of ['x', 'xx', 'xxx', 'xxxx', 'xxxxx']) await world.put('k', text);
   assert.equal(await after(2, world), ['k 5', 'k 4', 'k 3', 'k 0']);
 });
 
 test('a delete marker that hides a version stays', async () => {
-  const world = await withRule('<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>', 'versioned');
+  const world = await withRule(
+    '<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>',
+    'versioned',
+  );
   await world.put('hidden', 'x');
   for (const key of ['hidden', 'lone']) await world.change(key, deleteKey);
   assert.equal(await after(0, world), ['hidden marker', 'hidden 1']);
 });
 
 test('an upload goes by its rule, and any upload after a week without a part', async () => {
-  const world = await withRule('<Prefix>soon</Prefix><AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>');
+  const world = await withRule(
+    '<Prefix>soon</Prefix><AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>',
+  );
   const uploads = `/s3/${bucket}/.s3~uploads`;
   for (const key of ['late', 'soon']) {
     await world.world.mkdir(`${uploads}/${key}`);
     await world.world.must(label(`${uploads}/${key}`, recordAttribute({ key, writtenMs: world.world.wallMs })));
   }
-  const left = async (days: number) => after(days, world).then(async () => (await world.world.machine.queries.stat(uploads, 'never')).children);
+  const left = async (days: number) =>
+    after(days, world).then(async () => (await world.world.machine.queries.stat(uploads, 'never')).children);
   assert.equal([await left(0.5), await left(2), await left(5)], [2, 1, 0]);
 });
 

@@ -9,11 +9,22 @@ import { isKey } from '../../../s3/core/keys.ts';
 import { isDeleteMarker, versionIdOf } from '../../../s3/core/versions.ts';
 
 /** Characters on both sides of the slash, and one that UTF-16 and UTF-8 sort differently. */
-const textOf = (maxLength: number) => fc.array(fc.constantFrom('a', 'a', 'b', '/', '/', '-', '!', '0', '\uff5e', '😀'), { maxLength }).map((signs) => signs.join(''));
+const textOf = (maxLength: number) =>
+  fc
+    .array(fc.constantFrom('a', 'a', 'b', '/', '/', '-', '!', '0', '\uff5e', '😀'), { maxLength })
+    .map((signs) => signs.join(''));
 const key = textOf(5).filter(isKey);
-const query = fc.record({ prefix: textOf(2), delimiter: fc.constantFrom('', '/', '/', '-', 'a/'), after: fc.option(textOf(4), { nil: undefined }), limit: fc.integer({ min: 1, max: 5 }) });
+const query = fc.record({
+  prefix: textOf(2),
+  delimiter: fc.constantFrom('', '/', '/', '-', 'a/'),
+  after: fc.option(textOf(4), { nil: undefined }),
+  limit: fc.integer({ min: 1, max: 5 }),
+});
 
-function expected(keys: readonly string[], { prefix, delimiter, after = '' }: { prefix: string; delimiter: string; after?: string | undefined }): string[] {
+function expected(
+  keys: readonly string[],
+  { prefix, delimiter, after = '' }: { prefix: string; delimiter: string; after?: string | undefined },
+): string[] {
   const folded = (each: string): string => {
     const at = delimiter === '' ? -1 : each.indexOf(delimiter, prefix.length);
     return at < 0 ? each : each.slice(0, at + delimiter.length);
@@ -23,14 +34,23 @@ function expected(keys: readonly string[], { prefix, delimiter, after = '' }: { 
 }
 
 test('pages have the keys and prefixes of a sorted list, and none of a directory whose keys are gone', async () => {
-  const steps = fc.array(fc.record({ key, text: fc.constantFrom('', 'x'), isGone: fc.boolean() }), { maxLength: 30, size: 'max' });
+  const steps = fc.array(fc.record({ key, text: fc.constantFrom('', 'x'), isGone: fc.boolean() }), {
+    maxLength: 30,
+    size: 'max',
+  });
   await fc.assert(
     fc.asyncProperty(steps, fc.array(query, { minLength: 12, maxLength: 12 }), async (all, queries) => {
       const world = await BucketWorld.make();
       const keys = new Set<string>();
       for (const step of all) await world.put(step.key, step.text).then(() => keys.add(step.key));
-      for (const step of all.filter(({ isGone }) => isGone)) await world.change(step.key, deleteKey).then(() => keys.delete(step.key));
-      for (const each of queries) assert.equal((await world.list(each)).map((row) => row.key), expected([...keys], each), JSON.stringify(each));
+      for (const step of all.filter(({ isGone }) => isGone))
+        await world.change(step.key, deleteKey).then(() => keys.delete(step.key));
+      for (const each of queries)
+        assert.equal(
+          (await world.list(each)).map((row) => row.key),
+          expected([...keys], each),
+          JSON.stringify(each),
+        );
     }),
     runs(40),
   );
@@ -42,32 +62,61 @@ interface Kept {
 }
 
 test('versions are a stack for each key, whatever is written, deleted and suspended', async () => {
-  const step = fc.record({ key: fc.constantFrom('a', 'a/b', 'a-'), what: fc.constantFrom('put', 'put', 'delete', 'version', 'Enabled', 'Suspended'), pick: fc.nat(3) });
+  const step = fc.record({
+    key: fc.constantFrom('a', 'a/b', 'a-'),
+    what: fc.constantFrom('put', 'put', 'delete', 'version', 'Enabled', 'Suspended'),
+    pick: fc.nat(3),
+  });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30, size: 'max' }), fc.integer({ min: 1, max: 4 }), async (steps, limit) => {
-      const world = await BucketWorld.make();
-      const stacks = new Map<string, readonly Kept[]>();
-      let since: number | undefined;
-      for (const [at, { key: name, what, pick }] of steps.entries()) {
-        const stack = stacks.get(name) ?? [];
-        const push = (version: string | undefined, bytes: Kept['bytes']): unknown => {
-          const id = versionIdOf(version ?? '.null');
-          return stacks.set(name, [{ id, bytes }, ...stack.filter((each) => each.id !== id)]);
-        };
-        const id = stack[pick]?.id;
-        if (what === 'put') push(await world.put(name, 'x'.repeat(at)), at);
-        else if (what === 'delete') await world.change(name, deleteKey).then((version) => (since === undefined ? stacks.delete(name) : push(version, 'marker')));
-        else if (what !== 'version') {
-          since ??= world.world.index;
-          await world.set({ versioning: { status: what, since } });
-        } else if (id !== undefined) await world.change(name, (state) => deleteVersion(state, id), id).then(() => stacks.set(name, stack.filter((each) => each.id !== id)));
-      }
-      const sorted = [...stacks].sort(([left], [right]) => compareUtf8(left, right));
-      const listed = (await world.list({ versions: 'all', limit })).map(({ key: name, object, version }) =>
-        [name, versionIdOf(version?.name ?? ''), isDeleteMarker(version?.name ?? '') ? 'marker' : object?.bytes, version?.isLatest]);
-      assert.equal(listed, sorted.flatMap(([name, stack]) => stack.map(({ id, bytes }, at) => [name, id, bytes, at === 0])));
-      assert.equal((await world.list()).map((row) => row.key), sorted.filter(([, [top]]) => top !== undefined && top.bytes !== 'marker').map(([name]) => name));
-    }),
+    fc.asyncProperty(
+      fc.array(step, { maxLength: 30, size: 'max' }),
+      fc.integer({ min: 1, max: 4 }),
+      async (steps, limit) => {
+        const world = await BucketWorld.make();
+        const stacks = new Map<string, readonly Kept[]>();
+        let since: number | undefined;
+        for (const [at, { key: name, what, pick }] of steps.entries()) {
+          const stack = stacks.get(name) ?? [];
+          const push = (version: string | undefined, bytes: Kept['bytes']): unknown => {
+            const id = versionIdOf(version ?? '.null');
+            return stacks.set(name, [{ id, bytes }, ...stack.filter((each) => each.id !== id)]);
+          };
+          const id = stack[pick]?.id;
+          if (what === 'put') push(await world.put(name, 'x'.repeat(at)), at);
+          else if (what === 'delete')
+            await world
+              .change(name, deleteKey)
+              .then((version) => (since === undefined ? stacks.delete(name) : push(version, 'marker')));
+          else if (what !== 'version') {
+            since ??= world.world.index;
+            await world.set({ versioning: { status: what, since } });
+          } else if (id !== undefined)
+            await world
+              .change(name, (state) => deleteVersion(state, id), id)
+              .then(() =>
+                stacks.set(
+                  name,
+                  stack.filter((each) => each.id !== id),
+                ),
+              );
+        }
+        const sorted = [...stacks].sort(([left], [right]) => compareUtf8(left, right));
+        const listed = (await world.list({ versions: 'all', limit })).map(({ key: name, object, version }) => [
+          name,
+          versionIdOf(version?.name ?? ''),
+          isDeleteMarker(version?.name ?? '') ? 'marker' : object?.bytes,
+          version?.isLatest,
+        ]);
+        assert.equal(
+          listed,
+          sorted.flatMap(([name, stack]) => stack.map(({ id, bytes }, at) => [name, id, bytes, at === 0])),
+        );
+        assert.equal(
+          (await world.list()).map((row) => row.key),
+          sorted.filter(([, [top]]) => top !== undefined && top.bytes !== 'marker').map(([name]) => name),
+        );
+      },
+    ),
     runs(40),
   );
 });
@@ -77,8 +126,12 @@ test("a user's empty directory is a key, a symbolic link is none, and a user's f
   await world.world.mkdir(`/s3/${bucket}/empty`);
   await world.world.put(`/s3/${bucket}/file`, 'text');
   await world.world.must({ kind: 'symlink', path: `/s3/${bucket}/link`, target: '/' });
-  assert.equal((await world.list()).map((row) => row.key), ['empty/', 'file']);
-  for (const name of ['file/below', 'link', 'link/below']) assert.match(await world.put(name).catch((error: Error) => error.message) ?? '', 'was not written by S3');
+  assert.equal(
+    (await world.list()).map((row) => row.key),
+    ['empty/', 'file'],
+  );
+  for (const name of ['file/below', 'link', 'link/below'])
+    assert.match((await world.put(name).catch((error: Error) => error.message)) ?? '', 'was not written by S3');
 });
 
 test('a key of 500 directories is written', async () => {

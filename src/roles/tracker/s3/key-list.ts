@@ -5,7 +5,13 @@ import type { WallMillis, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import { reserved } from '../../../model/s3.ts';
-import { bucketRecordOf, type KeyRow, objectRecordOf, type S3KeysAnswer, type S3KeysQuery } from '../../../protocol/s3-api.ts';
+import {
+  bucketRecordOf,
+  type KeyRow,
+  objectRecordOf,
+  type S3KeysAnswer,
+  type S3KeysQuery,
+} from '../../../protocol/s3-api.ts';
 import { bytesOf, etagOf, modifiedMsOf } from '../../../s3/core/key-state.ts';
 import { currentVersionName, orderOf, versionIdOf, versionNameForm } from '../../../s3/core/versions.ts';
 import { describe } from '../../../storage/meta/core/describe.ts';
@@ -22,19 +28,35 @@ export interface FoundKey {
   readonly shelf: NodeInfo | undefined;
 }
 
-export async function listKeys(view: PinnedView, bucket: NodeInfo, query: S3KeysQuery, mayList: WalkPlan['mayList']): Promise<S3KeysAnswer> {
+export async function listKeys(
+  view: PinnedView,
+  bucket: NodeInfo,
+  query: S3KeysQuery,
+  mayList: WalkPlan['mayList'],
+): Promise<S3KeysAnswer> {
   const [prefix, delimiter] = [utf8(query.prefix), utf8(query.delimiter)];
   const after = query.after === undefined ? undefined : utf8(query.after);
   const commonOf = (key: string): string | undefined => {
     const at = delimiter === '' || !key.startsWith(prefix) ? -1 : key.indexOf(delimiter, prefix.length);
     return at < 0 ? undefined : key.slice(0, at + delimiter.length);
   };
-  const behind = after === undefined ? '' : commonOf(after) === after ? beyond(after) : query.afterVersion === undefined ? bodyBehind(after) : after;
+  const behind =
+    after === undefined
+      ? ''
+      : commonOf(after) === after
+        ? beyond(after)
+        : query.afterVersion === undefined
+          ? bodyBehind(after)
+          : after;
   const resumed = fromBytes(fromBase64Url(query.from ?? '') ?? new Uint8Array(0));
-  const cursor = { from: [prefix, behind, resumed].reduce((most, each) => (each > most ? each : most)) };
+  const cursor = { from: [prefix, behind, resumed].sort().at(-1) ?? prefix };
   const rows: KeyRow[] = [];
   let steps = 0;
-  for await (const found of findKeys({ view, prefix, cursor, foldsDirectories: delimiter === '/', mayList }, bucket, query.versions ?? 'newest')) {
+  for await (const found of findKeys(
+    { view, prefix, cursor, foldsDirectories: delimiter === '/', mayList },
+    bucket,
+    query.versions ?? 'newest',
+  )) {
     steps += 1;
     if (steps > limits.s3KeyStepsMax && found.key > cursor.from) return { rows, next: toBase64Url(toBytes(found.key)) };
     if (!found.isFound || !found.key.startsWith(prefix)) continue;
@@ -43,22 +65,41 @@ export async function listKeys(view: PinnedView, bucket: NodeInfo, query: S3Keys
       rows.push({ key: readUtf8(common, 0) });
       cursor.from = beyond(common);
     } else if (query.versions === undefined && found.current !== undefined) rows.push(toRow(found.key, found.current));
-    else rows.push(...(await versionRows(view, bucket, found, { after: found.key === after ? query.afterVersion : undefined, limit: query.limit - rows.length })));
+    else
+      rows.push(
+        ...(await versionRows(view, bucket, found, {
+          after: found.key === after ? query.afterVersion : undefined,
+          limit: query.limit - rows.length,
+        })),
+      );
     if (rows.length >= query.limit) break;
   }
   return { rows };
 }
 
-export async function* findKeys(plan: Omit<WalkPlan, 'tree'>, bucket: NodeInfo, versions: 'all' | 'newest'): AsyncGenerator<FoundKey, void, undefined> {
-  const top = versions === 'all' ? plan.view.get(direntTable, { parent: bucket.ino, name: reserved.versions }) : undefined;
+export async function* findKeys(
+  plan: Omit<WalkPlan, 'tree'>,
+  bucket: NodeInfo,
+  versions: 'all' | 'newest',
+): AsyncGenerator<FoundKey, void, undefined> {
+  const top =
+    versions === 'all' ? plan.view.get(direntTable, { parent: bucket.ino, name: reserved.versions }) : undefined;
   const objects = walkKeys({ ...plan, tree: 'objects' }, bucket.ino);
-  const shelves = top?.kind === 'directory' && plan.mayList(describe(plan.view, top.ino)) ? walkKeys({ ...plan, tree: 'older' }, top.ino) : undefined;
-  const next = async (walk: AsyncGenerator<Step, void, undefined> | undefined): Promise<Step | undefined> => (await walk?.next())?.value ?? undefined;
+  const shelves =
+    top?.kind === 'directory' && plan.mayList(describe(plan.view, top.ino))
+      ? walkKeys({ ...plan, tree: 'older' }, top.ino)
+      : undefined;
+  const next = async (walk: AsyncGenerator<Step, void, undefined> | undefined): Promise<Step | undefined> =>
+    (await walk?.next())?.value ?? undefined;
   let [object, older] = [await next(objects), await next(shelves)];
   while (object !== undefined || older !== undefined) {
-    const key = older === undefined || (object !== undefined && object.key < older.key) ? (object?.key ?? '') : older.key;
+    const key =
+      older === undefined || (object !== undefined && object.key < older.key) ? (object?.key ?? '') : older.key;
     const [one, other] = [object?.key === key ? object : undefined, older?.key === key ? older : undefined];
-    const [current, shelf] = [one?.kind === 'key' ? one.node : undefined, other?.kind === 'key' && other.node.children !== 0 ? other.node : undefined];
+    const [current, shelf] = [
+      one?.kind === 'key' ? one.node : undefined,
+      other?.kind === 'key' && other.node.children !== 0 ? other.node : undefined,
+    ];
     const isFound = current !== undefined || shelf !== undefined || one?.kind === 'folded' || other?.kind === 'folded';
     if (key >= plan.cursor.from) yield { key, isFound, current, shelf };
     if (one !== undefined) object = await next(objects);
@@ -67,7 +108,11 @@ export async function* findKeys(plan: Omit<WalkPlan, 'tree'>, bucket: NodeInfo, 
 }
 
 /** Newest first, from the name `from` on. */
-export async function* olderVersions(view: PinnedView, shelf: Ino, from = ''): AsyncGenerator<{ readonly name: string; readonly ino: Ino }, void, undefined> {
+export async function* olderVersions(
+  view: PinnedView,
+  shelf: Ino,
+  from = '',
+): AsyncGenerator<{ readonly name: string; readonly ino: Ino }, void, undefined> {
   const head = u64(shelf);
   for (let [start, size] = [head + from, 4]; ; size = Math.min(8 * size, limits.listPageDefault)) {
     const page = await view.scan(direntTable, { from: start, to: u64(shelf + 1) }, size);
@@ -82,9 +127,15 @@ export async function* olderVersions(view: PinnedView, shelf: Ino, from = ''): A
 }
 
 /** The newest `count` of them, or those from a name on. */
-export async function someOlder(view: PinnedView, shelf: Ino, count: number, from = ''): Promise<readonly DirectoryEntry[]> {
+export async function someOlder(
+  view: PinnedView,
+  shelf: Ino,
+  count: number,
+  from = '',
+): Promise<readonly DirectoryEntry[]> {
   const entries: DirectoryEntry[] = [];
-  for await (const { name, ino } of olderVersions(view, shelf, from)) if (entries.push({ name, node: describe(view, ino) }) >= count) break;
+  for await (const { name, ino } of olderVersions(view, shelf, from))
+    if (entries.push({ name, node: describe(view, ino) }) >= count) break;
   return entries;
 }
 
@@ -97,7 +148,12 @@ export async function olderWith(view: PinnedView, shelf: Ino, id: string): Promi
   return undefined;
 }
 
-async function versionRows(view: PinnedView, bucket: NodeInfo, { key, current, shelf }: FoundKey, page: { readonly after: string | undefined; readonly limit: number }): Promise<readonly KeyRow[]> {
+async function versionRows(
+  view: PinnedView,
+  bucket: NodeInfo,
+  { key, current, shelf }: FoundKey,
+  page: { readonly after: string | undefined; readonly limit: number },
+): Promise<readonly KeyRow[]> {
   const newest = shelf && (await someOlder(view, shelf.ino, 1))[0]?.name;
   const name = current && currentVersionName(current, objectRecordOf(current), bucketRecordOf(bucket), newest);
   const named = page.after === 'null' && shelf !== undefined ? await olderWith(view, shelf.ino, 'null') : undefined;
@@ -106,12 +162,23 @@ async function versionRows(view: PinnedView, bucket: NodeInfo, { key, current, s
   const from = after === undefined || after === '' ? '' : `${orderOf(after)}~`;
   const first = current === undefined || name === undefined || name < from ? [] : [{ name, node: current }];
   const older = shelf === undefined ? [] : await someOlder(view, shelf.ino, page.limit, from);
-  return [...first, ...older].slice(0, page.limit).map((each) => ({ ...toRow(key, each.node), version: { name: each.name, isLatest: each.name === (name ?? newest) } }));
+  return [...first, ...older].slice(0, page.limit).map((each) => ({
+    ...toRow(key, each.node),
+    version: { name: each.name, isLatest: each.name === (name ?? newest) },
+  }));
 }
 
 function toRow(key: string, node: NodeInfo): KeyRow {
   const version = { node, record: objectRecordOf(node) ?? {} };
-  return { key: readUtf8(key, 0), object: { bytes: bytesOf(version), etag: etagOf(version), modifiedMs: modifiedMsOf(version) as WallMillis, uid: node.uid } };
+  return {
+    key: readUtf8(key, 0),
+    object: {
+      bytes: bytesOf(version),
+      etag: etagOf(version),
+      modifiedMs: modifiedMsOf(version) as WallMillis,
+      uid: node.uid,
+    },
+  };
 }
 
 /** Behind every key that begins so: no UTF-8 has the byte 255. */

@@ -45,14 +45,18 @@ export async function* walkKeys(plan: WalkPlan, directory: Ino, base = ''): Asyn
   let from = head;
   for (let size = 16; !isPast(cursor.from, base); size = Math.min(4 * size, limits.listPageDefault)) {
     if (from < head + rest()) from = head + rest();
-    const page = end !== undefined && from >= end ? [] : await view.scan(direntTable, { from, ...(end === undefined ? {} : { to: end }) }, size);
+    const page =
+      end !== undefined && from >= end
+        ? []
+        : await view.scan(direntTable, { from, ...(end === undefined ? {} : { to: end }) }, size);
     for (const { body, row } of page) {
       const name = body.slice(head.length);
       const key = base + name;
       while (waiting[0] !== undefined && waiting[0].key < key) yield* below(plan, waiting.shift() as Waiting);
       if (isPast(cursor.from, base)) return;
       const isHidden = name.startsWith(reservedPrefix) || key.length > limits.s3KeyBytesMax;
-      if (!isHidden && row.kind === 'directory') waiting.splice(placeFor(waiting, `${key}/`), 0, { key: `${key}/`, ino: row.ino });
+      if (!isHidden && row.kind === 'directory')
+        waiting.splice(placeFor(waiting, `${key}/`), 0, { key: `${key}/`, ino: row.ino });
       if (key < cursor.from) continue;
       const ino = isHidden ? undefined : objectAt(plan, row);
       yield ino === undefined ? { kind: 'passed', key } : { kind: 'key', key, node: describe(view, ino) };
@@ -66,11 +70,23 @@ export async function* walkKeys(plan: WalkPlan, directory: Ino, base = ''): Asyn
 
 async function* below(plan: WalkPlan, { key, ino }: Waiting): AsyncGenerator<Step, void, undefined> {
   const { view, tree, prefix, cursor } = plan;
-  if (isPast(cursor.from, key) || !(key.startsWith(prefix) || prefix.startsWith(key)) || key.length > limits.s3KeyBytesMax) return;
+  if (
+    isPast(cursor.from, key) ||
+    !(key.startsWith(prefix) || prefix.startsWith(key)) ||
+    key.length > limits.s3KeyBytesMax
+  )
+    return;
   const node = describe(view, ino);
   const isWanted = key >= cursor.from;
   if (isWanted) yield tree === 'objects' && isKeyDirectory(node) ? { kind: 'key', key, node } : { kind: 'passed', key };
-  if (isWanted && plan.foldsDirectories && key.length > prefix.length && !isPast(cursor.from, key) && surelyHasKeys(plan, node)) yield { kind: 'folded', key };
+  if (
+    isWanted &&
+    plan.foldsDirectories &&
+    key.length > prefix.length &&
+    !isPast(cursor.from, key) &&
+    surelyHasKeys(plan, node)
+  )
+    yield { kind: 'folded', key };
   if (node.children !== 0 && plan.mayList(node)) yield* walkKeys(plan, ino, key);
 }
 
@@ -78,17 +94,27 @@ async function* below(plan: WalkPlan, { key, ino }: Waiting): AsyncGenerator<Ste
 function surelyHasKeys({ view, tree }: WalkPlan, directory: NodeInfo): boolean {
   const own = view.get(direntTable, { parent: directory.ino, name: reserved.self });
   const self = own === undefined ? undefined : describe(view, own.ino);
-  return (directory.treeBytes ?? 0) > (self?.treeBytes ?? self?.bytes ?? 0) || (tree === 'objects' && hasAttribute(directory, s3Attributes.object));
+  return (
+    (directory.treeBytes ?? 0) > (self?.treeBytes ?? self?.bytes ?? 0) ||
+    (tree === 'objects' && hasAttribute(directory, s3Attributes.object))
+  );
 }
 
-function objectAt({ view, tree }: WalkPlan, entry: { readonly ino: Ino; readonly kind: NodeInfo['kind'] }): Ino | undefined {
+function objectAt(
+  { view, tree }: WalkPlan,
+  entry: { readonly ino: Ino; readonly kind: NodeInfo['kind'] },
+): Ino | undefined {
   if (entry.kind !== 'directory') return tree === 'objects' && entry.kind === 'file' ? entry.ino : undefined;
   const self = view.get(direntTable, { parent: entry.ino, name: reserved.self });
   return self?.kind === (tree === 'objects' ? 'file' : 'directory') ? self.ino : undefined;
 }
 
 /** The directories whose names sort before `rest` and whose keys may not: beginnings of it, and the one that stands for an empty segment. */
-function waitingAt(view: PinnedView, parent: Ino, { base, rest }: { readonly base: string; readonly rest: string }): Waiting[] {
+function waitingAt(
+  view: PinnedView,
+  parent: Ino,
+  { base, rest }: { readonly base: string; readonly rest: string },
+): Waiting[] {
   const segmentEnd = rest.includes('/') ? rest.indexOf('/') : rest.length - 1;
   const waiting: Waiting[] = [];
   for (let length = 0; length <= Math.min(Math.max(0, segmentEnd), limits.nameBytesMax); length += 1) {

@@ -24,23 +24,35 @@ export function mustBucket(view: PinnedView, name: string): NodeInfo {
 }
 
 /** Without an actor, and where the way is closed to it, only the bucket is told: its policy may let the caller in. */
-export async function placeOf(view: PinnedView, { bucket: name, key, version }: S3PlaceQuery, actor: Actor | undefined): Promise<S3Place> {
+export async function placeOf(
+  view: PinnedView,
+  { bucket: name, key, version }: S3PlaceQuery,
+  actor: Actor | undefined,
+): Promise<S3Place> {
   const bucket = mustBucket(view, name);
-  if (key !== undefined && !isKey(key)) throw new OffshoreError('bad-request', { field: 'key', problem: 'is no key of S3' });
+  if (key !== undefined && !isKey(key))
+    throw new OffshoreError('bad-request', { field: 'key', problem: 'is no key of S3' });
   const names = key === undefined ? [] : [...namesOf(key), reserved.self];
   const way = nodesOn(view, bucket, names);
   const directories = way.filter(({ kind }) => kind === 'directory');
   const storageClass = await policy(view, pathIn(name, names.slice(0, directories.length)));
   const told = { index: view.index, bucket, allOpen: view.get(settingsFact, 'only')?.s3Public === 'on', storageClass };
   const may = actor && new May(view, actor);
-  if (may === undefined || !may.canReach(bucket.ino) || ![bucket, ...directories].every((each) => may.has(each, 'x'))) return { ...told, way: [], olderWay: [], older: [] };
+  if (may === undefined || !may.canReach(bucket.ino) || ![bucket, ...directories].every((each) => may.has(each, 'x')))
+    return { ...told, way: [], olderWay: [], older: [] };
   const { versioning } = bucketRecordOf(bucket);
   const shelfNames = key === undefined || isMarker(key) || versioning === undefined ? [] : olderNames(key);
   const olderWay = nodesOn(view, bucket, shelfNames);
   const shelf = olderWay[shelfNames.length - 1];
   const ids = [version, versioning?.status === 'Suspended' ? 'null' : undefined].filter((id) => id !== undefined);
   const { name: user, uid, gid, groups } = may.actor;
-  return { ...told, user: { name: user, uid, gid, groups }, way, olderWay, older: shelf?.kind === 'directory' ? await olderOf(view, shelf, ids) : [] };
+  return {
+    ...told,
+    user: { name: user, uid, gid, groups },
+    way,
+    olderWay,
+    older: shelf?.kind === 'directory' ? await olderOf(view, shelf, ids) : [],
+  };
 }
 
 function nodesOn(view: PinnedView, bucket: NodeInfo, names: readonly string[]): readonly NodeInfo[] {

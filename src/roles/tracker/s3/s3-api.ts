@@ -6,7 +6,13 @@ import { limits } from '../../../base/limits.ts';
 import type { Actor } from '../../../model/access.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { bucketsName, bucketsPath } from '../../../model/s3.ts';
-import { s3KeysQuery, s3PlaceQuery, type S3TicketAnswer, type S3TicketRequest, s3TicketRequest } from '../../../protocol/s3-api.ts';
+import {
+  s3KeysQuery,
+  s3PlaceQuery,
+  type S3TicketAnswer,
+  type S3TicketRequest,
+  s3TicketRequest,
+} from '../../../protocol/s3-api.ts';
 import { isKey, namesOf, pathIn } from '../../../s3/core/keys.ts';
 import { isSameSecret, signingKeyOf, signV2, signV4 } from '../../../security/s3-signature.ts';
 import { shownScopes } from '../../../storage/meta/access/lists.ts';
@@ -42,26 +48,39 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   mount(app, 's3Place', async (c, signal) => {
     const query = readQuery(c, s3PlaceQuery);
     const path = pathIn(query.bucket, query.key !== undefined && isKey(query.key) ? namesOf(query.key) : []);
-    return answerJson(c, await readAs(c, deps, { path, extent: 'itself' }, signal, (view, actor) => placeOf(view, query, actor)));
+    return answerJson(
+      c,
+      await readAs(c, deps, { path, extent: 'itself' }, signal, (view, actor) => placeOf(view, query, actor)),
+    );
   });
   mount(app, 's3Keys', async (c, signal) => {
     const query = readQuery(c, s3KeysQuery);
     const path = pathIn(query.bucket);
-    return answerJson(c, await readAs(c, deps, { path, extent: 'tree' }, signal, (view, actor) => {
-      const bucket = mustBucket(view, query.bucket);
-      const may = actor && new May(view, actor);
-      if (may?.canList(bucket.ino) !== true) throw denied(path);
-      return listKeys(view, bucket, query, (directory) => may.has(directory, 'rx'));
-    }));
+    return answerJson(
+      c,
+      await readAs(c, deps, { path, extent: 'tree' }, signal, (view, actor) => {
+        const bucket = mustBucket(view, query.bucket);
+        const may = actor && new May(view, actor);
+        if (may?.canList(bucket.ino) !== true) throw denied(path);
+        return listKeys(view, bucket, query, (directory) => may.has(directory, 'rx'));
+      }),
+    );
   });
 }
 
 /** Like `/tmp`: every user may make buckets in it. One that is there stays as it is. */
-export async function makeBucketsDirectory({ raft, recalls, drawSecret }: Omit<S3ApiDeps, 's3Secrets'>, signal: AbortSignal): Promise<void> {
+export async function makeBucketsDirectory(
+  { raft, recalls, drawSecret }: Omit<S3ApiDeps, 's3Secrets'>,
+  signal: AbortSignal,
+): Promise<void> {
   if (metaMachine(raft).rows.get(direntTable, { parent: rootIno, name: bucketsName }) !== undefined) return;
   const operations = [{ kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'must-exist' } as const];
   const operation = drawSecret().slice(0, 32) as OperationId;
-  await recalls.change({ kind: 'batch', operation, user: 'cluster', operations, by: { kind: 's3', id: '', as: 'upkeep' } }, signal, 'ordinary');
+  await recalls.change(
+    { kind: 'batch', operation, user: 'cluster', operations, by: { kind: 's3', id: '', as: 'upkeep' } },
+    signal,
+    'ordinary',
+  );
 }
 
 function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketRequest, deps: S3ApiDeps): S3TicketAnswer {
@@ -72,11 +91,28 @@ function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketReque
   const signingKey = day && signingKeyOf(secret, day);
   if (!isSameSecret(signature, signingKey === undefined ? signV2(secret, text) : signV4(signingKey, text))) return {};
   const proof = deps.s3Secrets.proofFor(id, secret, now.wallMs);
-  return { ticket: { user: { name, uid, gid, groups }, scopes: shownScopes(view, scopes), proof, ...(signingKey === undefined ? {} : { signingKey }) } };
+  return {
+    ticket: {
+      user: { name, uid, gid, groups },
+      scopes: shownScopes(view, scopes),
+      proof,
+      ...(signingKey === undefined ? {} : { signingKey }),
+    },
+  };
 }
 
-async function readAs<Value>(c: Context, deps: S3ApiDeps, look: Omit<Look, 'follow'>, signal: AbortSignal, read: (view: PinnedView, actor: Actor | undefined) => Promise<Value>): Promise<Value> {
+async function readAs<Value>(
+  c: Context,
+  deps: S3ApiDeps,
+  look: Omit<Look, 'follow'>,
+  signal: AbortSignal,
+  read: (view: PinnedView, actor: Actor | undefined) => Promise<Value>,
+): Promise<Value> {
   const { by } = frameOf(c).caller;
   const looking = { holder: undefined, reach: { looks: [{ ...look, follow: 'none' as const }] } };
-  return (await deps.recalls.read(looking, signal, (queries) => queries.pinned((view) => read(view, by && mustActor(view, by, nowOf(deps)))))).value;
+  return (
+    await deps.recalls.read(looking, signal, (queries) =>
+      queries.pinned((view) => read(view, by && mustActor(view, by, nowOf(deps)))),
+    )
+  ).value;
 }

@@ -13,7 +13,8 @@ export class Console extends AccessCommand {
   static readonly help = {
     category: 'Access',
     description: 'Print a link that logs your browser in to the web console',
-    details: 'The link works once, for 5 minutes. The browser then stays logged in until it has not been used for 30 days; `key ls` lists it.',
+    details:
+      'The link works once, for 5 minutes. The browser then stays logged in until it has not been used for 30 days; `key ls` lists it.',
     examples: [['for a phone', 'console --qr']],
   } as const;
 
@@ -29,14 +30,25 @@ export class Console extends AccessCommand {
     if (this.json) await this.jsonLine({ type: 'console', url, endsMs: invited?.endsMs });
     else await this.line(url);
     if (this.qr && !this.json) await this.line((await import('uqr')).renderUnicodeCompact(url));
-    if (!this.json) await this.note(isClosed ? 'Open it in a browser. It works once, for 5 minutes.' : 'This cluster is open: its gateway shows the console only with --serve all.');
+    if (!this.json)
+      await this.note(
+        isClosed
+          ? 'Open it in a browser. It works once, for 5 minutes.'
+          : 'This cluster is open: its gateway shows the console only with --serve all.',
+      );
     return exitStatus.ok;
   }
 }
 
 /** Undefined when the cluster knows no gateway. What stands behind `#` reaches no server's log. */
-export async function consoleUrl(files: Pick<RemoteFiles, 'settings'>, invitation: string | undefined, signal: AbortSignal): Promise<string | undefined> {
+export async function consoleUrl(
+  files: Pick<RemoteFiles, 'settings'>,
+  invitation: string | undefined,
+  signal: AbortSignal,
+): Promise<string | undefined> {
   const gateway = (await files.settings.list(signal)).find(({ name }) => name === 'gateway');
   const invited = invitationString.parse(invitation ?? '');
-  return gateway === undefined || gateway.value === gateway.usual ? undefined : `${gateway.value}/${invited === undefined ? '' : `#${toLoginCode(invited)}`}`;
+  return gateway === undefined || gateway.value === gateway.usual
+    ? undefined
+    : `${gateway.value}/${invited === undefined ? '' : `#${toLoginCode(invited)}`}`;
 }

@@ -35,7 +35,9 @@ A key can only narrow what its user may. --rights takes read, list, write and re
   user = Option.String('--user', { description: 'ls, add: of this user; for root' });
 
   s3 = Option.Boolean('--s3', false, { description: 'add: for S3 programs; prints the two variables that they read' });
-  webdav = Option.Boolean('--webdav', false, { description: 'add: for WebDAV programs; prints the user name and password that they ask for' });
+  webdav = Option.Boolean('--webdav', false, {
+    description: 'add: for WebDAV programs; prints the user name and password that they ask for',
+  });
 
   execute(): Promise<number> {
     return this.runVerb([
@@ -60,7 +62,8 @@ A key can only narrow what its user may. --rights takes read, list, write and re
   async #add(name: string): Promise<void> {
     const use = this.rights === 'metrics' ? 'metrics' : 'files';
     if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('a key for metrics takes no --path');
-    if (use === 'metrics' && (this.s3 || this.webdav)) throw new UsageProblem('a key for metrics is not for S3 or WebDAV');
+    if (use === 'metrics' && (this.s3 || this.webdav))
+      throw new UsageProblem('a key for metrics is not for S3 or WebDAV');
     const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);
     const paths =
       this.pathOptions.length === 0 && given !== undefined
@@ -76,8 +79,11 @@ A key can only narrow what its user may. --rights takes read, list, write and re
       this.signal,
     );
     const key = use === 'metrics' ? `${id}.${secret}` : keyString.format({ id, secret, trackers, authority });
-    if (this.json) return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 || this.webdav ? { secret } : {}), endsMs });
-    const pair = this.s3 ? [`AWS_ACCESS_KEY_ID=${id}`, `AWS_SECRET_ACCESS_KEY=${secret}`] : [`user name: ${id}`, `password: ${secret}`];
+    if (this.json)
+      return this.jsonLine({ type: 'key', id, user, name, key, ...(this.s3 || this.webdav ? { secret } : {}), endsMs });
+    const pair = this.s3
+      ? [`AWS_ACCESS_KEY_ID=${id}`, `AWS_SECRET_ACCESS_KEY=${secret}`]
+      : [`user name: ${id}`, `password: ${secret}`];
     for (const line of this.s3 || this.webdav ? pair : [key]) await this.line(line);
     await this.note(
       `Key ${id} of ${user}${endsMs === undefined ? '' : `, until ${this.timeText(endsMs)}`}. It is shown only this once.`,

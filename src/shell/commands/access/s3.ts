@@ -4,7 +4,14 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { formatSize } from '../../core/format.ts';
 import { mustBeDone } from '../../../client/wire/session.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
-import { type BucketRecord, bucketsPath, hasAttribute, isBucketName, s3Attributes, toAttribute } from '../../../model/s3.ts';
+import {
+  type BucketRecord,
+  bucketsPath,
+  hasAttribute,
+  isBucketName,
+  s3Attributes,
+  toAttribute,
+} from '../../../model/s3.ts';
 import { bucketRecordOf } from '../../../protocol/s3-api.ts';
 import { UsageProblem } from '../../failure.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
@@ -31,22 +38,42 @@ Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r r
     return this.runVerb([
       { form: 'ls', run: () => this.#list() },
       { form: 'add BUCKET', run: (name) => this.#add(name) },
-      { form: 'public BUCKET WHAT', run: (name, what) => this.#set(name, { open: choice(what, 'read', 'off') ? true : undefined }) },
-      { form: 'etag BUCKET KIND', run: (name, kind) => this.#set(name, { etag: choice(kind, 'fast', 'md5') ? 'fast' : undefined }) },
+      {
+        form: 'public BUCKET WHAT',
+        run: (name, what) => this.#set(name, { open: choice(what, 'read', 'off') ? true : undefined }),
+      },
+      {
+        form: 'etag BUCKET KIND',
+        run: (name, kind) => this.#set(name, { etag: choice(kind, 'fast', 'md5') ? 'fast' : undefined }),
+      },
     ]);
   }
 
   async #list(): Promise<void> {
     const files = await this.remote();
     const rows = [];
-    for await (const { name, node } of (await statIfThere(files, bucketsPath, 'never', this.signal)) === undefined ? [] : files.list(bucketsPath, this.signal)) {
+    for await (const { name, node } of (await statIfThere(files, bucketsPath, 'never', this.signal)) === undefined
+      ? []
+      : files.list(bucketsPath, this.signal)) {
       if (!isBucketName(name) || node.treeBytes === undefined) continue;
       const { versioning, open, policy, etag = 'md5' } = bucketRecordOf(node);
       const lock = hasAttribute(node, s3Attributes.lock);
-      rows.push({ name, bytes: node.treeBytes, versioning: versioning?.status.toLowerCase() ?? 'off', lock, public: open === true, policy: policy !== undefined, etag });
+      rows.push({
+        name,
+        bytes: node.treeBytes,
+        versioning: versioning?.status.toLowerCase() ?? 'off',
+        lock,
+        public: open === true,
+        policy: policy !== undefined,
+        etag,
+      });
     }
     await this.table('bucket', rows, ['BUCKET', 'SIZE', 'VERSIONING', 'ETAG', 'ALSO'], (row) => [
-      row.name, formatSize(row.bytes, 'binary'), row.versioning, row.etag, (['lock', 'public', 'policy'] as const).filter((each) => row[each]).join(', '),
+      row.name,
+      formatSize(row.bytes, 'binary'),
+      row.versioning,
+      row.etag,
+      (['lock', 'public', 'policy'] as const).filter((each) => row[each]).join(', '),
     ]);
   }
 
@@ -63,8 +90,13 @@ Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r r
     const path = pathOf(name);
     const node = await (await this.remote()).stat(path, 'never', this.signal);
     if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
-    const record = toAttribute(s3Attributes.bucket, JSON.stringify({ createdMs: Math.max(0, Math.floor(node.ctimeMs)), ...bucketRecordOf(node), ...changed }));
-    await this.#run(path, [{ kind: 'set-extended', path, ...record, follow: 'never', expect: { kind: 'version', version: node.version } }]);
+    const record = toAttribute(
+      s3Attributes.bucket,
+      JSON.stringify({ createdMs: Math.max(0, Math.floor(node.ctimeMs)), ...bucketRecordOf(node), ...changed }),
+    );
+    await this.#run(path, [
+      { kind: 'set-extended', path, ...record, follow: 'never', expect: { kind: 'version', version: node.version } },
+    ]);
     await this.done({ type: 'bucket-changed', name }, `Bucket ${name} is changed`);
   }
 

@@ -24,7 +24,16 @@ import { locks } from '../query-locks.ts';
 import { type LogQuery, log, versions } from '../query-log.ts';
 import { quotas } from '../query-quotas.ts';
 import { retentions } from '../query-retention.ts';
-import type { ChangesPage, ContentMatch, FileManifest, FileTarget, Listing, ListPage, ManifestRange, Usage } from '../query-types.ts';
+import type {
+  ChangesPage,
+  ContentMatch,
+  FileManifest,
+  FileTarget,
+  Listing,
+  ListPage,
+  ManifestRange,
+  Usage,
+} from '../query-types.ts';
 import { planUndo } from '../query-undo.ts';
 import { type WatchRequest, watched } from '../query-watch.ts';
 import { Sight } from './sight.ts';
@@ -185,7 +194,9 @@ export class UserQueries {
   editLocks(path: string): Promise<readonly EditLock[]> {
     return this.#at(async (view, sight) => {
       const all = await editLocks(view, path, { age: clockOf(view), wallMs: this.#wallMs });
-      return all.filter((lock) => sight === undefined || lock.user === sight.may.actor.name || sight.seesPath(lock.path));
+      return all.filter(
+        (lock) => sight === undefined || lock.user === sight.may.actor.name || sight.seesPath(lock.path),
+      );
     });
   }
 

@@ -21,27 +21,49 @@ export interface EditHold extends EditLockWish {
   readonly ends: Moment;
 }
 
-const wish = { token: hexOf(16), mode: oneOf(lockModes), depth: oneOf(['itself', 'tree']), lastsMs: count(), note: text };
+const wish = {
+  token: hexOf(16),
+  mode: oneOf(lockModes),
+  depth: oneOf(['itself', 'tree']),
+  lastsMs: count(),
+  note: text,
+};
 
-export const editLockStepShape = kinds<EditLockStep>({ take: wish, drop: { token: hexOf(16) }, break: {}, heed: { change: oneOf(['node', 'name']), tokens: listOf(hexOf(16)) } });
+export const editLockStepShape = kinds<EditLockStep>({
+  take: wish,
+  drop: { token: hexOf(16) },
+  break: {},
+  heed: { change: oneOf(['node', 'name']), tokens: listOf(hexOf(16)) },
+});
 
 /** By path. A row has at least one holder. */
-export const editLockTable = table<string, readonly EditHold[]>(tableNumbers.editLock, utf8, listOf(struct<EditHold>({ ...wish, user: text, ends: momentShape })));
+export const editLockTable = table<string, readonly EditHold[]>(
+  tableNumbers.editLock,
+  utf8,
+  listOf(struct<EditHold>({ ...wish, user: text, ends: momentShape })),
+);
 
 /** How many each user holds. */
 const editLockCountTable = table<string, number>(tableNumbers.editLockCount, utf8, count());
 
-export function editLock(context: Context, { path, step }: Extract<Operation, { kind: 'edit-lock' }>, user: string): Outcome {
+export function editLock(
+  context: Context,
+  { path, step }: Extract<Operation, { kind: 'edit-lock' }>,
+  user: string,
+): Outcome {
   parsePath(path);
   const held = context.draft.get(editLockTable, path) ?? [];
-  const others = (token: string): readonly EditHold[] => held.filter((hold) => hold.token !== token || hold.user !== user);
+  const others = (token: string): readonly EditHold[] =>
+    held.filter((hold) => hold.token !== token || hold.user !== user);
   if (step.kind === 'heed') heed(context, path, step, user);
   else if (step.kind === 'break') keep(context, path, []);
   else if (step.kind === 'drop') keep(context, path, others(step.token));
   else {
     const { kind: _kind, ...wanted } = step;
     const staying = live(context, others(step.token));
-    const rival = [...pathsAbove(path).flatMap((above) => holdsOver(context, above, 'tree')), ...staying].find(({ mode }) => mode === 'exclusive' || step.mode === 'exclusive');
+    const rival = [...pathsAbove(path).flatMap((above) => holdsOver(context, above, 'tree')), ...staying].find(
+      ({ mode }) => mode === 'exclusive' || step.mode === 'exclusive',
+    );
     if (rival !== undefined) throw refusal('locked', { path, user: rival.user });
     checkShellLock(context, path);
     if (staying.length >= limits.lockHoldersMax) throw refusal('too-many', { path });
@@ -62,22 +84,34 @@ export function isForgotten(ends: Moment, now: Moment): boolean {
 }
 
 export function expireEditLocks(context: Context, path: string): void {
-  keep(context, path, (context.draft.get(editLockTable, path) ?? []).filter(({ ends }) => !isForgotten(ends, momentOf(context))));
+  keep(
+    context,
+    path,
+    (context.draft.get(editLockTable, path) ?? []).filter(({ ends }) => !isForgotten(ends, momentOf(context))),
+  );
 }
 
-function heed(context: Context, path: string, { change, tokens }: Extract<EditLockStep, { kind: 'heed' }>, user: string): void {
+function heed(
+  context: Context,
+  path: string,
+  { change, tokens }: Extract<EditLockStep, { kind: 'heed' }>,
+  user: string,
+): void {
   const above = pathsAbove(path);
   for (const at of [...above, path]) {
     const holds = holdsOver(context, at, at === path || (change === 'name' && at === above.at(-1)) ? 'itself' : 'tree');
     const [first] = holds;
-    if (first !== undefined && !holds.some((hold) => hold.user === user && tokens.includes(hold.token))) throw refusal('locked', { path: at, user: first.user });
+    if (first !== undefined && !holds.some((hold) => hold.user === user && tokens.includes(hold.token)))
+      throw refusal('locked', { path: at, user: first.user });
   }
   checkShellLock(context, path);
 }
 
 /** Those on the path that reach at least so far. */
 function holdsOver(context: Context, path: string, reach: EditHold['depth']): readonly EditHold[] {
-  return live(context, context.draft.get(editLockTable, path) ?? []).filter(({ depth }) => reach === 'itself' || depth === 'tree');
+  return live(context, context.draft.get(editLockTable, path) ?? []).filter(
+    ({ depth }) => reach === 'itself' || depth === 'tree',
+  );
 }
 
 function checkShellLock({ draft, age }: Context, path: string): void {
@@ -92,7 +126,10 @@ function live(context: Context, holds: readonly EditHold[]): readonly EditHold[]
 function keep({ draft }: Context, path: string, holds: readonly EditHold[]): void {
   const before = draft.get(editLockTable, path) ?? [];
   for (const user of new Set([...before, ...holds].map((hold) => hold.user))) {
-    const [had, has] = [before, holds].map((each) => each.filter((hold) => hold.user === user).length) as [number, number];
+    const [had, has] = [before, holds].map((each) => each.filter((hold) => hold.user === user).length) as [
+      number,
+      number,
+    ];
     const total = (draft.get(editLockCountTable, user) ?? 0) + has - had;
     if (has > had && total > limits.editLocksPerUserMax) throw refusal('too-many', { path });
     if (total > 0) draft.put(editLockCountTable, user, total);

@@ -4,7 +4,16 @@
 import { unreachable } from '../../../../base/assert.ts';
 import type { LogIndex } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
-import { type Actor, type Asker, askerName, isLoopbackUrl, nobody, operators, rootUser, isFront } from '../../../../model/access.ts';
+import {
+  type Actor,
+  type Asker,
+  askerName,
+  isLoopbackUrl,
+  nobody,
+  operators,
+  rootUser,
+  isFront,
+} from '../../../../model/access.ts';
 import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { shareKeyFact } from '../shares.ts';
@@ -16,7 +25,18 @@ import { invite, withdraw } from './invitations.ts';
 import { addLink, forgetLinks, noteUse, removeLink } from './links.ts';
 import { join, markTracker, removeNode } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './people.ts';
-import { accessFact, deedsFact, deedTable, invitationsFact, nodesFact, peopleFact, userTable, keyTable, s3KeyFact, s3SecretTable } from './records.ts';
+import {
+  accessFact,
+  deedsFact,
+  deedTable,
+  invitationsFact,
+  nodesFact,
+  peopleFact,
+  userTable,
+  keyTable,
+  s3KeyFact,
+  s3SecretTable,
+} from './records.ts';
 
 export function applyAccess(
   context: Context,
@@ -103,10 +123,12 @@ function perform(
     case 'deed':
       return;
     case 'keep-s3-key':
-      if (change.authority === mustFact(context).authority.key) context.draft.put(s3KeyFact, 'only', { authority: change.authority, sealed: change.sealed });
+      if (change.authority === mustFact(context).authority.key)
+        context.draft.put(s3KeyFact, 'only', { authority: change.authority, sealed: change.sealed });
       return;
     case 'keep-s3-secret':
-      if (context.draft.get(keyTable, change.key.id)?.hash === change.key.hash) context.draft.put(s3SecretTable, change.key.id, change.sealed);
+      if (context.draft.get(keyTable, change.key.id)?.hash === change.key.hash)
+        context.draft.put(s3SecretTable, change.key.id, change.sealed);
       return;
     default:
       unreachable(change);

@@ -116,7 +116,11 @@ export type AccessChange =
   /** The encrypted secret of a key, which the same entry has added. */
   | { readonly kind: 'keep-s3-secret'; readonly key: HashedKey; readonly sealed: string };
 
-export const askerShape = kinds<Asker>({ key: { id: text, as: maybe(count()) }, link: { id: hexOf(8) }, s3: { id: text, as: oneOf(['caller', 'owner', 'upkeep']), bucket: maybe(count<Ino>()) } });
+export const askerShape = kinds<Asker>({
+  key: { id: text, as: maybe(count()) },
+  link: { id: hexOf(8) },
+  s3: { id: text, as: oneOf(['caller', 'owner', 'upkeep']), bucket: maybe(count<Ino>()) },
+});
 
 const hashedKey = struct<HashedKey>({ id: text, hash: hashShape });
 const linkId = hexOf(8);

@@ -70,7 +70,8 @@ function isAllowed(
         (node, found) =>
           may.grants(placeOf(found), 'write') &&
           mayLabel(may, node, operation.name) &&
-          (!rulesBucket(node, operation.name) || (owns(actor, node) && rights.every((right) => may.grants(placeOf(found), right)))),
+          (!rulesBucket(node, operation.name) ||
+            (owns(actor, node) && rights.every((right) => may.grants(placeOf(found), right)))),
       );
     case 'set-policy':
       return atNode(
@@ -108,7 +109,10 @@ function isAllowed(
       const node = may.inode(placeOf(found).ino ?? (0 as Ino));
       if (step.kind === 'drop' || step.kind === 'heed') return true;
       // A lock keeps writers out, so a reader gets none.
-      return may.grants(placeOf(found), 'write') && (node === undefined ? actor.uid === 0 : owns(actor, node) || (step.kind === 'take' && may.has(node, 'w')));
+      return (
+        may.grants(placeOf(found), 'write') &&
+        (node === undefined ? actor.uid === 0 : owns(actor, node) || (step.kind === 'take' && may.has(node, 'w')))
+      );
     }
     case 'take-lock':
       return mayLock(may, operation.path);

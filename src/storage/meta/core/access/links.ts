@@ -23,7 +23,8 @@ export function addLink(
     throw refusal('too-many', {
       hint: `A user has at most ${limits.linksPerUserMax} links. To see them: share --list`,
     });
-  const key = by.id === mustFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };
+  const key =
+    by.id === mustFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };
   draft.put(linkTable, id, {
     user: actor.name,
     ...key,
@@ -54,7 +55,12 @@ export function noteUse(context: Context, { used: { kind, id } }: ChangeOf<'note
   const { draft } = context;
   const usedMs = momentOf(context).wallMs;
   const key = kind === 'key' ? liveKey(draft, id, momentOf(context)) : undefined;
-  if (key !== undefined) draft.put(keyTable, id, { ...key, usedMs, ...(key.use === 'browser' ? { ends: later(momentOf(context), limits.browserKeyMs) } : {}) });
+  if (key !== undefined)
+    draft.put(keyTable, id, {
+      ...key,
+      usedMs,
+      ...(key.use === 'browser' ? { ends: later(momentOf(context), limits.browserKeyMs) } : {}),
+    });
   if (kind === 'link' && draft.get(linkTable, id) !== undefined)
     draft.update(linkTable, id, (row) => ({ ...row, usedMs }));
 }

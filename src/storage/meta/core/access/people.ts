@@ -10,7 +10,15 @@ import { liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
 import { type Asking, changeFact, momentOf, mustFact } from './fact.ts';
 import { admit } from './invitations.ts';
-import { type KeyRow, keyTable, type PeopleFact, peopleFact, type UserRow, userTable, s3SecretTable } from './records.ts';
+import {
+  type KeyRow,
+  keyTable,
+  type PeopleFact,
+  peopleFact,
+  type UserRow,
+  userTable,
+  s3SecretTable,
+} from './records.ts';
 
 type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends'>;
 
@@ -67,7 +75,8 @@ export function logIn(context: Context, { admission, user, key, name, browser }:
   if (known?.hash === key.hash && known.user === user) return;
   admit(context, admission, { role: 'user', name: user });
   if (mustUser(context, user).state === 'off') throw refusal('invitation-refused');
-  const ends = browser === undefined ? {} : { ends: later(momentOf(context), browser === 'day' ? day : limits.browserKeyMs) };
+  const ends =
+    browser === undefined ? {} : { ends: later(momentOf(context), browser === 'day' ? day : limits.browserKeyMs) };
   putKey(context, key, { user, name, use: browser === 'in-use' ? 'browser' : 'files', scopes: [], ...ends });
 }
 

@@ -165,7 +165,10 @@ export const invitationsFact = fact(
 export const deedsFact = fact(18, count());
 
 /** It counts while `authority` is that of the cluster's secret. */
-export const s3KeyFact = fact(19, struct<{ readonly authority: string; readonly sealed: string }>({ authority: text, sealed: text }));
+export const s3KeyFact = fact(
+  19,
+  struct<{ readonly authority: string; readonly sealed: string }>({ authority: text, sealed: text }),
+);
 
 /** By the id of the key; encrypted. */
 export const s3SecretTable = table<string, string>(tableNumbers.s3Secret, utf8, text);

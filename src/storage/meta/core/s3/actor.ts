@@ -22,7 +22,11 @@ export function bucketsIno(rows: Rows): Ino | undefined {
 }
 
 /** `caller`: the user of the key, absent for a request without a signature. `owner` finds a user by uid. Throws `permission-denied`. */
-export function s3Actor(rows: Rows, { as, bucket }: S3Asker, users: { readonly caller: Actor | undefined; readonly owner: (uid: number) => Actor }): Actor {
+export function s3Actor(
+  rows: Rows,
+  { as, bucket }: S3Asker,
+  users: { readonly caller: Actor | undefined; readonly owner: (uid: number) => Actor },
+): Actor {
   const { caller, owner } = users;
   if (as === 'caller' && caller !== undefined) return { ...caller, scopes: widened(rows, caller.scopes) };
   if (as === 'upkeep' && bucket === undefined) return owner(0);
@@ -32,8 +36,10 @@ export function s3Actor(rows: Rows, { as, bucket }: S3Asker, users: { readonly c
   const within = (given: readonly Right[]): readonly Scope[] => [{ ino: bucket, rights: given }];
   if (as === 'upkeep') return { ...owner(inode.uid), scopes: within(rights) };
   const { open, readers, writers } = Object(attributeJson(inode, s3Attributes.bucket)) as Record<string, unknown>;
-  if (as === 'caller' && (open === true || rows.get(settingsFact, 'only')?.s3Public === 'on')) return { ...owner(nobody.uid), scopes: within(rights) };
-  const names = (list: unknown): boolean => Array.isArray(list) && list.some((name) => name === '*' || name === caller?.name);
+  if (as === 'caller' && (open === true || rows.get(settingsFact, 'only')?.s3Public === 'on'))
+    return { ...owner(nobody.uid), scopes: within(rights) };
+  const names = (list: unknown): boolean =>
+    Array.isArray(list) && list.some((name) => name === '*' || name === caller?.name);
   if (as === 'caller' || !(names(readers) || names(writers))) throw refusal('permission-denied');
   return { ...owner(inode.uid), name: caller?.name ?? nobody.name, scopes: within(names(writers) ? rights : reading) };
 }

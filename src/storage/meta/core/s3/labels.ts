@@ -26,6 +26,8 @@ export function afterLabel(context: Context, ino: Ino, name: string): void {
 function markTop(context: Context, top: Ino): void {
   const inode = mustInode(context, top);
   if (hasAttribute(inode, s3Attributes.lock)) return;
-  const extended = [...(inode.extended ?? []), { name: s3Attributes.lock, value: '' }].sort((left, right) => (left.name < right.name ? -1 : 1));
+  const extended = [...(inode.extended ?? []), { name: s3Attributes.lock, value: '' }].sort((left, right) =>
+    left.name < right.name ? -1 : 1,
+  );
   putInode(context, top, { ...inode, extended }, 'shared');
 }

@@ -3,7 +3,15 @@
 
 import type { Ino } from '../../../../base/ids.ts';
 import { owns } from '../../../../model/permission.ts';
-import { hasAttribute, isLocked, isWeakened, type Labelled, lockOf, reserved, s3Attributes } from '../../../../model/s3.ts';
+import {
+  hasAttribute,
+  isLocked,
+  isWeakened,
+  type Labelled,
+  lockOf,
+  reserved,
+  s3Attributes,
+} from '../../../../model/s3.ts';
 import { type Context, type Refusal, refusal } from '../context.ts';
 import { type DirentName, type Inode, inodeTable, namesTable, standingTable } from '../records-names.ts';
 import { rootIno } from '../resolve.ts';
@@ -15,20 +23,29 @@ export function checkLeaving(context: Context, ino: Ino, from: DirentName, to?: 
   const { draft } = context;
   if (context.level < 4 || bucketsIno(draft) === undefined) return;
   const inode = draft.get(inodeTable, ino);
-  const mayHold = inode?.kind === 'directory' ? (draft.get(standingTable, ino)?.tally?.children ?? 0) > 0 : isHeld(context, inode);
+  const mayHold =
+    inode?.kind === 'directory' ? (draft.get(standingTable, ino)?.tally?.children ?? 0) > 0 : isHeld(context, inode);
   if (!mayHold) return;
   if (ino === bucketsIno(draft) && hasLock(inode)) throw locked(from.name);
-  const bucket = from.parent === bucketsIno(draft) && inode?.kind === 'directory' && hasLock(inode) ? ino : lockedBucketAt(draft, from);
+  const bucket =
+    from.parent === bucketsIno(draft) && inode?.kind === 'directory' && hasLock(inode)
+      ? ino
+      : lockedBucketAt(draft, from);
   if (bucket !== undefined && (to === undefined || lockedBucketAt(draft, to) !== bucket)) throw locked(from.name);
 }
 
 /** Before a file gets other bytes, or an earlier version of itself. */
 export function checkReplacing(context: Context, ino: Ino, inode: Inode): void {
-  if (isHeld(context, inode) && lockedBucketOf(context, ino) !== undefined) throw locked(context.draft.get(standingTable, ino)?.name ?? '');
+  if (isHeld(context, inode) && lockedBucketOf(context, ino) !== undefined)
+    throw locked(context.draft.get(standingTable, ino)?.name ?? '');
 }
 
 /** Before the extended attributes of a node change. Compliance never weakens; governance and a legal hold end by the bucket's owner or root. */
-export function checkLabels(context: Context, ino: Ino, { before, after }: { readonly before: Inode; readonly after: Labelled }): void {
+export function checkLabels(
+  context: Context,
+  ino: Ino,
+  { before, after }: { readonly before: Inode; readonly after: Labelled },
+): void {
   const { draft, actor, enteredMs } = context;
   if (context.level < 4 || !hasLock(before)) return;
   const { parent, name = '' } = draft.get(standingTable, ino) ?? {};
@@ -41,7 +58,9 @@ export function checkLabels(context: Context, ino: Ino, { before, after }: { rea
   const weakens = isWeakened(old, next, enteredMs);
   if (bucket === undefined || !(weakens || (old.hold === 'ON' && next.hold !== 'ON'))) return;
   const owner = draft.get(inodeTable, bucket) ?? { uid: 0 };
-  const mayLift = actor === undefined || (owns(actor, owner) && (actor.scopes.length === 0 || actor.scopes.some(({ rights }) => rights.includes('remove'))));
+  const mayLift =
+    actor === undefined ||
+    (owns(actor, owner) && (actor.scopes.length === 0 || actor.scopes.some(({ rights }) => rights.includes('remove'))));
   if (!mayLift || (weakens && old.mode === 'COMPLIANCE')) throw locked(name);
 }
 
@@ -63,7 +82,10 @@ function hasLock(node: Labelled | undefined): boolean {
 
 function lockedBucketOf({ draft, level }: Context, file: Ino): Ino | undefined {
   const standing = level < 4 ? undefined : draft.get(standingTable, file);
-  const names = standing === undefined ? [] : (draft.get(namesTable, file) ?? [{ parent: standing.parent as Ino, name: standing.name }]);
+  const names =
+    standing === undefined
+      ? []
+      : (draft.get(namesTable, file) ?? [{ parent: standing.parent as Ino, name: standing.name }]);
   return names.map((name) => lockedBucketAt(draft, name)).find((bucket) => bucket !== undefined);
 }
 
@@ -73,11 +95,16 @@ function lockedBucketAt(rows: Rows, place: DirentName): Ino | undefined {
   for (let { parent, name } = place; ; ) {
     const standing = rows.get(standingTable, parent);
     if (standing === undefined || standing.parent === 0) return undefined;
-    if (standing.parent === top) return name !== reserved.uploads && hasLock(rows.get(inodeTable, parent)) ? parent : undefined;
+    if (standing.parent === top)
+      return name !== reserved.uploads && hasLock(rows.get(inodeTable, parent)) ? parent : undefined;
     [parent, name] = [standing.parent as Ino, standing.name];
   }
 }
 
 function locked(name: string): Refusal {
-  return refusal('permission-denied', { name, reason: 'object lock', hint: `${name} is kept by the object lock of its bucket.` });
+  return refusal('permission-denied', {
+    name,
+    reason: 'object lock',
+    hint: `${name} is kept by the object lock of its bucket.`,
+  });
 }
