@@ -32,6 +32,9 @@ const otherNames = {
   convertChunk: ['convertRequest', 'storedChunk'],
   putChunk: ['', 'storedChunk'],
   findHeld: ['findHeldRequest', 'heldAnswer'],
+  changeUser: ['userChangeRequest', 'empty'],
+  joinNode: ['joinRequest', 'joinAnswer'],
+  rotateSecret: ['rotateRequest', 'empty'],
   doubt: ['doubtRequest', 'empty'],
 };
 /** Parts that several messages have are written once, under these names. */

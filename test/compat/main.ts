@@ -49,6 +49,7 @@ user add alice --group staff
 user add bob
 user off bob
 chown alice:staff /tree/copied
+config set gateway http://127.0.0.1:1
 share /tree/small
 secret rotate --yes
 `;

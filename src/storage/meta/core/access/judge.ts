@@ -237,9 +237,10 @@ function judgeAttributes({ enteredMs }: Context, may: May, operation: Of<'set-at
   const change = actor.uid === 0 ? operation.change : withoutCopiedOwner(may, operation.change);
   if (!may.grants(placeOf(found), 'write') || !mayChange(actor, node, change, enteredMs)) throw denied(operation.path);
   const { gid = node.gid } = change;
-  // chown(2): a program does not go on running as its old group.
+  // chown(2) clears the set-id bits of a file, for root too, and also when the owner stays.
+  const isChown = node.kind === 'file' && (change.uid ?? change.gid) !== undefined;
   const mode =
-    change.mode ?? (gid !== node.gid && node.kind === 'file' && actor.uid !== 0 ? withoutSetIds(node.mode) : undefined);
+    change.mode ?? (isChown && node.mode !== withoutSetIds(node.mode) ? withoutSetIds(node.mode) : undefined);
   return { ...operation, change: mode === undefined ? change : { ...change, mode: modeGiven(actor, mode, gid) } };
 }
 
