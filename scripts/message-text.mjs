@@ -34,7 +34,7 @@ const otherNames = {
   findHeld: ['findHeldRequest', 'heldAnswer'],
   changeUser: ['userChangeRequest', 'empty'],
   joinNode: ['joinRequest', 'joinAnswer'],
-  rotateSecret: ['rotateRequest', 'empty'],
+  rotateSecret: ['rotateRequest', 'secretAnswer'],
   doubt: ['doubtRequest', 'empty'],
 };
 /** Parts that several messages have are written once, under these names. */

@@ -21,6 +21,8 @@ import { tellingTests } from './telling-tests.mjs';
 const deadlineMs = 60_000 * Math.max(1, Number(process.env.OFFSHORE_PROPERTY_RUNS ?? 1));
 /** Tests that start clusters run last. Half of their time they wait, for silence to be noticed and for disks: two at a time share the machine well. */
 const heavy = ['test/cluster/', 'test/access/', 'test/s3/', 'test/console/', 'test/dav/', 'test/permissions/', 'test/executable/', 'test/planted/', 'test/install/'];
+/** These wait nearly all the time, so they run one after the other beside the rest of the heavy ones. */
+const waiting = /^test\/(?:cluster\/(?:full-disk|mount-names|mount-leases|seeder-joins|held-trees|mount-locks|clean-stop|one-process-ends|outage)|access\/nodes)\.test/;
 const heavyDeadlineMs = 240_000;
 /** npm fetches all packages of the project. */
 const installDeadlineMs = 900_000;
@@ -59,7 +61,10 @@ export async function runTests(filters = []) {
     for (let path = paths.shift(); path !== undefined; path = paths.shift()) add(path, await runFile(path, path.startsWith('test/install/') ? installDeadlineMs : limitMs));
   }));
   await runAll(bundled.built.filter((path) => !isHeavy(path)), { atOnce: parallel, limitMs: deadlineMs });
-  await runAll(bundled.built.filter(isHeavy), { atOnce: heavyParallel, limitMs: heavyDeadlineMs });
+  await Promise.all([
+    runAll(bundled.built.filter((path) => isHeavy(path) && !waiting.test(path)), { atOnce: heavyParallel, limitMs: heavyDeadlineMs }),
+    runAll(bundled.built.filter((path) => waiting.test(path)), { atOnce: 1, limitMs: heavyDeadlineMs }),
+  ]);
   return totals;
 }
 

@@ -1,6 +1,6 @@
 // All trackers lose their disks, and begin again with a backup; the seeders run on and notice nothing but a pause.
 
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { untilWhole } from './cluster-status.ts';
@@ -27,6 +27,7 @@ test('files are readable after all trackers lost their disks and began with a ba
     await writeRandomFile(cluster.path('other'), 3 * 1024 * 1024);
     await cluster.must(['put', cluster.path('other'), '/other']);
 
+    const secret = (await cluster.must(['secret', 'show'])).stdout;
     await cluster.cluster('kill', ...trackers);
     for (const name of trackers) await rm(`${cluster.dir}/${name}`, { recursive: true });
 
@@ -42,6 +43,9 @@ test('files are readable after all trackers lost their disks and began with a ba
       assert.match(refused.stderr, 'The backup cannot be used');
     }
 
+    assert.match((await up(cluster, '--restore', file)).stderr, 'its secret number 1 is missing');
+    await mkdir(`${cluster.dir}/tracker-2/secrets`, { recursive: true });
+    await writeFile(`${cluster.dir}/tracker-2/secrets/1`, secret, { mode: 0o600 });
     const restored = await up(cluster, '--restore', file);
     assert.is(restored.code, 0, restored.stderr);
     await cluster.must(['get', '/big', cluster.path('back')]);

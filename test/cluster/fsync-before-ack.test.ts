@@ -73,7 +73,8 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
     process.stderr.write('SKIPPED, LOUDLY: there is no strace here, so the order of syncs and acknowledgements was not looked at\n');
     return;
   }
-  await withCluster({}, async (cluster) => {
+  // Between the trackers of a closed cluster the trace would show only TLS.
+  await withCluster({ access: 'open' }, async (cluster) => {
     await writeFile(cluster.path('warm'), randomBytes(100_000));
     await cluster.must(['put', cluster.path('warm'), '/warm']);
     await untilWhole(cluster);

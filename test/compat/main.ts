@@ -91,7 +91,7 @@ stat -c '%n %F %a %g' /tree/team /tree/team/moved /tree/team/deep
 ls /tree/together
 checksum /tree/together/0 /tree/together/3 /tree/together/9 /tree/copied
 cat /tree/together/7
-user ls
+user ls | grep -v root
 stat -c '%n %U:%G %a' /home/alice /tree/copied
 s3 ls
 cat /told/told

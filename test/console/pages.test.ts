@@ -22,7 +22,7 @@ function pages(): void {
     ({ anna, links } = await fillSample(cluster, browser));
   });
 
-  test.after(() => Promise.all([browser?.close(), cluster?.down()]));
+  test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));
 
   test('axe-core finds nothing on any page: light, dark, and 320 px wide', async () => {
     const window = await open();
@@ -127,6 +127,44 @@ function pages(): void {
     );
   });
 
+  test('root adds a person, changes a setting, and puts a disk into maintenance', async () => {
+    const window = await (await open()).logIn(rootOf(cluster));
+    const { page } = window;
+    const inDialog = (name: string): Promise<void> => window.button(name, page.getByRole('dialog')).click();
+    await page.goto('/cluster/people');
+    await window.button('Add a person').click();
+    await page.getByLabel('Name, in small letters').fill('Ben');
+    await inDialog('Add the person');
+    await page.getByRole('alert').getByText('a-z').waitFor();
+    await page.getByLabel('Name, in small letters').fill('ben');
+    await inDialog('Add the person');
+    const ben = await open();
+    await ben.page.goto(await page.locator('dialog pre').first().innerText());
+    await ben.button('Log in as ben').click();
+    await ben.sees('Nothing here yet');
+    await inDialog('Close');
+    await window.button('Lock out', window.row('ben')).click();
+    await window.sees('locked out');
+    await ben.button('New folder').click();
+    await ben.page.keyboard.type('late\n');
+    await ben.sees('Your login has ended');
+    await ben.close();
+    await page.goto('/cluster/settings');
+    await window.button('Change history-age').click();
+    await page.getByLabel(/Usually/).fill('14d');
+    await inDialog('Go on');
+    await inDialog('Set history-age');
+    await window.sees('history-age is now 14d.');
+    await page.goto('/cluster/machines');
+    await window.button('Change seeder-3').click();
+    await inDialog('Go on');
+    await inDialog('Begin maintenance');
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await window.sees('seeder-3 is in maintenance');
+    await window.close();
+    await cluster.must(['seeder', 'maintenance', 'seeder-3', 'off']);
+  });
+
   test('a name that is HTML stays text on every page that shows it', async () => {
     const folder = `/home/anna/${hostileName}`;
     save(cluster.path('hostile'), `${hostileName} [x](javascript:alert(1)) ![x](//example.org/x.png)`, 0);
@@ -176,7 +214,7 @@ function pages(): void {
         await window.page
           .goto(view.path)
           .then(() => window.page.locator('h1').waitFor())
-          .then(() => view.name === 'markdown' && window.sees('Ferry'));
+          .then(() => (view.name === 'markdown' ? window.sees('Ferry') : undefined));
       return [...sizes].reduce((sum, [url, bytes]) => sum + (before.has(url) ? 0 : bytes), 0);
     };
     const [files, operators, markdown] = [

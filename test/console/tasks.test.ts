@@ -49,7 +49,7 @@ function tasks(): void {
     window = await (await Window.open(browser, cluster.url('gateway-1'))).logIn(anna);
   });
 
-  test.after(() => Promise.all([browser?.close(), cluster?.down()]));
+  test.after(async () => void (await Promise.all([browser?.close(), cluster?.down()])));
 
   test('a dropped folder of 300 photos is all there, though the gateway was killed and the page reloaded', async () => {
     await paintPhotos(browser, cluster.path('Trips'), 300, 400);
@@ -89,6 +89,15 @@ function tasks(): void {
     await window.button('Put back', window.row('Trips')).click();
     await window.sees('Put “Trips” back into “anna”.');
     assert.is(await countOfPhotos(), '300\n');
+  });
+
+  test("another program's new folder appears, and a file is dragged into it", async () => {
+    await window.page.goto(home);
+    await window.row('film.bin').waitFor();
+    await anna.must(['mkdir', '/home/anna/Films']);
+    await window.row('film.bin').dragTo(window.row('Films'));
+    await window.sees('Moved “film.bin” to “Films”.');
+    assert.is(await anna.script('ls /home/anna/Films'), 'film.bin\n');
   });
 
   test("last Tuesday's version of a file is brought back", async () => {

@@ -67,7 +67,10 @@ async function main([first = '--help', ...others]: readonly string[]): Promise<n
       asOrdinaryUser(await coming, (directory) =>
         tryAll(suite, { files, directory, jobs: told.jobs, over, uid: ordinaryUid }),
       );
-    return report(await unlessTold(compare, () => coming.then((cluster) => cluster.down())), new Set());
+    return report(
+      await unlessTold(compare, () => coming.then((cluster) => cluster.down())),
+      exceptionsIn(readFileSync('docs/mount.md', 'utf8')),
+    );
   }
   const tried = unlessTold(
     async (over) => {

@@ -17,19 +17,22 @@ export async function asOrdinaryUser(
 ): Promise<Verdicts> {
   const alice = await Person.add(cluster, 'alice');
   chmodSync(cluster.path(''), 0o755);
+  await cluster.must(['chown', 'alice:alice', '/']);
   chownSync(local, ordinaryUid, ordinaryUid);
   const onDisk = await tryAll(local);
   await alice.must(['mount', '--detach', mnt], {
     env: { SUDO_UID: String(ordinaryUid), SUDO_GID: String(ordinaryUid) },
   });
-  const mounted = await tryAll(`${mnt}/home/alice`).finally(() => cluster.must(['umount', mnt]));
+  // At the top, because some checks make the longest path that there can be.
+  const mounted = await tryAll(mnt).finally(() => cluster.must(['umount', mnt]));
   return new Map(
     [...mounted].map(([file, { passed, failed }]) => {
       const there = onDisk.get(file)?.failed ?? new Map<number, string>();
       const differing = [
         ...[...failed].filter(([number]) => !there.has(number)),
         ...[...there]
-          .filter(([number]) => !failed.has(number))
+          // The suite skips some files on file systems that it does not know by name.
+          .filter(([number]) => !failed.has(number) && number <= passed + failed.size)
           .map(([number, said]) => [number, `fails on the local disk only: ${said}`] as const),
       ];
       return [file, { passed, failed: new Map(differing) }];

@@ -38,7 +38,7 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
       ['gateway', 'gateway-1'],
     ] as const;
     // The older program's `cluster up` had no gateway.
-    await offshore(['cluster', 'start', 'gateway-1', '--dir', dir]);
+    await offshore(['cluster', 'up', '--detach', '--s3', '0', '--dir', dir]);
     let link = '';
     while (!link.startsWith('http')) link = (await outcome(offshore(['share', '/work-closing']))).trim();
     for (const [role, node] of nodes) await restart(node, 'invitation', await offshore(['invite', role, node]));

@@ -20,7 +20,7 @@ import { toBearer, drawKeyPair, hashOfSecret } from '../../security/key-pair.ts'
 import { clientSend } from '../access/client-send.ts';
 import type { KeptKeys } from '../access/kept-keys.ts';
 import { firstTrust, PeerList } from '../access/peer-list.ts';
-import { drawIfNew, equip, keepRootKey, secretOf, isClosed } from './node-keys.ts';
+import { drawIfNew, equip, keepRootKey, newestSecret, secretOf, isClosed } from './node-keys.ts';
 import { type AddKeyRequest, addKeyAnswer } from '../../protocol/access-api.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
@@ -75,7 +75,7 @@ export class LocalCluster {
         const wanted = await this.#withRoomForGateway(settleShape(existing, asked), asked, existing?.nodes ?? []);
         let planned = this.#plan(wanted, asked);
         // Before a restore puts the trackers' folders aside.
-        const known = secretOf(taking(existing?.nodes ?? planned));
+        const known = (how.kind === 'restore' ? newestSecret : secretOf)(taking(existing?.nodes ?? planned));
         if (access === 'open' && known !== undefined) throw new OffshoreError('bad-option', {}, { message: '--open is for a new cluster, and this one has a secret. To open it: offshore secure off' });
         const secret = known ?? (access === 'closed' && how.kind === 'again' ? drawIfNew([...planned, ...existing?.nodes ?? []]) : undefined);
         const shape = await this.#withRoomForS3(wanted, { asked, secret }, existing?.nodes ?? []);

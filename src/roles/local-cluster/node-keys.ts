@@ -20,12 +20,15 @@ export interface NodeFolder {
 
 /** The newest secret that a tracker has; undefined for a cluster without one, and while its owner is giving the trackers their first one by hand. */
 export function secretOf(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
-  const trackers = nodes
-    .filter(({ role }) => role === 'tracker')
-    .map(({ data }) => ({ data, secret: new SecretFolder(data).newest }));
-  if (trackers.some(({ data, secret }) => secret === undefined && hasData(data) && !hasNodeKey(data))) return undefined;
-  return trackers
-    .flatMap(({ secret }) => secret ?? [])
+  const isWaiting = ({ role, data }: NodeFolder): boolean =>
+    role === 'tracker' && new SecretFolder(data).newest === undefined && hasData(data) && !hasNodeKey(data);
+  return nodes.some(isWaiting) ? undefined : newestSecret(nodes);
+}
+
+/** For a restore, where every tracker begins anew: the owner need write the saved secret into one folder only. */
+export function newestSecret(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
+  return nodes
+    .flatMap(({ role, data }) => (role === 'tracker' ? (new SecretFolder(data).newest ?? []) : []))
     .sort((left, right) => left.authority.number - right.authority.number)
     .at(-1);
 }

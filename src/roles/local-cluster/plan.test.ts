@@ -25,7 +25,7 @@ test('trackers listen above the base port, seeders a hundred further, gateways t
 test('the gateway of a cluster by default leaves the ports of a cluster 200 further free', () => {
   const ports = (basePort: number): readonly number[] => planNodes({ ...defaultShape, basePort }, '/d', 'by-default').map(({ port }) => port);
   assert.equal(ports(7000).filter((port) => ports(7200).includes(port)), []);
-  assert.is(ports(65_335).at(-1), 65_535);
+  assert.is(Math.max(...ports(65_335)), 65_535);
   assert.is(messageOf(() => settleShape(undefined, { basePort: 65_335 })), 'ok');
 });
 
@@ -33,7 +33,7 @@ test('the arguments of every node are ones that roles take', () => {
   const nodes = planNodes(defaultShape, '/d');
 
   for (const node of nodes) {
-    const read = readRoleOptions(argumentsOf(node, nodes), {});
+    const read = readRoleOptions(argumentsOf(node, nodes, undefined, node.role === 's3' ? 'with-keys' : 'keyless'), {});
     assert.ok(read.ok, node.name);
     assert.is(read.value.roles[0]?.options.advertise, node.url);
     const { options } = read.value.roles[0] ?? {};
@@ -62,7 +62,7 @@ test('a tracker that joins asks the others, and those that founded the cluster n
 
 test('a capacity is for seeders alone', () => {
   const nodes = planNodes({ ...defaultShape, capacityBytes: 300_000_000 }, '/d');
-  assert.equal(nodes.map((node) => argumentsOf(node, nodes).filter((each) => each.startsWith('--capacity'))), [[], [], [], ...[1, 2, 3].map(() => ['--capacity=300000000']), []]);
+  assert.equal(nodes.map((node) => argumentsOf(node, nodes).filter((each) => each.startsWith('--capacity'))), [[], [], [], ...[1, 2, 3].map(() => ['--capacity=300000000']), [], []]);
 });
 
 test('no log lies in a data folder: an empty one means a new node', () => {
@@ -73,7 +73,7 @@ test('a cluster keeps its trackers and ports; seeders may be added', () => {
   const shape = { basePort: 8000, trackers: 1, seeders: 2 };
 
   assert.equal(settleShape(undefined, {}), defaultShape);
-  assert.equal(settleShape(shape, { seeders: 4, gateways: 2 }), { ...shape, seeders: 4, gateways: 2 });
+  assert.equal(settleShape(shape, { seeders: 4, gateways: 2 }), { ...shape, seeders: 4, gateways: 2, s3: 1 });
   assert.match(messageOf(() => settleShape(shape, { seeders: 1 })), '--seeders is 2 for this cluster');
   assert.match(messageOf(() => settleShape(shape, { trackers: 3 })), '--trackers is 1 for this cluster');
   assert.match(messageOf(() => settleShape(shape, { basePort: 7000 })), '--base-port is 8000 for this cluster');
@@ -81,7 +81,7 @@ test('a cluster keeps its trackers and ports; seeders may be added', () => {
 });
 
 test('a cluster has a gateway unless somebody left it out, one from before there were gateways too', () => {
-  const older = { basePort: 8000, trackers: 1, seeders: 2 };
+  const older = { basePort: 8000, trackers: 1, seeders: 2, s3: 0 };
 
   assert.equal(settleShape(older, {}), { ...older, gateways: 1 });
   assert.equal(settleShape({ ...older, gateways: 0 }, {}), { ...older, gateways: 0 });

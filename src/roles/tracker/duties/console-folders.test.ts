@@ -1,0 +1,64 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
+import type { WallMillis } from '../../../base/ids.ts';
+import { day } from '../../../base/limits.ts';
+import { piecesPath, thumbnailsPath } from '../../../model/console.ts';
+import { openLog } from '../../../observe/log.ts';
+import { ConsoleFolders } from './console-folders.ts';
+import { runDuty } from './duty.ts';
+
+const { signal } = new AbortController();
+const dutyOn = (world: TrackerWorld): ConsoleFolders =>
+  new ConsoleFolders({ ...world, drawSecret: () => 'cd'.repeat(32) });
+
+test('the sweep removes uploads that rested for a week and thumbnails of no file, and keeps the others', async () => {
+  const world = await TrackerWorld.ready();
+  const { state, clock } = world;
+  const duty = dutyOn(world);
+  await duty.make(signal);
+  await state.put('/picture', 'bytes');
+  const { contentId } = await state.machine.queries.stat('/picture', 'never');
+  await state.mkdir(`${thumbnailsPath}/0`);
+  for (const name of [contentId, 'ef'.repeat(32)]) await state.put(`${thumbnailsPath}/0/${name}`, 'small');
+  await clock.advance(10 * day);
+  for (const [name, days] of [
+    ['~old', 8],
+    ['~new', 6],
+  ] as const) {
+    await state.mkdir(`${piecesPath}/${name}`);
+    await state.put(`${piecesPath}/${name}/0`, 'piece');
+    await state.must({
+      kind: 'set-attributes',
+      path: `${piecesPath}/${name}`,
+      change: { mtimeMs: (clock.wallMs() - days * day) as WallMillis },
+      follow: 'never',
+    });
+  }
+  await duty.round(undefined, signal);
+  const namesIn = async (path: string) =>
+    (await state.machine.queries.list(path, { limit: 9 })).entries.map(({ name }) => name);
+  assert.equal([await namesIn(piecesPath), await namesIn(`${thumbnailsPath}/0`)], [['~new'], [contentId]]);
+});
+
+test('a follower rests, though this duty pauses longer than the safety period', async () => {
+  const world = await TrackerWorld.ready();
+  const stopping = new AbortController();
+  let looks = 0;
+  const leadership = (): undefined => {
+    looks += 1;
+    if (looks > 100) stopping.abort();
+  };
+  const log = openLog({ node: 't1', level: 'info' }, { sink: () => undefined, clock: world.clock });
+  const running = runDuty(
+    dutyOn(world),
+    { leadership, wakeUps: world.wakeUps, clock: world.clock, log },
+    stopping.signal,
+  );
+  await world.clock.advance(1000);
+  stopping.abort();
+  await running;
+  assert.ok(looks < 10, `${looks} looks`);
+});
+
+test.run();
