@@ -83,7 +83,7 @@ test('share works at once; a cluster from before there were gateways gets one, a
   rmSync(dir, { recursive: true, force: true });
 
   // What nobody asked for is no reason to refuse a start that worked without it.
-  const without = await cluster('up', '--detach', '--base-port', String(basePort), '--trackers', '1', '--seeders', '1');
+  const without = await cluster('up', '--detach', '--base-port', String(basePort), '--trackers', '1', '--seeders', '1', '--s3', '0');
   assert.is(without.code, 0, without.stderr);
   assert.match(without.stderr, `no gateway is started, because another program has port ${basePort + 200}`);
   assert.is(names(), 'tracker-1,seeder-1');

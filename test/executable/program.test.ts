@@ -45,7 +45,7 @@ test('help goes to standard output, has examples and every option', async () => 
 test('a wrong or missing option names itself and exits 2', async () => {
   const cases: readonly [readonly string[], string][] = [
     [['--role=tracker'], '--id is missing'],
-    [['--role=nobody'], '--role is a comma list of tracker, seeder, gateway, not "nobody"'],
+    [['--role=nobody'], '--role is a comma list of tracker, seeder, gateway, s3, not "nobody"'],
     [['--role'], '--role'],
     [['--role=seeder', '--id=s', '--listen=nowhere', '--trackers=http://a:1', '--data=d'], '--listen is HOST:PORT'],
     [['--role=seeder', '--id=s', '--listen=127.0.0.1:1', '--trackers=http://a:1', '--data=d', '--zoen=z'], '--zoen is no option here; did you mean --zone?'],

@@ -8,11 +8,12 @@ import { Dialogs } from './parts/dialog.tsx';
 import { Frame } from './parts/frame.tsx';
 import { Login } from './parts/login.tsx';
 import { Trouble } from './parts/page.tsx';
-import { type Failure, toFailure } from './state/api.ts';
+import { askEarly, type Failure, toFailure } from './state/api.ts';
 import { followNews } from './state/news.ts';
 import { followLinks, go, href, place } from './state/place.ts';
 import { me } from './state/session.ts';
 import { useAnswer } from './state/use-answer.ts';
+import { sortedMax } from './files/listing.ts';
 
 const later: Readonly<Record<string, () => Promise<FunctionComponent>>> = {
   search: async () => (await import('./files/search.tsx')).Search,
@@ -59,6 +60,12 @@ function Console() {
   );
 }
 
+const { page, path, at, code } = place.value;
+if (code === undefined && page === 'home') askEarly('home', {});
+if (code === undefined && page === 'browse') {
+  askEarly('stat', { path, at });
+  askEarly('list', { path, at, limit: sortedMax + 1 });
+}
 followLinks();
 followNews();
 render(<Console />, document.body);

@@ -29,6 +29,9 @@ export function Grid({ listing, look, mayChange }: Shown) {
   const entries = listing.entries.value;
   const [grid, end] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const [keptBlocks, setKeptBlocks] = useState(1);
+  // The first paint has only the rows that fit into a window.
+  const [isFirstPaint, setFirstPaint] = useState(true);
+  useEffect(() => setFirstPaint(false), []);
   const blocks = useMemo(
     () =>
       Array.from({ length: Math.ceil(entries.length / blockRows) }, (_, at) =>
@@ -80,7 +83,7 @@ export function Grid({ listing, look, mayChange }: Shown) {
             listing={listing}
             look={look}
             mayChange={mayChange}
-            rows={rows}
+            rows={isFirstPaint ? rows.slice(0, 24) : rows}
             first={at * blockRows}
             isKept={at < keptBlocks || at === Math.floor(activeRow / blockRows)}
           />

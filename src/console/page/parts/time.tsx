@@ -1,20 +1,18 @@
-// Times as people say them, in the browser's zone; the exact one is the title.
+// Times as people say them, in the browser's zone; the exact one is the title. `Intl` would delay the first paint.
 
-const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => new Intl.DateTimeFormat('en-GB', options);
-const formats = {
-  clock: format({ hour: '2-digit', minute: '2-digit' }),
-  weekday: format({ weekday: 'long' }),
-  day: format({ day: 'numeric', month: 'long' }),
-  year: format({ day: 'numeric', month: 'short', year: 'numeric' }),
-  exact: format({ dateStyle: 'full', timeStyle: 'medium' }),
-};
+const weekdays = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
+const months = 'January February March April May June July August September October November December'.split(' ');
+const twoDigits = (number: number): string => String(number).padStart(2, '0');
 
 export function clockText(ms: number): string {
-  return formats.clock.format(ms);
+  const time = new Date(ms);
+  return `${twoDigits(time.getHours())}:${twoDigits(time.getMinutes())}`;
 }
 
 export function exactText(ms: number): string {
-  return Number.isNaN(new Date(ms).getTime()) ? 'unknown' : formats.exact.format(ms);
+  const time = new Date(ms);
+  if (Number.isNaN(time.getTime())) return 'unknown';
+  return `${weekdays[time.getDay()]}, ${time.getDate()} ${months[time.getMonth()]} ${time.getFullYear()} at ${clockText(ms)}:${twoDigits(time.getSeconds())}`;
 }
 
 export function timeText(ms: number): string {
@@ -22,10 +20,10 @@ export function timeText(ms: number): string {
   const daysAgo = Math.round((new Date(now).setHours(12, 0, 0, 0) - new Date(ms).setHours(12, 0, 0, 0)) / 86_400_000);
   if (Number.isNaN(daysAgo)) return 'unknown';
   const day =
-    { 0: 'today', 1: 'yesterday', '-1': 'tomorrow' }[daysAgo] ??
-    (daysAgo > 0 && daysAgo < 7 ? formats.weekday.format(ms) : undefined);
+    ['tomorrow', 'today', 'yesterday'][daysAgo + 1] ??
+    (daysAgo > 0 && daysAgo < 7 ? weekdays[then.getDay()] : undefined);
   if (day !== undefined) return `${day} ${clockText(ms)}`;
-  return (then.getFullYear() === now.getFullYear() ? formats.day : formats.year).format(ms);
+  return `${then.getDate()} ${months[then.getMonth()]}${then.getFullYear() === now.getFullYear() ? '' : ` ${then.getFullYear()}`}`;
 }
 
 export function Time({ ms }: { readonly ms: number | undefined }) {

@@ -30,10 +30,23 @@ export class Failure extends Error {
 
 export const hasLoginEnded = signal(false);
 
+const early = new Map<string, Promise<Response>>();
+
 export function toFailure(error: unknown): Failure {
   return error instanceof Failure
     ? error
     : new Failure({ code: 'no-answer', status: 0, message: 'The gateway does not answer' });
+}
+
+/** For an answer that the first page will need: its request travels beside the one that asks who is logged in. */
+export function askEarly<Name extends CallName>(name: Name, ask: Ask<Name>): void {
+  const body = JSON.stringify(ask);
+  const unused = new AbortController();
+  const asked = fetch(`/api/${name}`, { method: 'POST', body, signal: unused.signal });
+  early.set(`${name} ${body}`, asked);
+  const forget = (): void => void (early.delete(`${name} ${body}`) && unused.abort());
+  asked.then(({ ok }) => ok || forget(), forget);
+  setTimeout(forget, 2000);
 }
 
 /** Yields the items that came together. */
@@ -42,7 +55,10 @@ export async function* request<Each>(
   body: BodyInit,
   abort?: AbortSignal,
 ): AsyncGenerator<Each[], void, undefined> {
-  const response = await fetch(`/api/${path}`, { method: 'POST', body, signal: abort ?? null });
+  const asked = early.get(`${path} ${body}`) ?? fetch(`/api/${path}`, { method: 'POST', body, signal: abort ?? null });
+  early.delete(`${path} ${body}`);
+  const response = await asked;
+  abort?.throwIfAborted();
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   if (reader === undefined || response.headers.get('content-type') !== 'application/x-ndjson')
     throw fromProxy(response.status);
