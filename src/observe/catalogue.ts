@@ -15,7 +15,7 @@ const failure = ['error', 'code', 'stack'] as const;
 export const events = {
   // access
   'access.refused': { fields: ['route', 'address', 'user', 'code'], about: 'A request was refused for its credential or its rights. At most ten a second are written.' },
-  'access.login': { fields: ['user', 'key', 'address'], about: 'An invitation became a key.', concerns: 'cluster' },
+  'access.login': { fields: ['user', 'key', 'address'], about: 'A user logged in with an invitation.', concerns: 'cluster' },
   'access.joined': { fields: ['role', 'name', 'address'], about: 'A node came onto the list of nodes.', concerns: 'cluster' },
   'access.open': { fields: ['hint'], about: 'This tracker has no secret, so every machine that reaches it may do anything.' },
   'access.not-saved': { fields: [...failure], about: 'A node could not write its list of nodes, its certificate or a secret; it goes on with them in memory.' },

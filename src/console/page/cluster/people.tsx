@@ -40,7 +40,7 @@ export function People() {
     >
       <Table
         of={users}
-        rows={users.item?.users}
+        rows={users.item?.users.filter(({ name }) => name !== 'nobody')}
         empty="No users."
         columns={[
           {
