@@ -30,7 +30,7 @@ const refusals = (outcomes: readonly Outcome[]): readonly unknown[] => outcomes.
 
 test('operations taken back one after the other leave every tree that was before them; taken back once more, every tree after', async () => {
   // A quota that became too small refuses what comes back, too.
-  const unlimited = operation.filter(({ kind }) => kind !== 'set-quota');
+  const unlimited = operation.filter((each) => !JSON.stringify(each).includes('"set-quota"'));
   await fc.assert(fc.asyncProperty(sequence(sequence(unlimited, 4), 10), async (batches) => {
     const world = await StateWorld.ready(1);
     const model = new NamespaceModel();
