@@ -161,8 +161,13 @@ function pages(): void {
     await inDialog('Begin maintenance');
     await page.getByRole('link', { name: 'Overview' }).click();
     await window.sees('seeder-3 is in maintenance');
+    await page.getByRole('link', { name: 'Show the machines' }).click();
+    await window.sees(/, in maintenance/);
+    await window.button('Change seeder-3').click();
+    await inDialog('Go on');
+    await inDialog('Let seeder-3 take part');
+    await page.getByText(/, in maintenance/).waitFor({ state: 'detached' });
     await window.close();
-    await cluster.must(['seeder', 'maintenance', 'seeder-3', 'off']);
   });
 
   test('a name that is HTML stays text on every page that shows it', async () => {

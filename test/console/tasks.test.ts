@@ -95,6 +95,7 @@ function tasks(): void {
     await window.page.goto(home);
     await window.row('film.bin').waitFor();
     await anna.must(['mkdir', '/home/anna/Films']);
+    await window.row('Films').waitFor();
     await window.row('film.bin').dragTo(window.row('Films'));
     await window.sees('Moved “film.bin” to “Films”.');
     assert.is(await anna.script('ls /home/anna/Films'), 'film.bin\n');

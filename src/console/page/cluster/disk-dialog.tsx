@@ -16,7 +16,7 @@ interface Option {
 
 export function askDiskChange({ id: seeder, name, state, zone, partitions }: Seeder): Promise<void> {
   const options: readonly Option[] = [
-    state === 'maintenance' || state === 'draining'
+    state === 'cordoned' || state === 'draining'
       ? {
           text: 'Let it take part again',
           verb: `Let ${name} take part`,

@@ -119,9 +119,10 @@ export function Machines() {
 function diskWords({ state, condition, usedBytes = 0, capacityBytes, wantedBytes = 0, silentMs }: Seeder): string {
   if (state === 'suspect' || state === 'down')
     return silentMs === undefined ? 'does not answer' : `silent for ${durationText(silentMs)}`;
+  if (state === 'maintenance') return 'stopped';
   if (state === 'wiped') return 'came back empty';
   const notes = [
-    state === 'up' ? '' : state,
+    state === 'up' ? '' : state === 'cordoned' ? 'in maintenance' : state,
     condition === 'full' ? 'full' : condition === 'closed' ? 'cannot write' : '',
     wantedBytes > 0 ? `lacks ${sizeText(wantedBytes)}` : '',
   ];

@@ -121,7 +121,8 @@ function needsOf({
   for (const { name, state, condition } of seeders) {
     if (state === 'suspect' || state === 'down')
       needs.push([`${name} does not answer. Start it, or give it up if its disk is dead.`, toMachines]);
-    else if (state === 'maintenance') needs.push([`${name} is in maintenance. End that when it is back.`, toMachines]);
+    else if (state === 'maintenance') needs.push([`${name} was stopped. Start it again.`, toMachines]);
+    else if (state === 'cordoned') needs.push([`${name} is in maintenance. End that when it is back.`, toMachines]);
     else if (condition === 'full') needs.push([`${name} is full.`, toAdd]);
     else if (condition === 'closed')
       needs.push([`${name} could not write to its disk. Check the disk, then restart it.`, toMachines]);
