@@ -77,3 +77,8 @@ function readShare(reader: ByteReader, now: ShareTime): Share {
 function sign(body: Uint8Array, key: ShareKey): Uint8Array {
   return createHmac('sha256', fromHex(key.secret)).update(purpose).update(body).digest();
 }
+
+/** By its form alone. Closing a cluster ends all of these. */
+export function isSignedToken(token: string): boolean {
+  return fromBase64Url(token)?.[0] === format;
+}

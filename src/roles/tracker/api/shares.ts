@@ -21,7 +21,7 @@ import { change, type DeskDeps, nowOf, readRows } from '../access/desk.ts';
 import type { TrackerGate } from '../access/tracker-gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { readSettings } from '../read-settings.ts';
-import { readToken, toToken } from '../share-token.ts';
+import { isSignedToken, readToken, toToken } from '../share-token.ts';
 import { readState } from '../tracker-raft.ts';
 
 export interface ShareApiDeps extends DeskDeps {
@@ -76,6 +76,7 @@ async function open(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promis
     });
     return answerJson(c, { share } satisfies OpenShareAnswer);
   }
+  if (deps.gate.isClosed() && isSignedToken(token)) throw new OffshoreError('link-over');
   const key = await readKey(deps, signal);
   return answerJson(c, { share: readToken(token, nowOf(deps), deps.gate.isClosed() ? undefined : key) } satisfies OpenShareAnswer);
 }
