@@ -39,14 +39,15 @@ export function passesSticky(user: User, directory: Owned, node: Owned): boolean
   return (directory.mode & stickyBit) === 0 || owns(user, directory) || owns(user, node);
 }
 
-/** chmod(2), chown(2) and utimensat(2). A user who may write may also set the time to now, and take set-id bits away as a write does. */
+/** chmod(2), chown(2) and utimensat(2). A user who may write may also set the time to now, and take a file's set-id bits away as a write does. */
 export function mayChange(user: User, node: Owned, change: AttributeChange, nowMs: number): boolean {
   if (user.uid === 0) return true;
   const { mode, uid = node.uid, gid = node.gid, mtimeMs = nowMs } = change;
   if (uid !== node.uid) return false;
   if (owns(user, node)) return gid === node.gid || user.groups.includes(gid);
   const isNow = Math.abs(mtimeMs - nowMs) <= limits.touchSkewMsMax;
-  const keepsMode = mode === undefined || (mode !== node.mode && mode === withoutSetIds(node.mode));
+  const keepsMode =
+    mode === undefined || (node.kind === 'file' && mode !== node.mode && mode === withoutSetIds(node.mode));
   return change.uid === undefined && change.gid === undefined && keepsMode && isNow && permits(user, node, 'w');
 }
 

@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { comparePermissions, whyNotHere } from './compare.ts';
+import { mayChange } from '../../src/model/permission.ts';
 
 const why = whyNotHere();
 if (why !== undefined) process.stdout.write(`SKIPPED: ${why}\n`);
@@ -9,6 +10,17 @@ if (why !== undefined) process.stdout.write(`SKIPPED: ${why}\n`);
   const { done, denied, differences } = await comparePermissions({ steps: 1000, seed: 1 });
   assert.is(differences.join('\n\n'), '');
   assert.ok(done > 200 && denied > 100, `${done} done, ${denied} denied`);
+});
+
+test('a user who may write clears the set-id bits of a file, and not those of a directory', () => {
+  const [user, node] = [
+    { uid: 2, gid: 2, groups: [2] },
+    { uid: 1, gid: 1, mode: 0o2777 },
+  ];
+  assert.equal(
+    (['file', 'directory'] as const).map((kind) => mayChange(user, { ...node, kind }, { mode: 0o777 }, 0)),
+    [true, false],
+  );
 });
 
 test.run();

@@ -152,7 +152,9 @@ function performOne(context: Context, batch: BatchCommand, operation: SingleOper
 /** Throws `permission-denied`. */
 function judged(context: Context, operation: SingleOperation, owners: 'by-mode' | 'unhindered'): SingleOperation {
   const { draft, actor } = context;
-  return actor === undefined || isAlmighty(actor) ? operation : judge(context, new May(draft, actor, owners), operation);
+  // Root's chown clears set-id bits too; on a mount the kernel has done that.
+  const isChown = owners === 'by-mode' && operation.kind === 'set-attributes' && (operation.change.uid ?? operation.change.gid) !== undefined;
+  return actor === undefined || (isAlmighty(actor) && !isChown) ? operation : judge(context, new May(draft, actor, owners), operation);
 }
 
 /** With its row in the table of changes. */
