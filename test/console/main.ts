@@ -105,13 +105,10 @@ async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   };
   await timed(`first names of ${options.entries}`, () => page.goto('/browse/large').then(() => window.sees(nameOf(0))));
   const rows = Math.min(options.entries, 200_000) - 100;
-  await timed(`scrolled to row ${rows}`, () =>
-    page.waitForFunction(
-      `scrollTo(0, Math.min(${rows} * 36, document.body.scrollHeight)), document.getElementById('row-${rows}') !== null`,
-      undefined,
-      { polling: 50, timeout: 900_000 },
-    ),
-  );
+  await timed(`scrolled to row ${rows}`, async () => {
+    const scroll = `scrollTo(0, ${rows} * 36), document.getElementById('row-${rows}') !== null`;
+    while (!(await page.evaluate(scroll))) await page.waitForTimeout(50);
+  });
   await timed('back to the middle', () =>
     page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => window.sees(nameOf(rows / 2))),
   );
