@@ -25,12 +25,13 @@ export const layers = {
   erasure: { imports: [...ground, 'core', 'async'], node: [] },
   rpc: { imports: [...ground, 'core', 'protocol', 'async'], node: [] },
   client: { imports: [...ground, 'core', 'protocol', 'async', 'observe', 'erasure', 'rpc'], node: [] },
-  gateway: { imports: [...ground, 'core', 'client', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
-  dav: { imports: [...ground, 'core', 'client', 'gateway', 'src/gateway/core/', 'async'], node: [] },
-  console: { imports: [...ground, 'core', 'client', 'gateway', 'src/gateway/core/', 'protocol', 'async', 'observe'], node: ['crypto', 'zlib'] },
+  http: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['crypto', 'zlib'] },
+  gateway: { imports: [...ground, 'core', 'client', 'http', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
+  dav: { imports: [...ground, 'core', 'client', 'http', 'gateway', 'src/gateway/core/', 'async'], node: ['crypto', 'zlib'] },
+  console: { imports: [...ground, 'core', 'client', 'http', 'gateway', 'src/gateway/core/', 'protocol', 'async', 'observe'], node: ['crypto', 'zlib'] },
   // It runs in browsers, and takes only types from the console's calls.
   page: { imports: [...ground, 'core', 'page', 'src/console/api/'], node: [] },
-  s3: { imports: [...ground, 'core', 'client', 'gateway', 'protocol', 'security', 'async', 'observe', 'src/gateway/core/'], node: ['crypto', 'zlib'] },
+  s3: { imports: [...ground, 'core', 'client', 'http', 'protocol', 'security', 'async', 'observe'], node: ['crypto', 'zlib'] },
   mount: { imports: [...ground, 'core', 'client', 'protocol', 'async'], node: [] },
   shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
@@ -40,7 +41,7 @@ export const layers = {
   },
   // Trackers and seeders serve clients; they are none.
   nodes: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'platform', 'any-core'], node: 'all' },
-  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'gateway', 's3', 'dav', 'console', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
+  roles: { imports: [...ground, 'core', 'async', 'observe', 'protocol', 'config', 'security', 'storage', 'raft', 'erasure', 'rpc', 'client', 'http', 'gateway', 's3', 'dav', 'console', 'shell', 'mount', 'platform', 'any-core'], node: 'all' },
   main: { imports: [...ground, 'config', 'any-core', 'roles'], node: ['events'] },
   test: { imports: 'all', node: 'all' },
 };
@@ -82,6 +83,8 @@ export function whyNot(from, to) {
   if (target.layer === 'test') return 'nothing imports tests';
   if (row.imports.some((each) => each.startsWith('src/') && (each.endsWith('/') ? to.startsWith(each) : to === each))) return undefined;
   if (target.layer === 'core') {
+    // The core of an interface builds on the core of the HTTP frame, as its edge builds on the frame.
+    if (target.subsystem === 'http' && layers[source.subsystem]?.imports.includes('http')) return undefined;
     const own = target.subsystem === source.subsystem && row.imports.includes('core');
     return own || row.imports.includes('any-core') ? undefined : `${source.layer} may import core folders of its own subsystem only`;
   }

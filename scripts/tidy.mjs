@@ -6,7 +6,7 @@ import { layerOf } from './layers.mjs';
 import { codeOf, filesBelow, read } from './source-files.mjs';
 
 const fileLinesMax = 400;
-/** All bounds are in one file, by the rule that keeps them (docs/ARCHITECTURE.md, S6). */
+/** The bounds of the core are in one file, by the rule that keeps them (docs/ARCHITECTURE.md, S6). */
 const longFiles = ['src/base/limits.ts'];
 
 /** Pattern over code without comments and strings, and where it applies. */
@@ -47,12 +47,12 @@ export function checkTidy() {
 /** An event or metric that nothing writes, and a bound that nothing keeps, only look done. */
 function unusedNames(sources) {
   const catalogue = 'src/observe/catalogue.ts';
-  const limits = 'src/base/limits.ts';
-  const product = sources.filter((path) => inProduct(path) && path !== catalogue && path !== limits).map(read).join('\n');
+  const limitFiles = sources.filter((path) => inProduct(path) && path.startsWith('src/base/limits'));
+  const product = sources.filter((path) => inProduct(path) && path !== catalogue).map(read).join('\n');
   const named = [
     ...[...read(catalogue).matchAll(/^  '([a-z.-]+)': \{ fields/gm)].map(([, name]) => ({ path: catalogue, name, used: product.includes(`'${name}'`) })),
     ...[...read(catalogue).matchAll(/^  (offshore_\w+): \{/gm)].map(([, name]) => ({ path: catalogue, name, used: product.includes(`'${name}'`) })),
-    ...[...read(limits).matchAll(/^  (\w+): /gm)].map(([, name]) => ({ path: limits, name, used: product.includes(`limits.${name}`) || read(limits).includes(`limits.${name}`) })),
+    ...limitFiles.flatMap((path) => [...read(path).matchAll(/^  (\w+): /gm)].map(([, name]) => ({ path, name, used: product.includes(`limits.${name}`) }))),
   ];
   return named.filter(({ used }) => !used).map(({ path, name }) => `${path}: ${name} is named and used nowhere`);
 }

@@ -1,17 +1,32 @@
 // Every bound of the system with what happens when it is reached. Relations between bounds are asserted below.
+// Each interface, and each area that users share, has its bounds in a file of `limits/`.
 // Bounds that an administrator may change are options; these numbers are then their defaults.
 
 import { assert } from './assert.ts';
+import { accessLimits } from './limits/access.ts';
+import { bucketLimits } from './limits/buckets.ts';
+import { consoleLimits } from './limits/console.ts';
+import { davLimits } from './limits/dav.ts';
+import { httpLimits } from './limits/http.ts';
+import { linkLimits } from './limits/links.ts';
+import { day, GiB, hour, KiB, MiB, minute, second } from './limits/measures.ts';
+import { s3Limits } from './limits/s3.ts';
+import { stateLimits } from './limits/state.ts';
+import { uploadLimits } from './limits/uploads.ts';
 
-export const KiB = 1024;
-export const MiB = 1024 * KiB;
-export const GiB = 1024 * MiB;
-export const second = 1000;
-export const minute = 60 * second;
-export const hour = 60 * minute;
-export const day = 24 * hour;
+export { day, GiB, hour, KiB, MiB, minute, second };
 
 export const limits = {
+  ...accessLimits,
+  ...bucketLimits,
+  ...consoleLimits,
+  ...davLimits,
+  ...httpLimits,
+  ...linkLimits,
+  ...s3Limits,
+  ...stateLimits,
+  ...uploadLimits,
+
   // names (refused with `invalid-name`, `path-too-long`)
   nameBytesMax: 255,
   pathBytesMax: 4096,
@@ -73,46 +88,6 @@ export const limits = {
   /** Rows looked through for files by content id; the rest is not listed. */
   findScanRowsMax: 10_000,
 
-  // sessions (registration refused with `sessions-full`)
-  sessionsMax: 10_000,
-  sessionSequencesMax: 64,
-  sessionAgeMsMax: 24 * hour,
-  /** When there are too many, sessions unused this long make room, so many at a time. */
-  sessionIdleMsMin: 10 * minute,
-  sessionsEvictedAtOnce: 64,
-  /** Outcomes one session may have remembered; a further batch is refused with `overloaded`. */
-  sessionOutcomesMax: 4096,
-
-  // advisory locks (more paths or holders: `overloaded`)
-  locksMax: 1000,
-  lockHoldersMax: 100,
-  /** A holder that does not renew its lock so long has lost it. */
-  lockLeaseMs: 30 * second,
-  lockRenewMs: 10 * second,
-  /** How often whoever waits for a lock looks whether it is free. */
-  lockPollMs: 500,
-
-  // leases on trees (`locked` when there are too many). States rely on the first five: they must never change.
-  treeLeasesMax: 256,
-  /** Other clients wait so long for a holder that is silent. */
-  treeLeaseMs: 10 * second,
-  /** And so long after the lease was recalled, however often it is renewed. */
-  treeRecallMs: 60 * second,
-  /** Ranges of inode numbers that one lease has left (no more come before the holder has used the first ones). */
-  leaseNumbersMax: 4,
-  /** Nobody gets a lease any more once larger numbers were reserved: a client that takes one after the other without end leaves half of all to everything else. */
-  leasedInoMax: 2 ** 52,
-  /** A tree that nobody else wants stays with a holder that is silent for so long. */
-  treeSilenceMsMax: 1 * hour,
-  /** Requests that wait at one leader until leases are given back (more: `overloaded`), and how long a read and a change wait before their client asks again. */
-  leaseWaitersMax: 1000,
-  leaseReadWaitMs: 4 * second,
-  leaseChangeWaitMs: 8 * second,
-  /** How often they look even if they heard of nothing. */
-  leaseLookMs: 1 * second,
-  /** Directories with a quota that are looked at for one below a tree; where there are more, nobody gets a lease. */
-  leaseQuotasMax: 1000,
-
   /** So long a client takes the cluster's format level for what it was. */
   levelBelievedMs: 10 * second,
 
@@ -141,13 +116,6 @@ export const limits = {
   feedScanEventsMax: 65_536,
   /** Slices read in one step while partitions are summed. */
   sliceScanMax: 4096,
-  historyAgeMsDefault: 7 * day,
-  historyVersionsDefault: 1000,
-  historyVersionsMax: 1_000_000_000,
-  /** All versions of the last ten minutes, then one a minute, after an hour one an hour, after a day one a day. States rely on it: it must never change. */
-  historyThinningDefault: '10m/1m,1h/1h,1d/1d',
-  /** Named snapshots; a further one is refused with `overloaded`, because all of them are looked at for each version that is pruned. */
-  snapshotsMax: 1000,
   /** Pages of rows looked through for one page of what a directory held; then the reader asks again from there. */
   pastListRoundsMax: 8,
   /** The same for changes. */
@@ -165,7 +133,6 @@ export const limits = {
   collectGraceMs: 24 * hour,
   stampHorizonMs: 30 * day,
   uploadLeaseMs: 24 * hour,
-  uploadSessionsMax: 10_000,
   /** Pages staged in one upload session (refused with `bad-request`): as many as one publish can name. */
   uploadPagesMax: 4096,
   /** Chunk references given back by one command that empties uploads; the leader proposes another for the rest. */
@@ -262,18 +229,9 @@ export const limits = {
   requestTimeoutMs: 30 * second,
   connectTimeoutMs: 3 * second,
   headersBytesMax: 32 * KiB,
-  connectionsMax: 4096,
   streamBufferBytesMax: 32 * MiB,
   retriesDefault: 5,
-  /** Connections not yet accepted; the kernel refuses more. */
-  listenBacklog: 1024,
   socketBufferBytes: 256 * KiB,
-  /** A connection that has not sent a whole request head by then is closed. */
-  headersTimeoutMs: 10 * second,
-  /** A request whose body is not there by then is cut off: 8 MiB at 70 KiB/s. */
-  bodyTimeoutMs: 2 * minute,
-  /** A connection on which nothing moves while a request is under way is cut off. */
-  socketIdleMsMax: 2 * minute,
   /** An unused connection is closed by the server after the first, by the client after the second: the client must be earlier. */
   serverKeepAliveMs: 65 * second,
   clientKeepAliveMs: 30 * second,
@@ -283,8 +241,6 @@ export const limits = {
   sendSocketsPerNodeMax: 64,
   /** An answer that says or proves to be larger is cut off as `bad-answer`. */
   answerBytesMax: 64 * MiB,
-  /** Request bodies being read or worked on in one server; more is refused with `overloaded`. */
-  requestBodyBytesInFlightMax: 192 * MiB,
   /** Requests under way when a server stops get this long, then their connections are cut. */
   drainMsMax: 10 * second,
 
@@ -502,13 +458,6 @@ export const limits = {
   collectItemsMax: 1024,
   collectCommandItemsMax: 64,
   collectRestMs: 1 * second,
-  /** Bundles that lost files, and are joined into one; how long a leader rests after a search for them. */
-  bundlesJoinedMax: 16,
-  bundleSearchRestMs: 1 * minute,
-  bundleSearchRestMsWhenFull: 10 * second,
-  /** Bundles of which a smaller share is in use are rewritten; the second one when disks are full and history has given way. */
-  bundleInUseMax: 0.5,
-  bundleInUseMaxWhenFull: 0.9,
   /** Small files are moved into bundles when they were written so long ago; so many spans of a thousand files are looked at in one turn. */
   bundleQuietMs: 10 * minute,
   bundleSpansMax: 16,
@@ -558,123 +507,8 @@ export const limits = {
   heldPageMax: 4096,
   findChunksMax: 512,
   verifyBytesMax: 64 * MiB,
-  /** Requests of `watch` that one tracker holds at once (more: `overloaded`), how long each waits for news, and the least time between two looks for them. */
-  watchersMax: 1000,
-  watchMs: 4 * second,
-  watchCollectMs: 100,
-  watchPollMs: 50,
   contentPrefixDigitsMin: 5,
   contentMatchesMax: 32,
-
-  // links and gateways
-  /** How long a link to a file may last (refused with `bad-option`), and how long it does when nobody says. */
-  shareMsMax: 30 * day,
-  shareMsDefault: 1 * hour,
-  /** Requests that one gateway works on at once; more are refused with `overloaded`. */
-  gatewayRequestsMax: 64,
-  /** Chunks of one download that a gateway holds at once: with all of its requests under way that is 512 MiB. */
-  gatewayChunksInFlight: 2,
-  /** Parts of a file that one request by a link may ask for; for more it gets the whole file. */
-  gatewayRangesMax: 16,
-  /** Files that one form stores; the rest is named as not stored. */
-  gatewayFormFilesMax: 1000,
-  /** What a form says of one file before its bytes, its name above all (refused with `bad-request`). */
-  gatewayFormHeadBytesMax: 8 * KiB,
-
-  /** Requests of users that wait for a place at a gateway; one more is `overloaded`. */
-  gatewayWaitersMax: 512,
-  zipEntriesMax: 100_000,
-
-  // the console. States rely on `browserKeyMs`: it must never change.
-  browserKeyMs: 30 * day,
-  loginCodeMs: 5 * minute,
-  /** Of one upload request: 16 MiB of files, and their names. And of all that a gateway holds at once; further ones wait. */
-  consoleBodyBytesMax: 17 * MiB,
-  consoleBodiesBytesMax: 256 * MiB,
-  consolePiecesMax: 600_000,
-  /** Names in one call, and lines of a list that is not a folder. */
-  consoleNamesMax: 10_000,
-  consoleRowsMax: 1000,
-  /** Pages that follow the news; one more is `overloaded`. Each asks again after `consoleFollowMsMax`, and so shows its key again. */
-  consoleFollowersMax: 2000,
-  consoleFollowMsMax: minute,
-  consoleStatusMs: second,
-  consoleNewsRestMs: 200,
-  /** nginx closes an answer that is silent for a minute. */
-  consoleSilenceMsMax: 15 * second,
-  consoleSweepMs: 6 * hour,
-  thumbnailBytesMax: 64 * KiB,
-
-  // WebDAV. States rely on the bounds of edit locks: they must never change.
-  editLockMsMax: hour,
-  /** So long an ended lock counts again for its holder. */
-  editLockGraceMs: day,
-  editLockNoteMax: KiB,
-  editLocksPerUserMax: 1000,
-  editLocksShownMax: 10_000,
-  davXmlBytesMax: MiB,
-  davXmlDepthMax: 32,
-  davXmlElementsMax: 10_000,
-  davPropertiesMax: 200,
-  /** A PROPFIND of infinite depth is refused for a larger tree. */
-  davTreeNodesMax: 10_000,
-  /** Requests of one kind are one operation in the log, until such a pause or such a length. */
-  davRunPauseMs: 10 * second,
-  davRunMsMax: 10 * minute,
-
-  // S3. The bounds of keys, objects, parts, pages and tags are AWS's.
-  s3KeyBytesMax: 1024,
-  /** Of one PUT, and of one part. */
-  s3PutBytesMax: 5 * 1024 * MiB,
-  s3PartBytesMin: 5 * MiB,
-  s3PartsMax: 10_000,
-  s3PageMax: 1000,
-  /** Of the headers that an object keeps; more is `MetadataTooLarge`. */
-  s3HeadersBytesMax: 8 * KiB,
-  /** Runs of equal parts, and checksums of parts, that an object remembers. With more, its parts cannot be asked for by their numbers. */
-  s3PartsKeptMax: 100,
-  /** Open uploads of one bucket; one more is refused. */
-  s3UploadsMax: 10_000,
-  /** An upload that got no part for so long is removed. */
-  s3UploadIdleMs: 7 * day,
-  /** A list of 10,000 parts with their checksums fits. */
-  s3XmlBytesMax: 4 * MiB,
-  s3XmlDepthMax: 6,
-  s3XmlElementsMax: 100_000,
-  /** Of the fields of a form before its file. */
-  s3FormFieldsBytesMax: 20 * KiB,
-  s3ClockSkewMsMax: 15 * minute,
-  s3PresignedMsMax: 7 * day,
-  /** How long the role checks signatures with a signing key before it asks a tracker again, and how many it keeps. */
-  s3TicketMs: minute,
-  s3TicketsMax: 4096,
-  /** What the role has read about a bucket, or about users, is read again after so long. */
-  s3LookMsMax: second,
-  /** Requests at once; one more gets `SlowDown`. */
-  s3RequestsMax: 1000,
-  /** A body of up to this size is read whole before it is stored. */
-  s3SmallBodyBytesMax: 256 * KiB,
-  /** Bytes of XML bodies under way; beyond it requests get `SlowDown`. */
-  s3XmlBudgetBytes: 64 * MiB,
-  /** Downloads that read whole chunks ahead. Further ones read `s3SmallBodyBytesMax` at a time. */
-  s3FastReadsMax: 40,
-  s3ChunksAhead: 3,
-  s3CacheBytes: 256 * MiB,
-  /** Tries of a change whose key others change at the same time; then it is `OperationAborted`. */
-  s3TriesMax: 40,
-  /** Operations that make directories in one step; a longer way takes several. */
-  s3WayOperationsMax: 100,
-  /** Requests to trackers at once, for one S3 request that has many parts or keys. */
-  s3LooksAtOnce: 16,
-  /** A request that takes longer gets its status, and then a space so often. */
-  s3KeepAliveMs: 10 * second,
-  /** Entries that a tracker looks at for one page of keys; then it says where to go on. */
-  s3KeyStepsMax: 10_000,
-  /** How often the leader looks through a bucket for what has fallen due, and its rest between two looks at the buckets. */
-  s3SweepMs: 6 * hour,
-  s3SweepRestMs: 10 * second,
-  s3RemovalsAtOnce: 200,
-  s3RemovalsInEntry: 8,
 
   // client
   /** A client that no tracker ever answered gives up after this long; once one has, it waits for its whole time-out. */
@@ -967,66 +801,6 @@ export const limits = {
   /** Parts of one vectored write (IOV_MAX of Linux); more are written in turns. */
   writePartsMax: 1024,
   preallocateStepBytes: 1 * MiB,
-
-  // Access (docs/security.md)
-  /** More are refused with `too-many`. */
-  usersAndGroupsMax: 4096,
-  groupsPerUserMax: 64,
-  keysPerUserMax: 256,
-  scopesPerKeyMax: 16,
-  linksPerUserMax: 100_000,
-  invitationsMax: 1024,
-  nodesMax: 4608,
-  /** The oldest are forgotten: a node that was removed longer ago is refused as a stranger, and a client that missed more secrets logs in again. */
-  removedNodesMax: 256,
-  endorsementsMax: 16,
-  deedsMax: 100_000,
-  deedTextMax: 1024,
-  /** The same deed within this time is written once. */
-  deedRepeatMs: 1 * minute,
-  nodeInvitationMsDefault: 1 * hour,
-  userInvitationMsDefault: 1 * day,
-  invitationMsMax: 30 * day,
-  keyMsMax: 36_500 * day,
-  /** A ticket lasts so long, and its client renews it earlier. */
-  ticketMs: 15 * minute,
-  ticketRenewMs: 10 * minute,
-  /** Seeders and gateways ask the leader for the list of nodes so often; after a surprise at once, but with this rest between two questions. */
-  passRenewMs: 30 * second,
-  passRestMs: 250,
-  /** A seeder counts cluster age on by itself for so long after it heard the leader; then tickets stop ageing. */
-  ageGuessedMsMax: 2 * minute,
-  /** The last use of a key or link is written so often at most, and so many wait to be written. */
-  useNotedMs: 1 * hour,
-  usesWaitingMax: 1024,
-  /** The leader looks for links that have ended so often. */
-  linkSweepMs: 1 * hour,
-  /** A user who may write a file may set its time to now: this far from the leader's clock. */
-  touchSkewMsMax: 5 * minute,
-  /** Of requests that strangers may send. */
-  guestBodyBytesMax: 4 * KiB,
-  handshakeMsMax: 10 * second,
-  /** Connections that have proved nothing, in all and of one address; a new one pushes out the oldest. The second bound spares those younger than the grace. */
-  unprovenConnectionsMax: 256,
-  strangersPerAddressMax: 16,
-  strangerGraceMs: 3 * second,
-  /** Refusals that a node logs in a second; it counts the rest in its metrics. */
-  refusalsLoggedMax: 10,
-  /** Addresses of clients without a key that a tracker remembers, and for how long. */
-  keylessClientsMax: 4096,
-  keylessClientMs: 1 * hour,
-  /** A user whose request body was refused counts as waiting for so long. */
-  userWaitsMs: 5 * second,
-  /** What a user may have sent to one seeder while no file names it: chunks, bytes, and the share of the disk. More is refused with `quota-exceeded`. */
-  unnamedChunksMax: 100_000,
-  unnamedBytesMax: 64 * GiB,
-  unnamedShareMax: 0.5,
-  /** Clients that a gateway keeps, one for each link; the one that was used longest ago is closed. */
-  linkClientsMax: 256,
-  /** A gateway looks so often whether the files of its certificate have changed. */
-  certificateLookMs: 10 * second,
-  /** A tracker rests so long between two tries to get its row or a secret. */
-  keeperRestMs: 250,
 } as const;
 
 assert(limits.electionTicks >= 5 * limits.heartbeatTicks, 'elections must outlast lost heartbeats');

@@ -3,17 +3,18 @@
 import type { ContentId } from '../base/ids.ts';
 import { joinPath } from '../base/fs-path.ts';
 import { download, inPieces } from '../gateway/shared-reads.ts';
-import type { WebReply, WebRequest } from '../gateway/web-request.ts';
-import { readNames } from '../gateway/core/names-in-url.ts';
+import type { HttpRequest } from '../http/request.ts';
+import { readNames } from '../http/core/names-in-url.ts';
 import { isOffshoreError } from '../base/errors.ts';
 import { whenNamed } from '../gateway/when-named.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { copy, mkcol, move, put, remove } from './changes.ts';
 import { DavCall, type DavDeps, representationOf } from './dav-call.ts';
 import { DavError, xmlType } from './dav-error.ts';
 import { lock, unlock } from './locks.ts';
 import { multistatusEnd, multistatusHead, propfind, proppatch, response } from './properties.ts';
 
-type Method = (call: DavCall) => Promise<WebReply>;
+type Method = (call: DavCall) => Promise<HttpReply>;
 
 const reading = new Map<string, Method>([
   ['GET', get],
@@ -37,7 +38,7 @@ export function isDavPath(path: string): boolean {
 }
 
 /** It needs no key, and tells nothing of the path. Finder mounts the past read-only, because it has no locks. */
-export function davOptions({ path }: Pick<WebRequest, 'path'>): WebReply {
+export function davOptions({ path }: Pick<HttpRequest, 'path'>): HttpReply {
   const isPast = path.startsWith('/past');
   return {
     status: 200,
@@ -50,7 +51,7 @@ export function davOptions({ path }: Pick<WebRequest, 'path'>): WebReply {
 }
 
 /** Folders that hold nothing but other trees: `/`, which Windows asks for first, and `/past/`. */
-export function folderOf({ header }: WebRequest, href: string, names: readonly string[]): WebReply {
+export function folderOf({ header }: HttpRequest, href: string, names: readonly string[]): HttpReply {
   const hrefs = [href, ...(header('depth') === '0' ? [] : names.map((name) => `${href}${encodeURIComponent(name)}/`))];
   return {
     status: 207,
@@ -64,10 +65,10 @@ export function folderOf({ header }: WebRequest, href: string, names: readonly s
 
 /** `atEnd` runs when the answer has been sent. */
 export async function answerDav(
-  request: WebRequest,
+  request: HttpRequest,
   deps: Omit<DavDeps, 'base'>,
   atEnd: (release: () => void) => void,
-): Promise<WebReply> {
+): Promise<HttpReply> {
   const { method, path, signal } = request;
   const isPast = path.startsWith('/past');
   const run = (isPast ? reading : all).get(method);
@@ -95,7 +96,7 @@ export async function answerDav(
 }
 
 /** A folder is a list of its URLs, one a line. */
-async function get(call: DavCall): Promise<WebReply> {
+async function get(call: DavCall): Promise<HttpReply> {
   const {
     request,
     deps: { files },

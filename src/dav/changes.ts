@@ -5,8 +5,9 @@ import { limits } from '../base/limits.ts';
 import { buildTree } from '../client/history/tree-copy.ts';
 import { inMemory } from '../client/write/joined-source.ts';
 import { statIfThere } from '../client/stat-if-there.ts';
-import { mustSendFile } from '../gateway/sent-body.ts';
-import { type WebReply, type WebRequest, wholeBody } from '../gateway/web-request.ts';
+import type { HttpReply } from '../http/reply.ts';
+import { mustSendFile } from '../http/sent-body.ts';
+import { type HttpRequest, wholeBody } from '../http/request.ts';
 import { isBelow, pathsAbove } from '../model/edit-lock.ts';
 import type { Expect, FileContent, GroupedOperation, Outcome } from '../model/operation.ts';
 import { type DavCall, mustSucceed, type Resource } from './dav-call.ts';
@@ -14,7 +15,7 @@ import { DavError } from './dav-error.ts';
 import { planProperties, timeIn } from './properties.ts';
 import { readXml } from './read-xml.ts';
 
-export async function put(call: DavCall): Promise<WebReply> {
+export async function put(call: DavCall): Promise<HttpReply> {
   const {
     request,
     deps: { files, operationId },
@@ -71,7 +72,7 @@ export async function put(call: DavCall): Promise<WebReply> {
   };
 }
 
-export async function mkcol(call: DavCall): Promise<WebReply> {
+export async function mkcol(call: DavCall): Promise<HttpReply> {
   const { request, deps } = call;
   const body = await readXml(request, 'mkcol').catch((error: unknown) => {
     throw error instanceof DavError ? new DavError(415, 'The body of MKCOL is XML with properties') : error;
@@ -99,7 +100,7 @@ export async function mkcol(call: DavCall): Promise<WebReply> {
   return { status: 201 };
 }
 
-export async function remove(call: DavCall): Promise<WebReply> {
+export async function remove(call: DavCall): Promise<HttpReply> {
   const { path, node } = await call.find();
   await call.mustHold({ path, node });
   const expect =
@@ -115,7 +116,7 @@ export async function remove(call: DavCall): Promise<WebReply> {
   return { status: 204 };
 }
 
-export async function move(call: DavCall): Promise<WebReply> {
+export async function move(call: DavCall): Promise<HttpReply> {
   const { from, to, room, reply } = await twoPlaces(call);
   const operations: readonly GroupedOperation[] = [
     ...(await call.leaving(from.path)),
@@ -127,7 +128,7 @@ export async function move(call: DavCall): Promise<WebReply> {
 }
 
 /** A tree is built out of sight, and comes to light in one step. No byte travels. */
-export async function copy(call: DavCall): Promise<WebReply> {
+export async function copy(call: DavCall): Promise<HttpReply> {
   const {
     request: { header, signal },
     deps: { files },
@@ -153,7 +154,7 @@ async function twoPlaces(call: DavCall): Promise<{
   readonly from: Resource;
   readonly to: Resource;
   readonly room: readonly GroupedOperation[];
-  readonly reply: WebReply;
+  readonly reply: HttpReply;
 }> {
   const { header } = call.request;
   const destination = header('destination');
@@ -187,7 +188,7 @@ async function checkEarly(call: DavCall, { path, node }: Resource): Promise<void
 }
 
 /** Finder says the length of its chunked bodies, and behind some proxies they arrive empty. */
-async function* ofExpectedLength({ header, body }: WebRequest): AsyncGenerator<Uint8Array, void, undefined> {
+async function* ofExpectedLength({ header, body }: HttpRequest): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0;
   for await (const part of body) {
     bytes += part.length;

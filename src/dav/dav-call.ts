@@ -4,9 +4,9 @@ import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
-import { judge, type Representation } from '../gateway/conditions.ts';
-import { readNames } from '../gateway/core/names-in-url.ts';
-import { pathOfNames, type WebRequest } from '../gateway/web-request.ts';
+import { judge, type Representation } from '../http/conditions.ts';
+import { readNames } from '../http/core/names-in-url.ts';
+import { pathOfNames, type HttpRequest } from '../http/request.ts';
 import { type EditLock, isBelow } from '../model/edit-lock.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { GroupedOperation, Outcome } from '../model/operation.ts';
@@ -32,12 +32,12 @@ export interface DavDeps {
 }
 
 export class DavCall {
-  readonly request: WebRequest;
+  readonly request: HttpRequest;
   readonly deps: DavDeps;
   /** Office puts them into `Lock-Token` instead of `If`. */
   readonly tokens: readonly string[];
 
-  constructor(request: WebRequest, deps: DavDeps) {
+  constructor(request: HttpRequest, deps: DavDeps) {
     this.request = request;
     this.deps = deps;
     this.tokens = [...new Set([...tokensIn(request.header('if')), ...tokensIn(request.header('lock-token'))])].slice(

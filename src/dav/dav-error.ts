@@ -2,7 +2,7 @@
 
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import type { OffshoreError } from '../base/errors.ts';
-import type { WebReply } from '../gateway/web-request.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { escapeXml, xmlHead } from './core/xml.ts';
 
 export const xmlType = { 'content-type': 'application/xml; charset=utf-8' };
@@ -10,7 +10,7 @@ export const xmlType = { 'content-type': 'application/xml; charset=utf-8' };
 export class DavError extends Error {
   readonly status: number;
   /** `condition`: the name of a precondition of RFC 4918, section 16. */
-  readonly more: { readonly condition?: string; readonly headers?: WebReply['headers'] };
+  readonly more: { readonly condition?: string; readonly headers?: HttpReply['headers'] };
 
   constructor(status: number, message: string, more: DavError['more'] = {}) {
     super(message);
@@ -29,7 +29,7 @@ const statuses: Partial<Record<ErrorCodeName, number>> = {
   'version-unsupported': 501,
 };
 
-export function davRefusal(error: DavError | OffshoreError): WebReply {
+export function davRefusal(error: DavError | OffshoreError): HttpReply {
   const { status, message, more } =
     error instanceof DavError
       ? error

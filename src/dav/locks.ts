@@ -2,7 +2,7 @@
 
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
-import type { WebReply } from '../gateway/web-request.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { type EditLock, type EditLockWish, isBelow } from '../model/edit-lock.ts';
 import type { GroupedOperation } from '../model/operation.ts';
 import { tokensIn, tokenUri } from './core/if-header.ts';
@@ -17,7 +17,7 @@ export const supportedLocks = ['exclusive', 'shared']
   .map((mode) => `<D:lockentry>${kindOf(mode)}</D:lockentry>`)
   .join('');
 
-export async function lock(call: DavCall): Promise<WebReply> {
+export async function lock(call: DavCall): Promise<HttpReply> {
   const { request, deps } = call;
   const info = await readXml(request, 'lockinfo');
   const seconds = Number(/^Second-(\d{1,10})/i.exec(request.header('timeout') ?? '')?.[1] ?? Number.POSITIVE_INFINITY);
@@ -59,7 +59,7 @@ export async function lock(call: DavCall): Promise<WebReply> {
   return { status: isNew ? 201 : 200, headers: { ...xmlType, 'lock-token': `<${tokenUri(token)}>` }, body };
 }
 
-export async function unlock(call: DavCall): Promise<WebReply> {
+export async function unlock(call: DavCall): Promise<HttpReply> {
   const header = call.request.header('lock-token');
   if (header === undefined) throw new DavError(400, 'UNLOCK needs the header Lock-Token');
   const [{ path }, [token]] = [await call.find(), tokensIn(header)];

@@ -5,10 +5,10 @@ import { isOffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import { spaceAt } from '../client/admin/usable-space.ts';
-import { mediaTypeOf } from '../gateway/core/media-type.ts';
-import { formatHttpDate, parseHttpDate } from '../gateway/http-date.ts';
+import { mediaTypeOf } from '../http/core/media-type.ts';
+import { formatHttpDate, parseHttpDate } from '../http/http-date.ts';
 import { inPieces } from '../gateway/shared-reads.ts';
-import type { WebReply } from '../gateway/web-request.ts';
+import type { HttpReply } from '../http/reply.ts';
 import type { EditLock } from '../model/edit-lock.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { GroupedOperation } from '../model/operation.ts';
@@ -73,7 +73,7 @@ const isSame = (left: DavElement, right: DavElement): boolean => left.space === 
 const deadOf = (node: NodeInfo): readonly DavElement[] =>
   parseElements(attributeText(node, deadAttribute), limits.davXmlDepthMax);
 
-export async function propfind(call: DavCall): Promise<WebReply> {
+export async function propfind(call: DavCall): Promise<HttpReply> {
   const {
     request,
     deps: { files },
@@ -139,7 +139,7 @@ export async function propfind(call: DavCall): Promise<WebReply> {
   return { status: 207, headers: xmlType, body: inPieces(texts()) };
 }
 
-export async function proppatch(call: DavCall): Promise<WebReply> {
+export async function proppatch(call: DavCall): Promise<HttpReply> {
   const update = await readXml(call.request, 'propertyupdate');
   if (update === undefined) throw new DavError(400, 'A PROPPATCH has a body');
   for (let tries = 1; ; tries += 1) {

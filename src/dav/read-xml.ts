@@ -2,12 +2,12 @@
 
 import { SaxesParser } from 'saxes';
 import { limits } from '../base/limits.ts';
-import { type WebRequest, wholeBody } from '../gateway/web-request.ts';
+import { type HttpRequest, wholeBody } from '../http/request.ts';
 import { type DavElement, davSpace } from './core/xml.ts';
 import { DavError } from './dav-error.ts';
 
 /** Undefined for an empty body. Throws 400, also when the outermost element has another name. */
-export async function readXml(request: WebRequest, outermost: string): Promise<DavElement | undefined> {
+export async function readXml(request: HttpRequest, outermost: string): Promise<DavElement | undefined> {
   const bytes = await wholeBody(request, limits.davXmlBytesMax);
   if (bytes.length === 0) return undefined;
   const parser = new SaxesParser({ xmlns: true });

@@ -6,11 +6,11 @@ import { limits } from '../base/limits.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
-import type { Header } from './conditions.ts';
+import type { Header } from '../http/conditions.ts';
 import { type SentLine, type Takes, uploadPage } from './core/upload-page.ts';
-import { isName } from './core/names-in-url.ts';
-import { readForm } from './form-parts.ts';
-import { BodyRefusal, mustSendFile } from './sent-body.ts';
+import { isName } from '../http/core/names-in-url.ts';
+import { readForm } from '../http/form-parts.ts';
+import { BodyRefusal, mustSendFile } from '../http/sent-body.ts';
 import { mustMean, prefersPages, type Reply, type SharedRequest, toldToStranger } from './shared-request.ts';
 import { mustBeOpen, ownTarget, publish, type Target, type UploadShare } from './shared-uploads.ts';
 

@@ -3,9 +3,9 @@
 import { OffshoreError } from '../base/errors.ts';
 import { baseName } from '../base/fs-path.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import type { Header, Representation } from './conditions.ts';
-import type { NamesInUrl } from './core/names-in-url.ts';
-import { BodyRefusal } from './sent-body.ts';
+import type { Header, Representation } from '../http/conditions.ts';
+import type { NamesInUrl } from '../http/core/names-in-url.ts';
+import { BodyRefusal } from '../http/sent-body.ts';
 
 export interface SharedRequest {
   readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST';

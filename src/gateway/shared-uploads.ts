@@ -10,8 +10,8 @@ import type { NodeInfo } from '../model/node-info.ts';
 import type { Expect } from '../model/operation.ts';
 import type { Share } from '../model/share.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
-import { judge } from './conditions.ts';
-import { mustSendFile } from './sent-body.ts';
+import { judge } from '../http/conditions.ts';
+import { mustSendFile } from '../http/sent-body.ts';
 import { mustMean, type Reply, representationOf, type SharedRequest } from './shared-request.ts';
 
 export type UploadShare = Exclude<Share, { kind: 'read' }>;

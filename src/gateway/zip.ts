@@ -7,7 +7,7 @@ import { joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import { disposition } from './core/media-type.ts';
+import { disposition } from '../http/core/media-type.ts';
 import type { Reply } from './shared-request.ts';
 
 interface Entry {

@@ -7,12 +7,13 @@ import { limits } from '../base/limits.ts';
 import type { Rng } from '../base/rng.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
+import type { HttpReply } from '../http/reply.ts';
 import type { Xml } from '../model/s3.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
 import { Payload, type SentBody } from './body/payload.ts';
 import type { Acting, S3Client, S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
-import type { S3Reply, S3Request } from './core/request.ts';
+import type { S3Request } from './core/request.ts';
 import { type Element, toDocument, xmlHead } from './core/xml.ts';
 import type { KeyTurns } from './key-turns.ts';
 import { readXml } from './read-xml.ts';
@@ -45,11 +46,11 @@ export interface Call extends Shared {
   readonly describe: (error: unknown) => string;
 }
 
-export type Operation = (call: Call) => Promise<S3Reply>;
+export type Operation = (call: Call) => Promise<HttpReply>;
 
-export const noContent: S3Reply = { status: 204 };
+export const noContent: HttpReply = { status: 204 };
 
-export function xmlReply(element: Element, headers: S3Reply['headers'] = {}): S3Reply {
+export function xmlReply(element: Element, headers: HttpReply['headers'] = {}): HttpReply {
   return { status: 200, headers: { ...headers, 'content-type': 'application/xml' }, body: toDocument(element) };
 }
 
@@ -76,7 +77,7 @@ export async function xmlBody(call: Call, ...names: readonly string[]): Promise<
 }
 
 /** Work that takes long gets its 200 at once, then spaces, and at the end its document or that of its error, as on AWS. */
-export async function patiently(call: Call, work: Promise<S3Reply>): Promise<S3Reply> {
+export async function patiently(call: Call, work: Promise<HttpReply>): Promise<HttpReply> {
   const over = new AbortController();
   const ended = work
     .then(

@@ -7,6 +7,7 @@ import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { randomId } from '../base/random-id.ts';
 import type { Rng } from '../base/rng.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { isBucketName } from '../model/s3.ts';
 import { bucketRecordOf } from '../protocol/s3-api.ts';
 import type { Shared } from './call.ts';
@@ -14,7 +15,7 @@ import { ChunkCache } from './chunk-cache.ts';
 import type { S3Cluster } from './cluster.ts';
 import { corsHeaders } from './core/cors.ts';
 import { S3Error, toS3Error } from './core/errors.ts';
-import { type RequestHead, readRequest, type S3Reply, type S3Request } from './core/request.ts';
+import { type RequestHead, readRequest, type S3Request } from './core/request.ts';
 import { claimOf, withQueryHeaders } from './core/signed-text.ts';
 import { toDocument } from './core/xml.ts';
 import { KeyTurns } from './key-turns.ts';
@@ -26,7 +27,7 @@ export interface Exchange {
   readonly head: RequestHead;
   readonly body: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
-  send(reply: S3Reply): Promise<void>;
+  send(reply: HttpReply): Promise<void>;
   /** Told when the signature has been found right. */
   signed(user: string): void;
   failed(error: unknown, told: S3Error): void;
@@ -56,10 +57,10 @@ export class S3Service {
   async serve(exchange: Exchange): Promise<void> {
     const id = randomId(this.#shared.rng);
     const releases: (() => void)[] = [];
-    let common: NonNullable<S3Reply['headers']> = { 'x-amz-request-id': id };
-    const send = (reply: S3Reply): Promise<void> =>
+    let common: NonNullable<HttpReply['headers']> = { 'x-amz-request-id': id };
+    const send = (reply: HttpReply): Promise<void> =>
       exchange.send({ ...reply, headers: { ...common, ...reply.headers } });
-    const refusal = (error: unknown): S3Reply & { readonly body: string } => {
+    const refusal = (error: unknown): HttpReply & { readonly body: string } => {
       if (error instanceof AssertionError) throw error;
       const told = toS3Error(error);
       exchange.failed(error, told);
@@ -119,7 +120,7 @@ export class S3Service {
   }
 }
 
-function preflight({ headers }: S3Request, cors: ReturnType<typeof corsHeaders>): S3Reply {
+function preflight({ headers }: S3Request, cors: ReturnType<typeof corsHeaders>): HttpReply {
   if (!headers.has('origin') || !headers.has('access-control-request-method'))
     throw new S3Error('BadRequest', 'A preflight request has Origin and Access-Control-Request-Method');
   if (cors === undefined) throw new S3Error('AccessForbidden');

@@ -3,7 +3,8 @@
 import { hintOf, type OffshoreError } from '../../base/errors.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
-import { type WebReply, type WebRequest, wholeBody } from '../../gateway/web-request.ts';
+import type { HttpReply } from '../../http/reply.ts';
+import { type HttpRequest, wholeBody } from '../../http/request.ts';
 import type { Call, Caller, Me } from './call.ts';
 import { clusterCalls } from './cluster-calls.ts';
 import { fileCalls } from './file-calls.ts';
@@ -29,7 +30,7 @@ const headers = { 'content-type': 'application/x-ndjson', 'x-accel-buffering': '
 
 /** Undefined when there is no such call, or the user may not make it. */
 export async function itemsOf(
-  request: WebRequest,
+  request: HttpRequest,
   caller: Caller,
 ): Promise<AsyncIterable<unknown> | 'unknown' | 'forbidden'> {
   const name = request.path.slice('/api/'.length);
@@ -44,7 +45,7 @@ export async function itemsOf(
 }
 
 /** Items that are there at once leave together; none waits for the next one. */
-export function inLines(items: AsyncIterable<unknown>, told: Told, turn: () => Promise<undefined>): WebReply {
+export function inLines(items: AsyncIterable<unknown>, told: Told, turn: () => Promise<undefined>): HttpReply {
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     const iterator = items[Symbol.asyncIterator]();
     let text = '';
@@ -79,7 +80,7 @@ export function inLines(items: AsyncIterable<unknown>, told: Told, turn: () => P
   return { status: 200, headers, body: body() };
 }
 
-export function problemReply(error: OffshoreError): WebReply {
+export function problemReply(error: OffshoreError): HttpReply {
   return {
     status: error.row.status,
     headers,

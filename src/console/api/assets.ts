@@ -1,7 +1,8 @@
 // The page and its scripts, which the build has packed into the program. The page is always the same HTML; the other files have their hash in their names.
 
 import { brotliDecompressSync, gzipSync } from 'node:zlib';
-import type { WebReply, WebRequest } from '../../gateway/web-request.ts';
+import type { HttpRequest } from '../../http/request.ts';
+import type { HttpReply } from '../../http/reply.ts';
 
 /** By scripts/build/console.mjs: JSON of each file's path, with its brotli in base64. */
 declare const OFFSHORE_CONSOLE: string | undefined;
@@ -37,7 +38,7 @@ export function isPagePath(path: string): boolean {
 }
 
 /** Undefined for a path that is no file of the console. */
-export function assetReply({ path, header }: WebRequest): WebReply | undefined {
+export function assetReply({ path, header }: HttpRequest): HttpReply | undefined {
   packed ??= new Map(
     Object.entries(
       JSON.parse(typeof OFFSHORE_CONSOLE === 'string' ? OFFSHORE_CONSOLE : '{}') as Record<string, string>,

@@ -6,7 +6,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { isWellFormed } from '../../base/utf8.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
-import { isName } from '../../gateway/core/names-in-url.ts';
+import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 
 export interface Me {

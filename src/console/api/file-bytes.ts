@@ -5,15 +5,16 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
-import { readNames } from '../../gateway/core/names-in-url.ts';
+import { readNames } from '../../http/core/names-in-url.ts';
 import { download } from '../../gateway/shared-reads.ts';
-import { pathOfNames, type WebReply, type WebRequest } from '../../gateway/web-request.ts';
+import { pathOfNames, type HttpRequest } from '../../http/request.ts';
 import { zipOf } from '../../gateway/zip.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { thumbnailsPath } from '../../model/console.ts';
 import { cameraThumbnail } from '../core/camera-thumbnail.ts';
 import type { Caller } from './call.ts';
 
-export async function fileBytes(request: WebRequest, caller: Caller): Promise<WebReply> {
+export async function fileBytes(request: HttpRequest, caller: Caller): Promise<HttpReply> {
   const { query, signal } = request;
   const names = readNames(request.path.slice('/files'.length))?.names;
   if (names === undefined) throw new OffshoreError('not-found');

@@ -2,8 +2,8 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { disposition, mediaTypeOf } from './media-type.ts';
-import { readNames, referenceTo } from './names-in-url.ts';
+import { disposition, mediaTypeOf } from '../../http/core/media-type.ts';
+import { readNames, referenceTo } from '../../http/core/names-in-url.ts';
 import { errorPage, listingRow } from './page.ts';
 import type { DirectoryEntry } from '../../model/node-info.ts';
 

@@ -1,9 +1,9 @@
 // The pages that a gateway has of its own, for people in browsers: a directory, and what went wrong. No script, no style from elsewhere.
 
 import type { DirectoryEntry } from '../../model/node-info.ts';
-import { referenceTo } from './names-in-url.ts';
+import { referenceTo } from '../../http/core/names-in-url.ts';
 import { sizeText } from '../../base/words.ts';
-import { mediaTypeOf } from './media-type.ts';
+import { mediaTypeOf } from '../../http/core/media-type.ts';
 
 /** The colours are those of the console. */
 const style = `:root{--paper:#fbfaf6;--ink:#16242c;--soft:#51626c;--sea:#0a6075;--edge:#6f7f88;background:var(--paper);color:var(--ink);font:100%/1.5 system-ui,sans-serif}

@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
 import { answerShared, refuseShared } from '../../gateway/answer-shared.ts';
-import { readNames } from '../../gateway/core/names-in-url.ts';
+import { readNames } from '../../http/core/names-in-url.ts';
 import type { Reply, SharedRequest } from '../../gateway/shared-request.ts';
 import { type Health, healthy, unhealthy } from '../../observe/health.ts';
 import { errorFields } from '../../observe/log.ts';

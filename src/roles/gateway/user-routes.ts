@@ -15,8 +15,9 @@ import { Newsroom } from '../../console/api/news.ts';
 import { answerDav, davOptions, folderOf, isDavPath } from '../../dav/answer-dav.ts';
 import { DavError, davRefusal } from '../../dav/dav-error.ts';
 import { Runs } from '../../dav/runs.ts';
-import { type WebReply, type WebRequest, wholeBody } from '../../gateway/web-request.ts';
+import { type HttpRequest, wholeBody } from '../../http/request.ts';
 import { whenNamed } from '../../gateway/when-named.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { errorFields } from '../../observe/log.ts';
 import { type Connection, connectionOf } from '../../platform/tls/both-protocols.ts';
@@ -35,7 +36,7 @@ export interface UserRoutesDeps extends RoleDeps {
 }
 
 interface Exchange {
-  readonly request: WebRequest;
+  readonly request: HttpRequest;
   readonly connection: Connection;
   readonly releases: (() => void)[];
   user?: string;
@@ -104,7 +105,7 @@ export class UserRoutes {
     };
     const exchange: Exchange = { request, connection: connectionOf(incoming.socket), releases: [] };
     const route = isDavPath(path) || method === 'OPTIONS' || method === 'PROPFIND' ? 'dav' : 'console';
-    const send = (reply: WebReply): Promise<void> =>
+    const send = (reply: HttpReply): Promise<void> =>
       sendReply(outgoing, { ...reply, headers: { ...guards, ...reply.headers } });
     try {
       await send(await (route === 'dav' ? this.#dav(exchange) : this.#console(exchange)));
@@ -136,7 +137,7 @@ export class UserRoutes {
     });
   }
 
-  async #dav(exchange: Exchange): Promise<WebReply> {
+  async #dav(exchange: Exchange): Promise<HttpReply> {
     const { request, connection, releases } = exchange;
     const { visitors } = this.#deps;
     await this.#mustServe(request);
@@ -151,7 +152,7 @@ export class UserRoutes {
     );
   }
 
-  async #console(exchange: Exchange): Promise<WebReply> {
+  async #console(exchange: Exchange): Promise<HttpReply> {
     const { request, connection, releases } = exchange;
     const { method, path, query, header, signal } = request;
     const { visitors, clock } = this.#deps;
@@ -164,7 +165,7 @@ export class UserRoutes {
     if (isCall) await visitors.mustBeOwnPage(request);
     const way = await visitors.wayOf(request, connection.protocol);
     await visitors.mustBeSafe(way, signal);
-    const answer = (items: AsyncIterable<unknown>, cookie?: string): WebReply => {
+    const answer = (items: AsyncIterable<unknown>, cookie?: string): HttpReply => {
       const reply = inLines(
         items,
         (error) => this.#told(error, exchange),
@@ -222,7 +223,7 @@ export class UserRoutes {
     );
   }
 
-  async #mustServe(request: WebRequest): Promise<void> {
+  async #mustServe(request: HttpRequest): Promise<void> {
     const { visitors } = this.#deps;
     const hint =
       'Close the cluster: offshore secure. Or, if only people whom you trust reach this gateway, start it with --serve all';

@@ -4,7 +4,7 @@ import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { day, limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Me } from '../../console/api/call.ts';
-import type { WebRequest } from '../../gateway/web-request.ts';
+import type { HttpRequest } from '../../http/request.ts';
 import { operators } from '../../model/access.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { parseLoginCode } from '../../model/console.ts';
@@ -52,7 +52,7 @@ export class Visitors {
   }
 
   /** The host is what the client believes it talks to, and so tells whether the key leaves its machine in clear. */
-  async wayOf({ header, signal }: WebRequest, protocol: 'tls' | 'http'): Promise<Way> {
+  async wayOf({ header, signal }: HttpRequest, protocol: 'tls' | 'http'): Promise<Way> {
     if (protocol === 'tls') return 'tls';
     const isLocal = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/.test(header('host') ?? '');
     if (isLocal && header('x-forwarded-proto') !== 'https') return 'local';
@@ -70,7 +70,7 @@ export class Visitors {
   }
 
   /** A page of any site can make its own name lead here ("DNS rebinding"), and an open cluster asks for no key. */
-  async mustBeOwnHost({ header, signal }: WebRequest): Promise<void> {
+  async mustBeOwnHost({ header, signal }: HttpRequest): Promise<void> {
     const host = header('host') ?? '';
     if (this.isClosed || isHostName(host) || host === hostOf(await this.#setting('gateway', signal))) return;
     throw new OffshoreError(
@@ -80,7 +80,7 @@ export class Visitors {
     );
   }
 
-  async mustBeOwnPage({ header, signal }: WebRequest): Promise<void> {
+  async mustBeOwnPage({ header, signal }: HttpRequest): Promise<void> {
     const origin = hostOf(header('origin') ?? '');
     if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway', signal))))
       return;
@@ -143,13 +143,13 @@ export class Visitors {
     return `${this.#cookieName()}=${key === undefined ? '' : `${key.id}.${key.secret}`}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Strict${way === 'tls' ? '; Secure' : ''}`;
   }
 
-  keyInCookie({ header }: WebRequest): KeyPair | undefined {
+  keyInCookie({ header }: HttpRequest): KeyPair | undefined {
     const lead = `${this.#cookieName()}=`;
     const cookie = (header('cookie') ?? '').split(/[;,] */).find((each) => each.startsWith(lead));
     return parseBearer(`Bearer ${cookie?.slice(lead.length)}`);
   }
 
-  keyInBasic({ header }: WebRequest): KeyPair | undefined {
+  keyInBasic({ header }: HttpRequest): KeyPair | undefined {
     const [, base64 = ''] = /^Basic +(\S+)$/i.exec(header('authorization') ?? '') ?? [];
     return parseBearer(`Bearer ${Buffer.from(base64, 'base64').toString().replace(':', '.')}`);
   }

@@ -3,14 +3,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { OffshoreError } from '../../base/errors.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { askForBody } from '../../platform/http-server.ts';
-
-export interface RawReply {
-  readonly status: number;
-  /** Those without a value are left out. */
-  readonly headers?: Readonly<Record<string, string | undefined>>;
-  readonly body?: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-}
 
 /** By names in lower case; the values of a repeated one have commas between them. */
 export function headersOf({ rawHeaders }: IncomingMessage): Map<string, string> {
@@ -45,7 +39,7 @@ export async function* bodyOf(
 /** What fails before the first piece is thrown while the client can still be told. Later its connection is cut, so that it takes no part for the whole. */
 export async function sendReply(
   outgoing: ServerResponse,
-  { status, headers = {}, body = '' }: RawReply,
+  { status, headers = {}, body = '' }: HttpReply,
 ): Promise<void> {
   if (outgoing.destroyed || outgoing.headersSent) return void outgoing.destroy();
   const given = Object.entries(headers).flatMap(([name, value]) =>

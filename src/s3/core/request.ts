@@ -26,13 +26,6 @@ export interface S3Request extends RequestHead {
   readonly style: 'path' | 'host';
 }
 
-export interface S3Reply {
-  readonly status: number;
-  /** Those without a value are left out. */
-  readonly headers?: Readonly<Record<string, string | undefined>>;
-  readonly body?: string | AsyncIterable<Uint8Array>;
-}
-
 /** `domain`: below it, the first part of the host name is the bucket. */
 export function readRequest(head: RequestHead, domain: string | undefined): S3Request {
   const { target, headers } = head;

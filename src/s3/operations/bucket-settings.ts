@@ -2,6 +2,7 @@
 // Only the owner changes them, with a key that has every right on the whole bucket.
 
 import { decodeUtf8 } from '../../base/utf8.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import type { ExtendedChange } from '../../model/operation.ts';
 import { type BucketRecord, hasAttribute, s3Attributes, toAttribute, type Xml } from '../../model/s3.ts';
 import { type Call, noContent, type Operation, smallBody, xmlBody, xmlReply } from '../call.ts';
@@ -15,7 +16,6 @@ import { bucketTagsMax, tagsIn, toTagXml } from '../core/labels.ts';
 import { readLifecycle } from '../core/lifecycle.ts';
 import { defaultRetention } from '../core/lock-rules.ts';
 import { grantsOf, isPublic, readPolicy, usersOf } from '../core/policy.ts';
-import type { S3Reply } from '../core/request.ts';
 import { childOf, childrenOf, type Element, mustKnow, textOf } from '../core/xml.ts';
 import { enter } from '../entered.ts';
 
@@ -27,7 +27,7 @@ export function bucketLabel(record: BucketRecord): ExtendedChange {
   return toAttribute(s3Attributes.bucket, JSON.stringify(record));
 }
 
-const ok: S3Reply = { status: 200 };
+const ok: HttpReply = { status: 200 };
 
 export const versioning: Methods = {
   GET: reading(({ settings }) => ['VersioningConfiguration', [['Status', settings.versioning?.status]]]),
@@ -151,7 +151,7 @@ export function always(answer: Element | S3Code): Methods {
   return { GET: reading(() => answer) };
 }
 
-function reading(read: (state: KeyState) => Element | S3Code, headers: S3Reply['headers'] = {}): Operation {
+function reading(read: (state: KeyState) => Element | S3Code, headers: HttpReply['headers'] = {}): Operation {
   return async (call) => {
     const answer = read((await enter(call, { right: 'any', need: 'member' })).state);
     if (typeof answer === 'string') throw new S3Error(answer);
@@ -160,7 +160,7 @@ function reading(read: (state: KeyState) => Element | S3Code, headers: S3Reply['
 }
 
 function changing<Body>(
-  reply: S3Reply,
+  reply: HttpReply,
   read: (call: Call) => Promise<Body>,
   changed: (body: Body, state: KeyState) => BucketRecord,
   more: readonly ExtendedChange[] = [],

@@ -4,6 +4,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { partsOf } from '../../base/parts.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { GroupedOperation, Operation } from '../../model/operation.ts';
 import { owns } from '../../model/permission.ts';
@@ -15,7 +16,7 @@ import { label } from '../core/changes.ts';
 import { S3Error } from '../core/errors.ts';
 import { keyAllows } from '../core/key-rights.ts';
 import { pathIn } from '../core/keys.ts';
-import { countIn, type S3Reply } from '../core/request.ts';
+import { countIn } from '../core/request.ts';
 import { type Element, textOf, timeText } from '../core/xml.ts';
 import { type Entered, enter, inBucket } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
@@ -24,7 +25,7 @@ import { bucketLabel, lockLabel } from './bucket-settings.ts';
 const usualRegion = 'us-east-1';
 
 /** Those that the user owns, or is in the group of; root sees all. */
-export async function listBuckets(call: Call): Promise<S3Reply> {
+export async function listBuckets(call: Call): Promise<HttpReply> {
   const { user, scopes } = mustSign(call);
   const { query } = call.request;
   const [prefix = '', after = ''] = [query.get('prefix'), query.get('continuation-token')];
@@ -59,7 +60,7 @@ export async function listBuckets(call: Call): Promise<S3Reply> {
 }
 
 /** Making one's own bucket again changes nothing, as in AWS's first region. */
-export async function createBucket(call: Call): Promise<S3Reply> {
+export async function createBucket(call: Call): Promise<HttpReply> {
   const { user, scopes } = mustSign(call);
   const {
     request: { bucket, headers, nowMs },
@@ -105,12 +106,12 @@ export async function createBucket(call: Call): Promise<S3Reply> {
   return { status: 200, headers: { location: `/${bucket}` } };
 }
 
-export async function headBucket(call: Call): Promise<S3Reply> {
+export async function headBucket(call: Call): Promise<HttpReply> {
   const { settings } = await enter(call, { right: 'any', need: 'list', action: 'ListBucket' });
   return { status: 200, headers: { 'x-amz-bucket-region': settings.region ?? usualRegion } };
 }
 
-export async function getLocation(call: Call): Promise<S3Reply> {
+export async function getLocation(call: Call): Promise<HttpReply> {
   const {
     settings: { region = usualRegion },
   } = await enter(call, { right: 'any', need: 'list', action: 'GetBucketLocation' });
@@ -118,7 +119,7 @@ export async function getLocation(call: Call): Promise<S3Reply> {
 }
 
 /** Directories go one by one, each only if it is empty: an object that arrives meanwhile keeps its bucket. Open uploads go with the bucket. */
-export async function deleteBucket(call: Call): Promise<S3Reply> {
+export async function deleteBucket(call: Call): Promise<HttpReply> {
   const {
     request: { bucket },
     signal,
@@ -142,7 +143,7 @@ export async function deleteBucket(call: Call): Promise<S3Reply> {
   return noContent;
 }
 
-export async function getBucketAcl(call: Call): Promise<S3Reply> {
+export async function getBucketAcl(call: Call): Promise<HttpReply> {
   const {
     state: { place, settings },
   } = await enter(call, { right: 'any', need: 'member' });
@@ -152,7 +153,7 @@ export async function getBucketAcl(call: Call): Promise<S3Reply> {
 }
 
 /** The directories that S3 has made in the bucket get its mode too. */
-export async function putBucketAcl(call: Call): Promise<S3Reply> {
+export async function putBucketAcl(call: Call): Promise<HttpReply> {
   const entered = await enter(call, { right: 'all', need: 'owner' });
   const owner = await call.cluster.userName(entered.state.place.bucket.uid, call.signal);
   const acl =

@@ -14,12 +14,13 @@ import { unquoted } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
 import { toRuns } from '../core/parts.ts';
-import { encodePath, type S3Reply } from '../core/request.ts';
+import { encodePath } from '../core/request.ts';
 import { childrenOf, numberOf, textOf } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 import { checksumElements } from './copy-object.ts';
 import { joinedSource } from '../../client/write/joined-source.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { checkWrite, type Stored, store, versionHeader } from './store.ts';
 import { mustUpload, partName, removalOf, type Upload } from './uploads.ts';
 
@@ -28,7 +29,7 @@ interface Part {
   readonly record: ObjectRecord;
 }
 
-export async function completeUpload(call: Call): Promise<S3Reply> {
+export async function completeUpload(call: Call): Promise<HttpReply> {
   const { bucket, key, query, style } = call.request;
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   const named = childrenOf(readXml(await smallBody(call, 'other'), 'CompleteMultipartUpload'), 'Part');

@@ -10,11 +10,12 @@ import { S3Error } from '../core/errors.ts';
 import { bytesOf, etagOf } from '../core/key-state.ts';
 import { labelsIn } from '../core/labels.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
-import { decode, mustVersionId, type S3Reply, splitAt } from '../core/request.ts';
+import { decode, mustVersionId, splitAt } from '../core/request.ts';
 import { type Element, timeText } from '../core/xml.ts';
 import { enter } from '../entered.ts';
 import { bytesIn, type Opened, openVersion } from './get-object.ts';
 import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { checkWrite, store, versionHeader } from './store.ts';
 
 export interface CopySource extends Opened {
@@ -23,7 +24,7 @@ export interface CopySource extends Opened {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export async function copyObject(call: Call): Promise<S3Reply> {
+export async function copyObject(call: Call): Promise<HttpReply> {
   const { headers, nowMs } = call.request;
   const given = labelsIn(headers);
   const [newHeaders, newTags] = ['metadata', 'tagging'].map((what) =>

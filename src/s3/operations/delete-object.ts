@@ -2,6 +2,7 @@
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { limits } from '../../base/limits.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { isLocked, lockOf, type Xml } from '../../model/s3.ts';
 import { type Call, patiently, xmlBody, xmlReply } from '../call.ts';
 import { deleteKey, deleteVersion } from '../core/changes.ts';
@@ -10,7 +11,7 @@ import { S3Error, toS3Error } from '../core/errors.ts';
 import { keyAllows } from '../core/key-rights.ts';
 import { versionWith } from '../core/key-state.ts';
 import { isKey, isMarker, namesOf, pathIn } from '../core/keys.ts';
-import { mustVersionId, type S3Reply } from '../core/request.ts';
+import { mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, versionIdOf } from '../core/versions.ts';
 import { childrenOf, type Element, textOf } from '../core/xml.ts';
 import { enter } from '../entered.ts';
@@ -20,7 +21,7 @@ interface Deletion extends DeleteConditions {
   readonly id: string | undefined;
 }
 
-export async function deleteObject(call: Call): Promise<S3Reply> {
+export async function deleteObject(call: Call): Promise<HttpReply> {
   const { key, query, headers } = call.request;
   const conditions = {
     etag: headers.get('if-match'),
@@ -37,7 +38,7 @@ export async function deleteObject(call: Call): Promise<S3Reply> {
   };
 }
 
-export async function deleteObjects(call: Call): Promise<S3Reply> {
+export async function deleteObjects(call: Call): Promise<HttpReply> {
   const list = await xmlBody(call, 'Delete');
   const deletions = childrenOf(list, 'Object').map(toDeletion);
   if (deletions.length === 0 || deletions.length > limits.s3PageMax)

@@ -4,9 +4,10 @@ import { type ByteRange, formatContentRange } from '../../base/byte-range.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
-import { mediaTypeOf } from '../../gateway/core/media-type.ts';
-import { selectParts } from '../../gateway/core/ranges.ts';
-import { formatHttpDate } from '../../gateway/http-date.ts';
+import { mediaTypeOf } from '../../http/core/media-type.ts';
+import { selectParts } from '../../http/core/ranges.ts';
+import { formatHttpDate } from '../../http/http-date.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { lockOf } from '../../model/s3.ts';
 import { checksumHeaders } from '../body/checksums.ts';
 import { type Call, xmlReply } from '../call.ts';
@@ -16,7 +17,7 @@ import { bytesOf, etagOf, modifiedMsOf, type Version } from '../core/key-state.t
 import { contentHeaders, isHeaderValue } from '../core/labels.ts';
 import { lockHeaders } from '../core/lock-rules.ts';
 import { partLengths } from '../core/parts.ts';
-import { countIn, mustVersionId, type S3Reply, type S3Request } from '../core/request.ts';
+import { countIn, mustVersionId, type S3Request } from '../core/request.ts';
 import { asBytes } from '../core/signed-text.ts';
 import type { Element } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
@@ -28,7 +29,7 @@ export interface Opened {
   readonly file: RemoteFile | undefined;
 }
 
-export async function getObject(call: Call): Promise<S3Reply> {
+export async function getObject(call: Call): Promise<HttpReply> {
   const { request } = call;
   const id = mustVersionId(request.query.get('versionId'));
   const entered = await enter(call, {
@@ -71,7 +72,7 @@ export async function getObject(call: Call): Promise<S3Reply> {
     : { status, headers, body: bytesIn(call, { version, file }, range) };
 }
 
-export async function getObjectAttributes(call: Call): Promise<S3Reply> {
+export async function getObjectAttributes(call: Call): Promise<HttpReply> {
   const { headers, query } = call.request;
   const entered = await enter(call, {
     version: mustVersionId(query.get('versionId')),

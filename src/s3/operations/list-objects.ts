@@ -3,11 +3,12 @@
 import { fromBase64Url, toBase64Url } from '../../base/base64.ts';
 import { limits } from '../../base/limits.ts';
 import { decodeUtf8, encodeUtf8, exceedsUtf8 } from '../../base/utf8.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import type { KeyRow, S3KeysAnswer, S3KeysQuery } from '../../protocol/s3-api.ts';
 import { type Call, xmlReply } from '../call.ts';
 import { person } from '../core/acl.ts';
 import { S3Error } from '../core/errors.ts';
-import { countIn, encodePath, mustVersionId, type S3Reply } from '../core/request.ts';
+import { countIn, encodePath, mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, orderOf, versionIdOf } from '../core/versions.ts';
 import { type Element, timeText } from '../core/xml.ts';
 import { enter, inBucket } from '../entered.ts';
@@ -23,7 +24,7 @@ export interface ListOptions {
   readonly common: readonly Element[];
 }
 
-export async function listObjects(call: Call): Promise<S3Reply> {
+export async function listObjects(call: Call): Promise<HttpReply> {
   const { bucket, query } = call.request;
   const options = listOptions(query, 'max-keys');
   const { prefix, delimiter, count, shown, common } = options;
@@ -57,7 +58,7 @@ export async function listObjects(call: Call): Promise<S3Reply> {
   ]);
 }
 
-export async function listVersions(call: Call): Promise<S3Reply> {
+export async function listVersions(call: Call): Promise<HttpReply> {
   const { bucket, query } = call.request;
   const options = listOptions(query, 'max-keys');
   const { prefix, count, shown, common } = options;

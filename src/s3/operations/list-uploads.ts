@@ -2,12 +2,13 @@
 
 import { isOffshoreError } from '../../base/errors.ts';
 import { compareUtf8 } from '../../base/utf8.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { reserved } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
 import { type Call, xmlReply } from '../call.ts';
 import { person } from '../core/acl.ts';
 import { pathIn } from '../core/keys.ts';
-import { countIn, type S3Reply } from '../core/request.ts';
+import { countIn } from '../core/request.ts';
 import { type Element, timeText } from '../core/xml.ts';
 import { enter } from '../entered.ts';
 import { checksumElements } from './copy-object.ts';
@@ -22,7 +23,7 @@ interface Open {
   readonly beganMs: number;
 }
 
-export async function listUploads(call: Call): Promise<S3Reply> {
+export async function listUploads(call: Call): Promise<HttpReply> {
   const {
     request: { bucket, query },
     cluster,
@@ -90,7 +91,7 @@ export async function listUploads(call: Call): Promise<S3Reply> {
 }
 
 /** A key that may only write sees its parts too: clients ask for them to go on with an upload. */
-export async function listParts(call: Call): Promise<S3Reply> {
+export async function listParts(call: Call): Promise<HttpReply> {
   const {
     request: { bucket, key, query },
     signal,

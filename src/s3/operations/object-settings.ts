@@ -19,24 +19,25 @@ import type { KeyState, Version } from '../core/key-state.ts';
 import { pathIn } from '../core/keys.ts';
 import { objectTagsMax, tagsIn, toTagXml } from '../core/labels.ts';
 import { isHold, mustHaveLock, retentionIn } from '../core/lock-rules.ts';
-import { mustVersionId, type S3Reply } from '../core/request.ts';
+import { mustVersionId } from '../core/request.ts';
 import { textOf, timeText } from '../core/xml.ts';
 import { type Entered, enter, type Wish } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 import { versionHeader } from './store.ts';
+import type { HttpReply } from '../../http/reply.ts';
 
-export async function getTags(call: Call): Promise<S3Reply> {
+export async function getTags(call: Call): Promise<HttpReply> {
   const entered = await enterVersion(call, { right: 'read', need: 'object', action: 'GetObjectTagging' });
   const version = entered.mustVersion('r');
   return xmlReply(toTagXml(version.record.tags), versionHeader(entered.state, version));
 }
 
-export async function putTags(call: Call): Promise<S3Reply> {
+export async function putTags(call: Call): Promise<HttpReply> {
   const entered = await enterVersion(call, { right: 'write', need: 'object', action: 'PutObjectTagging' });
   return setTags(entered, tagsIn(await xmlBody(call, 'Tagging'), objectTagsMax));
 }
 
-export async function deleteTags(call: Call): Promise<S3Reply> {
+export async function deleteTags(call: Call): Promise<HttpReply> {
   return {
     ...(await setTags(
       await enterVersion(call, { right: 'write', need: 'object', action: 'DeleteObjectTagging' }),
@@ -46,7 +47,7 @@ export async function deleteTags(call: Call): Promise<S3Reply> {
   };
 }
 
-export async function getObjectAcl(call: Call): Promise<S3Reply> {
+export async function getObjectAcl(call: Call): Promise<HttpReply> {
   const entered = await enterVersion(call, { right: 'read', need: 'object' });
   const version = entered.mustVersion('r');
   const { node, record } = version;
@@ -58,7 +59,7 @@ export async function getObjectAcl(call: Call): Promise<S3Reply> {
 }
 
 /** It can make the object public, so the key must be allowed to read it. */
-export async function putObjectAcl(call: Call): Promise<S3Reply> {
+export async function putObjectAcl(call: Call): Promise<HttpReply> {
   const entered = await enterVersion(call, { right: 'write', need: 'object' });
   mustHaveRight(call, 'read');
   const { node } = entered.mustVersion('w');
@@ -81,7 +82,7 @@ export async function putObjectAcl(call: Call): Promise<S3Reply> {
   });
 }
 
-export async function getRetention(call: Call): Promise<S3Reply> {
+export async function getRetention(call: Call): Promise<HttpReply> {
   const { mode, untilMs } = await readLock(call);
   if (mode === 'NONE') throw new S3Error('NoSuchObjectLockConfiguration');
   return xmlReply([
@@ -93,19 +94,19 @@ export async function getRetention(call: Call): Promise<S3Reply> {
   ]);
 }
 
-export async function getLegalHold(call: Call): Promise<S3Reply> {
+export async function getLegalHold(call: Call): Promise<HttpReply> {
   const { hold } = await readLock(call);
   if (hold === 'NONE') throw new S3Error('NoSuchObjectLockConfiguration');
   return xmlReply(['LegalHold', [['Status', hold]]]);
 }
 
-export function putRetention(call: Call): Promise<S3Reply> {
+export function putRetention(call: Call): Promise<HttpReply> {
   return changeLock(call, async () =>
     retentionIn(await xmlBody(call, 'Retention', 'ObjectLockRetention'), call.request.nowMs),
   );
 }
 
-export function putLegalHold(call: Call): Promise<S3Reply> {
+export function putLegalHold(call: Call): Promise<HttpReply> {
   return changeLock(call, async () => {
     const hold = textOf(await xmlBody(call, 'LegalHold', 'ObjectLockLegalHold'), 'Status');
     if (!isHold(hold)) throw new S3Error('MalformedXML');
@@ -117,11 +118,14 @@ function enterVersion(call: Call, wish: Wish): Promise<Entered> {
   return enter(call, { ...wish, version: mustVersionId(call.request.query.get('versionId')) });
 }
 
-function setTags(entered: Entered, tags: Pairs | undefined): Promise<S3Reply> {
+function setTags(entered: Entered, tags: Pairs | undefined): Promise<HttpReply> {
   return changeVersion(entered, (state, version) => relabel(state, version, { tags }));
 }
 
-async function changeVersion(entered: Entered, plan: (state: KeyState, version: Version) => Change): Promise<S3Reply> {
+async function changeVersion(
+  entered: Entered,
+  plan: (state: KeyState, version: Version) => Change,
+): Promise<HttpReply> {
   const { change } = await entered.change((state) => plan(state, entered.mustVersion('w', state)));
   return {
     status: 200,
@@ -135,7 +139,7 @@ async function readLock(call: Call): Promise<ObjectLock> {
   return lockOf(entered.mustVersion('r').node);
 }
 
-async function changeLock(call: Call, read: () => Promise<Partial<ObjectLock>>): Promise<S3Reply> {
+async function changeLock(call: Call, read: () => Promise<Partial<ObjectLock>>): Promise<HttpReply> {
   const { headers, nowMs } = call.request;
   const entered = await enterVersion(call, { right: 'write', need: 'member' });
   mustHaveLock(entered.state);

@@ -3,7 +3,8 @@
 import { limits } from '../../base/limits.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
 import { isOffshoreError } from '../../base/errors.ts';
-import { type FormPart, readForm } from '../../gateway/form-parts.ts';
+import { type FormPart, readForm } from '../../http/form-parts.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import { checksumHeaders } from '../body/checksums.ts';
 import { Payload } from '../body/payload.ts';
 import { type Call, xmlReply } from '../call.ts';
@@ -12,20 +13,20 @@ import { S3Error } from '../core/errors.ts';
 import { checkFormPolicy, type SizeRange } from '../core/form-policy.ts';
 import { labelsIn, objectTagsMax, tagsIn } from '../core/labels.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
-import { encode, encodePath, type S3Reply } from '../core/request.ts';
+import { encode, encodePath } from '../core/request.ts';
 import { asBytes, type Claim, readCredential } from '../core/signed-text.ts';
 import { enter } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 import type { ObjectLabels } from '../../model/s3.ts';
 import { checkWrite, sourceOf, store } from './store.ts';
 
-export async function putObject(call: Call): Promise<S3Reply> {
+export async function putObject(call: Call): Promise<HttpReply> {
   const { headers } = call.request;
   if (!headers.has('content-length') && !headers.has('transfer-encoding')) throw new S3Error('MissingContentLength');
   return { status: 200, headers: await put(call, labelsIn(headers)) };
 }
 
-export async function postObject(call: Call): Promise<S3Reply> {
+export async function postObject(call: Call): Promise<HttpReply> {
   const { request } = call;
   const { fields, file } = await readFields(call);
   const key = fields.get('key')?.replace(/\$\{filename\}/g, () => file.fileName?.replace(/^.*[/\\]/, '') ?? '') ?? '';
@@ -77,7 +78,7 @@ export async function postObject(call: Call): Promise<S3Reply> {
   };
 }
 
-async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<S3Reply['headers']>> {
+async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<HttpReply['headers']>> {
   const { headers, nowMs } = call.request;
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   // An SDK that lost the answer asks again, and must not fail against its own object.

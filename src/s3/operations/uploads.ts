@@ -5,6 +5,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { UploadSource } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
+import type { HttpReply } from '../../http/reply.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, GroupedOperation, Outcome } from '../../model/operation.ts';
 import { type Checksum, type ObjectRecord, reserved } from '../../model/s3.ts';
@@ -20,7 +21,6 @@ import { isMarker, pathIn } from '../core/keys.ts';
 import { labelsIn } from '../core/labels.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
 import { chunkBytesOfPart } from '../core/parts.ts';
-import type { S3Reply } from '../core/request.ts';
 import { timeText } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
 import { checksumElements, checksumOf, openSource, rangeOf } from './copy-object.ts';
@@ -33,7 +33,7 @@ export interface Upload {
   readonly record: ObjectRecord;
 }
 
-export async function createUpload(call: Call): Promise<S3Reply> {
+export async function createUpload(call: Call): Promise<HttpReply> {
   const { bucket, key, headers, nowMs } = call.request;
   const labels = labelsIn(headers);
   const checksum = checksumWish(headers);
@@ -75,7 +75,7 @@ export async function createUpload(call: Call): Promise<S3Reply> {
   );
 }
 
-export async function uploadPart(call: Call): Promise<S3Reply> {
+export async function uploadPart(call: Call): Promise<HttpReply> {
   const name = partName(call.request.query.get('partNumber'));
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   const upload = await mustUpload(call, entered);
@@ -100,7 +100,7 @@ export async function uploadPart(call: Call): Promise<S3Reply> {
   };
 }
 
-export async function copyPart(call: Call): Promise<S3Reply> {
+export async function copyPart(call: Call): Promise<HttpReply> {
   const { query, headers } = call.request;
   const name = partName(query.get('partNumber'));
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
@@ -142,7 +142,7 @@ export async function copyPart(call: Call): Promise<S3Reply> {
   );
 }
 
-export async function abortUpload(call: Call): Promise<S3Reply> {
+export async function abortUpload(call: Call): Promise<HttpReply> {
   const entered = await enter(call, { right: 'write', need: 'write', action: 'AbortMultipartUpload' });
   await entered.change(async () => ({ operations: [removalOf(await mustUpload(call, entered))] }));
   return noContent;

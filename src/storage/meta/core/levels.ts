@@ -9,7 +9,7 @@ import { levelOfSetting } from './settings.ts';
 export const firstLevel = 1;
 
 /** Newest level this program can apply. */
-export const supportedLevel = 4;
+export const supportedLevel = 5;
 
 /** The level that a state must have before its log may hold the command: at a lower one there may be trackers that stop at it. */
 export function levelOf(command: Command): number {

@@ -4,7 +4,7 @@ import { concatBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { Header } from './conditions.ts';
 
-export interface WebRequest {
+export interface HttpRequest {
   readonly method: string;
   /** As it came, without its query. */
   readonly path: string;
@@ -17,15 +17,9 @@ export interface WebRequest {
   readonly signal: AbortSignal;
 }
 
-export interface WebReply {
-  readonly status: number;
-  readonly headers?: Readonly<Record<string, string | undefined>>;
-  readonly body?: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-}
-
 /** Throws `body-too-large`. */
 export async function wholeBody(
-  { header, body }: Pick<WebRequest, 'header' | 'body'>,
+  { header, body }: Pick<HttpRequest, 'header' | 'body'>,
   bytesMax: number,
 ): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];

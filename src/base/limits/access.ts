@@ -1,0 +1,47 @@
+// Bounds of users, keys, invitations and nodes (docs/security.md).
+
+import { day, hour, minute, second } from './measures.ts';
+
+export const accessLimits = {
+  /** More are refused with `too-many`. */
+  usersAndGroupsMax: 4096,
+  groupsPerUserMax: 64,
+  keysPerUserMax: 256,
+  scopesPerKeyMax: 16,
+  linksPerUserMax: 100_000,
+  invitationsMax: 1024,
+  nodesMax: 4608,
+  /** The oldest are forgotten: a node that was removed longer ago is refused as a stranger, and a client that missed more secrets logs in again. */
+  removedNodesMax: 256,
+  endorsementsMax: 16,
+  deedsMax: 100_000,
+  deedTextMax: 1024,
+  /** The same deed within this time is written once. */
+  deedRepeatMs: 1 * minute,
+  nodeInvitationMsDefault: 1 * hour,
+  userInvitationMsDefault: 1 * day,
+  invitationMsMax: 30 * day,
+  keyMsMax: 36_500 * day,
+  /** A ticket lasts so long, and its client renews it earlier. */
+  ticketMs: 15 * minute,
+  ticketRenewMs: 10 * minute,
+  /** Seeders and gateways ask the leader for the list of nodes so often; after a surprise at once, but with this rest between two questions. */
+  passRenewMs: 30 * second,
+  passRestMs: 250,
+  /** A seeder counts cluster age on by itself for so long after it heard the leader; then tickets stop ageing. */
+  ageGuessedMsMax: 2 * minute,
+  /** The last use of a key or link is written so often at most, and so many wait to be written. */
+  useNotedMs: 1 * hour,
+  usesWaitingMax: 1024,
+  /** The leader looks for links that have ended so often. */
+  linkSweepMs: 1 * hour,
+  /** A user who may write a file may set its time to now: this far from the leader's clock. */
+  touchSkewMsMax: 5 * minute,
+  /** Refusals that a node logs in a second; it counts the rest in its metrics. */
+  refusalsLoggedMax: 10,
+  /** Addresses of clients without a key that a tracker remembers, and for how long. */
+  keylessClientsMax: 4096,
+  keylessClientMs: 1 * hour,
+  /** A tracker rests so long between two tries to get its row or a secret. */
+  keeperRestMs: 250,
+} as const;

@@ -1,0 +1,21 @@
+// Bounds of the console. States rely on `browserKeyMs`: it must never change.
+
+import { day, hour, KiB, MiB, minute, second } from './measures.ts';
+
+export const consoleLimits = {
+  browserKeyMs: 30 * day,
+  loginCodeMs: 5 * minute,
+  /** Of one upload request: 16 MiB of files, and their names. And of all that a gateway holds at once; further ones wait. */
+  consoleBodyBytesMax: 17 * MiB,
+  consolePiecesMax: 600_000,
+  /** Names in one call, and lines of a list that is not a folder. */
+  consoleNamesMax: 10_000,
+  consoleRowsMax: 1000,
+  consoleFollowMsMax: minute,
+  consoleStatusMs: second,
+  consoleNewsRestMs: 200,
+  /** nginx closes an answer that is silent for a minute. */
+  consoleSilenceMsMax: 15 * second,
+  consoleSweepMs: 6 * hour,
+  thumbnailBytesMax: 64 * KiB,
+} as const;
