@@ -17,6 +17,7 @@ import {
 import { dirname } from 'node:path';
 import { OffshoreError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
+import { decodeTextFile, notTextReason } from '../base/text-file.ts';
 import { errnoCodeOf } from './errno-code.ts';
 
 /** Undefined when there is no such file. `owner-only` refuses a file that other users may read. */
@@ -24,7 +25,7 @@ export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any')
   return orLocalError(path, () => {
     const file = openSync(path, 'r');
     try {
-      if (readers === 'any' || (fstatSync(file).mode & 0o077) === 0) return readFileSync(file, 'utf8');
+      if (readers === 'any' || (fstatSync(file).mode & 0o077) === 0) return textOf(path, readFileSync(file));
     } finally {
       closeSync(file);
     }
@@ -70,6 +71,12 @@ export function removePrivate(path: string): void {
     rmSync(path);
     syncFolder(dirname(path));
   });
+}
+
+function textOf(path: string, bytes: Uint8Array): string {
+  const text = decodeTextFile(bytes);
+  if (text === undefined) throw new OffshoreError('local-io', { path }, { message: `${path}: ${notTextReason}` });
+  return text;
 }
 
 function syncFolder(folder: string): void {
