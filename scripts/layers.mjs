@@ -55,6 +55,7 @@ export const packageHomes = {
   '@hono/node-server': ['src/platform/http-server.ts'],
   pino: ['src/platform/log-sink.ts'],
   'prom-client': ['src/observe/metrics.ts'],
+  'hash-wasm': ['src/s3/body/'],
   saxes: ['src/s3/read-xml.ts', 'src/dav/read-xml.ts'],
   preact: ['src/console/page/'],
   '@preact/signals': ['src/console/page/'],
