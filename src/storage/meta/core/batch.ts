@@ -160,6 +160,7 @@ function judged(context: Context, operation: SingleOperation, owners: 'by-mode' 
 /** With its row in the table of changes. */
 function performNoted(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
   context.touched = new Map();
+  context.moved = undefined;
   const outcome = perform(context, batch, operation);
   if (outcome.ok && context.touched.size > 0) noteChange(context, { batch, operation, outcome });
   return outcome;

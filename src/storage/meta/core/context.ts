@@ -40,6 +40,10 @@ export interface Context {
   feedEvents: number;
   /** Versioned records the running operation wrote, each once, by the body of their history keys. */
   touched: Map<string, RecordName>;
+  /** Nodes that the running operation took from a directory, or from the trash, where they were since that removal (`retention/carry.ts`). */
+  moved?: { readonly ino: Ino; readonly from: Ino | Since }[] | undefined;
+  /** The credential of the running batch, as `askerName` writes it; undefined without one. */
+  credential?: string | undefined;
   /** Takes the chunks that lose their last reference, where a command asks for them. */
   readonly idle?: ClassChunk[];
   /** What the running command takes away was deleted for good: no bundle may keep its bytes. */

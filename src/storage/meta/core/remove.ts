@@ -67,6 +67,7 @@ export function attachNode(context: Context, ino: Ino, place: DirentName): void 
   const { bytes, inodes, left } = mustExist(draft.get(detachedTable, top), 'a removed tree is listed');
   if (left === 'name') throw refusal('pruned', { ino, index: top.since.index });
   draft.remove(detachedTable, top);
+  (context.moved ??= []).push({ ino, from: top.since });
   putDirent(context, place, { ino, kind: inode.kind });
   draft.put(standingTable, ino, { ...standing, parent: place.parent, name: place.name });
   const listed = draft.get(namesTable, ino);
