@@ -21,12 +21,23 @@ export function bucketsIno(rows: Rows): Ino | undefined {
   return found?.kind === 'directory' ? found.ino : undefined;
 }
 
-/** `caller`: the user of the key, absent for a request without a signature. `owner` finds a user by uid. Throws `permission-denied`. */
-export function s3Actor(
-  rows: Rows,
-  { as, bucket }: S3Asker,
-  users: { readonly caller: Actor | undefined; readonly owner: (uid: number) => Actor },
-): Actor {
+/** `caller`: the user of the key, absent for a request without a signature. `owner` finds a user by uid. */
+interface Users {
+  readonly caller: Actor | undefined;
+  readonly owner: (uid: number) => Actor;
+}
+
+/** Throws `permission-denied`. */
+export function s3Actor(rows: Rows, asker: S3Asker, users: Users): Actor & { readonly viaS3: true } {
+  return { ...userOf(rows, asker, users), viaS3: true };
+}
+
+/** Whether the request comes from an S3 role or from the lifecycle sweep. */
+export function isS3(actor: Actor | undefined): boolean {
+  return actor !== undefined && 'viaS3' in actor;
+}
+
+function userOf(rows: Rows, { as, bucket }: S3Asker, users: Users): Actor {
   const { caller, owner } = users;
   if (as === 'caller' && caller !== undefined) return { ...caller, scopes: widened(rows, caller.scopes) };
   if (as === 'upkeep' && bucket === undefined) return owner(0);

@@ -1,0 +1,21 @@
+// Directories that S3 closes to a user whatever their mode says, from format level 5 on. `May` asks here, so this holds for every read and change.
+
+import type { Actor } from '../../../../model/access.ts';
+import { blocksPublic, recordField } from '../../../../model/bucket-settings.ts';
+import { type Owned, owns } from '../../../../model/permission.ts';
+import { type Labelled, s3Attributes } from '../../../../model/s3.ts';
+import { foundedFact } from '../records-facts.ts';
+import type { Rows } from '../tables.ts';
+import { isS3 } from './actor.ts';
+
+/**
+ * A bucket that ignores public ACLs is closed to users outside its group. An open upload is closed to all but its owner, except through S3, which checks
+ * the folders of its key.
+ */
+export function isClosedByS3(rows: Rows, actor: Actor, node: Owned & Labelled): boolean {
+  if (node.kind !== 'directory' || node.extended === undefined || owns(actor, node)) return false;
+  const isClosed =
+    (!actor.groups.includes(node.gid) && blocksPublic(node, 'IgnorePublicAcls')) ||
+    (!isS3(actor) && recordField(node, s3Attributes.object, 'key') !== undefined);
+  return isClosed && (rows.get(foundedFact, 'only')?.level ?? 0) >= 5;
+}
