@@ -52,6 +52,11 @@ export const tableNumbers = {
   s3Secret: 50,
   editLock: 51,
   editLockCount: 52,
+  holds: 53,
+  claim: 54,
+  claimCount: 55,
+  revocation: 56,
+  deedRing: 57,
 } as const;
 
 export const firstHashedTable = tableNumbers.facts;
@@ -70,6 +75,8 @@ export interface Table<K, V> {
 /** Typed reads; the same resolvers and checks run in apply (a draft) and in queries (a pin). */
 export interface Rows {
   get<K, V>(table: Table<K, V>, name: K): V | undefined;
+  /** The uid that follows symbolic links here, for `fs.protected_symlinks`; absent where no user is authorized. */
+  readonly follower?: number | undefined;
 }
 
 /** Raw reads of the state that a draft lies over. Synchronous. */
