@@ -58,7 +58,7 @@ import { pagesAhead } from './read/pages-ahead.ts';
 import { randomId } from '../base/random-id.ts';
 import { readMany } from './read/read-many.ts';
 import type {
-  ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TreeFile, TreeOutcome, UploadOptions, UploadSource,
+  ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TreeFile, TreeOutcome, UploadOptions, UploadSource, UploadTarget,
 } from './remote-files.ts';
 import { SeederClient } from './wire/seeder-client.ts';
 import { ClusterSeeders, type SeederAdmin } from './admin/seeder-admin.ts';
@@ -70,6 +70,7 @@ import { ClusterTrees } from './trees/cluster-trees.ts';
 import { ClusterTrackers, type TrackerAdmin } from './admin/tracker-admin.ts';
 import { TrackerClient } from '../rpc/tracker-client.ts';
 import { upload } from './write/upload.ts';
+import { UploadCheck } from './write/upload-check.ts';
 import { watchPath, type WatchOptions } from './watch.ts';
 import { weighTree } from './history/tree-weight.ts';
 import { type AccessAdmin, ClusterAccess } from './admin/access-admin.ts';
@@ -227,6 +228,12 @@ class OffshoreClient implements RemoteFiles {
       await this.#mustFollow(options.follow, signal);
       return this.#settled(await upload(source, path, { ...options, signal }, this.#uploads), options.durability, signal);
     });
+  }
+
+  async checkUpload(path: string, bytes: number, { signal, ...target }: UploadTarget & { readonly signal: AbortSignal }): Promise<void> {
+    const check = new UploadCheck({ ...target, path, scope: 'all' }, this.#uploads);
+    await this.#while(signal, (inner) => check.mustAllow(bytes, inner));
+    check.mustFit(bytes);
   }
 
   async *uploadTree(files: AsyncIterable<TreeFile>, options: UploadOptions & { readonly transfers?: number }): AsyncGenerator<TreeOutcome, void, undefined> {

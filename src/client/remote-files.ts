@@ -47,7 +47,8 @@ export interface FileSource {
 /** Where bytes to upload come from. A file may be read again after a failure, a stream only once (its window is kept). */
 export type UploadSource =
   | FileSource
-  | { readonly kind: 'stream'; readonly stream: AsyncIterable<Uint8Array> };
+  /** `bytes`: the announced length. With it, an upload that cannot succeed is refused before the stream is read. */
+  | { readonly kind: 'stream'; readonly stream: AsyncIterable<Uint8Array>; readonly bytes?: number | undefined };
 
 /** What happened so far in one transfer; counts only grow. */
 export interface TransferProgress {
@@ -96,7 +97,12 @@ export interface UploadOptions extends TransferOptions {
   readonly storageClass?: string;
   /** For `upload`: publishes the stored bytes in place of the client, such as in a `together`. After `reupload` it is called again. */
   readonly publish?: (content: FileContent) => Promise<Outcome>;
+  /** With `publish`, only quotas and free space are checked before a large upload. `all`: it is a plain publish at this path, so permissions are checked too. */
+  readonly precheck?: 'all';
 }
+
+/** What decides whether a file may be published at a path. */
+export type UploadTarget = Pick<UploadOptions, 'parents' | 'expect' | 'follow' | 'storageClass'>;
 
 /** A change of part of a file. A missing file is made; what lies between its end and the first new byte is a hole. */
 export type FileEdit =
@@ -213,6 +219,8 @@ export interface RemoteFiles {
    */
   run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]>;
   upload(source: UploadSource, path: string, options: UploadOptions): Promise<Receipt>;
+  /** Throws what an upload of so many new bytes would throw, for callers that collect them elsewhere first. Short ones always pass. */
+  checkUpload(path: string, bytes: number, options: UploadTarget & { readonly signal: AbortSignal }): Promise<void>;
   /** Many files at once: small ones travel in packs and are published in batches. Outcomes come as files finish. */
   uploadTree(files: AsyncIterable<TreeFile>, options: UploadOptions & { readonly transfers?: number }): AsyncIterable<TreeOutcome>;
   /**

@@ -30,7 +30,7 @@ export const batchRequest = v.object({
 });
 export type BatchRequest = TypeOf<typeof batchRequest>;
 
-const outcome: v.GenericSchema<Outcome> = v.variant('ok', [
+export const outcome: v.GenericSchema<Outcome> = v.variant('ok', [
   v.object({
     ok: v.literal(true),
     index: logIndex,

@@ -29,6 +29,8 @@ export const straysRequest = v.object({
   cursor: logIndex,
   classCode: classNumber,
   chunks: v.pipe(v.array(strayChunk), v.minLength(1), v.maxLength(limits.collectPageMax)),
+  /** Their sender gave them up, so they need no grace. */
+  abandoned: v.exactOptional(v.literal(true)),
 });
 export type StraysRequest = TypeOf<typeof straysRequest>;
 

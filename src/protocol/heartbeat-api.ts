@@ -77,6 +77,8 @@ export const heartbeatRequest = v.object({
   totalBytes: whole,
   chunkBytes: whole,
   chunks: whole,
+  /** Bytes of deleted chunks that compaction can free; absent from older seeders. */
+  deadBytes: v.exactOptional(whole),
   condition: storeCondition,
   /** Feed index followed. */
   cursor: logIndex,

@@ -40,11 +40,11 @@ const mode = v.pipe(whole, v.maxValue(0o7777));
 /** 32 hex digits that the client draws. */
 const drawn = hex(32);
 
-const parents = v.picklist(['must-exist', 'make']);
+export const parents = v.picklist(['must-exist', 'make']);
 const replace = v.picklist(['allowed', 'never']);
 const follow = v.picklist(['final-symlink', 'never', 'none']);
-const links = { follow: v.exactOptional(v.literal('none')) };
-const expect = v.exactOptional(
+export const links = { follow: v.exactOptional(v.literal('none')) };
+export const expect = v.exactOptional(
   kindsOf<Expect>({ absent: {}, version: { version: logIndex, ino: v.exactOptional(ino) } }),
 );
 

@@ -27,6 +27,10 @@ export const touchAnswer = v.object({
 });
 export type TouchAnswer = TypeOf<typeof touchAnswer>;
 
+/** Chunks that a failed upload has sent. Answered with `{}`. */
+export const abandonRequest = v.object({ storageClass: className, chunks: chunkIds(limits.collectPageMax) });
+export type AbandonRequest = TypeOf<typeof abandonRequest>;
+
 /** A reader got wrong bytes of the chunk from this seeder, or none. Answered with `{}`. */
 export const doubtRequest = v.object({ storageClass: className, chunk: chunkId });
 export type DoubtRequest = TypeOf<typeof doubtRequest>;

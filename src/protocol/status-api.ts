@@ -43,6 +43,8 @@ const seederStatus = v.object({
   chunks: v.exactOptional(finite),
   condition: v.exactOptional(storeCondition),
   upkeep: v.exactOptional(upkeepReport),
+  /** A seeder with an empty disk asks to join under this name: the disk was exchanged. */
+  wiped: v.exactOptional(v.literal(true)),
 });
 export type SeederStatus = TypeOf<typeof seederStatus>;
 

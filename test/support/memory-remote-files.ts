@@ -150,6 +150,11 @@ export class MemoryRemoteFiles implements RemoteFiles {
     return { path, bytes: body.length, contentId, index: outcome.index, copies: 3, lossesSurvived: 2, bytesShared: 0 };
   }
 
+  async checkUpload(path: string): Promise<void> {
+    const failure = this.failures.get(path);
+    if (failure !== undefined) throw failure;
+  }
+
   async *uploadTree(files: AsyncIterable<TreeFile>, options: UploadOptions & { readonly transfers?: number }): AsyncIterable<TreeOutcome> {
     for await (const file of files) {
       try {

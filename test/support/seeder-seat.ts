@@ -5,6 +5,7 @@ import { crc32 } from 'node:zlib';
 import type { Incarnation, LogIndex, SeederId } from '../../src/base/ids.ts';
 import type { ChunkKey } from '../../src/model/chunk.ts';
 import { silentLog } from '../../src/observe/log.ts';
+import { AbandonedChunks } from '../../src/roles/seeder/abandoned-chunks.ts';
 import { Collector } from '../../src/roles/seeder/duties/collect.ts';
 import { FeedFollower } from '../../src/roles/seeder/duties/follow-feed.ts';
 import { LayoutView } from '../../src/roles/seeder/layout-view.ts';
@@ -37,6 +38,7 @@ export class SeederSeat {
   readonly clock = new ManualClock();
   readonly store: MemoryChunkStore;
   readonly upkeep = new Upkeep();
+  readonly abandoned = new AbandonedChunks({ clock: this.clock });
   readonly collector: Collector;
   readonly #world: FeedWorld;
   readonly #layout: LayoutView;
@@ -56,7 +58,7 @@ export class SeederSeat {
     this.#layout = new LayoutView({ stopping: never, read: async () => (await world.layout()).layout });
     const common = { store: this.store, layout: this.#layout, upkeep, pace: new Pace({ clock, upkeep }), clock, log: silentLog };
     this.#follower = new FeedFollower({ self }, { ...common, trackers: world, ledger });
-    this.collector = new Collector({ self, incarnation: `i${id}` as Incarnation }, { ...common, trackers });
+    this.collector = new Collector({ self, incarnation: `i${id}` as Incarnation }, { ...common, trackers, abandoned: this.abandoned });
   }
 
   async hold(names: readonly string[], stamp: LogIndex = this.#world.state.index): Promise<void> {

@@ -19,6 +19,8 @@ import type { Answer, Message, Send } from '../../src/protocol/send.ts';
 import type { RelayLines } from '../../src/platform/relays/relay-lines.ts';
 import { createApi } from '../../src/roles/http/api.ts';
 import { mountChunkApi } from '../../src/roles/seeder/api/chunks.ts';
+import { AbandonedChunks } from '../../src/roles/seeder/abandoned-chunks.ts';
+import { UnnamedChunks } from '../../src/roles/seeder/unnamed-chunks.ts';
 import { Coordinator } from '../../src/roles/seeder/coordinator.ts';
 import { LayoutView, shardToHold } from '../../src/roles/seeder/layout-view.ts';
 import type { ChunkStore, ChunkToStore, ShardOf } from '../../src/storage/chunks/chunk-store.ts';
@@ -110,6 +112,8 @@ export interface WorldSeeder<Store extends ChunkStore = MemoryChunkStore> {
   readonly id: SeederId;
   readonly store: Store;
   readonly coordinator: Coordinator;
+  readonly unnamed: UnnamedChunks;
+  readonly abandoned: AbandonedChunks;
   readonly layout: LayoutView;
   readonly app: Hono;
 }
@@ -166,9 +170,10 @@ export class SeederWorld {
     } });
     const coordinator = new Coordinator({ id: () => self, name: `s${id}` as NodeName, cluster: () => cluster }, { store, layout, hasher: plainHasher, send, clock, log: silentLog, stopping: stopping.signal, ...(relays === undefined ? {} : { relays }) });
     const app = createApi({ log: silentLog, clock, metrics: noMetrics, cluster: () => cluster, onBug: (error) => { throw error; } });
-    mountChunkApi(app, { station: () => ({ store, coordinator, layout }), hasher: plainHasher, self: () => self, ...(invited === undefined ? {} : { invited }) });
+    const station = { store, coordinator, layout, unnamed: new UnnamedChunks({ store }), abandoned: new AbandonedChunks({ clock }) };
+    mountChunkApi(app, { station: () => station, hasher: plainHasher, self: () => self, ...(invited === undefined ? {} : { invited }) });
     this.network.connect(`http://s${id}`, app);
-    return { id: self, store, coordinator, layout, app };
+    return { id: self, ...station, app };
   }
 
   /** Lets everything that can go on go on. */

@@ -124,6 +124,12 @@ export class DraftBody {
     this.#base = this.#base.over(expect);
   }
 
+  /** Frees the chunks that it has stored. */
+  async abandon(): Promise<void> {
+    await this.#landed();
+    await this.#chunks?.abandon();
+  }
+
   /** What is in memory goes. */
   drop(): void {
     for (const number of [...this.#open.keys()]) this.#close(number);

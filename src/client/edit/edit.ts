@@ -4,6 +4,7 @@
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
+import { isRefusal } from '../write/abandon.ts';
 import { BudgetShare } from '../write/budget-share.ts';
 import { cut, withFirst } from '../write/chunk-cutter.ts';
 import { mustFit } from '../core/chunk-plan.ts';
@@ -14,6 +15,7 @@ import { cutForChange, cutForLength } from './finer-cut.ts';
 import type { FileEdit, Receipt, UploadOptions, UploadSource } from '../remote-files.ts';
 import { TakenBytes } from './taken-bytes.ts';
 import { untilPublished } from '../write/until-published.ts';
+import { UploadCheck } from '../write/upload-check.ts';
 
 /** Throws `precondition-failed` when others are faster again and again, or when the caller named the version it wants. */
 export async function editFile(path: string, edit: FileEdit, options: UploadOptions, context: EditContext): Promise<Receipt> {
@@ -27,6 +29,7 @@ class EditRound {
   readonly #context: EditContext;
   readonly #taken: TakenBytes;
   readonly #publisher: EditPublisher;
+  readonly #check: UploadCheck;
 
   constructor(path: string, options: UploadOptions, context: EditContext) {
     this.#path = path;
@@ -34,6 +37,7 @@ class EditRound {
     this.#context = context;
     this.#taken = new TakenBytes(path, context.reader);
     this.#publisher = new EditPublisher(path, options, context);
+    this.#check = new UploadCheck({ ...options, path, scope: 'all' }, context);
   }
 
   /** `overtaken`: the file is not what it was when the edit began. */
@@ -64,6 +68,7 @@ class EditRound {
     const base = cutForLength(this.#path, old, at + (source.kind === 'file' ? source.bytes : 0), this.#context);
     const { chunkBytes } = base;
     const skew = at % chunkBytes;
+    await this.#mustAllow(at, source.bytes ?? 0, signal);
     const pieces = cut(source, { path: this.#path, chunkBytes, skew }, budget, signal);
     try {
       const first = await pieces.next();
@@ -84,12 +89,22 @@ class EditRound {
         return await this.#write(finer, { kind: 'write', at, source: { kind: 'file', bytes: head.length, read: async (offset, length) => head.subarray(offset, offset + length) } }, budget);
       }
       const chunks = await EditedChunks.begin(this.#path, base, this.#context, signal);
-      const written = await this.#store(withFirst(first, pieces), { source, at, base, chunks });
-      mustFit(this.#path, end(written), base.chunkBytes);
-      return await this.#publisher.publishChunks(base, chunks, end(written));
+      try {
+        const written = await this.#store(withFirst(first, pieces), { source, at, base, chunks });
+        mustFit(this.#path, end(written), base.chunkBytes);
+        return await this.#publisher.publishChunks(base, chunks, end(written));
+      } catch (error) {
+        if (isRefusal(error)) await chunks.abandon();
+        throw error;
+      }
     } finally {
       await pieces.return(undefined);
     }
+  }
+
+  /** Short writes are not checked, however long the file is. */
+  async #mustAllow(at: number, bytes: number, signal: AbortSignal): Promise<void> {
+    if (bytes > limits.uncheckedBytesMax) await this.#check.mustAllow(at + bytes, signal);
   }
 
   /** Answers how many bytes there were. */
@@ -105,6 +120,7 @@ class EditRound {
     await forEachLimit(pieces, window, async ({ number, bytes, release }, inner) => {
       const from = number === 0 ? at % base.chunkBytes : 0;
       try {
+        await this.#mustAllow(at, number * base.chunkBytes, inner);
         const entry = await chunks.write({ number: Math.floor(at / base.chunkBytes) + number, from, bytes }, inner);
         if (source.kind === 'stream') this.#taken.keep(number, { kind: 'stored', entry, storageClass: base.storageClass, from, length: bytes.length });
       } finally {

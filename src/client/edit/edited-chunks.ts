@@ -8,6 +8,8 @@ import { chunkCount, isZero } from '../core/chunk-plan.ts';
 import { type Reach, weakest } from '../core/reach.ts';
 import type { EditContext, FileBase } from './file-base.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
+import { abandonChunks } from '../write/abandon.ts';
+import type { NamedChunk } from '../write/chunk-writer.ts';
 import { noShortcuts, type Shortcuts, skipsTouch } from '../write/shortcuts.ts';
 import { makeDurable } from '../write/small-contents.ts';
 import { TouchQueue } from '../write/touch-queue.ts';
@@ -33,6 +35,7 @@ export class EditedChunks {
   readonly #touches: TouchQueue;
   readonly #written = new Map<number, ManifestEntry>();
   readonly #stored: Extract<ManifestEntry, { kind: 'chunk' }>[] = [];
+  readonly #sent: NamedChunk[] = [];
   #reach: Reach | undefined;
   #grant: WriteGrant;
   /** What had to travel. */
@@ -93,7 +96,7 @@ export class EditedChunks {
   ): Promise<ManifestEntry> {
     const { entry, reach, bytesSent } = await storeChunk(
       bytes,
-      { touches, grant: () => this.#grant },
+      { touches, grant: () => this.#grant, sent: this.#sent },
       this.#context,
       signal,
     );
@@ -124,6 +127,7 @@ export class EditedChunks {
       if (state !== undefined && 'error' in state) throw state.error;
       const entry: ManifestEntry =
         chunk === undefined ? { kind: 'hole', bytes: bytes.length } : { kind: 'chunk', chunk, bytes: bytes.length };
+      if (entry.kind === 'chunk' && state?.shared === false) this.#sent.push(entry);
       this.#note(number, entry, state?.reach, state === undefined || state.shared ? 0 : bytes.length);
     }
   }
@@ -205,6 +209,11 @@ export class EditedChunks {
         signal,
       );
     }
+  }
+
+  /** Frees the chunks that were sent; none of them may be read or published afterwards. */
+  abandon(): Promise<void> {
+    return abandonChunks(this.#sent.splice(0), this.#grant, this.#context);
   }
 
   #note(number: number, entry: ManifestEntry, reach: Reach | undefined, bytesSent: number): void {

@@ -17,11 +17,9 @@ import { type ManifestAnswer, manifestAnswer, nodeAnswer } from '../../protocol/
 import type { ChunkReader } from '../read/chunk-reader.ts';
 import { type ByteSpan, isRegularPage } from '../core/chunk-plan.ts';
 import { OtherCut } from './other-cut.ts';
-import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
 export interface EditContext extends UploadContext {
-  readonly trackers: TrackerClient;
   readonly reader: ChunkReader;
   readonly bundles: BundleReader;
 }

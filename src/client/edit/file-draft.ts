@@ -1,7 +1,8 @@
 // A draft of a file on the cluster: remembers what was written since the last publish, so that it can be written again over the version of somebody
 // who was faster. Its bytes are those of the body; the publisher names them.
 
-import { OffshoreError } from '../../base/errors.ts';
+import { within } from '../../async/deadline.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ByteSpan } from '../core/chunk-plan.ts';
@@ -12,6 +13,7 @@ import { emptyBase, type EditContext, type FileBase, openBase } from './file-bas
 import { cutForChange, cutForLength } from './finer-cut.ts';
 import type { DraftPublishOptions, DraftStart, FileDraft, Receipt } from '../remote-files.ts';
 import { untilPublished } from '../write/until-published.ts';
+import { UploadCheck } from '../write/upload-check.ts';
 
 export interface DraftDeps {
   readonly context: EditContext;
@@ -38,6 +40,9 @@ export class ClusterDraft implements FileDraft {
   #body: DraftBody;
   #done: Doings = nothingDone;
   #merges = 0;
+  #check: UploadCheck | undefined;
+  /** Bytes written since the last publish. */
+  #writtenBytes = 0;
 
   static async begin(path: string, { ino, from }: DraftStart, deps: DraftDeps, signal: AbortSignal): Promise<ClusterDraft> {
     const base = from.kind === 'nothing' ? await emptyBase(path, { ino, version: from.version }, deps.context, signal) : await mustLead(path, ino, deps.context, signal);
@@ -50,6 +55,7 @@ export class ClusterDraft implements FileDraft {
     this.#ino = ino;
     this.#deps = deps;
     this.#body = new DraftBody(path, base, this.#bodyDeps);
+    this.#check = new UploadCheck({ path, ino, storageClass: base.storageClass, scope: 'space' }, deps.context);
   }
 
   get bytes(): number {
@@ -67,6 +73,8 @@ export class ClusterDraft implements FileDraft {
   async write(at: number | 'end', bytes: Uint8Array): Promise<void> {
     if (bytes.length === 0) return;
     const start = at === 'end' ? this.#body.bytes : at;
+    this.#writtenBytes += bytes.length;
+    if (this.#writtenBytes > limits.uncheckedBytesMax) await this.#mustBeInQuota(start + bytes.length);
     await this.#makeRoom(start + bytes.length);
     const way = at === 'end' && this.#done.way !== 'placed' ? 'appended' : 'placed';
     this.#done = { ...this.#done, spans: withSpan(this.#done.spans, { start, end: start + bytes.length }), way };
@@ -102,6 +110,19 @@ export class ClusterDraft implements FileDraft {
   drop(): void {
     this.#ending.abort(new OffshoreError('aborted', { reason: 'draft dropped' }));
     this.#body.drop();
+    void this.#body.abandon();
+  }
+
+  /** A program hears of its quota at the write that exceeds it. A leader that does not answer stops no write: the publish decides. */
+  async #mustBeInQuota(bytes: number): Promise<void> {
+    const check = this.#check;
+    if (check === undefined || check.allows(bytes)) return;
+    try {
+      await within(this.#ending.signal, limits.layoutPatienceMs, this.#deps.context.clock, (signal) => check.mustAllow(bytes, signal));
+    } catch (error) {
+      if (!isOffshoreError(error) || error.code === 'quota-exceeded') throw error;
+      this.#check = undefined;
+    }
   }
 
   async #publish(publisher: EditPublisher, body: DraftBody): Promise<PublishedEdit | 'overtaken'> {
@@ -116,6 +137,7 @@ export class ClusterDraft implements FileDraft {
     this.#body = new DraftBody(path, base, this.#bodyDeps, old);
     old.drop();
     this.#done = nothingDone;
+    this.#writtenBytes = 0;
     return receipt;
   }
 

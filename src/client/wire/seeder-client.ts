@@ -15,7 +15,7 @@ import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
 import { pathTo } from '../../protocol/routes.ts';
-import { decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
+import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
@@ -118,6 +118,12 @@ export class SeederClient {
     const { held } = mustParse(answer, touchAnswer, seeder.name);
     if (held.length !== chunks.length) throw new OffshoreError('bad-answer', { node: seeder.name, held: held.length, expected: chunks.length });
     return held;
+  }
+
+  /** A refusal says nothing about the seeder's health: older seeders lack the route. */
+  async abandon(seeder: SeederInfo, request: AbandonRequest, signal: AbortSignal): Promise<void> {
+    const headers = { ...this.#identity.headers(), [headerNames.contentType]: jsonType };
+    await this.#send({ to: seeder.url, method: 'POST', path: pathTo('abandon'), headers, body: [encodeJson(request)] }, signal);
   }
 
   /** The whole chunk, as it came: the caller verifies it. */

@@ -1,8 +1,10 @@
-// Cuts a source into chunks, in order, one buffer each. It takes the bytes of a chunk from the upload's budget before it reads
-// them; whoever gets the piece gives them back. A piece shorter than `chunkBytes` is the last one.
+// Cuts a source into chunks, in order, one buffer each. It takes the bytes of a chunk from the upload's budget, of a file before it
+// reads them and of a stream once they have arrived; whoever gets the piece gives them back. A piece shorter than `chunkBytes` is the last one.
 
 import type { Release } from '../../async/semaphore.ts';
+import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
 import type { BudgetShare } from './budget-share.ts';
 import type { FileSource, UploadSource } from '../remote-files.ts';
 import type { PieceMemory } from './piece-memory.ts';
@@ -64,25 +66,34 @@ async function* cutFile(source: FileSource, options: CutOptions, budget: BudgetS
   }
 }
 
+/**
+ * The unfinished chunk is outside of the budget, or slow streams would take all of it and none could finish. Its buffer grows with the bytes that
+ * have arrived; a stream that has delivered a whole chunk gets whole buffers.
+ */
 async function* cutStream(stream: AsyncIterable<Uint8Array>, options: CutOptions, budget: BudgetShare, signal: AbortSignal): AsyncGenerator<Piece> {
-  let open: { readonly bytes: Uint8Array; readonly release: Release } | undefined;
+  let open: Uint8Array = emptyBytes;
   let filled = 0;
   let number = 0;
   let room = options.chunkBytes - (options.skew ?? 0);
   for await (const part of stream) {
     for (let at = 0; at < part.length;) {
-      open ??= { release: await budget.acquire(room, signal), bytes: new Uint8Array(room) };
       const taken = Math.min(part.length - at, room - filled);
-      open.bytes.set(part.subarray(at, at + taken), filled);
+      if (filled + taken > open.length) {
+        const wanted = number > 0 ? room : Math.max(limits.streamBufferBytesMin, 4 * open.length, filled + taken);
+        const grown = new Uint8Array(Math.min(room, wanted));
+        grown.set(open.subarray(0, filled));
+        open = grown;
+      }
+      open.set(part.subarray(at, at + taken), filled);
       filled += taken;
       at += taken;
       if (filled < room) continue;
-      yield { number, ...open };
-      open = undefined;
+      yield { number, bytes: open, release: await budget.acquire(room, signal) };
+      open = emptyBytes;
       filled = 0;
       number += 1;
       room = options.chunkBytes;
     }
   }
-  if (open !== undefined) yield { number, bytes: open.bytes.subarray(0, filled), release: open.release };
+  if (filled > 0) yield { number, bytes: open.subarray(0, filled), release: await budget.acquire(open.length, signal) };
 }

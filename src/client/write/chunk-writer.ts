@@ -1,6 +1,7 @@
 // Makes chunks durable: asks every seeder of a chunk's list whether it holds its copy or shard, and sends what too few hold to a coordinator,
 // whole and once. A copy counts only when its seeder, or the coordinator for it, said that it is durable under this grant.
 
+import { mustNotBeAborted } from '../../async/abort.ts';
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { retry, type Attempt, type RetryOptions } from '../../async/retry.ts';
 import { mustExist } from '../../base/assert.ts';
@@ -8,6 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import type { ChunkId, NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { partsOf } from '../../base/parts.ts';
 import type { Rng } from '../../base/rng.ts';
 import { listsOf, type Layout, type SeederInfo } from '../../model/layout.ts';
 import { fromClassCode, minDurable, slotsHolding } from '../../model/storage-class.ts';
@@ -71,7 +73,9 @@ export class ChunkWriter {
     return this.#retried(async (attempt) => {
       const layout = await this.#layoutFor(attempt);
       const holders = new Map<ChunkId, Set<NodeName>>(chunks.map(({ chunk }) => [chunk, new Set()]));
-      const questions = this.#questions(layout, new Map(chunks.map((each) => [each.chunk, each])).values(), grant);
+      const nowMs = this.#clock.monotonicMs();
+      const isWell = (seeder: SeederInfo): boolean => !failedLately(this.#seeders.healthOf(seeder.id), nowMs);
+      const questions = this.#questions(layout, new Map(chunks.map((each) => [each.chunk, each])).values(), grant, isWell);
       await forEachLimit(questions, Math.max(1, questions.size), async ([seeder, asked], inner) => {
         const held = await this.#touchOne(seeder, asked, { grant, layout: layout.version, sentBy }, inner);
         asked.forEach((chunk, i) => held[i] === true && holders.get(chunk)?.add(seeder.name));
@@ -110,6 +114,16 @@ export class ChunkWriter {
     return results;
   }
 
+  /** Tells every seeder of the chunks that their upload has failed. One try each, whatever became of earlier requests. */
+  async abandon(chunks: readonly NamedChunk[], grant: WriteGrant, signal: AbortSignal): Promise<void> {
+    const layout = await this.#layouts.current(signal);
+    for (const part of partsOf(chunks, limits.collectPageMax)) {
+      const questions = this.#questions(layout, part, grant, () => true);
+      await Promise.allSettled([...questions].map(([seeder, named]) => this.#seeders.abandon(seeder, { storageClass: grant.storageClass, chunks: named }, signal)));
+      mustNotBeAborted(signal);
+    }
+  }
+
   /** Every pack is sent once; answers the last failure, after all of them have ended. */
   async #sendPacks(
     chunks: readonly PackedChunk[], to: { readonly grant: WriteGrant; readonly layout: Layout }, results: Map<ChunkId, WriteResult>, signal: AbortSignal,
@@ -139,12 +153,11 @@ export class ChunkWriter {
     }
   }
 
-  #questions(layout: Layout, chunks: Iterable<NamedChunk>, grant: WriteGrant): Map<SeederInfo, ChunkId[]> {
+  #questions(layout: Layout, chunks: Iterable<NamedChunk>, grant: WriteGrant, isAsked: (seeder: SeederInfo) => boolean): Map<SeederInfo, ChunkId[]> {
     const questions = new Map<SeederInfo, ChunkId[]>();
-    const nowMs = this.#clock.monotonicMs();
     for (const chunk of chunks) {
       for (const seeder of writersFor(layout, chunk, grant)) {
-        if (failedLately(this.#seeders.healthOf(seeder.id), nowMs)) continue;
+        if (!isAsked(seeder)) continue;
         const asked = questions.get(seeder);
         if (asked === undefined) questions.set(seeder, [chunk.chunk]);
         else asked.push(chunk.chunk);

@@ -2,7 +2,7 @@
 
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { PackedChunk } from '../../protocol/seeder-api.ts';
-import type { Holders } from './chunk-writer.ts';
+import type { Holders, NamedChunk } from './chunk-writer.ts';
 import { isZero } from '../core/chunk-plan.ts';
 import type { Reach } from '../core/reach.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
@@ -15,9 +15,9 @@ export interface StoredEntry {
   readonly reach: Reach | undefined;
 }
 
-/** `bytesSent` is 0 when the cluster had the chunk. Without `touches` it is sent in any case. */
+/** `bytesSent` is 0 when the cluster had the chunk. Without `touches` it is sent in any case. A chunk is added to `sent` before it is sent. */
 export async function storeChunk(
-  bytes: Uint8Array, under: { readonly touches: TouchQueue | undefined; readonly grant: () => WriteGrant }, context: UploadContext, signal: AbortSignal,
+  bytes: Uint8Array, under: { readonly touches: TouchQueue | undefined; readonly grant: () => WriteGrant; readonly sent: NamedChunk[] }, context: UploadContext, signal: AbortSignal,
 ): Promise<StoredEntry & { readonly bytesSent: number }> {
   if (isZero(bytes)) return { entry: { kind: 'hole', bytes: bytes.length }, reach: undefined, bytesSent: 0 };
   const { hasher, writer } = context;
@@ -27,6 +27,7 @@ export async function storeChunk(
   const grant = under.grant();
   const { enough, reach } = writer.judge(entry, held, grant);
   if (enough) return { entry, reach, bytesSent: 0 };
+  under.sent.push(entry);
   const holders = new Set([...held, ...await sendChunk({ chunk, bytes }, grant, context, signal)]);
   return { entry, reach: writer.judge(entry, holders, grant).reach, bytesSent: bytes.length };
 }

@@ -4,6 +4,7 @@ import type { Semaphore } from '../../async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { Sha256 } from '../../model/chunk.ts';
+import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { ChunkWriter } from './chunk-writer.ts';
@@ -15,6 +16,7 @@ import type { PieceMemory } from './piece-memory.ts';
 import type { ClientSession } from '../wire/session.ts';
 
 export interface UploadContext {
+  readonly trackers: TrackerClient;
   readonly writer: ChunkWriter;
   readonly layouts: LayoutCache;
   readonly session: ClientSession;

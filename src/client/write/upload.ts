@@ -8,13 +8,15 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import type { ExtendedChange, FileContent, Operation, OperationId, Outcome } from '../../model/operation.ts';
+import { abandonChunks, isRefusal } from './abandon.ts';
 import { BudgetShare } from './budget-share.ts';
 import { cut, readPiece, type Piece, withFirst } from './chunk-cutter.ts';
-import type { Holders } from './chunk-writer.ts';
+import type { Holders, NamedChunk } from './chunk-writer.ts';
 import { closeUpload } from './close-upload.ts';
 import { chunkCount, pageOfChunk } from '../core/chunk-plan.ts';
 import { weakest } from '../core/reach.ts';
 import { heldChunks } from './known-chunks.ts';
+import { measureNewBytes } from './new-bytes.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import { randomId } from '../../base/random-id.ts';
 import type { Receipt, UploadOptions, UploadSource } from '../remote-files.ts';
@@ -22,6 +24,7 @@ import { type Publish, publishFiles } from './publish-file.ts';
 import { mustBeDone } from '../wire/session.ts';
 import { sendChunk, storeChunk, type StoredEntry } from './store-chunk.ts';
 import { TouchQueue } from './touch-queue.ts';
+import { UploadCheck } from './upload-check.ts';
 import type { UploadContext } from './upload-context.ts';
 import { UploadPage } from './upload-page.ts';
 
@@ -33,15 +36,41 @@ export async function upload(source: UploadSource, path: string, options: Upload
   try {
     // All of its chunks may be known, and then none is read.
     const isJoined = source.kind === 'file' && source.memory !== undefined && source.bytes > limits.inlineBytesMax && options.publish !== undefined;
+    // Its pieces may count against the quota until the same step removes them.
     if (isJoined) return await new Upload(source, path, options, context).run(pieces, settled, budget);
+    const check = new UploadCheck({ ...options, path, scope: options.publish === undefined ? 'all' : options.precheck ?? 'space' }, context);
+    await mustBeStorable(source, { path, options, check, budget }, context);
     const first = await pieces.next();
     const bytes = first.done === true ? emptyBytes : first.value.bytes;
     const whole = source.kind === 'file' ? bytes.length === source.bytes : bytes.length < context.chunkBytes;
     if (whole && bytes.length <= limits.inlineBytesMax) return await publishInline(bytes, path, options, context);
-    return await new Upload(source, path, options, context).run(withFirst(first, pieces, settled), settled, budget);
+    return await new Upload(source, path, options, context).run(checked(withFirst(first, pieces, settled), check, options.signal), settled, budget);
   } finally {
     await pieces.return(undefined);
     budget[Symbol.dispose]();
+  }
+}
+
+/** Before a byte is sent, and before a byte of a stream is read. */
+async function mustBeStorable(
+  source: UploadSource, { path, options, check, budget }: { readonly path: string; readonly options: UploadOptions; readonly check: UploadCheck; readonly budget: BudgetShare }, context: UploadContext,
+): Promise<void> {
+  const { signal } = options;
+  const { bytes = 0 } = source;
+  await check.mustAllow(bytes, signal);
+  if (source.kind === 'stream' || bytes <= check.roomBytes) return check.mustFit(bytes);
+  const grant = await context.layouts.grant(options.storageClass ?? await context.classes.of(path, signal), signal);
+  const pieces = cut(source, { path, chunkBytes: context.chunkBytes, memory: context.memory }, budget, signal);
+  await measureNewBytes(pieces, { grant, mustFit: (newBytes) => check.mustFit(newBytes) }, context, signal);
+}
+
+/** Stops a stream of unknown length at its quota. */
+async function* checked(pieces: AsyncGenerator<Piece>, check: UploadCheck, signal: AbortSignal): AsyncGenerator<Piece> {
+  let bytes = 0;
+  for await (const piece of pieces) {
+    bytes += piece.bytes.length;
+    await check.mustAllow(bytes, signal);
+    yield piece;
   }
 }
 
@@ -74,6 +103,7 @@ class Upload {
   readonly #operationId: OperationId;
   readonly #pages: UploadPage[] = [];
   readonly #touches: TouchQueue;
+  readonly #sent: NamedChunk[] = [];
   #grant: WriteGrant | undefined;
   /** Upload session that holds staged pages. */
   #upload: string | undefined;
@@ -102,6 +132,8 @@ class Upload {
       return await this.#publish(budget, signal);
     } catch (error) {
       if (this.#upload !== undefined) await closeUpload(this.#upload, this.#operationId, this.#context);
+      // An interrupted file can be resumed, a stream cannot.
+      if (this.#grant !== undefined && (this.#source.kind === 'stream' || isRefusal(error))) await abandonChunks(this.#sent, this.#grant, this.#context);
       throw error;
     }
   }
@@ -123,7 +155,7 @@ class Upload {
     const { bytes, number } = piece;
     let stored: Awaited<ReturnType<typeof storeChunk>>;
     try {
-      stored = await storeChunk(bytes, { touches: this.#touches, grant: () => this.#granted() }, this.#context, signal);
+      stored = await storeChunk(bytes, { touches: this.#touches, grant: () => this.#granted(), sent: this.#sent }, this.#context, signal);
     } finally {
       piece.release();
     }

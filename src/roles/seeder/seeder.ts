@@ -17,6 +17,7 @@ import type { OpenKv } from '../../storage/kv/kv.ts';
 import { createApi } from '../http/api.ts';
 import { mountNodeRoutes } from '../http/node-routes.ts';
 import type { RoleDeps } from '../role.ts';
+import { mountAbandonApi } from './api/abandon.ts';
 import { mountChunkApi } from './api/chunks.ts';
 import { mountConvertApi } from './api/convert.ts';
 import { mountDoubtApi } from './api/doubt.ts';
@@ -92,6 +93,7 @@ export class Seeder {
     });
     mountChunkGate(this.app, { station: () => this.station(), log });
     mountChunkApi(this.app, { station: () => this.station(), hasher: deps.hasher, self: () => identity.id(), ...(deps.invited === undefined ? {} : { invited: deps.invited }) });
+    mountAbandonApi(this.app, { station: () => this.station() });
     mountConvertApi(this.app, { station: () => this.station() });
     mountPartsApi(this.app, { station: () => this.station() });
     mountHeldApi(this.app, { station: () => this.station(), clock });

@@ -19,6 +19,7 @@ import type { Send } from '../../protocol/send.ts';
 import type { ChunkStore, ShardOf, StoreCondition } from '../../storage/chunks/chunk-store.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { OpenKv } from '../../storage/kv/kv.ts';
+import { AbandonedChunks } from './abandoned-chunks.ts';
 import { ChunkConverter } from './chunk-converter.ts';
 import { ChunkParts } from './chunk-parts.ts';
 import { ChunkSource } from './chunk-source.ts';
@@ -36,6 +37,7 @@ import { openStore, type StoreSizes } from './open-store.ts';
 import { Pace } from './pace.ts';
 import { PartitionLedger } from './partition-ledger.ts';
 import type { Trackers } from './trackers.ts';
+import { UnnamedChunks } from './unnamed-chunks.ts';
 import { Upkeep } from './upkeep.ts';
 
 export interface StationOptions {
@@ -83,13 +85,15 @@ export class Station {
   readonly secondLook: SecondLook;
   readonly converter: ChunkConverter;
   readonly parts: ChunkParts;
+  readonly unnamed: UnnamedChunks;
+  readonly abandoned: AbandonedChunks;
+  readonly collector: Collector;
   readonly #deps: StationDeps;
   readonly #follower: FeedFollower;
   readonly #heartbeat: Heartbeat;
   readonly #fetcher: WantedFetcher;
   readonly #releaser: Releaser;
   readonly #scrubber: Scrubber;
-  readonly #collector: Collector;
   readonly #goodbye = new AbortController();
   readonly #rests: Rests;
   #beating: Promise<void> = Promise.resolve();
@@ -133,7 +137,9 @@ export class Station {
     this.secondLook = new SecondLook({ ...common, hurry: (doubted) => this.#fetcher.hurry(doubted) });
     this.#releaser = new Releaser({ self, incarnation: identity.incarnation }, common);
     this.#scrubber = new Scrubber({ path: `${options.folder}/scrub` }, common);
-    this.#collector = new Collector({ self, incarnation: identity.incarnation }, common);
+    this.unnamed = new UnnamedChunks({ store });
+    this.abandoned = new AbandonedChunks(deps);
+    this.collector = new Collector({ self, incarnation: identity.incarnation }, { ...common, abandoned: this.abandoned });
   }
 
   /** Resolves after the first round of the feed: what this seeder offers then was checked against the trackers. Throws when a duty finds a bug. */
@@ -160,9 +166,9 @@ export class Station {
     const releasing = this.#watch('release', limits.releaseRestMs, (signal) => this.#releaser.round(signal));
     const lookingAgain = this.#watch('look-again', limits.dutyRestMs, (signal) => this.secondLook.round(signal));
     const scrubbing = this.#watch('scrub', limits.dutyRestMs, (signal) => this.#scrubber.round(signal));
-    const collecting = this.#watch('collect', limits.dutyRestMs, (signal) => this.#collector.round(signal));
+    const collecting = this.#watch('collect', limits.dutyRestMs, (signal) => this.collector.round(signal));
     // It also tells how far everything was collected.
-    const maintaining = this.#watch('maintain', limits.dutyRestMs, (signal) => this.#maintain(signal), () => `${this.#present()} ${this.#collector.collectedThrough}`);
+    const maintaining = this.#watch('maintain', limits.dutyRestMs, (signal) => this.#maintain(signal), () => `${this.#present()} ${this.collector.collectedThrough}`);
     this.#running = Promise.all([this.#beating, following, repairing, releasing, lookingAgain, scrubbing, collecting, maintaining]);
     await Promise.race([first, this.#running]);
   }
@@ -226,7 +232,7 @@ export class Station {
       await this.#tellCondition();
       const endStep = this.pace.beginStep();
       const { orders } = this.upkeep;
-      const { collectedThrough } = this.#collector;
+      const { collectedThrough } = this.collector;
       const did = await this.store.maintain(orders);
       const { fresh, condemned, ...quarantined } = this.store.tally();
       this.upkeep.tell({ freshChunks: fresh, condemnedChunks: condemned, ...quarantined, collectedThrough });

@@ -1,74 +1,174 @@
-// Bounds what each user has sent to this seeder while no file names it, so that one key cannot fill the disks behind the back of all quotas.
-// It is kept in memory: a restart forgets it, and the log condemns such chunks after the grace anyway.
+// Tracks what each user has sent to this seeder while no file names it, so that one user cannot fill the disks outside of all quotas.
+// The bound is a share of the free space, so it stops no file that fits. It is kept in memory: a restart forgets it, and the log
+// condemns such chunks after the grace anyway.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { ChunkKey } from '../../model/chunk.ts';
 import { fromClassCode, slotsOf } from '../../model/storage-class.ts';
-import type { ChunkStore } from '../../storage/chunks/chunk-store.ts';
+import type { ChunkInfo, ChunkStore } from '../../storage/chunks/chunk-store.ts';
 
-export interface SentChunk extends Omit<ChunkKey, 'shard'> {
+export type ChunkName = Omit<ChunkKey, 'shard'>;
+
+/**
+ * `bytes` is what the chunk takes on all of its seeders together. Relays carry no user, but seeders take turns as coordinators:
+ * what a user's chunks take here is about what the chunks coordinated here take everywhere.
+ */
+export interface SentChunk extends ChunkName {
   readonly bytes: number;
 }
 
+/** Undefined for root, and in an open cluster: they are not limited. */
+export type Sender = string | undefined;
+
+interface Entry extends ChunkName {
+  readonly account: Account;
+  bytes: number;
+  isWriting: boolean;
+  /** Another upload has sent or touched it too, and may rely on it. */
+  isShared: boolean;
+}
+
 interface Account {
+  readonly sender: Sender;
   /** Oldest first. */
-  readonly chunks: Map<string, SentChunk>;
+  readonly entries: Set<Entry>;
   bytes: number;
 }
 
 /** How many of the oldest chunks are looked up for each new one. */
-const looksEach = 2;
+const lookupsEach = 2;
 
 export class UnnamedChunks {
-  readonly #accounts = new Map<string, Account>();
-  #bytesMax: number | undefined;
+  readonly #store: Pick<ChunkStore, 'lookup' | 'space'>;
+  readonly #accounts = new Map<Sender, Account>();
+  readonly #entries = new Map<string, Entry>();
+  #freeBytes = 0;
+  /** Charged, and still counted as free. */
+  #writingBytes = 0;
+  #unmeasuredBytes = Number.POSITIVE_INFINITY;
 
-  /** Before the chunks are stored. Throws `quota-exceeded`. */
-  async mustHaveRoom(
-    user: string,
-    sent: readonly SentChunk[],
-    store: Pick<ChunkStore, 'lookup' | 'space'>,
-  ): Promise<void> {
-    this.#bytesMax ??= Math.min(limits.unnamedBytesMax, (await store.space()).totalBytes * limits.unnamedShareMax);
-    const account = this.#accounts.get(user);
-    if (account === undefined) return;
-    const bytesMax = this.#bytesMax;
-    const isFull = (): boolean => account.bytes >= bytesMax || account.chunks.size >= limits.unnamedChunksMax;
-    forgetNamed(account, store, isFull() ? limits.listPageMax : looksEach * sent.length);
-    if (!isFull()) return;
-    const hint =
-      'Uploads that were never finished count until the cluster deletes them, after a day. Root can hurry that: gc run --now';
-    throw new OffshoreError(
-      'quota-exceeded',
-      { user, bytesMax, hint },
-      { message: 'This user has sent too much that no file names' },
-    );
+  constructor(deps: { readonly store: Pick<ChunkStore, 'lookup' | 'space'> }) {
+    this.#store = deps.store;
   }
 
-  /** After they are stored. */
-  note(user: string, sent: readonly SentChunk[]): void {
-    const account = this.#accounts.get(user) ?? { chunks: new Map<string, SentChunk>(), bytes: 0 };
-    this.#accounts.set(user, account);
-    for (const chunk of sent) {
-      const name = `${chunk.classCode} ${chunk.chunk}`;
-      if (!account.chunks.has(name)) account.bytes += chunk.bytes;
-      account.chunks.set(name, chunk);
+  /** Runs `write` unless the sender has used up its share. Throws `disk-full`, which clients retry: a publish frees the share. */
+  async admit<T>(sender: Sender, sent: readonly SentChunk[], write: () => Promise<T>): Promise<T> {
+    const sentBytes = sent.reduce((sum, { bytes }) => sum + bytes, 0);
+    this.#unmeasuredBytes += sentBytes;
+    if (sender !== undefined) await this.#mustHaveRoom(sender, sent.length);
+    // They are charged before the write, because one that fails may still leave its chunks here.
+    const entries = sent.flatMap((chunk) => this.#charge(sender, chunk) ?? []);
+    this.#writingBytes += sentBytes;
+    try {
+      return await write();
+    } finally {
+      this.#writingBytes -= sentBytes;
+      for (const entry of entries) entry.isWriting = false;
     }
+  }
+
+  /** An upload relies on the chunk without having sent it. */
+  share(name: ChunkName): void {
+    const entry = this.#entries.get(nameText(name));
+    if (entry !== undefined) entry.isShared = true;
+  }
+
+  /** The chunk, if this sender sent it, no other upload has used it, and no file names it. */
+  exclusive(sender: Sender, name: ChunkName): ChunkInfo | undefined {
+    const entry = this.#entries.get(nameText(name));
+    return entry !== undefined && entry.account.sender === sender && !entry.isShared ? this.#fresh(name) : undefined;
+  }
+
+  async #mustHaveRoom(user: string, chunks: number): Promise<void> {
+    this.#sweepAnother();
+    const account = this.#accounts.get(user);
+    if (account === undefined) return;
+    this.#sweep(account, lookupsEach * chunks);
+    const isFull = (): boolean =>
+      account.bytes > limits.unnamedShareMax * (account.bytes + Math.max(0, this.#freeBytes - this.#writingBytes));
+    const stepBytes = Math.min(limits.unnamedMeasureBytes, this.#freeBytes * limits.unnamedMeasureShare);
+    if (isFull() || this.#unmeasuredBytes > stepBytes) {
+      this.#freeBytes = (await this.#store.space()).freeBytes;
+      this.#unmeasuredBytes = 0;
+    }
+    while (isFull()) {
+      if (this.#sweep(account, limits.listPageMax) > 0) continue;
+      const message = 'No space left on device: unfinished uploads of this user have taken most of the free space';
+      const hint =
+        'Add a seeder, or remove files. Interrupted uploads count until they are deleted after a day; root can delete them now: `offshore gc run --now`.';
+      throw new OffshoreError('disk-full', { user, hint }, { message });
+    }
+  }
+
+  #charge(sender: Sender, { bytes, ...name }: SentChunk): Entry | undefined {
+    const known = this.#entries.get(nameText(name));
+    if (known !== undefined && (known.isWriting || this.#fresh(name) !== undefined)) {
+      known.isShared = true;
+      return undefined;
+    }
+    if (known !== undefined) this.#drop(known);
+    const account = this.#accounts.get(sender) ?? { sender, entries: new Set<Entry>(), bytes: 0 };
+    // A copy that is here already came by a relay, or before a restart: its sender is unknown.
+    const isShared = this.#fresh(name) !== undefined;
+    const entry = { ...name, account, bytes: bytes + limits.unnamedOverheadBytes, isWriting: true, isShared };
+    const [oldest] = account.entries;
+    if (oldest !== undefined && account.entries.size >= limits.unnamedTrackedMax) {
+      if (sender !== undefined && this.#isUnnamed(oldest)) entry.bytes += oldest.bytes;
+      this.#drop(oldest);
+    }
+    account.entries.add(entry);
+    account.bytes += entry.bytes;
+    this.#accounts.set(sender, account);
+    this.#entries.set(nameText(name), entry);
+    return entry;
+  }
+
+  /** Drops chunks that were named or deleted, and returns how many. The others go to the end, so that the next sweep finds new ones. */
+  #sweep(account: Account, lookups: number): number {
+    const before = account.entries.size;
+    let left = Math.min(lookups, before);
+    for (const entry of account.entries) {
+      if (left === 0) break;
+      left -= 1;
+      if (this.#isUnnamed(entry)) {
+        account.entries.delete(entry);
+        account.entries.add(entry);
+      } else this.#drop(entry);
+    }
+    return before - account.entries.size;
+  }
+
+  /** Accounts take turns, or those of users and links that never send again would stay forever. */
+  #sweepAnother(): void {
+    const [account] = this.#accounts.values();
+    if (account === undefined) return;
+    this.#accounts.delete(account.sender);
+    this.#accounts.set(account.sender, account);
+    this.#sweep(account, lookupsEach);
+  }
+
+  #drop(entry: Entry): void {
+    const { account } = entry;
+    this.#entries.delete(nameText(entry));
+    account.entries.delete(entry);
+    account.bytes -= entry.bytes;
+    if (account.entries.size === 0) this.#accounts.delete(account.sender);
+  }
+
+  #isUnnamed(entry: Entry): boolean {
+    return entry.isWriting || this.#fresh(entry) !== undefined;
+  }
+
+  #fresh({ classCode, chunk }: ChunkName): ChunkInfo | undefined {
+    for (let shard = 0; shard < slotsOf(fromClassCode(classCode)); shard += 1) {
+      const info = this.#store.lookup({ classCode, chunk, shard });
+      if (info?.liveness === 'fresh') return info;
+    }
+    return undefined;
   }
 }
 
-/** Chunks that are still unnamed go to the end, so that the next look finds others. */
-function forgetNamed(account: Account, store: Pick<ChunkStore, 'lookup'>, looks: number): void {
-  let left = Math.min(looks, account.chunks.size);
-  for (const [name, sent] of account.chunks) {
-    if (left === 0) return;
-    left -= 1;
-    const { classCode, chunk } = sent;
-    const shards = Array.from({ length: slotsOf(fromClassCode(classCode)) }, (_, shard) => shard);
-    account.chunks.delete(name);
-    if (shards.some((shard) => store.lookup({ classCode, chunk, shard })?.liveness === 'fresh'))
-      account.chunks.set(name, sent);
-    else account.bytes -= sent.bytes;
-  }
+export function nameText({ classCode, chunk }: ChunkName): string {
+  return `${classCode} ${chunk}`;
 }

@@ -33,6 +33,7 @@ import { mountSettingsApi } from './api/settings.ts';
 import { mountShareApi } from './api/shares.ts';
 import { mountStatusApi } from './api/status.ts';
 import { mountTrackerApi } from './api/trackers.ts';
+import { mountUploadCheckApi } from './api/upload-check.ts';
 import { mountWatchApi } from './api/watch.ts';
 import { Bundler } from './duties/bundle.ts';
 import { Collector } from './duties/collect.ts';
@@ -163,6 +164,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
     await consoleFolders.make(signal);
     return answerJson(c, {});
   });
+  mountUploadCheckApi(app, { raft, recalls, roster });
   mountLeaseApi(app, { raft, wakeUps, clock });
   mountLayoutApi(app, { raft, rebalancer, layouts });
   mountJobApi(app, { raft, proposer });

@@ -35,7 +35,12 @@ export interface StoreSpace {
   /** Bytes of chunks held. */
   readonly chunkBytes: number;
   readonly chunks: number;
+  /** Bytes in segments that no held chunk needs. They are not free yet: upkeep frees them when space runs short. */
+  readonly deadBytes?: number;
 }
+
+/** `abandoned`: condemned, and never part of a file, so it need not stay in quarantine. */
+export type DeletionReason = 'released' | 'condemned' | 'abandoned';
 
 /** `full`: below the floor, puts are refused with `disk-full`. `closed`: a write or fsync failed; reads go on where they can (S7). */
 export type StoreCondition = 'open' | 'full' | 'closed';
@@ -127,7 +132,7 @@ export interface ChunkStore {
    * `decidedAt`: index of the condemnation, or of the settling that released them (the default). A released chunk may be live elsewhere;
    * a condemned one goes only while the feed says so here too.
    */
-  quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why?: 'released' | 'condemned'): Promise<readonly boolean[]>;
+  quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why?: DeletionReason): Promise<readonly boolean[]>;
 
   /**
    * One bounded step of upkeep: empties quarantine, compacts, recycles. `idle`: nothing was left to do. The duty that calls it

@@ -6,7 +6,7 @@ import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ChunkKey } from '../../model/chunk.ts';
 import type { ChunkIndex, HeldChunk } from './chunk-index.ts';
-import type { ChunkToStore, PutRoom } from './chunk-store.ts';
+import type { ChunkToStore, DeletionReason, PutRoom } from './chunk-store.ts';
 import { chunkKeyBytes, keyText } from './core/chunk-key-codec.ts';
 import type { ChunkRow } from './core/index-codec.ts';
 import { sameLocation, type Location, type PlacedChunk } from './core/record-format.ts';
@@ -74,7 +74,7 @@ export function noteVerified(change: IndexChange, verified: readonly Verified[],
 export interface Deletion {
   readonly keys: readonly ChunkKey[];
   readonly decidedAt: LogIndex;
-  readonly why: 'released' | 'condemned';
+  readonly why: DeletionReason;
   readonly wallMs: number;
 }
 
@@ -87,7 +87,7 @@ export function quarantineTask({ keys, decidedAt, why, wallMs }: Deletion): Writ
     const chunks: PlacedChunk[] = [];
     const answer = keys.map((key) => {
       const row = change.chunk(key);
-      if (row === undefined || row.stamp >= decidedAt || (why === 'condemned' && row.mark.kind !== 'condemned')) return false;
+      if (row === undefined || row.stamp >= decidedAt || (why !== 'released' && row.mark.kind !== 'condemned')) return false;
       chunks.push({ key, at: row.at });
       return true;
     });

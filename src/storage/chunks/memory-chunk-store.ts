@@ -10,7 +10,7 @@ import { sliceOf, slicesOf, type ChunkKey, type Sha256 } from '../../model/chunk
 import type { FeedPage, InventoryReport } from '../../model/feed.ts';
 import { addToDigest, digestSalt, digestTerm, formatDigest, zeroDigest } from '../../model/inventory-digest.ts';
 import { isNamed } from './chunk-name.ts';
-import type { ChunkInfo, ChunkStore, ChunkToStore, PartitionRef, QuarantineOrders, ScrubStep, ShardOf, StoreCondition, StoreSpace, StoreTally, WholeListing } from './chunk-store.ts';
+import type { ChunkInfo, ChunkStore, ChunkToStore, DeletionReason, PartitionRef, QuarantineOrders, ScrubStep, ShardOf, StoreCondition, StoreSpace, StoreTally, WholeListing } from './chunk-store.ts';
 import { sameCrcs } from './chunk-tasks.ts';
 import { keyText } from './core/chunk-key-codec.ts';
 import { restamped, type Mark } from './core/mark.ts';
@@ -201,12 +201,12 @@ export class MemoryChunkStore implements ChunkStore {
     return rows.sort((left, right) => compareKeys(left.key, right.key)).slice(0, limit).map(toInfo);
   }
 
-  async quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why: 'released' | 'condemned' = 'released'): Promise<readonly boolean[]> {
+  async quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why: DeletionReason = 'released'): Promise<readonly boolean[]> {
     this.#mustBeOpen();
     return keys.map((key) => {
       const held = this.#held.get(keyText(key));
-      if (held === undefined || held.stamp >= decidedAt || (why === 'condemned' && held.mark.kind !== 'condemned')) return false;
-      this.#quarantined.push({ bytes: held.body.length, sinceMs: this.#clock.wallMs(), decidedAt });
+      if (held === undefined || held.stamp >= decidedAt || (why !== 'released' && held.mark.kind !== 'condemned')) return false;
+      this.#quarantined.push({ bytes: held.body.length, sinceMs: why === 'abandoned' ? 0 : this.#clock.wallMs(), decidedAt });
       return this.#held.delete(keyText(key));
     });
   }

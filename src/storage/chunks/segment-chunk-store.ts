@@ -13,7 +13,7 @@ import type { FileIo } from '../file-io.ts';
 import type { OpenKv } from '../kv/kv.ts';
 import { ChunkIndex, type HeldChunk } from './chunk-index.ts';
 import { ChunkReads } from './chunk-reads.ts';
-import type { ChunkInfo, ChunkStore, ChunkToStore, PartitionRef, PutRoom, QuarantineOrders, ScrubStep, ShardOf, StoreCondition, StoreSpace, StoreTally, WholeListing } from './chunk-store.ts';
+import type { ChunkInfo, ChunkStore, ChunkToStore, DeletionReason, PartitionRef, PutRoom, QuarantineOrders, ScrubStep, ShardOf, StoreCondition, StoreSpace, StoreTally, WholeListing } from './chunk-store.ts';
 import { dropTask, needsVerifying, putTask, quarantineTask, touchTask } from './chunk-tasks.ts';
 import { Compactor } from './compactor.ts';
 import { chunkKeyBytes } from './core/chunk-key-codec.ts';
@@ -209,10 +209,10 @@ export class SegmentChunkStore implements ChunkStore {
     return (await index.markedPage(liveness, after, limit)).filter(({ key, row }) => !index.isLost(key, row)).map(toInfo);
   }
 
-  async quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why: 'released' | 'condemned' = 'released'): Promise<readonly boolean[]> {
+  async quarantine(keys: readonly ChunkKey[], decidedAt: LogIndex, why: DeletionReason = 'released'): Promise<readonly boolean[]> {
     if (keys.length > limits.touchChunksMax) throw new OffshoreError('bad-request', { chunks: keys.length, max: limits.touchChunksMax });
     const { writer, quarantine } = this.#parts;
-    const went = await writer.submit(quarantineTask({ keys, decidedAt, why, wallMs: this.#clock.wallMs() }));
+    const went = await writer.submit(quarantineTask({ keys, decidedAt, why, wallMs: why === 'abandoned' ? 0 : this.#clock.wallMs() }));
     quarantine.took(decidedAt);
     return went;
   }
@@ -243,7 +243,8 @@ export class SegmentChunkStore implements ChunkStore {
     const { index, pool, writer } = this.#parts;
     await pool.refresh();
     const { chunks, bytes } = index.slices.totals();
-    return { totalBytes: pool.diskBytes, freeBytes: pool.spareBytes + (pool.putsAllowed ? writer.roomBytes : 0), chunkBytes: bytes, chunks };
+    const deadBytes = [...index.segments.values()].reduce((sum, { tail, heldBytes }) => sum + Math.max(0, tail - heldBytes), 0);
+    return { deadBytes, totalBytes: pool.diskBytes, freeBytes: pool.spareBytes + (pool.putsAllowed ? writer.roomBytes : 0), chunkBytes: bytes, chunks };
   }
 
   condition(): StoreCondition {

@@ -24,7 +24,7 @@ export function above(view: PinnedView, node: Ino): Ino[] {
 }
 
 /** Undefined for a node without one, or in a removed tree. */
-function quotaOf(view: PinnedView, ino: Ino): QuotaUse | undefined {
+export function quotaOf(view: PinnedView, ino: Ino): QuotaUse | undefined {
   const inode = view.get(inodeTable, ino);
   const path = inode?.kind === 'directory' && inode.quota !== undefined ? pathOf(view, ino) : undefined;
   const tally = view.get(standingTable, ino)?.tally;

@@ -11,7 +11,7 @@ import { limits } from '../../../base/limits.ts';
 import type { ChunkHasher } from '../../../erasure/chunk-hasher.ts';
 import { parseChunkId, type ChunkKey } from '../../../model/chunk.ts';
 import { listsOf } from '../../../model/layout.ts';
-import { classCode, fromClassCode, parseStorageClass, slotsOf, type ClassCode } from '../../../model/storage-class.ts';
+import { classCode, fromClassCode, neededOf, parseStorageClass, slotsOf, type ClassCode } from '../../../model/storage-class.ts';
 import { bytesType, formatCrcs, headerNames } from '../../../protocol/headers.ts';
 import { decodePack, encodePack, type PackedChunk, readChunksRequest, type StoredChunk, type TouchAnswer, touchRequest } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkToStore } from '../../../storage/chunks/chunk-store.ts';
@@ -21,11 +21,11 @@ import type { WriteRequest } from '../coordinator.ts';
 import { shardIn } from '../layout-view.ts';
 import type { Station } from '../station.ts';
 import { bodyFor, mustBeBody } from '../stored-body.ts';
-import { UnnamedChunks } from '../unnamed-chunks.ts';
+import type { Sender } from '../unnamed-chunks.ts';
 
 export interface ChunkApiDeps {
   /** Throws `starting` until the store is open. */
-  readonly station: () => Pick<Station, 'store' | 'coordinator' | 'layout'>;
+  readonly station: () => Pick<Station, 'store' | 'coordinator' | 'layout' | 'unnamed' | 'abandoned'>;
   readonly hasher: ChunkHasher;
   readonly self: () => SeederId;
   /** Told of a coordinator that offers a connection for its relays (`relays/relay-intake.ts`). */
@@ -37,10 +37,7 @@ export interface RelayedBody extends PackedChunk {
   readonly blockCrcs?: Uint32Array;
 }
 
-type WriteDeps = ChunkApiDeps & { readonly unnamed: UnnamedChunks };
-
-export function mountChunkApi(app: Hono, given: ChunkApiDeps): void {
-  const deps = { ...given, unnamed: new UnnamedChunks() };
+export function mountChunkApi(app: Hono, deps: ChunkApiDeps): void {
   mount(app, 'touch', (c, signal) => touchChunks(c, deps, signal));
   mount(app, 'pack', (c, signal) => storePack(c, deps, signal));
   mount(app, 'readChunks', (c, signal) => readChunks(c, deps, signal));
@@ -49,7 +46,7 @@ export function mountChunkApi(app: Hono, given: ChunkApiDeps): void {
   mount(app, 'headChunk', (c) => headChunk(c, deps));
 }
 
-async function putChunk(c: Context, deps: WriteDeps, signal: AbortSignal): Promise<Response> {
+async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
   mustMayWrite(c);
   const name = parseName(c);
   const to = { request: parseWriteRequest(c, name.classCode), shard: parseShard(c, name.classCode) };
@@ -59,7 +56,7 @@ async function putChunk(c: Context, deps: WriteDeps, signal: AbortSignal): Promi
   return answerJson(c, stored, 201);
 }
 
-async function storePack(c: Context, deps: WriteDeps, signal: AbortSignal): Promise<Response> {
+async function storePack(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
   mustMayWrite(c);
   const to = { request: parseWriteRequest(c, parseClass(c.req.query('class'))), shard: undefined };
   const packed = parsePack(await readBody(c, limits.packBytesMax + limits.packChunksMax * 48, signal));
@@ -72,25 +69,33 @@ interface WriteTo {
 }
 
 /** Only seeders relay: a seal proves that a shard is whole, not that it is of this chunk. */
-function mustMayWrite(c: Context): void {
+export function mustMayWrite(c: Context): void {
   const { caller: { chunks }, gate } = frameOf(c);
   if (!gate.isClosed() || chunks === undefined) return;
   if (chunks === 'read') throw new OffshoreError('permission-denied', { hint: 'This key may not write.' });
   if (relayOf(c) === 'none') throw new OffshoreError('permission-denied', { hint: 'Only seeders relay chunks.' });
 }
 
-/** Counts what a user other than root sends. */
-async function writeFor(packed: readonly PackedChunk[], to: WriteTo, c: Context, deps: WriteDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
+/** The user whose share the request counts against. */
+export function senderOf(c: Context): Sender {
   const { user, parties } = frameOf(c).caller;
-  if (user === undefined || parties.includes('root')) return write(packed, to, c, deps, signal);
-  const sent = packed.map(({ chunk, bytes }) => ({ classCode: to.request.classCode, chunk, bytes: bytes.length }));
-  await deps.unnamed.mustHaveRoom(user, sent, deps.station().store);
-  try {
-    return await write(packed, to, c, deps, signal);
-  } finally {
-    // A write that failed, or was given up, may have left its chunks here.
-    deps.unnamed.note(user, sent);
-  }
+  return parties.includes('root') ? undefined : user;
+}
+
+/** Charges the chunks of a client to its user. */
+async function writeFor(packed: readonly PackedChunk[], to: WriteTo, c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
+  const { classCode: code, known } = to.request;
+  const sender = senderOf(c);
+  if (relayOf(c) === 'none' && sender === undefined) return write(packed, to, c, deps, signal);
+  const { unnamed, abandoned, layout } = deps.station();
+  const current = await layout.atLeast(known, signal);
+  const storageClass = fromClassCode(code);
+  const sent = packed.map(({ chunk, bytes }) => {
+    const seeders = listsOf(current, code, chunk)?.now.length ?? 1;
+    return { classCode: code, chunk, bytes: Math.ceil((bytes.length * seeders) / neededOf(storageClass, limits.chunkBytesMax)) };
+  });
+  for (const name of sent) abandoned.rescue(name);
+  return unnamed.admit(sender, sent, () => write(packed, to, c, deps, signal));
 }
 
 /** A client sends whole chunks, to be compared with their names, cut and relayed. */
@@ -210,12 +215,16 @@ async function touchChunks(c: Context, deps: ChunkApiDeps, signal: AbortSignal):
   const request = await readJson(c, touchRequest, limits.jsonBodyBytesMax, signal);
   const code = parseClass(request.storageClass);
   const known = parseIndex(c, headerNames.layout);
-  const { coordinator, store } = deps.station();
+  const { coordinator, store, unnamed, abandoned } = deps.station();
   const keys: ChunkKey[] = [];
   for (const chunk of request.chunks) {
     const name = { classCode: code, chunk };
     // A touch answered for a list that has moved on would count a copy that nobody keeps, or a shard of another place.
     keys.push({ ...name, shard: await coordinator.shardHere(name, known, signal) });
+  }
+  for (const key of keys) {
+    unnamed.share(key);
+    abandoned.rescue(key);
   }
   const held = await store.touch(keys, request.stamp);
   const isCoded = fromClassCode(code).kind === 'ec' && request.counts === 'proved';

@@ -24,7 +24,8 @@ interface Desk {
 
 async function desk(): Promise<Desk> {
   const world = new SeederWorld(layoutOf({ version: 10, now: [1, 2] }));
-  const { id, store, coordinator, layout } = world.seeder(1);
+  const seeder = world.seeder(1);
+  const { id, store } = seeder;
   await store.put([toStore(body, 3)]);
   const pace = new Pace({ clock: world.clock, upkeep: new Upkeep() });
   const served: number[] = [];
@@ -35,7 +36,7 @@ async function desk(): Promise<Desk> {
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => cluster, onBug: (error) => { throw error; } });
   const counting = { serve: async <T>(work: () => Promise<T>): Promise<T> => (served.push(1), pace.serve(work)) } as Pace;
   mountChunkGate(app, { station: () => ({ isOpen: () => state.open, pace: counting }), log: silentLog });
-  mountChunkApi(app, { station: () => ({ store, coordinator, layout }), hasher: plainHasher, self: () => id });
+  mountChunkApi(app, { station: () => seeder, hasher: plainHasher, self: () => id });
   world.network.connect('http://s1', app);
   return state;
 }

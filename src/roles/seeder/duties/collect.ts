@@ -10,6 +10,7 @@ import type { ChunkKey } from '../../../model/chunk.ts';
 import { listsOf } from '../../../model/layout.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { ChunkInfo, ChunkStore } from '../../../storage/chunks/chunk-store.ts';
+import type { AbandonedChunks } from '../abandoned-chunks.ts';
 import type { LayoutView } from '../layout-view.ts';
 import type { Pace } from '../pace.ts';
 import type { Trackers } from '../trackers.ts';
@@ -19,6 +20,7 @@ export interface CollectorDeps {
   readonly store: ChunkStore;
   readonly layout: Pick<LayoutView, 'current'>;
   readonly trackers: Pick<Trackers, 'verdicts' | 'strays'>;
+  readonly abandoned: Pick<AbandonedChunks, 'take'>;
   readonly upkeep: Upkeep;
   readonly pace: Pace;
   readonly clock: Clock;
@@ -54,6 +56,11 @@ export class Collector {
     this.#collectedThrough = cursor;
   }
 
+  /** Has the log condemn chunks of one class without a grace. */
+  async reportAbandoned(chunks: readonly ChunkInfo[], signal: AbortSignal): Promise<void> {
+    await this.#report(chunks, this.#deps.store.cursor(), signal, { abandoned: true });
+  }
+
   /** Sums what `work` answers. Pages are of one class; after each the duty rests in proportion to the work, unless space is needed. */
   async #eachPage(liveness: 'fresh' | 'condemned', work: (page: readonly ChunkInfo[]) => Promise<number>, signal: AbortSignal): Promise<number> {
     const { store, clock, pace } = this.#deps;
@@ -73,7 +80,7 @@ export class Collector {
 
   /** Answers how many went. */
   async #delete(page: readonly ChunkInfo[], cursor: LogIndex, signal: AbortSignal): Promise<number> {
-    const { store, trackers, log } = this.#deps;
+    const { trackers, log } = this.#deps;
     const [first] = page;
     if (first === undefined) return 0;
     const verdicts = await trackers.verdicts({ classCode: first.key.classCode, chunks: page.map(({ key }) => key.chunk) }, signal);
@@ -82,18 +89,31 @@ export class Collector {
       const verdict = verdicts[i];
       if (verdict?.kind === 'condemned') byIndex.set(verdict.index, [...byIndex.get(verdict.index) ?? [], key]);
     }
-    const gone = (await Promise.all([...byIndex].map(([index, keys]) => store.quarantine(keys, index, 'condemned')))).flat().filter((went) => went).length;
+    const gone = (await Promise.all([...byIndex].map(([index, keys]) => this.#deleteCondemned(keys, index)))).flat().filter((went) => went).length;
     if (gone > 0) log.info('chunks.collected', { chunks: gone, kept: page.length - gone, from: Math.min(...byIndex.keys()), index: Math.max(...byIndex.keys()) });
     // Condemned so long ago that the log forgot it: it has to say so again.
     await this.#report(page.filter((_, i) => verdicts[i]?.kind === 'unknown'), cursor, signal);
     return gone;
   }
 
-  async #report(strays: readonly ChunkInfo[], cursor: LogIndex, signal: AbortSignal): Promise<number> {
+  /** A rescued chunk gets the condemnation as its stamp, which makes it fresh again. Nothing is awaited between reading the marks and queueing the deletions. */
+  async #deleteCondemned(keys: readonly ChunkKey[], index: LogIndex): Promise<readonly boolean[]> {
+    const { store, abandoned } = this.#deps;
+    const marks = keys.map((key) => abandoned.take(key) ?? 'condemned');
+    const went = await Promise.all([...new Set(marks)].map(async (mark) => {
+      const marked = keys.filter((_, i) => marks[i] === mark);
+      if (mark !== 'rescued') return store.quarantine(marked, index, mark);
+      await store.touch(marked, index);
+      return [];
+    }));
+    return went.flat();
+  }
+
+  async #report(strays: readonly ChunkInfo[], cursor: LogIndex, signal: AbortSignal, how: { readonly abandoned?: true } = {}): Promise<number> {
     const [first] = strays;
     if (first === undefined) return 0;
     const chunks = strays.map(({ key, bytes, stamp }) => ({ chunk: key.chunk, bytes, stamp }));
-    await this.#deps.trackers.strays({ seeder: this.#options.self(), incarnation: this.#options.incarnation, cursor, classCode: first.key.classCode, chunks }, signal);
+    await this.#deps.trackers.strays({ seeder: this.#options.self(), incarnation: this.#options.incarnation, cursor, classCode: first.key.classCode, chunks, ...how }, signal);
     this.#deps.log.info('chunks.stray', { chunks: strays.length, index: this.#deps.upkeep.orders.straysBefore });
     return strays.length;
   }

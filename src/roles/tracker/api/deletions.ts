@@ -2,6 +2,7 @@
 
 import type { Context, Hono } from 'hono';
 import { Mutex } from '../../../async/mutex.ts';
+import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { partsOf } from '../../../base/parts.ts';
 import { type StraysRequest, straysRequest, type VerdictsAnswer, verdictsRequest } from '../../../protocol/collection-api.ts';
@@ -39,9 +40,10 @@ async function verdicts(c: Context, raft: TrackerRaft, signal: AbortSignal): Pro
   return answerJson(c, { index, verdicts: value } satisfies VerdictsAnswer);
 }
 
-async function condemnStrays({ classCode, chunks, cursor }: StraysRequest, deps: DeletionApiDeps, signal: AbortSignal): Promise<void> {
+async function condemnStrays({ classCode, chunks, cursor, abandoned }: StraysRequest, deps: DeletionApiDeps, signal: AbortSignal): Promise<void> {
   const { aged, hurried } = await readLocal(deps.raft, async (queries) => judgeStrays({
     strays: chunks, cursor, verdicts: await queries.verdicts(classCode, chunks.map(({ chunk }) => chunk)), ...await deps.strays.bounds(queries),
+    ...(abandoned === true ? { aged: Number.MAX_SAFE_INTEGER as LogIndex } : {}),
   }));
   const command = (grace: 'kept' | 'skipped') => (part: typeof chunks): Command => ({ kind: 'condemn', grace, chunks: part.map(({ chunk, bytes }) => ({ classCode, chunk, bytes })) });
   const commands = [...partsOf(aged, limits.collectCommandItemsMax).map(command('kept')), ...partsOf(hurried, limits.collectCommandItemsMax).map(command('skipped'))];

@@ -87,5 +87,5 @@ function seederStatus(seeder: SeederInfo, deps: StatusDeps): SeederStatus {
   const { name, url, zone, state } = seeder;
   const space = deps.roster.space(seeder.id);
   const suspect = state === 'up' && deps.raft.isLeader() && deps.roster.silentMs(seeder.id) >= limits.suspectMs;
-  return { name, url, zone, state: suspect ? 'suspect' : state, ...space };
+  return { name, url, zone, state: suspect ? 'suspect' : state, ...space, ...(deps.roster.isAsking(name) ? { wiped: true } : {}) };
 }

@@ -1,0 +1,32 @@
+// Measures what a file would add to the seeders, without sending any of it. A file that is longer than the free space may still fit:
+// holes take nothing, and neither do chunks that the cluster has.
+
+import { forEachLimit } from '../../async/for-each-limit.ts';
+import type { ChunkId } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import { isZero } from '../core/chunk-plan.ts';
+import type { WriteGrant } from '../wire/layout-cache.ts';
+import type { Piece } from './chunk-cutter.ts';
+import type { UploadContext } from './upload-context.ts';
+
+/** Calls `mustFit` with the growing sum, so that reading stops as soon as it is too large. */
+export async function measureNewBytes(
+  pieces: AsyncIterable<Piece>,
+  { grant, mustFit }: { readonly grant: WriteGrant; readonly mustFit: (bytes: number) => void },
+  { hasher, writer }: Pick<UploadContext, 'hasher' | 'writer'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const seen = new Set<ChunkId>();
+  let newBytes = 0;
+  const measure = async ({ bytes, release }: Piece, inner: AbortSignal): Promise<void> => {
+    const chunk = await (isZero(bytes) ? undefined : hasher.name(bytes));
+    release();
+    if (chunk === undefined || seen.has(chunk)) return;
+    seen.add(chunk);
+    const named = { chunk, bytes: bytes.length };
+    const holders = (await writer.touch([named], grant, inner)).get(chunk) ?? new Set();
+    if (!writer.judge(named, holders, grant).enough) newBytes += bytes.length;
+    mustFit(newBytes);
+  };
+  await forEachLimit(pieces, limits.chunksInFlightDefault, measure, signal);
+}

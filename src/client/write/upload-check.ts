@@ -1,0 +1,84 @@
+// Refuses an upload early when it cannot succeed: before the first byte when its length is known, otherwise as soon as it passes a quota.
+// Short uploads are never checked, and neither is anything in a cluster whose leader lacks the route.
+
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import type { Ino } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import { type CheckUploadAnswer, checkUploadAnswer, type CheckUploadRequest } from '../../protocol/upload-api.ts';
+import { mustFit } from '../core/chunk-plan.ts';
+import type { UploadTarget } from '../remote-files.ts';
+import type { UploadContext } from './upload-context.ts';
+
+export interface UploadCheckOptions extends UploadTarget {
+  readonly path: string;
+  /** `space`: the caller publishes by rules of its own, so only quotas and free space apply. */
+  readonly scope: 'all' | 'space';
+  /** The file that grows. Nothing is refused when the path leads elsewhere, as it does after a rename. */
+  readonly ino?: Ino;
+}
+
+export class UploadCheck {
+  readonly #options: UploadCheckOptions;
+  readonly #context: Pick<UploadContext, 'trackers' | 'classes'>;
+  /** Lengths up to this need no new request. */
+  #allowedBytes: number = limits.uncheckedBytesMax;
+  #roomBytes = Number.POSITIVE_INFINITY;
+
+  constructor(options: UploadCheckOptions, context: Pick<UploadContext, 'trackers' | 'classes'>) {
+    this.#options = options;
+    this.#context = context;
+  }
+
+  /** New bytes that the seeders could take, as of the last request. */
+  get roomBytes(): number {
+    return this.#roomBytes;
+  }
+
+  /** Without a request. */
+  allows(bytes: number): boolean {
+    return bytes <= this.#allowedBytes;
+  }
+
+  /** Throws what the publish of a file of this length would throw. */
+  async mustAllow(bytes: number, signal: AbortSignal): Promise<void> {
+    if (this.allows(bytes)) return;
+    const { path, scope, ino } = this.#options;
+    mustFit(path, bytes, limits.chunkBytesMax);
+    const answer = await this.#ask(signal);
+    const outcome = answer?.outcome;
+    if (outcome?.ok === false && (scope === 'all' || (outcome.code === 'quota-exceeded' && ino === undefined)))
+      throw new OffshoreError(outcome.code, { path, ...outcome.details });
+    const quota = ino === undefined || (outcome?.ok === true && outcome.ino === ino) ? answer?.quota : undefined;
+    if (quota !== undefined && bytes > quota.fileBytesMax) {
+      const hint = `${quota.tree} may hold ${quota.bytes} bytes: see \`quota\`.`;
+      throw new OffshoreError('quota-exceeded', { path, bytes: quota.bytes, tree: quota.tree, hint });
+    }
+    this.#allowedBytes = quota?.fileBytesMax ?? limits.fileBytesMax;
+    this.#roomBytes = answer?.roomBytes ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** After `mustAllow`. Throws `disk-full` when the seeders cannot take so many new bytes. */
+  mustFit(bytes: number): void {
+    if (bytes <= this.#roomBytes) return;
+    const message = 'No space left on device: the file is larger than the free space of the seeders';
+    throw new OffshoreError('disk-full', { path: this.#options.path, roomBytes: this.#roomBytes }, { message });
+  }
+
+  async #ask(signal: AbortSignal): Promise<CheckUploadAnswer | undefined> {
+    const { path, parents = 'must-exist', expect, follow } = this.#options;
+    const storageClass = this.#options.storageClass ?? (await this.#context.classes.of(path, signal));
+    const request: CheckUploadRequest = {
+      path,
+      parents,
+      storageClass,
+      ...(expect === undefined ? {} : { expect }),
+      ...(follow === undefined ? {} : { follow }),
+    };
+    try {
+      return await this.#context.trackers.ask('checkUpload', request, checkUploadAnswer, signal);
+    } catch (error) {
+      if (isOffshoreError(error, 'no-such-route')) return undefined;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,42 @@
+// Chunks that a failed upload gave up a moment ago. The log condemns them without a grace, which is so early that another upload of the
+// same bytes may be running with an older stamp. Such an upload rescues what it touches. This class deletes nothing: it tells the
+// collector which condemned chunks to keep, and which need no quarantine.
+
+import type { Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import { type ChunkName, nameText } from './unnamed-chunks.ts';
+
+export type Abandonment = 'abandoned' | 'rescued';
+
+export class AbandonedChunks {
+  readonly #clock: Clock;
+  /** Oldest first. */
+  readonly #marks = new Map<string, { state: Abandonment; readonly untilMs: number }>();
+
+  constructor(deps: { readonly clock: Clock }) {
+    this.#clock = deps.clock;
+  }
+
+  abandon(name: ChunkName): void {
+    const nowMs = this.#clock.monotonicMs();
+    for (const [text, { untilMs }] of this.#marks) {
+      if (untilMs > nowMs && this.#marks.size < limits.abandonedChunksMax) break;
+      this.#marks.delete(text);
+    }
+    this.#marks.delete(nameText(name));
+    this.#marks.set(nameText(name), { state: 'abandoned', untilMs: nowMs + limits.abandonedMsMax });
+  }
+
+  /** Call it before the store is asked: a deletion that was queued earlier then makes the touch answer false. */
+  rescue(name: ChunkName): void {
+    const mark = this.#marks.get(nameText(name));
+    if (mark !== undefined) mark.state = 'rescued';
+  }
+
+  /** For a chunk that the log has condemned. A mark applies to one condemnation. */
+  take(name: ChunkName): Abandonment | undefined {
+    const mark = this.#marks.get(nameText(name));
+    this.#marks.delete(nameText(name));
+    return mark !== undefined && mark.untilMs > this.#clock.monotonicMs() ? mark.state : undefined;
+  }
+}

@@ -1,0 +1,28 @@
+// The route by which a failed upload frees its chunks. It deletes nothing (S4): the seeder reports the caller's own unnamed chunks to the
+// leader, the log condemns those that no file names, and the collector deletes them.
+
+import type { Hono } from 'hono';
+import { limits } from '../../../base/limits.ts';
+import { abandonRequest } from '../../../protocol/seeder-api.ts';
+import { answerJson, mount, readJson } from '../../http/exchange.ts';
+import type { Station } from '../station.ts';
+import { mustMayWrite, parseClass, senderOf } from './chunks.ts';
+
+export interface AbandonApiDeps {
+  /** Throws `starting` until the store is open. */
+  readonly station: () => Pick<Station, 'unnamed' | 'abandoned' | 'collector'>;
+}
+
+export function mountAbandonApi(app: Hono, deps: AbandonApiDeps): void {
+  mount(app, 'abandon', async (c, signal) => {
+    mustMayWrite(c);
+    const { storageClass, chunks } = await readJson(c, abandonRequest, limits.jsonBodyBytesMax, signal);
+    const classCode = parseClass(storageClass);
+    const { unnamed, abandoned, collector } = deps.station();
+    const names = chunks.map((chunk) => ({ classCode, chunk }));
+    for (const name of names) abandoned.abandon(name);
+    const own = names.flatMap((name) => unnamed.exclusive(senderOf(c), name) ?? []);
+    await collector.reportAbandoned(own, signal);
+    return answerJson(c, {});
+  });
+}
