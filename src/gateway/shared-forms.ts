@@ -5,13 +5,14 @@ import { baseName, joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import type { Header } from '../http/conditions.ts';
 import { type SentLine, type Takes, uploadPage } from './core/upload-page.ts';
 import { isName } from '../http/core/names-in-url.ts';
 import { readForm } from '../http/form-parts.ts';
 import { BodyRefusal, mustSendFile } from '../http/sent-body.ts';
-import { mustMean, prefersPages, type Reply, type SharedRequest, toldToStranger } from './shared-request.ts';
+import { mustMean, prefersPages, type SharedRequest, toldToStranger } from './shared-request.ts';
 import { mustBeOpen, ownTarget, publish, type Target, type UploadShare } from './shared-uploads.ts';
 
 export interface FormDeps {
@@ -31,7 +32,7 @@ export async function showForm(
   share: UploadShare,
   { files }: FormDeps,
   signal: AbortSignal,
-): Promise<Reply> {
+): Promise<HttpReply> {
   mustBePlaceOfForm(request, share);
   if (share.kind === 'write') await mustBeOpen(share, ownTarget(share), files, signal);
   return page(200, uploadPage({ takes: takenBy(share), sent: undefined }));
@@ -43,7 +44,7 @@ export async function takeForm(
   share: UploadShare,
   deps: FormDeps,
   signal: AbortSignal,
-): Promise<Reply> {
+): Promise<HttpReply> {
   mustBeOwnPage(request.header);
   mustBePlaceOfForm(request, share);
   mustSendFile(request.header);
@@ -85,7 +86,7 @@ async function store(
       );
     const target = targetOf(share, fileName, before);
     await mustBeOpen(share, target, files, signal);
-    const { bytes, contentId } = await publish(share, target, content, files, signal);
+    const { bytes, contentId } = await publish(share, target, { stream: content }, files, signal);
     return { name: baseName(target.path), kind: 'stored', bytes, contentId };
   } catch (error) {
     // Nobody is there any more, or the rest of the form makes no sense.
@@ -146,7 +147,7 @@ function mustBeOwnPage(header: Header): void {
     );
 }
 
-function page(status: number, html: string): Reply {
+function page(status: number, html: string): HttpReply {
   const body = encodeUtf8(html);
   return { status, headers: { ...pageHeaders, [headerNames.contentLength]: String(body.length) }, body: [body] };
 }

@@ -1,39 +1,34 @@
 // Downloads by a link: a file, or a directory as a list whose links lead on. Whoever has the link sees the shared path and what is below it, and
 // learns nothing of anything else.
 
-import { type ByteRange, formatContentRange } from '../base/byte-range.ts';
-import { emptyBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
-import { limits } from '../base/limits.ts';
-import { encodeUtf8 } from '../base/utf8.ts';
-import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
+import type { RemoteFiles } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Share } from '../model/share.ts';
 import { headerNames } from '../protocol/headers.ts';
-import { isRangeOf, judge, lastModified } from '../http/conditions.ts';
-import { disposition, mediaTypeOf } from '../http/core/media-type.ts';
-import { type Multipart, multipartOf } from '../http/core/multipart.ts';
+import { judge } from '../http/conditions.ts';
 import { type NamesInUrl, referenceTo } from '../http/core/names-in-url.ts';
+import { download, inPieces } from '../http/download.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { listingEnd, listingHead, listingRow } from './core/page.ts';
-import { selectParts } from '../http/core/ranges.ts';
-import { mustMean, prefersPages, type Reply, representationOf, type SharedRequest } from './shared-request.ts';
+import { mustMean, prefersPages, type SharedRequest } from './shared-request.ts';
 import { zipOf } from './zip.ts';
 import { isExtraFile } from '../model/console.ts';
 
 const plainType = 'text/plain; charset=utf-8';
-/** Pieces of a list are as large as this at least, except the last. */
-const listPieceChars = 16_384;
 
-export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<Reply> {
+export { download, inPieces };
+
+export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
   const found = await find(share.path, request.place, files, signal);
-  if (found.node.kind === 'directory' && request.wantsZip) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, signal);
+  if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, signal);
   if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, found.path, files, signal) : toFolder(request);
   const file = await files.open(found.path, signal);
   // What was looked at may have made room for a link that leads elsewhere.
   if (file.node.ino !== found.node.ino) throw new OffshoreError('changed');
   if (share.contentId !== undefined && file.node.contentId !== share.contentId) throw new OffshoreError('link-over', {}, { message: 'This file was changed since the link was made' });
-  return download(request, found.path, file, signal);
+  return download(request, found.path, file);
 }
 
 /**
@@ -54,48 +49,13 @@ async function find(path: string, { names }: NamesInUrl, files: RemoteFiles, sig
   return found;
 }
 
-export function download(request: Pick<SharedRequest, 'header' | 'atMs'> & { readonly method: string }, path: string, file: Pick<RemoteFile, 'node' | 'read'>, signal: AbortSignal): Reply {
-  const { bytes } = file.node;
-  const present = representationOf(file.node);
-  const judgement = judge(request.header, 'read', present, request.atMs);
-  if (judgement === 'failed') throw new OffshoreError('precondition-failed');
-  const modified = lastModified(present, request.atMs);
-  const headers = { etag: present.tag, 'accept-ranges': 'bytes', ...(modified === undefined ? {} : { 'last-modified': modified }) };
-  if (judgement === 'unchanged') return { status: 304, headers: { ...headers, [headerNames.contentLength]: String(bytes) } };
-  // Only GET has ranges (RFC 9110, 14.2).
-  const range = request.method === 'GET' && isRangeOf(request.header('if-range'), present) ? request.header('range') : undefined;
-  const selection = selectParts(range, bytes, limits.gatewayRangesMax);
-  if (selection.kind === 'unsatisfiable') return { status: 416, headers: { ...headers, [headerNames.contentRange]: `bytes */${bytes}`, [headerNames.contentLength]: '0' } };
-  const name = baseName(path);
-  const { type, use } = mediaTypeOf(name);
-  const about = { ...headers, 'content-disposition': disposition(name, use) };
-  const read = (part: ByteRange): AsyncIterable<Uint8Array> => file.read(part, { signal, chunksInFlight: limits.gatewayChunksInFlight });
-  if (selection.kind === 'whole') return { status: 200, headers: { ...about, [headerNames.contentType]: type, [headerNames.contentLength]: String(bytes) }, body: read({ start: 0, end: bytes }) };
-  const { parts } = selection;
-  const [first] = parts;
-  if (parts.length === 1 && first !== undefined) {
-    const length = String(first.end - first.start);
-    return { status: 206, headers: { ...about, [headerNames.contentType]: type, [headerNames.contentLength]: length, [headerNames.contentRange]: formatContentRange(first, bytes) }, body: read(first) };
-  }
-  const frame = multipartOf(parts, { type, bytes, boundary: present.tag.slice(1, -1) });
-  return { status: 206, headers: { ...about, [headerNames.contentType]: frame.type, [headerNames.contentLength]: String(frame.length) }, body: inParts(parts, frame, read) };
-}
-
-async function* inParts(parts: readonly ByteRange[], frame: Multipart, read: (part: ByteRange) => AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-  for (const [at, part] of parts.entries()) {
-    yield frame.heads[at] ?? emptyBytes;
-    yield* read(part);
-  }
-  yield frame.end;
-}
-
 /** Links of a list are relative to its URL, which therefore ends with a slash. */
-function toFolder({ token, place: { names } }: SharedRequest): Reply {
+function toFolder({ token, place: { names } }: SharedRequest): HttpReply {
   return { status: 308, headers: { location: `${referenceTo(names.at(-1) ?? token)}/`, [headerNames.contentLength]: '0' } };
 }
 
 /** For programs: a relative reference a line, to be put behind the URL. */
-function list(request: SharedRequest, path: string, files: RemoteFiles, signal: AbortSignal): Reply {
+function list(request: SharedRequest, path: string, files: RemoteFiles, signal: AbortSignal): HttpReply {
   // A list has no tag, so nobody can know its version.
   if (judge(request.header, 'read', {}, request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
   const asPage = prefersPages(request);
@@ -110,15 +70,4 @@ async function* pageOf(path: string, files: RemoteFiles, signal: AbortSignal): A
   yield listingHead(path === '/' ? path : baseName(path));
   for await (const entry of files.list(path, signal)) if (entry.node.kind !== 'symlink' && !isExtraFile(entry.name)) yield listingRow(entry);
   yield listingEnd;
-}
-
-export async function* inPieces(texts: AsyncIterable<string>): AsyncGenerator<Uint8Array, void, undefined> {
-  let piece = '';
-  for await (const text of texts) {
-    piece += text;
-    if (piece.length < listPieceChars) continue;
-    yield encodeUtf8(piece);
-    piece = '';
-  }
-  if (piece !== '') yield encodeUtf8(piece);
 }

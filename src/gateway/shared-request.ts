@@ -2,30 +2,18 @@
 
 import { OffshoreError } from '../base/errors.ts';
 import { baseName } from '../base/fs-path.ts';
-import type { NodeInfo } from '../model/node-info.ts';
-import type { Header, Representation } from '../http/conditions.ts';
 import type { NamesInUrl } from '../http/core/names-in-url.ts';
+import type { HttpReply } from '../http/reply.ts';
+import type { HttpRequest } from '../http/request.ts';
 import { BodyRefusal } from '../http/sent-body.ts';
 
-export interface SharedRequest {
-  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST';
+export interface SharedRequest extends HttpRequest {
   readonly token: string;
   /** What the URL says behind the token. */
   readonly place: NamesInUrl;
-  /** `?zip`: a directory with everything in it. */
-  readonly wantsZip?: boolean;
-  readonly header: Header;
-  /** When it came, in milliseconds since 1970. */
-  readonly atMs: number;
-  /** Can be read once; throws when it breaks off. */
-  readonly body: AsyncIterable<Uint8Array>;
 }
 
-export interface Reply {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body?: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
-}
+export type Reply = HttpReply;
 
 /** Somebody in a browser, who wants to read and to click. */
 export function prefersPages({ header }: Pick<SharedRequest, 'header'>): boolean {
@@ -37,13 +25,10 @@ export function mustMean(path: string, names: readonly string[]): void {
   if (names.length > 1 || (names[0] !== undefined && names[0] !== baseName(path))) throw new OffshoreError('not-found');
 }
 
-/** The version of a file as conditions of requests name it. */
-export function representationOf({ contentId, version, mtimeMs, ctimeMs }: NodeInfo): Required<Representation> {
-  return { tag: `"${contentId ?? version}"`, modifiedMs: mtimeMs, changedMs: ctimeMs };
-}
-
 /** What a stranger may hear of an error: what it is, and nothing of paths, nodes and addresses. */
 export function toldToStranger(error: OffshoreError): OffshoreError {
+  if (error.code === 'outcome-unknown') return new OffshoreError(error.code, {}, { message: 'The upload could not be confirmed. Try again in a few minutes.' });
+  if (error.row.status > 501 && error.row.status < 505) return new OffshoreError(error.code, {}, { message: 'These files are not available right now. Try again in a few minutes.' });
   return new OffshoreError(error.code, {}, isAboutLink(error) || error instanceof BodyRefusal ? { message: error.message } : {});
 }
 

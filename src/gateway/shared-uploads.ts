@@ -9,22 +9,27 @@ import { statIfThere } from '../client/stat-if-there.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Expect } from '../model/operation.ts';
 import type { Share } from '../model/share.ts';
+import { representationOf } from '../http/download.ts';
+import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import { judge } from '../http/conditions.ts';
 import { mustSendFile } from '../http/sent-body.ts';
-import { mustMean, type Reply, representationOf, type SharedRequest } from './shared-request.ts';
+import { mustMean, type SharedRequest } from './shared-request.ts';
 
 export type UploadShare = Exclude<Share, { kind: 'read' }>;
 export type Target = { readonly path: string; readonly expect: Expect };
+/** With `bytes`, an upload that does not fit is refused before it is sent. */
+type Content = { readonly stream: AsyncIterable<Uint8Array>; readonly bytes?: number | undefined };
 type Stored = { readonly bytes: number; readonly contentId: string };
 
-export async function writeShared(request: SharedRequest, share: UploadShare, files: RemoteFiles, signal: AbortSignal): Promise<Reply> {
+export async function writeShared(request: SharedRequest, share: UploadShare, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
   const target = targetOf(share, request);
   const present = await mustBeOpen(share, target, files, signal);
   // What is published replaces this very version, so what holds now holds then.
   if (judge(request.header, 'write', present === undefined ? undefined : representationOf(present), request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
   mustSendFile(request.header);
-  const { bytes, contentId } = await publish(share, target, request.body, files, signal);
+  const length = request.header('content-length');
+  const { bytes, contentId } = await publish(share, target, { stream: request.body, bytes: length === undefined ? undefined : Number(length) }, files, signal);
   const body = encodeUtf8(`${JSON.stringify({ bytes, contentId })}\n`);
   return { status: 201, headers: { [headerNames.contentType]: jsonType, [headerNames.contentLength]: String(body.length), etag: `"${contentId}"` }, body: [body] };
 }
@@ -36,9 +41,9 @@ export async function mustBeOpen(share: UploadShare, target: Target, files: Remo
   return present;
 }
 
-export async function publish(share: UploadShare, target: Target, content: AsyncIterable<Uint8Array>, files: RemoteFiles, signal: AbortSignal): Promise<Stored> {
+export async function publish(share: UploadShare, target: Target, content: Content, files: RemoteFiles, signal: AbortSignal): Promise<Stored> {
   try {
-    return await files.upload({ kind: 'stream', stream: content }, target.path, { signal, expect: target.expect });
+    return await files.upload({ kind: 'stream', ...content }, target.path, { signal, expect: target.expect });
   } catch (error) {
     throw isOffshoreError(error, 'exists') || isOffshoreError(error, 'precondition-failed') ? taken(share) : error;
   }

@@ -1,20 +1,41 @@
-// A request to the console or to WebDAV, free of HTTP servers, and what both do with bodies.
+// The request that S3, WebDAV, the console and links see. It has no socket, and everything that it holds is charged to
+// its caller's share.
 
+import type { ByteRange } from '../base/byte-range.ts';
 import { concatBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
+import type { BlockCache } from '../client/read/block-cache.ts';
+import type { RemoteFile } from '../client/remote-files.ts';
 import type { Header } from './conditions.ts';
 
 export interface HttpRequest {
   readonly method: string;
-  /** As it came, without its query. */
+  /** Path and query, not decoded. */
+  readonly target: string;
+  /** Not decoded, without the query and without `base`. */
   readonly path: string;
   readonly query: URLSearchParams;
+  /** By lower-case name; the values of a repeated header are joined with commas. */
+  readonly headers: ReadonlyMap<string, string>;
   readonly header: Header;
-  /** When it came, in milliseconds since 1970. */
+  /** Scheme and host as the client sees them, such as `https://example.org`. */
+  readonly origin: string;
+  /** The prefix that a proxy has removed from the path, such as `/files`; else empty. Every path in a response starts with it. */
+  readonly base: string;
+  /** Of the peer, which may be a proxy. */
+  readonly address: string;
+  /** When it arrived, in milliseconds since 1970. */
   readonly atMs: number;
-  /** Can be read once; throws when it breaks off. */
+  /** Can be read once; throws when it breaks off. The first read sends `100 Continue`. */
   readonly body: AsyncIterable<Uint8Array>;
+  /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
+  /** Runs `release` when the response has been sent, or has failed. */
+  readonly atEnd: (release: () => void) => void;
+  /** Charges memory to the caller until the response ends. Throws `overloaded` beyond the caller's share. */
+  readonly reserve: (bytes: number) => void;
+  /** The bytes of a file for the response. Reads ahead only for a fast client, and within the caller's share. */
+  readonly read: (file: Pick<RemoteFile, 'read'>, range: ByteRange, cache?: BlockCache) => AsyncIterable<Uint8Array>;
 }
 
 /** Throws `body-too-large`. */

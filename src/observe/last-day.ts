@@ -15,7 +15,7 @@ export interface Minute {
   freeBytes?: number;
 }
 
-const waiting: ReadonlySet<unknown> = new Set(['watch', 'feed', 'lease']);
+const waiting: ReadonlySet<unknown> = new Set(['watch', 'feed', 'lease', 'live']);
 
 export function withLastDay(metrics: OpenMetrics, clock: Clock): OpenMetrics {
   const minutes: Minute[] = [];

@@ -8,6 +8,7 @@ import { getRequestListener } from '@hono/node-server';
 import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits, second } from '../base/limits.ts';
+import { evictIdleConnections } from './idle-connections.ts';
 import { answerUnparsable, type Exchanges } from './http-unparsable.ts';
 import { UpgradableMessage } from './http-upgrades.ts';
 import { type ServerTls, serveBothProtocols } from './tls/both-protocols.ts';
@@ -30,6 +31,8 @@ export interface HttpServerOptions {
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, head: Buffer) => void;
   /** Sees each request before the app, and answers whether it has taken it. */
   readonly first?: (incoming: IncomingMessage, outgoing: ServerResponse) => boolean;
+  /** `limits.connectionsMax` when absent. */
+  readonly connectionsMax?: number;
   /** With it the port speaks TLS as well. */
   readonly tls?: ServerTls | undefined;
 }
@@ -68,11 +71,12 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
     waiting.add(outgoing);
     server.emit('request', incoming, outgoing);
   });
-  server.maxConnections = limits.connectionsMax;
+  server.maxConnections = options.connectionsMax ?? limits.connectionsMax;
   server.setTimeout(limits.socketIdleMsMax);
   server.on('clientError', (error, stream) => answerUnparsable(error, stream as Socket, traffic.on(stream as Socket)));
   if (options.onUpgrade !== undefined) handUpgrades(server, traffic, options.onUpgrade);
   const endEarly = options.tls === undefined ? undefined : serveBothProtocols(server, options.tls, deps);
+  evictIdleConnections(server);
   await listen(server, options);
   const address = server.address() as AddressInfo;
   const host = address.family === 'IPv6' ? `[${address.address}]` : address.address;
@@ -95,6 +99,14 @@ export function askForBody(outgoing: ServerResponse): void {
   if (waiting.delete(outgoing) && !outgoing.headersSent && !outgoing.destroyed) outgoing.writeContinue();
 }
 
+/** Applies `socketIdleMsMax` only while the server waits for the peer to send or receive, not while the peer waits for the server. */
+export function timeOutOnlySilentPeer(outgoing: ServerResponse, isReadingBody: () => boolean): void {
+  outgoing.on('timeout', (socket: Socket) => {
+    if (isReadingBody() || socket.writableLength > 0) socket.destroy();
+    else socket.setTimeout(socket.timeout ?? 0);
+  });
+}
+
 /** What must end before the server is closed. */
 class Traffic {
   readonly active = new Set<ServerResponse>();
@@ -109,6 +121,8 @@ class Traffic {
   watch(server: Server): void {
     server.on('request', (incoming: IncomingMessage, outgoing: ServerResponse) => {
       this.#last.set(incoming.socket, incoming);
+      // Node never closes a pipelined response whose connection ends before its turn.
+      if (outgoing.socket === null) incoming.once('close', () => incoming.socket.destroyed && this.active.delete(outgoing));
       this.active.add(outgoing);
       if (this.#closing) endAfterAnswer(outgoing);
       outgoing.once('close', () => {

@@ -1,6 +1,5 @@
 // One request on its way through an operation: who asks, what it has taken, and the small things that all operations do with it.
 
-import type { Semaphore } from '../async/semaphore.ts';
 import { sleep } from '../async/sleep.ts';
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -8,6 +7,7 @@ import type { Rng } from '../base/rng.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 import type { HttpReply } from '../http/reply.ts';
+import type { HttpRequest } from '../http/request.ts';
 import type { Xml } from '../model/s3.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
 import { Payload, type SentBody } from './body/payload.ts';
@@ -25,14 +25,12 @@ export interface Shared {
   readonly signatures: Signatures;
   readonly turns: KeyTurns;
   readonly cache: BlockCache;
-  /** Bytes of XML bodies, and downloads that read ahead. */
-  readonly xmlBudget: Semaphore;
-  readonly fastReads: Semaphore;
   readonly clock: Clock;
   readonly rng: Rng;
 }
 
 export interface Call extends Shared {
+  readonly http: HttpRequest;
   readonly request: S3Request;
   readonly sent: SentBody;
   /** Absent for a request without a signature. */
@@ -63,10 +61,7 @@ export function clientFor(call: Call, acting: Omit<Acting, 'proof'>): S3Client {
 /** `other`: the checksum in the headers is not that of this body. */
 export async function smallBody(call: Call, checksum?: 'other'): Promise<Buffer> {
   try {
-    const payload = new Payload(call.sent, { bytesMax: limits.s3XmlBytesMax, checksum });
-    const bytes = payload.bytes ?? (call.sent.headers.has('transfer-encoding') ? limits.s3XmlBytesMax : 0);
-    if (bytes > limits.s3SmallBodyBytesMax) call.atEnd(await call.xmlBudget.acquire(call.signal, bytes));
-    return await payload.whole();
+    return await new Payload(call.sent, { bytesMax: limits.s3XmlBytesMax, checksum }).whole();
   } catch (error) {
     throw error instanceof S3Error && error.code === 'EntityTooLarge' ? new S3Error('MaxMessageLengthExceeded') : error;
   }

@@ -3,6 +3,7 @@
 
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
+import { FairCache } from '../http/fair-cache.ts';
 import { keyIdForm } from '../model/access-strings.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
 import { isSameSecret, signV4 } from '../security/s3-signature.ts';
@@ -12,7 +13,9 @@ import type { Claim } from './core/signed-text.ts';
 
 export class Signatures {
   readonly #deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock };
-  readonly #kept = new Map<string, { readonly ticket: S3Ticket; readonly untilMs: number }>();
+  readonly #kept = new FairCache<{ readonly ticket: S3Ticket; readonly untilMs: number }>({
+    entriesMax: limits.s3TicketsMax,
+  });
 
   constructor(deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock }) {
     this.#deps = deps;
@@ -32,8 +35,7 @@ export class Signatures {
       }
       const ticket = await cluster.ticket({ id, text, signature, ...(day === undefined ? {} : { day }) }, signal);
       if (ticket === undefined) continue;
-      if (this.#kept.size >= limits.s3TicketsMax) this.#kept.clear();
-      this.#kept.set(name, { ticket, untilMs: clock.monotonicMs() + limits.s3TicketMs });
+      this.#kept.set(name, { ticket, untilMs: clock.monotonicMs() + limits.s3TicketMs }, ticket.user.name);
       return ticket;
     }
     throw new S3Error('SignatureDoesNotMatch');

@@ -11,6 +11,9 @@ import { startHttpServer } from '../../src/platform/http-server.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { shareUrl } from '../../src/protocol/share-api.ts';
 import { Gateway } from '../../src/roles/gateway/gateway.ts';
+import { gatewayRouter } from '../../src/roles/gateway/gateway-router.ts';
+import { LinkService } from '../../src/roles/gateway/link-service.ts';
+import { frameListener, frameServerOptions } from '../../src/roles/http/frame-listener.ts';
 import { fileOf } from './fake-client.ts';
 import { MemoryRemoteFiles } from './memory-remote-files.ts';
 
@@ -41,21 +44,23 @@ export async function withGateway(run: (desk: Desk) => Promise<void>): Promise<v
     { node: 'gateway-1', level: 'debug' },
     { sink: (line) => void logged.push(line), clock: nodeClock },
   );
-  const gateway = new Gateway(
-    { id: 'gateway-1' as NodeName, advertise: 'http://g:1', trackers: ['http://t:1'] },
-    {
-      files,
-      log,
-      clock: nodeClock,
-      rng: seededRng(1),
-      metrics: { ...noMetrics, text: async () => '', contentType: 'text/plain' },
-      logs: new LogMemory(),
-      program: { version: '0', revision: 'x', runtime: 'x' },
-      send: () => Promise.reject(new Error('unused')),
-    },
-  );
+  const deps = {
+    files,
+    log,
+    clock: nodeClock,
+    rng: seededRng(1),
+    metrics: { ...noMetrics, text: async () => '', contentType: 'text/plain' },
+    logs: new LogMemory(),
+    program: { version: '0', revision: 'x', runtime: 'x' },
+    send: () => Promise.reject(new Error('unused')),
+  };
+  const gateway = new Gateway({ id: 'gateway-1' as NodeName, advertise: 'http://g:1', trackers: ['http://t:1'] }, deps);
+  const first = frameListener(gatewayRouter({ links: new LinkService(deps) }), {
+    ...deps,
+    onBug: (error) => gateway.fail(error),
+  });
   const server = await startHttpServer(
-    { host: '127.0.0.1', port: 0, app: gateway.app, bodies: 'endless' },
+    { host: '127.0.0.1', port: 0, ...frameServerOptions, app: gateway.app, first },
     { clock: nodeClock },
   );
   const link = async (share: Share, name = ''): Promise<string> =>

@@ -1,28 +1,41 @@
 // Bounds of the HTTP frame for outside clients, and of connections that have not authenticated.
 
-import { KiB, MiB, minute, second } from './measures.ts';
+import { GiB, KiB, MiB, minute, second } from './measures.ts';
 
 export const httpLimits = {
-  /** Requests that one gateway works on at once; more are refused with `overloaded`. */
-  gatewayRequestsMax: 64,
-  /** Chunks of one download that a gateway holds at once: with all of its requests under way that is 512 MiB. */
-  gatewayChunksInFlight: 2,
-  /** Parts of a file that one request by a link may ask for; for more it gets the whole file. */
-  gatewayRangesMax: 16,
-  /** Requests of users that wait for a place at a gateway; one more is `overloaded`. */
-  gatewayWaitersMax: 512,
-  consoleBodiesBytesMax: 256 * MiB,
-  /** Pages that follow the news; one more is `overloaded`. Each asks again after `consoleFollowMsMax`, and so shows its key again. */
+  // Pools with fair shares (src/http/fair-pool.ts): one address gets half, one key or link two thirds, one user three quarters.
+  /** Requests in progress, for each interface. Beyond its share a caller gets 503 (`overloaded`, `SlowDown`). */
+  s3RequestsMax: 4000,
+  davRequestsMax: 2000,
+  consoleRequestsMax: 2000,
+  linkRequestsMax: 2000,
+  /** Console pages that follow changes. Each reconnects after `consoleFollowMsMax`, and so authenticates again. */
   consoleFollowersMax: 2000,
-  /** Requests at once; one more gets `SlowDown`. */
-  s3RequestsMax: 1000,
+  /** Memory for large request bodies and zip listings in one process. Beyond its share a body waits, and a zip is refused. */
+  httpMemoryBytesMax: 1 * GiB,
+  /** Downloads that read `httpChunksAhead` whole chunks ahead. The others read `httpStepBytes` at a time. */
+  httpFastReadsMax: 48,
+
+  httpChunksAhead: 3,
+  /** What a transfer may hold without a share of a pool. */
+  httpStepBytes: 256 * KiB,
+  /** A client that takes longer to receive one chunk gives up its read-ahead. */
+  httpSlowChunkMs: 2 * second,
+  /** Connections of a gateway or an S3 role; see `connectionsMax`. */
+  httpConnectionsMax: 12_288,
+  /** Requests that wait behind another one on the same connection; one more closes the connection. */
+  httpPipelinedMax: 32,
+  /** Parts of a file that one request may ask for; for more it gets the whole file. */
+  gatewayRangesMax: 16,
+  gatewayChunksInFlight: 2,
+  /** Unknown keys that a gateway verifies at once; further ones wait. */
+  gatewayLoginsMax: 32,
+  /** How long requests wait for the first copy of the cluster's settings. */
+  gatewaySettingsMsMax: 15 * second,
+  /** Keys whose user a gateway remembers. */
+  gatewayKeysMax: 4096,
   /** A body of up to this size is read whole before it is stored. */
   s3SmallBodyBytesMax: 256 * KiB,
-  /** Bytes of XML bodies under way; beyond it requests get `SlowDown`. */
-  s3XmlBudgetBytes: 64 * MiB,
-  /** Downloads that read whole chunks ahead. Further ones read `s3SmallBodyBytesMax` at a time. */
-  s3FastReadsMax: 40,
-  s3ChunksAhead: 3,
   s3CacheBytes: 256 * MiB,
   /** How long the role checks signatures with a signing key before it asks a tracker again, and how many it keeps. */
   s3TicketMs: minute,
@@ -30,21 +43,21 @@ export const httpLimits = {
   /** Of requests that strangers may send. */
   guestBodyBytesMax: 4 * KiB,
   handshakeMsMax: 10 * second,
-  /** Connections that have proved nothing, in all and of one address; a new one pushes out the oldest. The second bound spares those younger than the grace. */
-  unprovenConnectionsMax: 256,
-  strangersPerAddressMax: 16,
-  strangerGraceMs: 3 * second,
-  /** Clients that a gateway keeps, one for each link; the one that was used longest ago is closed. */
-  linkClientsMax: 256,
+  /** Unauthenticated connections; a new one evicts the oldest of the address that has the most. */
+  unprovenConnectionsMax: 2048,
+  /** Idle clients that a gateway or an S3 role keeps, one for each key or link. The user with the most loses the oldest. */
+  idleClientsMax: 256,
   /** A gateway looks so often whether the files of its certificate have changed. */
   certificateLookMs: 10 * second,
+  /** Of a tracker or seeder. When fewer than `connectionsSpare` are left, each new connection evicts the one that has been idle longest. */
   connectionsMax: 4096,
+  connectionsSpare: 64,
   /** Connections not yet accepted; the kernel refuses more. */
   listenBacklog: 1024,
   /** A connection that has not sent a whole request head by then is closed. */
   headersTimeoutMs: 10 * second,
-  /** A request whose body is not there by then is cut off: 8 MiB at 70 KiB/s. */
-  bodyTimeoutMs: 2 * minute,
+  /** A request whose body is not there by then is cut off: 8 MiB at 9 KiB/s. Gateways and S3 roles have no such limit. */
+  bodyTimeoutMs: 15 * minute,
   /** A connection on which nothing moves while a request is under way is cut off. */
   socketIdleMsMax: 2 * minute,
   /** Request bodies being read or worked on in one server; more is refused with `overloaded`. */

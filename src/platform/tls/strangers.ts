@@ -1,66 +1,45 @@
-// Connections that have proved nothing yet. They get few of a server's places, and a new one pushes out the oldest, so that strangers cannot keep users out.
+// Unauthenticated connections. They get at most half of a server's connections, so that they cannot keep users out. Beyond
+// that, a new one evicts the oldest connection of the address that has the most.
 
 import type { Socket } from 'node:net';
-import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 
-interface Stranger {
-  readonly socket: Socket;
-  readonly sinceMs: number;
-}
-
 export class Strangers {
-  readonly #clock: Clock;
   /** By address and port, oldest first. A TLS socket has the same two as the socket below it. */
-  readonly #byAddress = new Map<string, Map<number, Stranger>>();
+  readonly #byAddress = new Map<string, Map<number, Socket>>();
   #count = 0;
 
-  constructor(deps: { readonly clock: Clock }) {
-    this.#clock = deps.clock;
-  }
+  // biome-ignore lint/complexity/noUselessConstructor: its caller still passes a clock
+  constructor(_deps?: unknown) {}
 
   add(socket: Socket): void {
     const { remoteAddress: address = '', remotePort: port = 0 } = socket;
-    const nowMs = this.#clock.monotonicMs();
-    // A client opens many connections at once, and each needs a moment to prove itself.
-    for (const [other, { sinceMs }] of this.#byAddress.get(address) ?? []) {
-      if (
-        (this.#byAddress.get(address)?.size ?? 0) < limits.strangersPerAddressMax ||
-        nowMs - sinceMs < limits.strangerGraceMs
-      )
-        break;
-      this.#take(address, other)?.socket.destroy();
-    }
-    if (this.#count >= limits.unprovenConnectionsMax) this.#pushOutOne();
-    this.#take(address, port);
-    this.#byAddress.set(
-      address,
-      (this.#byAddress.get(address) ?? new Map<number, Stranger>()).set(port, { socket, sinceMs: nowMs }),
-    );
+    if (this.#count >= limits.unprovenConnectionsMax) this.#evictOne();
+    this.#remove(address, port);
+    this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Map<number, Socket>()).set(port, socket));
     this.#count += 1;
     socket.once('close', () => {
-      if (this.#byAddress.get(address)?.get(port)?.socket === socket) this.#take(address, port);
+      if (this.#byAddress.get(address)?.get(port) === socket) this.#remove(address, port);
     });
   }
 
   prove({ remoteAddress = '', remotePort = 0 }: Socket): void {
-    if (this.#count > 0) this.#take(remoteAddress, remotePort);
+    if (this.#count > 0) this.#remove(remoteAddress, remotePort);
   }
 
-  /** Of the address that has most. */
-  #pushOutOne(): void {
+  #evictOne(): void {
     const [address, all] = [...this.#byAddress].reduce((most, each) => (each[1].size > most[1].size ? each : most));
     const [port = 0] = all.keys();
-    this.#take(address, port)?.socket.destroy();
+    this.#remove(address, port)?.destroy();
   }
 
-  #take(address: string, port: number): Stranger | undefined {
+  #remove(address: string, port: number): Socket | undefined {
     const all = this.#byAddress.get(address);
-    const stranger = all?.get(port);
-    if (all === undefined || stranger === undefined) return undefined;
+    const socket = all?.get(port);
+    if (all === undefined || socket === undefined) return undefined;
     all.delete(port);
     if (all.size === 0) this.#byAddress.delete(address);
     this.#count -= 1;
-    return stranger;
+    return socket;
   }
 }

@@ -3,20 +3,7 @@
 import { createWriteStream, openSync, type WriteStream } from 'node:fs';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-
-export interface AccessLine {
-  readonly time: string;
-  readonly address: string;
-  readonly method: string;
-  /** The id that `share --list` shows; absent for a signed link, and for a wrong one. */
-  readonly link?: string | undefined;
-  /** Of a request to S3 that is signed. */
-  readonly user?: string | undefined;
-  /** Below the link; of S3 with the bucket. */
-  readonly path: string;
-  readonly status: number;
-  readonly ms: number;
-}
+import type { AccessLine } from '../../http/service.ts';
 
 export class AccessLog {
   readonly #stream: WriteStream;

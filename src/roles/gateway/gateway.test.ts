@@ -153,7 +153,7 @@ test('what fails before the first byte is told without details; what fails later
   };
   failAfter(0);
   const refused = await fetch(url);
-  assert.equal([refused.status, await refused.json()], [503, { error: { code: 'chunk-unreachable', message: 'No copy of a chunk could be read', details: {} } }]);
+  assert.equal([refused.status, await refused.json()], [503, { error: { code: 'chunk-unreachable', message: 'These files are not available right now. Try again in a few minutes.', details: {} } }]);
   failAfter(1000);
   assert.is(await fetch(url).then((answer) => answer.arrayBuffer()).then(() => 'whole', () => 'cut'), 'cut');
   assert.equal(logged.map(({ event }) => event), ['share.failed', 'share.failed']);

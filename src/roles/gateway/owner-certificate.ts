@@ -1,7 +1,7 @@
 // The certificate that a gateway shows to browsers: one of the owner's, read again when its files change. Our own programs ask for the host name `offshore`,
 // and get the certificate of the node.
 
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
@@ -10,11 +10,7 @@ import { errorFields, type Logger } from '../../observe/log.ts';
 import type { ServerTls } from '../../platform/tls/both-protocols.ts';
 import { serverName } from '../../security/certificate.ts';
 import type { NodeIdentity } from '../access/node-identity.ts';
-
-export interface CertificateFiles {
-  readonly chain: string;
-  readonly key: string;
-}
+import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 
 export class OwnerCertificate implements ServerTls {
   readonly #files: CertificateFiles;
@@ -67,12 +63,11 @@ export class OwnerCertificate implements ServerTls {
 
   #readFiles(version: string): { readonly version: string; readonly options: TlsOptions } {
     const own = {
-      cert: readFileSync(this.#files.chain),
-      key: readFileSync(this.#files.key),
+      ...readCertificateFiles(this.#files),
       ca: [],
       minVersion: 'TLSv1.2' as const,
     };
-    // Throws when the two do not belong together, as in the middle of a renewal.
+    // Throws for what OpenSSL refuses to serve, such as a key that is too short.
     createSecureContext(own);
     const SNICallback: TlsOptions['SNICallback'] = (name, done) =>
       done(null, name === serverName ? this.#deps.identity?.context() : undefined);

@@ -21,7 +21,12 @@ import { OwnerCertificate } from './owner-certificate.ts';
 import { limits } from '../../base/limits.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
-import { UserRoutes } from './user-routes.ts';
+import { frameListener, frameServerOptions } from '../http/frame-listener.ts';
+import { ConsoleService } from './console-service.ts';
+import { DavService } from './dav-service.ts';
+import { gatewayRouter } from './gateway-router.ts';
+import { LinkService } from './link-service.ts';
+import { UserRequests } from './user-requests.ts';
 import { Visitors } from './visitors.ts';
 
 export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promise<RunningRole> {
@@ -41,7 +46,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     },
   }), (each) => each.close());
   const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
-  const gateway = new Gateway(options, { ...deps, files, links, gate: access, accessLog });
+  const gateway = new Gateway(options, { ...deps, files, gate: access });
   const clients = lifecycle.own('clients of users', new ClientPool({
     make: (bearer) => {
       const send = identity === undefined || bearer === '' ? undefined : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, plain: deps.send, clock, rng });
@@ -50,11 +55,13 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     },
   }), (each) => each.close());
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: new ClusterIdentity() });
-  const visitors = new Visitors({ clock, files, identity, trackers: guests, clients });
-  const users = new UserRoutes(options, { ...deps, visitors, accessLog, onBug: (error) => gateway.fail(error) });
+  const visitors = new Visitors({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, trackers: guests, clients });
+  const users = new UserRequests(options, { ...deps, visitors });
+  const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, users }) };
+  const first = frameListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
   const tls = options.certificate === undefined ? identity?.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
-  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, app: gateway.app, first: users.take, bodies: 'endless', tls }, { clock }), (each) => each.close());
-  lifecycle.own('news', users, (each) => each.stop());
+  const server = lifecycle.own('http', await startHttpServer({ ...options.listen, ...frameServerOptions, app: gateway.app, first, tls }, { clock }), (each) => each.close());
+  lifecycle.own('news', services.console, (each) => each.stop());
   log.info('role.listening', { role: 'gateway', url: server.url });
   const startMs = clock.monotonicMs();
   const stopping = lifecycle.own('announcement', new AbortController(), (each) => each.abort());

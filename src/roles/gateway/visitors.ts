@@ -1,10 +1,14 @@
 // Who asks the console or WebDAV, and whether the way is safe for a key. A visitor's key goes on to the trackers, which judge every request by it.
 
+import { crc32 } from 'node:zlib';
+import { Semaphore } from '../../async/semaphore.ts';
 import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { day, limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Me } from '../../console/api/call.ts';
+import { FairCache } from '../../http/fair-cache.ts';
 import type { HttpRequest } from '../../http/request.ts';
+import type { HttpExchange } from '../../http/service.ts';
 import { operators } from '../../model/access.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { parseLoginCode } from '../../model/console.ts';
@@ -15,6 +19,7 @@ import type { ClientPool } from '../access/client-pool.ts';
 import type { NodeIdentity } from '../access/node-identity.ts';
 import { isHostName } from '../http/host-names.ts';
 import type { RoleDeps } from '../role.ts';
+import { type PublicRoute, publicRouteOf, type Way } from './public-route.ts';
 import { orAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
 
@@ -33,17 +38,19 @@ export interface Visitor {
   readonly release: () => void;
 }
 
-/** `plain`: by HTTP from another machine. */
-export type Way = 'tls' | 'local' | 'plain';
-
 const everybody: Me = { name: 'anyone', uid: 0, gid: 0, groups: [0], rank: 'root', key: undefined };
 
 export class Visitors {
+  readonly #hasCertificate: boolean;
   readonly #deps: VisitorsDeps;
-  readonly #known = new Map<string, { readonly me: Me; readonly untilMs: number }>();
-  #settings: { readonly values: ReadonlyMap<string, string>; readonly untilMs: number } | undefined;
+  readonly #known = new FairCache<{ readonly me: Me; readonly untilMs: number }>({ entriesMax: limits.gatewayKeysMax });
+  /** Each unknown key costs a client and a connection to a tracker, and anybody can make one up. */
+  readonly #logins = new Semaphore({ permits: limits.gatewayLoginsMax, waitersMax: limits.httpConnectionsMax });
+  #settings: ReadonlyMap<string, string> | undefined;
+  #refresh: { readonly done: Promise<void>; untilMs: number } | undefined;
 
-  constructor(deps: VisitorsDeps) {
+  constructor({ hasCertificate }: { readonly hasCertificate: boolean }, deps: VisitorsDeps) {
+    this.#hasCertificate = hasCertificate;
     this.#deps = deps;
   }
 
@@ -51,28 +58,32 @@ export class Visitors {
     return this.#deps.identity?.isClosed === true;
   }
 
-  /** The host is what the client believes it talks to, and so tells whether the key leaves its machine in clear. */
-  async wayOf({ header, signal }: HttpRequest, protocol: 'tls' | 'http'): Promise<Way> {
-    if (protocol === 'tls') return 'tls';
-    const isLocal = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/.test(header('host') ?? '');
-    if (isLocal && header('x-forwarded-proto') !== 'https') return 'local';
-    const base = await this.#setting('gateway', signal);
-    return base.startsWith('https:') && (header('x-forwarded-proto') === 'https' || header('host') === hostOf(base))
-      ? 'tls'
-      : 'plain';
+  /** How the request has reached this gateway, by the `gateway` setting. */
+  async routeOf({ request, peer }: HttpExchange): Promise<PublicRoute> {
+    const url = await this.#setting('gateway');
+    return publicRouteOf(request.header, peer, { url, hasCertificate: this.#hasCertificate });
   }
 
-  async mustBeSafe(way: Way, signal: AbortSignal): Promise<void> {
-    if (way !== 'plain' || !this.isClosed || (await this.#setting('console-http', signal)) === 'on') return;
+  /** Throws when no tracker has answered yet: a listing with the wrong base path looks empty to WebDAV clients. */
+  mustKnowSettings(): void {
+    if (this.#settings === undefined) throw new OffshoreError('no-tracker');
+  }
+
+  async mustBeSafe(way: Way): Promise<void> {
+    if (way !== 'plain' || !this.isClosed || (await this.#setting('console-http')) === 'on') return;
     const hint =
       'Give the gateway a certificate, or put a proxy with TLS before it. On a network that you trust, root can allow it: offshore config set console-http on';
-    throw new OffshoreError('permission-denied', { hint }, { message: 'Keys do not travel without TLS' });
+    throw new OffshoreError(
+      'permission-denied',
+      { hint },
+      { message: 'HTTPS is required to log in from another machine' },
+    );
   }
 
   /** A page of any site can make its own name lead here ("DNS rebinding"), and an open cluster asks for no key. */
-  async mustBeOwnHost({ header, signal }: HttpRequest): Promise<void> {
+  async mustBeOwnHost({ header }: HttpRequest): Promise<void> {
     const host = header('host') ?? '';
-    if (this.isClosed || isHostName(host) || host === hostOf(await this.#setting('gateway', signal))) return;
+    if (this.isClosed || isHostName(host) || host === hostOf(await this.#setting('gateway'))) return;
     throw new OffshoreError(
       'permission-denied',
       {},
@@ -80,11 +91,10 @@ export class Visitors {
     );
   }
 
-  async mustBeOwnPage({ header, signal }: HttpRequest): Promise<void> {
+  async mustBeOwnPage({ header }: HttpRequest): Promise<void> {
     const origin = hostOf(header('origin') ?? '');
-    if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway', signal))))
-      return;
-    throw new OffshoreError('permission-denied', {}, { message: 'Only the page of this console may ask that' });
+    if (origin !== '' && (origin === header('host') || origin === hostOf(await this.#setting('gateway')))) return;
+    throw new OffshoreError('permission-denied', {}, { message: 'This request must come from the console page' });
   }
 
   /** Throws `key-refused`. */
@@ -92,23 +102,20 @@ export class Visitors {
     const { clients, clock } = this.#deps;
     if (this.isClosed && key === undefined) throw new OffshoreError('key-refused');
     const bearer = key === undefined || !this.isClosed ? '' : toBearer(key);
-    const {
-      client: { files },
-      release,
-    } = clients.take(bearer);
-    try {
-      const known = this.#known.get(bearer);
-      const me =
-        bearer === ''
-          ? everybody
-          : known !== undefined && known.untilMs > clock.monotonicMs()
-            ? known.me
-            : await this.#ask(files, bearer, known?.me, signal);
-      return { files, me, release };
-    } catch (error) {
-      release();
-      throw error;
-    }
+    const known = this.#known.get(bearer);
+    const admit = async (): Promise<Visitor> => {
+      const { client, release } = clients.take(bearer, known?.me.name ?? '');
+      const { files } = client;
+      try {
+        if (bearer === '') return { files, me: everybody, release };
+        const isFresh = known !== undefined && known.untilMs > clock.monotonicMs();
+        return { files, me: isFresh ? known.me : await this.#ask(files, bearer, known?.me, signal), release };
+      } catch (error) {
+        release();
+        throw error;
+      }
+    };
+    return known === undefined && bearer !== '' ? this.#logins.run(signal, admit) : admit();
   }
 
   /** Spends a code, and answers the new key. By plain HTTP it lasts a day, and is never root's. */
@@ -120,7 +127,7 @@ export class Visitors {
     const invited = parseLoginCode(code);
     if (invited === undefined || !this.isClosed) throw new OffshoreError('invitation-refused');
     if (way === 'plain' && invited.name === 'root')
-      throw new OffshoreError('permission-denied', {}, { message: 'root does not log in without TLS' });
+      throw new OffshoreError('permission-denied', {}, { message: 'root cannot log in without HTTPS' });
     const key = drawKeyPair();
     const request: LoginRequest = {
       user: invited.name,
@@ -134,19 +141,25 @@ export class Visitors {
   }
 
   forget(key: KeyPair): void {
-    this.#known.delete(toBearer(key));
+    this.#known.remove(toBearer(key));
   }
 
-  /** Without a key it ends the cookie. */
-  cookie(key: KeyPair | undefined, way: Way): string {
+  /** Without a key it deletes the cookie. */
+  cookie(key: KeyPair | undefined, { way, base }: PublicRoute): string {
     const seconds = key === undefined ? 0 : (way === 'plain' ? day : limits.browserKeyMs) / 1000;
-    return `${this.#cookieName()}=${key === undefined ? '' : `${key.id}.${key.secret}`}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Strict${way === 'tls' ? '; Secure' : ''}`;
+    return `${this.#cookieName(base)}=${key === undefined ? '' : `${key.id}.${key.secret}`}; Path=${base.split(';', 1)[0] || '/'}; Max-Age=${seconds}; HttpOnly; SameSite=Strict${way === 'tls' ? '; Secure' : ''}`;
   }
 
-  keyInCookie({ header }: HttpRequest): KeyPair | undefined {
-    const lead = `${this.#cookieName()}=`;
-    const cookie = (header('cookie') ?? '').split(/[;,] */).find((each) => each.startsWith(lead));
-    return parseBearer(`Bearer ${cookie?.slice(lead.length)}`);
+  /** A page on another port of this host can add a cookie of the same name, and nothing tells which one is ours. */
+  keyInCookie({ header, base }: HttpRequest): KeyPair | undefined {
+    const lead = `${this.#cookieName(base)}=`;
+    const [cookie, other] = new Set((header('cookie') ?? '').split(/[;,] */).filter((each) => each.startsWith(lead)));
+    if (other === undefined) return parseBearer(`Bearer ${cookie?.slice(lead.length)}`);
+    throw new OffshoreError(
+      'permission-denied',
+      { hint: "Delete this site's cookies in the browser, and log in again." },
+      { message: 'The browser sent two logins. Another page on this host may have set one of them' },
+    );
   }
 
   keyInBasic({ header }: HttpRequest): KeyPair | undefined {
@@ -154,9 +167,10 @@ export class Visitors {
     return parseBearer(`Bearer ${Buffer.from(base64, 'base64').toString().replace(':', '.')}`);
   }
 
-  /** Cookies know no ports, and several clusters may run on one machine. The first node on the list stays the first. */
-  #cookieName(): string {
-    return `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}`;
+  /** Cookies know no ports, and several clusters may run on one machine. The first node on the list stays the first. Each base path has its own name. */
+  #cookieName(base: string): string {
+    const suffix = base === '' ? '' : `-${crc32(base).toString(16)}`;
+    return `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}${suffix}`;
   }
 
   /** While no tracker leads, a visitor stays who it was, so that the page can say what is wrong. */
@@ -182,26 +196,29 @@ export class Visitors {
         ? before
         : ({ name: user.name, uid: user.uid, gid: user.gid, groups: user.groups, key: user.key, rank } as const);
     if (me === undefined) throw new OffshoreError('key-refused');
-    if (this.#known.size >= limits.s3TicketsMax) this.#known.clear();
-    this.#known.set(bearer, { me, untilMs: clock.monotonicMs() + limits.consoleSilenceMsMax });
+    this.#known.set(bearer, { me, untilMs: clock.monotonicMs() + limits.consoleSilenceMsMax }, me.name);
     return me;
   }
 
-  async #setting(name: string, signal: AbortSignal): Promise<string> {
+  /** Cached for a second. Without a quorum the last known value is used, so that the console can say what is wrong. */
+  async #setting(name: string): Promise<string> {
     const { files, clock } = this.#deps;
-    const last = this.#settings;
-    if (last === undefined || last.untilMs < clock.monotonicMs()) {
-      const untilMs = clock.monotonicMs() + limits.consoleStatusMs;
-      const asked = files.settings.list(last === undefined ? signal : new AbortController().signal).then((all) => {
-        this.#settings = { values: new Map(all.map((each) => [each.name, each.value])), untilMs };
+    if (this.#refresh === undefined || this.#refresh.untilMs < clock.monotonicMs()) {
+      const { signal } = new AbortController();
+      const asked = files.settings.list(signal).then((all) => {
+        this.#settings = new Map(all.map((each) => [each.name, each.value]));
       });
-      if (last === undefined) await asked;
-      else {
-        this.#settings = { ...last, untilMs };
-        await within(signal, limits.consoleStatusMs, clock, (inner) => orAborted(asked, inner)).catch(() => undefined);
-      }
+      const waitMs = this.#settings === undefined ? limits.gatewaySettingsMsMax : limits.consoleStatusMs;
+      const done = within(signal, waitMs, clock, (inner) => orAborted(asked, inner)).catch(() => undefined);
+      const refresh = { done, untilMs: Number.POSITIVE_INFINITY };
+      const expire = (): void => {
+        refresh.untilMs = clock.monotonicMs() + limits.consoleStatusMs;
+      };
+      asked.then(expire, expire);
+      this.#refresh = refresh;
     }
-    return this.#settings?.values.get(name) ?? '';
+    await this.#refresh.done;
+    return this.#settings?.get(name) ?? '';
   }
 }
 

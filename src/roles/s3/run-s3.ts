@@ -1,23 +1,24 @@
 // The story of an S3 role: its key, its clients of the cluster, a server that strangers may talk to, and how it stops. It stores nothing but its key, so any
 // number of them may run.
 
+import type { IncomingMessage } from 'node:http';
 import { OffshoreError } from '../../base/errors.ts';
 import type { S3Options } from '../../config/core/role-options.ts';
 import { healthy, unhealthy } from '../../observe/health.ts';
-import { errorFields } from '../../observe/log.ts';
 import { hashPool } from '../../platform/hash-pool.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
+import { routes } from '../../protocol/routes.ts';
 import { S3Service } from '../../s3/s3-service.ts';
 import { NodeAccess } from '../access/node-access.ts';
 import { NodeIdentity } from '../access/node-identity.ts';
 import { AccessLog } from '../gateway/access-log.ts';
 import { OwnerCertificate } from '../gateway/owner-certificate.ts';
 import { createApi } from '../http/api.ts';
+import { frameListener, frameServerOptions } from '../http/frame-listener.ts';
 import { mountNodeRoutes } from '../http/node-routes.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { ClusterForS3 } from './s3-cluster.ts';
-import { s3Listener } from './s3-listener.ts';
 
 export async function runS3(options: S3Options, deps: RoleDeps): Promise<RunningRole> {
   const { clock, log } = deps;
@@ -41,10 +42,6 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   const bug = new Promise<Error>((resolve) => {
     fail = resolve;
   });
-  const onBug = (error: Error): void => {
-    log.error('bug', errorFields(error));
-    fail(error);
-  };
   const app = createApi({ ...deps, cluster: () => undefined, gate: access, onBug: fail });
   mountNodeRoutes(app, {
     ...deps,
@@ -55,11 +52,11 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
       { name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('it has not joined the cluster yet')) },
     ],
   });
-  const first = s3Listener(domain, {
+  const service = new S3Service({ domain }, { ...deps, cluster });
+  const first = frameListener((incoming) => (isForNode(incoming, domain) ? undefined : service), {
     ...deps,
-    service: new S3Service({ domain }, { ...deps, cluster }),
     accessLog,
-    onBug,
+    onBug: fail,
   });
   const tls =
     options.certificate === undefined
@@ -67,7 +64,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
       : new OwnerCertificate(options.certificate, { ...deps, identity });
   const server = lifecycle.own(
     'http',
-    await startHttpServer({ ...options.listen, app, first, bodies: 'endless', tls }, { clock }),
+    await startHttpServer({ ...options.listen, ...frameServerOptions, app, first, tls }, { clock }),
     (each) => each.close(),
   );
   log.info('role.listening', { role: 's3', url: server.url });
@@ -86,4 +83,20 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
         log.error('process.stop-failed', { resource: each.resource, error: each.reason });
     },
   };
+}
+
+const nodePaths: readonly string[] = Object.values(routes).flatMap(({ roles, pattern }) =>
+  roles.includes('s3') ? [pattern] : [],
+);
+
+/** Such as `/readyz`. With an S3 signature the same path means the bucket of that name. */
+function isForNode(incoming: IncomingMessage, domain: string | undefined): boolean {
+  const { url = '' } = incoming;
+  if (!nodePaths.includes(url.split('?', 1)[0] ?? '')) return false;
+  const { authorization = '', host = '' } = incoming.headers;
+  return !(
+    authorization.startsWith('AWS') ||
+    /Signature=/.test(url) ||
+    (domain !== undefined && host.includes(`.${domain}`))
+  );
 }

@@ -64,7 +64,7 @@ export class ClusterForS3 implements S3Cluster {
   }
 
   take({ as, bucket, proof }: Acting): { readonly client: S3Client; readonly release: () => void } {
-    return this.#clients.take(`${as} ${bucket ?? 0} ${proof ?? '-'}`);
+    return this.#clients.take(`${as} ${bucket ?? 0} ${proof ?? '-'}`, proof ?? '');
   }
 
   close(): Promise<void> {

@@ -29,6 +29,16 @@ export interface Opened {
   readonly file: RemoteFile | undefined;
 }
 
+/**
+ * With path-style URLs all buckets share one host, often with the console, and cookies ignore ports. In a sandbox a page
+ * still runs its scripts, but cannot set cookies or read what other pages have stored.
+ */
+const sandbox = {
+  'content-security-policy': 'sandbox allow-scripts allow-forms allow-popups allow-modals allow-downloads',
+};
+/** Types that cannot contain scripts. Browsers do not show a PDF in a sandbox. */
+const passiveType = /^(?:(?:image|audio|video)\/[\w.-]+|application\/pdf|(?:application|binary)\/octet-stream)$/;
+
 export async function getObject(call: Call): Promise<HttpReply> {
   const { request } = call;
   const id = mustVersionId(request.query.get('versionId'));
@@ -67,9 +77,11 @@ export async function getObject(call: Call): Promise<HttpReply> {
     'x-amz-tagging-count': tags.length === 0 ? undefined : String(tags.length),
   };
   const status = ofPart['content-range'] === undefined ? 200 : 206;
+  const guarded =
+    request.style === 'host' || passiveType.test(headers['content-type']) ? headers : { ...headers, ...sandbox };
   return request.method === 'HEAD'
-    ? { status, headers }
-    : { status, headers, body: bytesIn(call, { version, file }, range) };
+    ? { status, headers: guarded }
+    : { status, headers: guarded, body: bytesIn(call, { version, file }, range) };
 }
 
 export async function getObjectAttributes(call: Call): Promise<HttpReply> {
@@ -138,28 +150,14 @@ export async function openVersion(entered: Entered, signal: AbortSignal): Promis
   throw new S3Error('SlowDown');
 }
 
-/** While many downloads read ahead, a further one takes small steps: slow readers then hold little memory, and make no request wait. */
-export async function* bytesIn(
-  { fastReads, cache, signal }: Call,
+export function bytesIn(
+  { http, cache }: Call,
   { version, file }: Opened,
-  { start, end }: ByteRange,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  if (file === undefined) {
-    yield Buffer.from(version.record.body ?? '', 'base64').subarray(start, end);
-    return;
-  }
-  const release =
-    end - start > limits.s3SmallBodyBytesMax && fastReads.free > 0 ? await fastReads.acquire(signal) : undefined;
-  const step = release === undefined ? limits.s3SmallBodyBytesMax : end - start;
-  try {
-    for (let at = start; at < end; at += step)
-      yield* file.read(
-        { start: at, end: Math.min(end, at + step) },
-        { signal, fetch: 'blocks', cache, chunksInFlight: limits.s3ChunksAhead },
-      );
-  } finally {
-    release?.();
-  }
+  range: ByteRange,
+): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
+  return file === undefined
+    ? [Buffer.from(version.record.body ?? '', 'base64').subarray(range.start, range.end)]
+    : http.read(file, range, cache);
 }
 
 function wantedPart(

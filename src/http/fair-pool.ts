@@ -1,0 +1,98 @@
+// A bounded resource that callers share. A caller may take more only while it holds less than what is still free, so it
+// can never take everything (the dynamic threshold of Choudhury and Hahne). The rule applies to a user, to each of the
+// user's keys or links, and to each address that uses one.
+
+import { mustNotBeAborted, onAbort, toAbortError } from '../async/abort.ts';
+import type { Release } from '../async/semaphore.ts';
+import { OffshoreError } from '../base/errors.ts';
+
+/** Who is charged for a request: nested account names, the widest first. Made by `accountsOf`. */
+export type Accounts = readonly [user: string, credential: string, address: string];
+
+/** `credential`: a key, a link, or for anonymous S3 requests the bucket. */
+export function accountsOf(user: string, credential: string, address: string): Accounts {
+  return [user, `${user}\n${credential}`, `${user}\n${credential}\n${address}`];
+}
+
+interface Waiter {
+  readonly accounts: Accounts;
+  readonly amount: number;
+  readonly admit: (release: Release) => void;
+}
+
+export class FairPool {
+  readonly #resource: string;
+  readonly #held = new Map<string, number>();
+  /** Bounded by the number of admitted requests. */
+  readonly #waiters = new Set<Waiter>();
+  #free: number;
+
+  constructor({ resource, size }: { readonly resource: string; readonly size: number }) {
+    this.#resource = resource;
+    this.#free = size;
+  }
+
+  /** Undefined when the caller has used up its share. Alone, an address gets 1/2 of the pool, a credential 2/3, a user 3/4. */
+  tryTake(accounts: Accounts, amount = 1): Release | undefined {
+    const free = this.#free;
+    if (amount > free || accounts.some((name, depth) => (this.#held.get(name) ?? 0) >= (3 - depth) * free))
+      return undefined;
+    this.#add(accounts, amount);
+    let isHeld = true;
+    return () => {
+      if (!isHeld) return;
+      isHeld = false;
+      this.#add(accounts, -amount);
+      this.#admitWaiters();
+    };
+  }
+
+  /** Throws `overloaded` when the caller has used up its share. */
+  mustTake(accounts: Accounts, amount = 1): Release {
+    const release = this.tryTake(accounts, amount);
+    if (release !== undefined) return release;
+    throw new OffshoreError(
+      'overloaded',
+      { resource: this.#resource, hint: 'Try again when some of them have finished.' },
+      { message: 'Too many requests at once' },
+    );
+  }
+
+  /** Waits for the caller's share. A waiting caller never delays another one. */
+  async take(accounts: Accounts, amount: number, signal: AbortSignal): Promise<Release> {
+    mustNotBeAborted(signal);
+    return (
+      this.tryTake(accounts, amount) ??
+      new Promise((resolve, reject) => {
+        const admit = (release: Release): void => {
+          off();
+          resolve(release);
+        };
+        const waiter = { accounts, amount, admit };
+        this.#waiters.add(waiter);
+        const off = onAbort(signal, () => {
+          this.#waiters.delete(waiter);
+          reject(toAbortError(signal));
+        });
+      })
+    );
+  }
+
+  #add(accounts: Accounts, amount: number): void {
+    this.#free -= amount;
+    for (const name of accounts) {
+      const held = (this.#held.get(name) ?? 0) + amount;
+      if (held === 0) this.#held.delete(name);
+      else this.#held.set(name, held);
+    }
+  }
+
+  #admitWaiters(): void {
+    for (const waiter of this.#waiters) {
+      const release = this.tryTake(waiter.accounts, waiter.amount);
+      if (release === undefined) continue;
+      this.#waiters.delete(waiter);
+      waiter.admit(release);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+// The path of every request from an outside client: admission, the service's response or error, release of what the
+// request held, metrics and the access log. One frame serves all interfaces of a process.
+
+import type { Clock } from '../base/clock.ts';
+import { limits } from '../base/limits.ts';
+import type { Metrics } from '../observe/metrics.ts';
+import { accountsOf, FairPool } from './fair-pool.ts';
+import { chargedBody, pacedRead } from './pacing.ts';
+import type { HttpReply } from './reply.ts';
+import type { HttpRequest } from './request.ts';
+import type { AccessLine, HttpExchange, HttpService, Peer } from './service.ts';
+
+/** Port: one request on a connection. Implementation: roles/http/socket-transport.ts. */
+export interface Transport extends Pick<HttpRequest, 'method' | 'target' | 'headers' | 'body' | 'signal'> {
+  readonly peer: Peer;
+  readonly status: number;
+  readonly bytesIn: number;
+  readonly bytesOut: number;
+  /** Resolves when the response has left the process. A second call, after the head has been sent, cuts the connection. */
+  send(reply: HttpReply): Promise<void>;
+}
+
+export interface FrameDeps {
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  readonly accessLog?: { write(line: AccessLine): void } | undefined;
+  readonly refusals: {
+    note(
+      error: unknown,
+      request: { readonly route: string; readonly address: string; readonly user?: string | undefined },
+    ): void;
+  };
+}
+
+export class HttpFrame {
+  readonly #deps: FrameDeps;
+  readonly #memory = new FairPool({ resource: 'memory', size: limits.httpMemoryBytesMax });
+  readonly #readAhead = new FairPool({ resource: 'read-ahead', size: limits.httpFastReadsMax });
+
+  constructor(deps: FrameDeps) {
+    this.#deps = deps;
+  }
+
+  /** Rejects only for a bug. */
+  async serve(transport: Transport, service: HttpService): Promise<void> {
+    const beganMs = this.#deps.clock.monotonicMs();
+    const releases: (() => void)[] = [];
+    let isOver = false;
+    // Work that the client has abandoned can still take something after the response has ended.
+    const exchange = this.#open(transport, service, (release) => void (isOver ? release() : releases.push(release)));
+    try {
+      await transport.send(completed(await service.answer(exchange), exchange, service));
+    } catch (error) {
+      await transport.send(completed(service.refuse(error, exchange), exchange, service));
+    } finally {
+      isOver = true;
+      for (const release of releases) release();
+    }
+    this.#record(transport, exchange, this.#deps.clock.monotonicMs() - beganMs);
+  }
+
+  #open(transport: Transport, service: HttpService, atEnd: HttpRequest['atEnd']): HttpExchange {
+    const { clock, refusals } = this.#deps;
+    const { method, target, headers, signal, peer } = transport;
+    const { address } = peer;
+    const queryAt = target.indexOf('?');
+    const path = queryAt < 0 ? target : target.slice(0, queryAt);
+    const isSecure = peer.protocol === 'tls' || headers.get('x-forwarded-proto')?.startsWith('https') === true;
+    let accounts = unauthenticated;
+    const takeMemory = async (): Promise<void> => {
+      const bytes = Math.min(Number(headers.get('content-length')) || service.bodyBytesHeld, service.bodyBytesHeld);
+      atEnd(await this.#memory.take(accounts, bytes, signal));
+    };
+    const exchange: HttpExchange = {
+      request: {
+        method,
+        target,
+        path,
+        query: new URLSearchParams(queryAt < 0 ? undefined : target.slice(queryAt)),
+        headers,
+        header: (name) => headers.get(name),
+        origin: `${isSecure ? 'https' : 'http'}://${headers.get('host') ?? 'localhost'}`,
+        base: '',
+        address,
+        atMs: clock.wallMs(),
+        body: chargedBody(transport.body, takeMemory),
+        signal,
+        atEnd,
+        reserve: (bytes) => atEnd(this.#memory.mustTake(accounts, bytes)),
+        read: (file, range, cache) =>
+          pacedRead(file, range, { signal, cache, clock, tryReadAhead: () => this.#readAhead.tryTake(accounts) }),
+      },
+      peer,
+      record: { path },
+      route: 'none',
+      headers: {},
+      admit: (requests, user, credential) => {
+        accounts = accountsOf(user, credential, address);
+        atEnd(requests.mustTake(accounts));
+        peer.prove();
+      },
+      noteRefusal: (error) => refusals.note(error, { route: exchange.route, address, user: exchange.record.user }),
+    };
+    return exchange;
+  }
+
+  #record({ status, bytesIn, bytesOut }: Transport, { request, route, record }: HttpExchange, ms: number): void {
+    const { metrics, accessLog } = this.#deps;
+    metrics.count('offshore_requests_total', { route, status });
+    metrics.observe('offshore_request_seconds', { route }, ms / 1000);
+    if (bytesIn > 0) metrics.count('offshore_body_bytes_total', { direction: 'in' }, bytesIn);
+    if (bytesOut > 0) metrics.count('offshore_body_bytes_total', { direction: 'out' }, bytesOut);
+    const { atMs, address, method } = request;
+    accessLog?.write({ time: new Date(atMs).toISOString(), address, method, ...record, status, ms: Math.round(ms) });
+  }
+}
+
+const unauthenticated = accountsOf('', '', '');
+
+/** A 405 response must have `Allow` (RFC 9110, 15.5.6). */
+function completed(reply: HttpReply, exchange: HttpExchange, { methods }: HttpService): HttpReply {
+  const headers = { ...exchange.headers, ...reply.headers };
+  if (reply.status === 405) headers['allow'] ??= methods.filter((each) => each !== exchange.request.method).join(', ');
+  return { ...reply, headers };
+}

@@ -1,0 +1,57 @@
+// What the frame and an interface (S3, WebDAV, the console, links) know of each other.
+
+import type { FairPool } from './fair-pool.ts';
+import type { HttpReply } from './reply.ts';
+import type { HttpRequest } from './request.ts';
+
+export interface HttpService {
+  /** For `Allow`, when a 405 response does not set it. */
+  readonly methods: readonly string[];
+  /** The most memory that one request body takes while it arrives. */
+  readonly bodyBytesHeld: number;
+  /** Authenticates the caller, calls `exchange.admit`, and does the work. */
+  answer(exchange: HttpExchange): Promise<HttpReply>;
+  /** The response to an error of `answer` or of a response body. Rethrows a failed assertion. */
+  refuse(error: unknown, exchange: HttpExchange): HttpReply;
+}
+
+/** One request in progress. */
+export interface HttpExchange {
+  readonly request: HttpRequest;
+  readonly peer: Peer;
+  /** The service's part of the line in the access log. */
+  readonly record: Pick<AccessLine, 'link' | 'user' | 'path'>;
+  /** The label in metrics and in the log of refusals. */
+  route: string;
+  /** Added to the response, and to an error response too. */
+  headers: NonNullable<HttpReply['headers']>;
+  /** Takes a slot until the response ends, and charges all further resources to this caller. Throws `overloaded`. */
+  admit(requests: FairPool, user: string, credential: string): void;
+  /** Logs the error if it is a refused credential or permission. */
+  noteRefusal(error: unknown): void;
+}
+
+/** The other end of the connection: the client, or a proxy. */
+export interface Peer {
+  readonly address: string;
+  readonly protocol: 'tls' | 'http';
+  readonly httpVersion: string;
+  /** The port of this server. */
+  readonly localPort: number;
+  /** Exempts the connection from the limit on unauthenticated ones. */
+  prove(): void;
+}
+
+/** Contains neither a link's secret nor a query. */
+export interface AccessLine {
+  time: string;
+  address: string;
+  method: string;
+  /** The id that `share --list` shows; absent for a signed link, and for a wrong one. */
+  link?: string | undefined;
+  user?: string | undefined;
+  /** For a link, the path below it. For S3, it starts with the bucket. */
+  path: string;
+  status: number;
+  ms: number;
+}

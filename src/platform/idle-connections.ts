@@ -1,0 +1,29 @@
+// Keeps room for new connections. A client can hold any number of keep-alive connections without using them, so a
+// server that is nearly full closes the connection that has been idle longest.
+
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { limits } from '../base/limits.ts';
+
+export function evictIdleConnections(server: Server): void {
+  /** Connections whose last request has been answered, longest idle first. With TLS these are the outer sockets. */
+  const idle = new Set<Socket>();
+  const latest = new WeakMap<Socket, ServerResponse>();
+  let open = 0;
+  server.on('connection', (socket: Socket) => {
+    open += 1;
+    socket.once('close', () => {
+      open -= 1;
+    });
+    const [oldest] = open > server.maxConnections - limits.connectionsSpare ? idle : [];
+    if (oldest !== undefined && idle.delete(oldest)) oldest.destroy();
+  });
+  server.on('request', ({ socket }: IncomingMessage, outgoing: ServerResponse) => {
+    if (!latest.has(socket)) socket.once('close', () => idle.delete(socket));
+    idle.delete(socket);
+    latest.set(socket, outgoing);
+    outgoing.on('finish', () => latest.get(socket) === outgoing && !socket.destroyed && idle.add(socket));
+  });
+  // A stream between nodes has taken over the connection.
+  if (server.listenerCount('upgrade') > 0) server.on('upgrade', ({ socket }: IncomingMessage) => idle.delete(socket));
+}

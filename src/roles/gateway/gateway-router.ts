@@ -1,0 +1,24 @@
+// Which interface of a gateway serves a request.
+
+import { isPagePath } from '../../console/api/assets.ts';
+import { isDavPath } from '../../dav/answer-dav.ts';
+import type { HttpService } from '../../http/service.ts';
+import type { Router } from '../http/frame-listener.ts';
+
+export interface GatewayServices {
+  readonly links: HttpService;
+  /** These two are absent with `--serve links`. */
+  readonly dav?: HttpService;
+  readonly console?: HttpService;
+}
+
+export function gatewayRouter(services: GatewayServices): Router {
+  return ({ url = '', method }) => {
+    const [path = ''] = url.split('?', 1);
+    if (path.startsWith('/shared/')) return services.links;
+    if (isDavPath(path)) return services.dav;
+    if (!isPagePath(path) && !/^\/(?:api|assets|files)\//.test(path)) return undefined;
+    // Windows asks for `/` before it mounts `/dav/`.
+    return method === 'OPTIONS' || method === 'PROPFIND' ? services.dav : services.console;
+  };
+}

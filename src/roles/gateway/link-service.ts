@@ -1,0 +1,80 @@
+// Links as a service of the HTTP frame: from the token to the client that acts for it. The URL is a secret, and is
+// never logged.
+
+import { AssertionError } from '../../base/assert.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import { answerShared, linkMethods, refuseShared } from '../../gateway/answer-shared.ts';
+import { readNames } from '../../http/core/names-in-url.ts';
+import { FairPool } from '../../http/fair-pool.ts';
+import type { HttpReply } from '../../http/reply.ts';
+import { pathOfNames } from '../../http/request.ts';
+import type { HttpExchange, HttpService } from '../../http/service.ts';
+import { errorFields, type Logger } from '../../observe/log.ts';
+import { headerNames, protocolVersion } from '../../protocol/headers.ts';
+import { parseLinkToken } from '../../security/link-token.ts';
+import type { ClientPool } from '../access/client-pool.ts';
+
+export interface LinkServiceDeps {
+  /** Acts as the gateway itself. */
+  readonly files: RemoteFiles;
+  /** Absent for a gateway without a key. */
+  readonly links?: Pick<ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>, 'take'> | undefined;
+  readonly log: Logger;
+}
+
+const common = { [headerNames.protocol]: String(protocolVersion) };
+
+export class LinkService implements HttpService {
+  readonly methods = linkMethods;
+  readonly bodyBytesHeld = limits.chunkBytesMax;
+  readonly #deps: LinkServiceDeps;
+  readonly #requests = new FairPool({ resource: 'link requests', size: limits.linkRequestsMax });
+
+  constructor(deps: LinkServiceDeps) {
+    this.#deps = deps;
+  }
+
+  async answer(exchange: HttpExchange): Promise<HttpReply> {
+    const { request, record } = exchange;
+    const { method, signal } = request;
+    const [, , token = ''] = request.path.split('/', 3);
+    const place = readNames(request.path.slice(`/shared/${token}`.length));
+    record.link = parseLinkToken(token)?.id;
+    record.path = pathOfNames(place?.names ?? []);
+    exchange.route = method === 'PUT' ? 'sharedUpload' : method === 'POST' ? 'sharedForm' : 'shared';
+    exchange.headers = common;
+    if (!linkMethods.includes(method)) throw new OffshoreError('method-not-allowed');
+    if (place === undefined) throw new OffshoreError('not-found');
+    const share = await this.#deps.files.shares.open(token, signal).catch((error: unknown) => {
+      // Opening a link changes nothing, so no outcome is in doubt.
+      throw isOffshoreError(error, 'outcome-unknown') ? new OffshoreError('no-leader', {}, { cause: error }) : error;
+    });
+    const owner = record.link ?? token;
+    exchange.admit(this.#requests, owner, record.link ?? token);
+    // Signed links are from an open cluster, where the gateway may read everything.
+    const taken = record.link === undefined ? undefined : this.#deps.links?.take(token, owner);
+    if (taken !== undefined) request.atEnd(taken.release);
+    const files = taken?.client.files ?? this.#deps.files;
+    return answerShared(
+      { ...request, token, place },
+      share,
+      { files, told: (error) => this.#report(error, signal) },
+      signal,
+    );
+  }
+
+  refuse(error: unknown, exchange: HttpExchange): HttpReply {
+    exchange.noteRefusal(error);
+    return refuseShared(exchange.request, this.#report(error, exchange.request.signal));
+  }
+
+  #report(error: unknown, signal: AbortSignal): OffshoreError {
+    if (error instanceof AssertionError) throw error;
+    const known = isOffshoreError(error) ? error : new OffshoreError('internal', {}, { cause: error });
+    if (!signal.aborted && known.row.status >= 500 && known.code !== 'overloaded')
+      this.#deps.log.warn('share.failed', errorFields(error));
+    return known;
+  }
+}

@@ -1,0 +1,57 @@
+// How a request has reached the gateway: whether it was encrypted, and which path prefix a proxy has removed. Both follow
+// from the request and the `gateway` setting. A client that forges these headers affects only its own request.
+
+import type { Header } from '../../http/conditions.ts';
+import type { Peer } from '../../http/service.ts';
+import { isHostName } from '../http/host-names.ts';
+
+/** `plain`: by HTTP from another machine. */
+export type Way = 'tls' | 'local' | 'plain';
+
+export interface PublicRoute {
+  readonly way: Way;
+  /** See `HttpRequest.base`. */
+  readonly base: string;
+}
+
+export interface PublicAddress {
+  /** The `gateway` setting. */
+  readonly url: string;
+  /** The gateway was started with `--certificate`, so the URL may be its own. */
+  readonly hasCertificate: boolean;
+}
+
+const loopbackHost = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/;
+const loopbackAddress = /^(?:(?:::ffff:)?127\.|::1$)/;
+
+export function publicRouteOf(
+  header: Header,
+  peer: Omit<Peer, 'prove'>,
+  { url, hasCertificate }: PublicAddress,
+): PublicRoute {
+  const [, scheme, authority = '', path = ''] = /^(https?):\/\/([^/]+)(.*?)\/*$/.exec(url) ?? [];
+  const publicHost = withoutDefaultPort(authority, scheme);
+  const first = (name: string): string | undefined => header(name)?.split(',', 1)[0]?.trim().toLowerCase();
+  const [forwardedHost, forwardedScheme] = [first('x-forwarded-host'), first('x-forwarded-proto')];
+  const host = withoutDefaultPort(forwardedHost ?? header('host') ?? '', scheme);
+  // By default nginx replaces Host with the gateway's address, adds no header, and speaks HTTP/1.0.
+  const isProxied =
+    peer.httpVersion === '1.0' || (forwardedScheme ?? header('x-forwarded-for') ?? header('via')) !== undefined;
+  const isPublic =
+    host === publicHost ||
+    host === publicHost.replace(/:\d+$/, '') ||
+    (isProxied && forwardedHost === undefined && isHostName(host));
+  const base = isPublic ? path : '';
+  if (peer.protocol === 'tls' || (scheme === 'https' && forwardedScheme === 'https')) return { way: 'tls', base };
+  if (loopbackHost.test(host) && forwardedScheme !== 'https') return { way: 'local', base };
+  // A proxy that sends no X-Forwarded-Proto shows only in Host. That proves nothing if the URL leads to the gateway itself.
+  const mayBeOwnUrl =
+    Number(/:(\d+)$/.exec(publicHost)?.[1] ?? 443) === peer.localPort ||
+    (hasCertificate && !loopbackAddress.test(peer.address));
+  const isBehindTls = scheme === 'https' && forwardedScheme === undefined && host === publicHost && !mayBeOwnUrl;
+  return { way: isBehindTls ? 'tls' : 'plain', base };
+}
+
+function withoutDefaultPort(host: string, scheme: string | undefined): string {
+  return host.toLowerCase().replace(scheme === 'https' ? /:443$/ : /:80$/, '');
+}

@@ -1,0 +1,68 @@
+// What WebDAV and the console both do with a request: check that this gateway serves it, authenticate and admit its
+// user, and report its errors.
+
+import { AssertionError } from '../../base/assert.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import type { FairPool } from '../../http/fair-pool.ts';
+import type { HttpRequest } from '../../http/request.ts';
+import type { HttpExchange } from '../../http/service.ts';
+import type { KeyPair } from '../../model/access-strings.ts';
+import { errorFields, type Logger } from '../../observe/log.ts';
+import type { Visitor, Visitors } from './visitors.ts';
+
+/** A page on another port of this host gets the cookie sent too, and must not embed what it opens. */
+export const guardHeaders = {
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+  'cache-control': 'private, no-cache',
+};
+
+export class UserRequests {
+  readonly visitors: Visitors;
+  readonly #serves: 'all' | 'links' | undefined;
+  readonly #log: Logger;
+
+  constructor(
+    { serve }: { readonly serve?: 'all' | 'links' },
+    deps: { readonly visitors: Visitors; readonly log: Logger },
+  ) {
+    this.visitors = deps.visitors;
+    this.#serves = serve;
+    this.#log = deps.log;
+  }
+
+  /** Without `--serve` only a closed cluster is served: a gateway that guests reach for links must not expose an open one. */
+  async mustServe(request: HttpRequest): Promise<void> {
+    const hint =
+      'Close the cluster: offshore secure. Or, if only people whom you trust reach this gateway, start it with --serve all';
+    if (!this.visitors.isClosed && this.#serves === undefined)
+      throw new OffshoreError(
+        'permission-denied',
+        { hint },
+        { message: 'This gateway serves only links, because its cluster is open' },
+      );
+    await this.visitors.mustBeOwnHost(request);
+  }
+
+  /** Takes a slot only after authentication, so that strangers cannot use up the slots of users. */
+  async admit(exchange: HttpExchange, key: KeyPair | undefined, requests: FairPool): Promise<Visitor> {
+    const visitor = await this.visitors.visitor(key, exchange.request.signal);
+    const { name, key: keyId } = visitor.me;
+    exchange.request.atEnd(visitor.release);
+    exchange.record.user = name;
+    exchange.admit(requests, name, keyId ?? '');
+    return visitor;
+  }
+
+  /** Logs a refused credential or an unexpected error, and returns what the client may see. */
+  report(error: unknown, exchange: HttpExchange): OffshoreError {
+    if (error instanceof AssertionError) throw error;
+    const { method, path, signal, header } = exchange.request;
+    if ((header('cookie') ?? header('authorization')) !== undefined || path === '/api/login')
+      exchange.noteRefusal(error);
+    if (isOffshoreError(error)) return error;
+    if (!signal.aborted) this.#log.error('request.failed', { method, path, ...errorFields(error) });
+    return new OffshoreError('internal');
+  }
+}

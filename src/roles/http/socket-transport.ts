@@ -1,0 +1,116 @@
+// One request of the HTTP frame on a Node socket. It bypasses Hono, because signatures need the target and the headers
+// exactly as they were sent.
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { OffshoreError } from '../../base/errors.ts';
+import type { Transport } from '../../http/frame.ts';
+import type { HttpReply } from '../../http/reply.ts';
+import type { Peer } from '../../http/service.ts';
+import { askForBody, timeOutOnlySilentPeer } from '../../platform/http-server.ts';
+import { connectionOf } from '../../platform/tls/both-protocols.ts';
+
+export class SocketTransport implements Transport {
+  readonly method: string;
+  readonly target: string;
+  readonly headers = new Map<string, string>();
+  readonly peer: Peer;
+  readonly body: AsyncIterable<Uint8Array>;
+  readonly signal: AbortSignal;
+  status = 0;
+  bytesIn = 0;
+  bytesOut = 0;
+  readonly #outgoing: ServerResponse;
+  #isReading = false;
+  #isClosed = false;
+  #wake: (() => void) | undefined;
+
+  constructor(incoming: IncomingMessage, outgoing: ServerResponse) {
+    const { rawHeaders, socket, httpVersion } = incoming;
+    const { address, protocol, prove } = connectionOf(socket);
+    this.method = incoming.method ?? '';
+    this.target = incoming.url ?? '';
+    this.peer = { address, protocol, prove, httpVersion, localPort: socket.localPort ?? 0 };
+    this.#outgoing = outgoing;
+    this.body = this.#read(incoming);
+    for (let at = 0; at < rawHeaders.length; at += 2) {
+      const [name, value] = [rawHeaders[at]?.toLowerCase() ?? '', rawHeaders[at + 1] ?? ''];
+      this.headers.set(name, this.headers.has(name) ? `${this.headers.get(name)},${value}` : value);
+    }
+    const gone = new AbortController();
+    this.signal = gone.signal;
+    outgoing.on('close', () => {
+      this.#isClosed = true;
+      if (!outgoing.writableFinished) gone.abort(hungUp());
+      this.#wake?.();
+    });
+    timeOutOnlySilentPeer(outgoing, () => this.#isReading);
+  }
+
+  async send({ status, headers = {}, body = '' }: HttpReply): Promise<void> {
+    const outgoing = this.#outgoing;
+    if (outgoing.headersSent) return void outgoing.destroy();
+    this.status = status;
+    if (outgoing.destroyed) return;
+    const head: string[] = [];
+    for (const name in headers) {
+      const value = headers[name];
+      if (value !== undefined) head.push(name === 'etag' ? 'ETag' : name, value);
+    }
+    if (typeof body === 'string') {
+      const bytes = Buffer.from(body);
+      if (status !== 204 && status !== 304 && headers['content-length'] === undefined)
+        head.push('content-length', String(bytes.length));
+      this.bytesOut = this.method === 'HEAD' ? 0 : bytes.length;
+      outgoing.writeHead(status, head).end(bytes);
+    } else {
+      await this.#stream(head, this.method === 'HEAD' ? [] : body, Number(headers['content-length']));
+    }
+    // The request keeps its slot until a slow client has taken the last byte.
+    while (!this.#isClosed && !outgoing.writableFinished) await this.#change();
+  }
+
+  /** The head leaves with the first piece, so that an earlier error can still become an error response. */
+  async #stream(head: string[], body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, length: number): Promise<void> {
+    const outgoing = this.#outgoing;
+    for await (const part of body) {
+      if (this.#isClosed) throw hungUp();
+      this.bytesOut += part.length;
+      if (!outgoing.headersSent) {
+        outgoing.writeHead(this.status, head);
+        if (part.length === length) return void outgoing.end(part);
+        outgoing.on('drain', () => this.#wake?.());
+      }
+      if (!outgoing.write(part)) await this.#change();
+    }
+    if (!outgoing.headersSent) outgoing.writeHead(this.status, head);
+    outgoing.end();
+  }
+
+  /** Resolves when the socket has drained or the response has closed. */
+  #change(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  async *#read(incoming: IncomingMessage): AsyncGenerator<Uint8Array, void, undefined> {
+    askForBody(this.#outgoing);
+    try {
+      this.#isReading = true;
+      for await (const part of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>) {
+        this.#isReading = false;
+        this.bytesIn += part.length;
+        yield part;
+        this.#isReading = true;
+      }
+    } catch (cause) {
+      throw hungUp(cause);
+    } finally {
+      this.#isReading = false;
+    }
+  }
+}
+
+function hungUp(cause?: unknown): OffshoreError {
+  return new OffshoreError('aborted', { reason: 'the peer hung up' }, { cause });
+}
