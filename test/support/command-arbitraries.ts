@@ -50,7 +50,7 @@ const content: fc.Arbitrary<FileContent> = fc.oneof(plain<Of<FileContent, 'inlin
 
 const extended = list(plain<ExtendedChange>({ name: text, value: text }, 'value'));
 const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<SingleOperation, Kind>> } = {
-  'make-directory': plain({ kind: fc.constant('make-directory'), path: text, mode: number, parents, follow: fc.constant('none') }, 'follow'),
+  'make-directory': plain({ kind: fc.constant('make-directory'), path: text, mode: number, parents, follow: fc.constant('none'), inherit: fc.constant('group') }, 'follow', 'inherit'),
   publish: plain({ kind: fc.constant('publish'), path: text, parents, expect, attributes: change, content, extended, follow: fc.constant('none') }, 'expect', 'follow', 'extended'),
   'open-upload': plain({ kind: fc.constant('open-upload'), upload: hex(16) }),
   'close-upload': plain({ kind: fc.constant('close-upload'), upload: hex(16) }),

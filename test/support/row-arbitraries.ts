@@ -63,7 +63,7 @@ const extended = fc.array(plain<ExtendedAttribute>({ name: text, value: text }),
 const head = { since, ordinal: number, mode: number, uid: number, gid: number, mtimeMs: signed, ctimeMs: signed, links: number, extended };
 const inode: fc.Arbitrary<Inode> = fc.oneof(
   plain<Of<Inode, 'file'>>({ ...head, kind: fc.constant('file'), bytes: number, contentId: hex(32), body }, 'extended'),
-  plain<Of<Inode, 'directory'>>({ ...head, kind: fc.constant('directory'), policy: classCodes, quota, retention }, 'policy', 'quota', 'retention', 'extended'),
+  plain<Of<Inode, 'directory'>>({ ...head, kind: fc.constant('directory'), policy: classCodes, quota, retention, origin: number }, 'origin', 'policy', 'quota', 'retention', 'extended'),
   plain<Of<Inode, 'symlink'>>({ ...head, kind: fc.constant('symlink'), target: text }, 'extended'),
 );
 const tally = plain<Tally>({ children: number, mtimeMs: signed, treeBytes: number, treeInodes: number, changed: number, namesSince: number });
@@ -82,7 +82,7 @@ function rowsOf<V>(name: string, table: Table<never, V>, rows: fc.Arbitrary<V>):
 
 /** Every table whose rows have one form. Tables of bare bytes (pages, history) have no form of their own. */
 export const tables: readonly TableRows[] = [
-  rowsOf('directory entry', direntTable, plain<Dirent>({ since, ordinal: number, ino: number, kind: fc.constantFrom('file', 'directory', 'symlink') })),
+  rowsOf('directory entry', direntTable, plain<Dirent>({ since, ordinal: number, ino: number, kind: fc.constantFrom('file', 'directory', 'symlink'), movedUnread: fc.constant(true), arrivedMs: signed }, 'movedUnread', 'arrivedMs')),
   rowsOf('inode', inodeTable, inode),
   rowsOf('standing', standingTable, plain<Standing>({ parent: number, name: text, tally, removed: since }, 'tally', 'removed')),
   rowsOf('detached', detachedTable, plain<Detached>({ bytes: number, inodes: number, left: fc.constantFrom('all', 'name') })),
@@ -125,7 +125,7 @@ export const tables: readonly TableRows[] = [
     id: number, name: text, incarnation: hex(16), url: text, zone: text, host: text, capacityBytes: number, state: fc.constantFrom('up', 'down', 'maintenance', 'draining', 'cordoned', 'removed'), label: text,
   }, 'label')),
   rowsOf('seeder name', seederNameTable, number as fc.Arbitrary<never>),
-  rowsOf('change', changeTable, plain<ChangeRow>({ operation: hex(16), user: text, key: text, wallMs: signed, age: number, what: fc.constantFrom(...operationTags.filter((tag) => !['exchange', 'together', 'publish-with-attributes', 'without-links', 'told'].includes(tag))), exchanged: fc.constant(true), ino: number, paths: list(text, 2), records: list(recordName), undoes: since }, 'undoes', 'exchanged', 'key')
+  rowsOf('change', changeTable, plain<ChangeRow>({ operation: hex(16), user: text, key: text, wallMs: signed, age: number, what: fc.constantFrom(...operationTags.filter((tag) => !['exchange', 'together', 'publish-with-attributes', 'without-links', 'told', 'make-inheriting-directory'].includes(tag))), exchanged: fc.constant(true), ino: number, paths: list(text, 2), records: list(recordName), undoes: since }, 'undoes', 'exchanged', 'key')
     .map((row) => (row.exchanged === undefined ? row : { ...row, what: 'rename' }))),
   rowsOf('operation', operationTable, plain<OperationRow>({ first: since, last: since, changes: number, pruned: number, undoes: hex(16), undoneBy: hex(16) }, 'undoes', 'undoneBy')),
   rowsOf('job', jobTable, plain<Job>({

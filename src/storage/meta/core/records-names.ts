@@ -26,6 +26,10 @@ export interface Dirent {
   readonly ordinal: number;
   readonly ino: Ino;
   readonly kind: NodeKind;
+  /** The file was moved here by a user who could not read it, so older links do not serve it. Level 5. */
+  readonly movedUnread?: true;
+  /** In `/s3`: when the node got this name or, for a file, its bytes, whichever is later. Lifecycle rules count from it. Level 5. */
+  readonly arrivedMs?: WallMillis;
 }
 
 /** Number of a content row; drawn from one counter, never reused. */
@@ -64,7 +68,10 @@ interface InodeHead {
 }
 
 export type FileInode = InodeHead & { readonly kind: 'file'; readonly bytes: number; readonly contentId: ContentId; readonly body: FileBodyRef };
-export type DirectoryInode = InodeHead & { readonly kind: 'directory'; readonly policy?: ClassCode; readonly quota?: TreeQuota; readonly retention?: Retention };
+export type DirectoryInode = InodeHead & { readonly kind: 'directory'; readonly policy?: ClassCode; readonly quota?: TreeQuota; readonly retention?: Retention } & {
+  /** Of a copy: the number of the first directory that it descends from. Keys and links recognize a restored directory by it. Level 5. */
+  readonly origin?: Ino;
+};
 export type SymlinkInode = InodeHead & { readonly kind: 'symlink'; readonly target: string };
 export type Inode = FileInode | DirectoryInode | SymlinkInode;
 
@@ -97,15 +104,26 @@ export const direntTable: Table<DirentName, Dirent> = {
   encode: (row) => {
     const writer = record(20);
     writeSince(writer, row.since);
-    return writer.varint(row.ordinal).varint(row.ino).u8(nodeKinds.indexOf(row.kind)).finishIfSound();
+    writer.varint(row.ordinal).varint(row.ino).u8(nodeKinds.indexOf(row.kind));
+    const parts = (row.movedUnread === true ? 1 : 0) + (row.arrivedMs === undefined ? 0 : 2);
+    if (parts !== 0) writer.u8(parts);
+    if (row.arrivedMs !== undefined) writeSigned(writer, row.arrivedMs);
+    return writer.finishIfSound();
   },
   decode: (bytes) => {
     const reader = openRecord(bytes);
     const row = { since: readSince(reader), ordinal: reader.varint(), ino: reader.varint() as Ino, kind: readVariant(reader, nodeKinds) };
+    const whole = reader.remaining === 0 ? row : { ...row, ...readDirentParts(reader) };
     reader.end();
-    return row;
+    return whole;
   },
 };
+
+function readDirentParts(reader: ByteReader): Pick<Dirent, 'movedUnread' | 'arrivedMs'> {
+  const parts = reader.u8();
+  if (parts === 0 || parts > 3) throw new DecodeError('unknown part of a directory entry');
+  return { ...((parts & 1) === 0 ? {} : { movedUnread: true }), ...((parts & 2) === 0 ? {} : { arrivedMs: readSigned(reader) as WallMillis }) };
+}
 
 export const inodeTable: Table<Ino, Inode> = {
   number: tableNumbers.inode,
@@ -257,6 +275,7 @@ function encodeInode(row: Inode): Uint8Array | undefined {
     case 'directory':
       writeQuota(writer.u16(row.policy ?? 0), row.quota);
       writeRetention(writer, row.retention);
+      if (row.origin !== undefined) writer.varint(row.origin);
       return writer.finishIfSound();
     case 'symlink':
       return writer.text(row.target).finishIfSound();
@@ -280,7 +299,7 @@ function decodeInode(bytes: Uint8Array): Inode {
 function readTail(reader: ByteReader, kind: NodeKind, head: InodeHead): Inode {
   switch (kind) {
     case 'file': return readFileTail(reader, head);
-    case 'directory': return { ...head, kind, ...readPolicy(reader), ...readQuota(reader), ...readRetention(reader) };
+    case 'directory': return { ...head, kind, ...readPolicy(reader), ...readQuota(reader), ...readRetention(reader), ...(reader.remaining === 0 ? {} : { origin: reader.varint() as Ino }) };
     case 'symlink': return { ...head, kind, target: reader.text() };
     default: return unreachable(kind);
   }
