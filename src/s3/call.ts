@@ -71,26 +71,34 @@ export async function xmlBody(call: Call, ...names: readonly string[]): Promise<
   return readXml(await smallBody(call), ...names);
 }
 
-/** Work that takes long gets its 200 at once, then spaces, and at the end its document or that of its error, as on AWS. */
-export async function patiently(call: Call, work: Promise<HttpReply>): Promise<HttpReply> {
+/**
+ * Slow work gets its 200 early, then spaces, and at the end its document or that of its error, as on AWS. `earlyHeaders`
+ * is called only then, since the headers of the finished work come too late.
+ */
+export async function patiently(
+  call: Call,
+  work: Promise<HttpReply>,
+  earlyHeaders: () => Readonly<Record<string, string>> = () => ({}),
+): Promise<HttpReply> {
   const over = new AbortController();
-  const ended = work
-    .then(
-      (reply) => (typeof reply.body === 'string' ? reply.body : ''),
-      (error: unknown) => ({ error }),
-    )
-    .finally(() => over.abort());
+  const ended = work.catch((error: unknown) => ({ error })).finally(() => over.abort());
   const isOver = (): Promise<boolean> =>
     sleep(limits.s3KeepAliveMs, call.clock, over.signal).then(
       () => false,
       () => true,
     );
   if (await isOver()) return work;
+  const headers = earlyHeaders();
+  const documentOf = (end: Awaited<typeof ended>): string => {
+    if ('error' in end) return call.describe(end.error);
+    // A repeated request can find its object stored under another version id. The next try is quick, and names that id.
+    const isAsAnnounced = Object.entries(headers).every(([name, value]) => end.headers?.[name] === value);
+    return isAsAnnounced && typeof end.body === 'string' ? end.body : call.describe(new S3Error('SlowDown'));
+  };
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     yield encodeUtf8(xmlHead);
     while (!(await isOver())) yield encodeUtf8(' ');
-    const end = await ended;
-    yield encodeUtf8((typeof end === 'string' ? end : call.describe(end.error)).slice(xmlHead.length));
+    yield encodeUtf8(documentOf(await ended).slice(xmlHead.length));
   }
-  return { status: 200, headers: { 'content-type': 'application/xml' }, body: body() };
+  return { status: 200, headers: { ...headers, 'content-type': 'application/xml' }, body: body() };
 }

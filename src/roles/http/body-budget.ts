@@ -1,5 +1,5 @@
 // How many bytes of request bodies one server holds at once (S6): more is refused, so that many senders cannot exhaust memory.
-// One user gets at most half of these bytes while other users need some, and at most half of the server's places.
+// One user gets at most three quarters of these bytes, half while other users need some, and half of the server's connections.
 
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -44,7 +44,9 @@ export class BodyPool {
     const nowMs = isGreedy || isFull ? this.#clock.monotonicMs() : 0;
     if (isFull && !isGreedy && user !== undefined) this.#waiting = { user, untilMs: nowMs + limits.userWaitsMs };
     const doOthersWait = this.#waiting !== undefined && this.#waiting.user !== user && this.#waiting.untilMs > nowMs;
-    if (isFull || (isGreedy && doOthersWait)) throw new OffshoreError('overloaded', { resource: 'request bodies', bytesMax });
+    // Slow bodies hold their bytes for minutes, so some room must be there before another user asks for it.
+    const isOverShare = isGreedy && (doOthersWait || share.bytes + bytes > 0.75 * bytesMax);
+    if (isFull || isOverShare) throw new OffshoreError('overloaded', { resource: 'request bodies', bytesMax });
     this.#bytes += bytes;
     if (share !== undefined) share.bytes += bytes;
   }
