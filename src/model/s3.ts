@@ -34,7 +34,9 @@ export const s3Attributes = {
 export const cannedAcls = ['private', 'authenticated-read', 'public-read', 'public-read-write'] as const;
 export type CannedAcl = (typeof cannedAcls)[number];
 
-export const checksumAlgorithms = ['CRC32', 'CRC32C', 'CRC64NVME', 'SHA1', 'SHA256'] as const;
+/** Programs of format level 4 know only these. */
+const firstAlgorithms = ['CRC32', 'CRC32C', 'CRC64NVME', 'SHA1', 'SHA256'] as const;
+export const checksumAlgorithms = [...firstAlgorithms, 'SHA512', 'MD5', 'XXHASH64', 'XXHASH3', 'XXHASH128'] as const;
 export type ChecksumAlgorithm = (typeof checksumAlgorithms)[number];
 
 export interface Checksum {
@@ -76,6 +78,21 @@ export interface ObjectRecord extends ObjectLabels {
   /** Of an open upload: the key, and the lock of the object to be. */
   readonly key?: string | undefined;
   readonly lock?: string | undefined;
+  /** Of an open upload: the `If-Match` and `If-None-Match` that it was created with. */
+  readonly conditions?: Pairs | undefined;
+}
+
+/** An older program discards a whole record whose `checksum` has an unknown algorithm, so a newer algorithm is stored in a field that it ignores. */
+export function toStoredRecord(record: ObjectRecord): object {
+  const { checksum } = record;
+  return checksum === undefined || firstAlgorithms.some((each) => each === checksum.algorithm)
+    ? record
+    : { ...record, checksum: undefined, otherChecksum: checksum };
+}
+
+/** The class is only a label. The folder's storage policy decides how the bytes are stored. */
+export function storageClassOf({ headers = [] }: ObjectLabels): string {
+  return headers.find(([name]) => name === 'x-amz-storage-class')?.[1] ?? 'STANDARD';
 }
 
 export interface BucketRecord {

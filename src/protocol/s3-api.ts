@@ -11,6 +11,7 @@ import {
   type BucketRecord,
   cannedAcls,
   checksumAlgorithms,
+  hasAttribute,
   type Labelled,
   type ObjectRecord,
   s3Attributes,
@@ -36,10 +37,12 @@ export const s3TicketRequest = v.object({
 });
 export type S3TicketRequest = TypeOf<typeof s3TicketRequest>;
 
+/** Empty: the key narrows nothing. */
+const scopes = v.array(v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) }));
+
 const s3Ticket = v.object({
   user,
-  /** Empty: the key narrows nothing. */
-  scopes: v.array(v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) })),
+  scopes,
   /** With the certificate of an S3 role it stands for the key, today and tomorrow. */
   proof: v.string(),
   signingKey: v.exactOptional(hex(64)),
@@ -50,7 +53,13 @@ export type S3Ticket = TypeOf<typeof s3Ticket>;
 export const s3TicketAnswer = v.object({ ticket: v.exactOptional(s3Ticket) });
 export type S3TicketAnswer = TypeOf<typeof s3TicketAnswer>;
 
-export const s3PlaceQuery = v.object({ bucket: bucketName, key: v.optional(path), version: v.optional(versionId) });
+export const s3PlaceQuery = v.object({
+  bucket: bucketName,
+  key: v.optional(path),
+  version: v.optional(versionId),
+  /** The role obeys the Deny statements of policies. */
+  denials: v.optional(v.literal('obeyed')),
+});
 export type S3PlaceQuery = TypeOf<typeof s3PlaceQuery>;
 
 export const s3Place = v.object({
@@ -58,6 +67,12 @@ export const s3Place = v.object({
   bucket: nodeInfo,
   /** The setting `s3-public`. */
   allOpen: flag,
+  /** The cluster's format level. Trackers of level 4 do not send it. */
+  level: v.exactOptional(whole),
+  /** Of the caller's key, with the current paths of its folders; those of a cached ticket can be stale. */
+  scopes: v.exactOptional(scopes),
+  /** When the current object arrived in the bucket; lifecycle rules count from it. */
+  arrivedMs: v.exactOptional(wallMs),
   /** Of new files at the key. */
   storageClass: v.string(),
   /** Absent for the S3 role itself, and where a directory on the way is closed to the caller. */
@@ -89,7 +104,15 @@ export type S3KeysQuery = v.InferOutput<typeof s3KeysQuery>;
 /** Without `object` it is a common prefix. */
 const keyRow = v.object({
   key: v.string(),
-  object: v.exactOptional(v.object({ bytes: whole, etag: v.string(), modifiedMs: wallMs, uid: whole })),
+  object: v.exactOptional(
+    v.object({
+      bytes: whole,
+      etag: v.string(),
+      modifiedMs: wallMs,
+      uid: whole,
+      reducedRedundancy: v.exactOptional(v.literal(true)),
+    }),
+  ),
   /** `name`: among the versions of its key. */
   version: v.exactOptional(v.object({ name: v.string(), isLatest: flag })),
 });
@@ -113,19 +136,20 @@ const xmlOf = (depth: number): v.GenericSchema<Xml> =>
   v.tuple([plain, depth === 0 ? text : v.union([text, v.array(xmlOf(depth - 1))])]) as v.GenericSchema<Xml>;
 const xml = xmlOf(limits.s3XmlDepthMax);
 
+const checksum = v.object({
+  algorithm: v.picklist(checksumAlgorithms),
+  type: v.picklist(['FULL_OBJECT', 'COMPOSITE']),
+  value: plain,
+});
+
 const objectRecord = v.object({
   headers: maybe(headerPairs),
   tags: maybe(pairs),
   acl: maybe(v.picklist(cannedAcls)),
   content: maybe(plain),
   etag: maybe(plain),
-  checksum: maybe(
-    v.object({
-      algorithm: v.picklist(checksumAlgorithms),
-      type: v.picklist(['FULL_OBJECT', 'COMPOSITE']),
-      value: plain,
-    }),
-  ),
+  checksum: maybe(checksum),
+  otherChecksum: v.fallback(maybe(checksum), undefined),
   parts: maybe(v.array(v.tuple([whole, v.pipe(whole, v.maxValue(limits.s3PartsMax))]))),
   partChecksums: maybe(v.array(plain)),
   writer: maybe(text),
@@ -134,6 +158,7 @@ const objectRecord = v.object({
   writtenMs: maybe(v.pipe(whole, v.maxValue(8e15))),
   key: maybe(text),
   lock: maybe(text),
+  conditions: maybe(headerPairs),
 });
 
 const bucketRecord = v.object({
@@ -158,11 +183,17 @@ export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): Ob
   const json = attributeJson(node, s3Attributes.object);
   const read = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
   if (read?.success !== true) return undefined;
-  const { content, headers, tags, acl } = read.output;
-  return content === node.contentId ? read.output : { headers, tags, acl };
+  const { otherChecksum, ...record } = read.output;
+  const { content, headers, tags, acl } = record;
+  if (content !== node.contentId) return { headers, tags, acl };
+  return otherChecksum === undefined ? record : { ...record, checksum: otherChecksum };
 }
 
+/** A bucket with object lock always has versioning, so that a damaged record cannot hide locked versions. */
 export function bucketRecordOf(node: Labelled): BucketRecord {
   const read = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
-  return read.success ? read.output : {};
+  const record: BucketRecord = read.success ? read.output : {};
+  return hasAttribute(node, s3Attributes.lock)
+    ? { ...record, versioning: { status: 'Enabled', since: record.versioning?.since ?? 0 } }
+    : record;
 }

@@ -16,6 +16,8 @@ export interface Acting {
   readonly proof: string | undefined;
   readonly as: 'caller' | 'owner';
   readonly bucket?: Ino;
+  /** Whose share of the idle clients it counts against. */
+  readonly user?: string | undefined;
 }
 
 export interface S3Client {

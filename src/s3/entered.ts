@@ -7,6 +7,8 @@ import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { randomId } from '../base/random-id.ts';
 import { randomInt } from '../base/rng.ts';
+import type { Action } from '../model/bucket-policy/actions.ts';
+import { type Effect, isDeny } from '../model/bucket-policy/statements.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Outcome } from '../model/operation.ts';
 import { type Need, owns, permits, type User } from '../model/permission.ts';
@@ -17,10 +19,10 @@ import type { S3Client } from './cluster.ts';
 import { blocks } from './core/acl.ts';
 import type { Change } from './core/changes.ts';
 import { S3Error } from './core/errors.ts';
-import { keyAllows, type Needed } from './core/key-rights.ts';
+import { keyAllows, type Needed, type PathScope } from './core/key-rights.ts';
 import { type KeyState, keyStateOf, type Version, versionWith } from './core/key-state.ts';
 import { isMarker, namesOf, pathIn } from './core/keys.ts';
-import { type Action, allows, grantsOf, isPublic } from './core/policy.ts';
+import { contextOf, evaluate, isPublic, settingActionOf, statementsOf } from './core/policy.ts';
 import { isDeleteMarker, versionIdOf } from './core/versions.ts';
 
 export interface Wish {
@@ -34,8 +36,10 @@ export interface Wish {
   readonly right: Needed;
   /** Of the user. `member`: the owner or the group of the bucket. `object`: the operation asks the mode of the object itself. */
   readonly need: 'list' | 'write' | 'object' | 'member' | 'owner';
-  /** What a policy must allow; absent where none can. */
+  /** The request's name in a policy. For the settings of a bucket it follows from the request. */
   readonly action?: Action;
+  /** Further actions that the request's headers amount to. */
+  readonly also?: readonly Action[];
 }
 
 const conflicts: readonly ErrorCodeName[] = [
@@ -50,46 +54,85 @@ const conflicts: readonly ErrorCodeName[] = [
   'symlink-in-path',
 ];
 
+/** Whatever the policy denies, the bucket's owner can repair it. */
+const policyActions: readonly (Action | undefined)[] = ['GetBucketPolicy', 'PutBucketPolicy', 'DeleteBucketPolicy'];
+
 export async function enter(call: Call, wish: Wish): Promise<Entered> {
   const { request, ticket, cluster, signal } = call;
-  const { bucket = request.bucket, key = request.key, version, action } = wish;
-  if (!isBucketName(bucket)) throw new S3Error('NoSuchBucket');
+  const { bucket = request.bucket, key = request.key, version } = wish;
+  if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
   if (key !== '') namesOf(key);
-  if (ticket !== undefined && !keyAllows(ticket.scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
-    throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
-  const query = { bucket, key: key === '' ? undefined : key, version };
+  const checkScopes = (scopes: readonly PathScope[]): void => {
+    if (!keyAllows(scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
+      throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
+  };
+  const query = { bucket, key: key === '' ? undefined : key, version, denials: 'obeyed' } as const;
   const own = ticket && clientFor(call, { as: 'caller' });
-  const first = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal));
+  const first = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal)).catch((error: unknown) => {
+    // A key is not told which buckets exist outside its folders.
+    if (error instanceof S3Error) checkScopes(ticket?.scopes ?? []);
+    throw error;
+  });
+  const scopes = first.scopes ?? ticket?.scopes ?? [];
+  checkScopes(scopes);
   const settings = bucketRecordOf(first.bucket);
-  const expected = wish.bucket === undefined ? request.headers.get('x-amz-expected-bucket-owner') : undefined;
+  const expected = request.headers.get(`x-amz-${wish.bucket === undefined ? '' : 'source-'}expected-bucket-owner`);
   if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal)))
-    throw new S3Error('AccessDenied');
+    throw new S3Error('AccessDenied', `The bucket ${bucket} does not belong to the expected owner`);
   const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
-  const grants = isOwner
-    ? []
-    : grantsOf(settings.policy, bucket).filter(
-        (grant) => !(isPublic(grant) && blocks(settings, 'RestrictPublicBuckets')),
-      );
-  const granted = (wanted: Action): boolean => allows(grants, { user: ticket?.user.name, action: wanted, key });
-  const byPolicy = action !== undefined && granted(action);
+  const { byPolicy, listsByPolicy } = applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
   if (!byPolicy && own === undefined && settings.open !== true && !first.allOpen) throw new S3Error('AccessDenied');
   const client =
     byPolicy || own === undefined
       ? clientFor(call, { as: byPolicy ? 'owner' : 'caller', bucket: first.bucket.ino })
       : own;
   const place = client === own ? first : await inBucket(client.place(query, signal));
-  const entered = new Entered(call, { client, query, place, isOwner, byPolicy, listsByPolicy: granted('ListBucket') });
+  const entered = new Entered(call, { client, query, place, scopes, isOwner, byPolicy, listsByPolicy });
   if (!entered.has(wish.need)) throw new S3Error('AccessDenied');
   return entered;
+}
+
+/** Throws when the policy denies the request. */
+function applyPolicy(
+  { request, ticket, http }: Call,
+  wish: Wish & { readonly bucket: string; readonly key: string },
+  { settings, isOwner }: { readonly settings: BucketRecord; readonly isOwner: boolean },
+): Pick<Way, 'byPolicy' | 'listsByPolicy'> {
+  const { bucket, key, version, action = settingActionOf(request), also = [] } = wish;
+  const statements = statementsOf(settings.policy, bucket).filter((each) =>
+    isDeny(each) ? true : !isOwner && !(isPublic(each) && blocks(settings, 'RestrictPublicBuckets')),
+  );
+  if (statements.length === 0 || (isOwner && policyActions.includes(action)))
+    return { byPolicy: false, listsByPolicy: undefined };
+  if (action === undefined) {
+    // A batch of keys cannot be evaluated as one request; its caller then authorizes each key.
+    if (statements.some(isDeny)) throw new S3Error('AccessDenied');
+    return { byPolicy: false, listsByPolicy: undefined };
+  }
+  const requester = { user: ticket?.user.name, origin: http.origin, address: http.address };
+  const context = { ...contextOf(request, requester, action), 's3:VersionId': version };
+  const effectOf = (wanted: Action): Effect | undefined => evaluate(statements, { action: wanted, key, context });
+  const bypasses = request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
+  const needed = [action, ...also];
+  const denied = [...needed, ...(bypasses ? (['BypassGovernanceRetention'] as const) : [])].find(
+    (each) => effectOf(each) === 'Deny',
+  );
+  if (denied !== undefined) throw new S3Error('AccessDenied', `The bucket policy denies s3:${denied}`);
+  return {
+    byPolicy: needed.every((each) => effectOf(each) === 'Allow'),
+    listsByPolicy: evaluate(statements, { action: 'ListBucket', key, context: { ...context, 's3:prefix': key } }),
+  };
 }
 
 interface Way {
   readonly client: S3Client;
   readonly query: S3PlaceQuery;
   readonly place: S3Place;
+  readonly scopes: readonly PathScope[];
   readonly isOwner: boolean;
   readonly byPolicy: boolean;
-  readonly listsByPolicy: boolean;
+  /** What the policy says about a listing with the key as its prefix. */
+  readonly listsByPolicy: Effect | undefined;
 }
 
 export class Entered {
@@ -119,6 +162,16 @@ export class Entered {
     return this.state.settings;
   }
 
+  /** Trackers of level 4 do not report it. */
+  get level(): number {
+    return this.#way.place.level ?? 4;
+  }
+
+  /** Whether the folders and rights of the caller's key allow that on a key of this bucket. */
+  keyAllows(right: Needed, key = this.state.key): boolean {
+    return keyAllows(this.#way.scopes, right, `${pathIn(this.state.bucket)}/${key}`);
+  }
+
   has(need: Wish['need']): boolean {
     const {
       key,
@@ -126,7 +179,7 @@ export class Entered {
     } = this.state;
     if (need === 'object') return true;
     if (need === 'owner') return this.isOwner;
-    if (need === 'member') return this.isOwner || this.user.groups.includes(bucket.gid);
+    if (need === 'member') return this.isOwner || this.#way.byPolicy || this.user.groups.includes(bucket.gid);
     if (need === 'list') return this.may(bucket, 'rx', this.settings.acl);
     const above = key === '' ? [] : way.slice(0, namesOf(key).length - 1);
     return this.may(above.findLast(({ kind }) => kind === 'directory') ?? bucket, 'wx', this.settings.acl);
@@ -145,7 +198,9 @@ export class Entered {
     const version = id === undefined ? (state.current ?? state.older[0]) : versionWith(state, id);
     const isMarked = version !== undefined && isDeleteMarker(version.name);
     if (version === undefined || isMarked || (id === undefined && version !== state.current)) {
-      if (!this.#way.listsByPolicy && (this.#way.byPolicy || !this.has('list'))) throw new S3Error('AccessDenied');
+      const { listsByPolicy, byPolicy } = this.#way;
+      if (listsByPolicy === undefined ? byPolicy || !this.has('list') : listsByPolicy === 'Deny')
+        throw new S3Error('AccessDenied');
       if (!isMarked)
         throw new S3Error(id === undefined ? 'NoSuchKey' : 'NoSuchVersion', undefined, {
           'x-amz-delete-marker': 'false',

@@ -1,8 +1,9 @@
 // Which operation a request means: by what it names, its first parameter that chooses one, and its method.
 
 import type { Operation } from './call.ts';
-import { S3Error } from './core/errors.ts';
+import { OtherServiceError, S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
+import { checkHeaders } from './core/unsupported-headers.ts';
 import * as settings from './operations/bucket-settings.ts';
 import { always, type Methods } from './operations/bucket-settings.ts';
 import {
@@ -72,9 +73,12 @@ const unsupported = [
   'abac',
   'analytics',
   'annotation',
+  'events',
   'intelligent-tiering',
   'inventory',
   'metadataConfiguration',
+  'metadataInventoryTable',
+  'metadataJournalTable',
   'metadataTable',
   'metrics',
   'renameObject',
@@ -84,14 +88,22 @@ const unsupported = [
   'torrent',
 ];
 const choosing = new Set([...Object.keys(onBuckets), ...Object.keys(onObjects), ...unsupported]);
+const listParameters =
+  /^(?:prefix|delimiter|marker|start-after|continuation-token|encoding-type|max-keys|fetch-owner)$/;
 
 /** `name` is for metrics: there are few of them. */
-export function operationOf({ method, bucket, key, parameters, query }: S3Request): {
+export function operationOf(request: S3Request): {
   readonly name: string;
   readonly run: Operation;
 } {
+  const { method, bucket, key, query } = request;
   if (bucket === '' && key !== '') throw new S3Error('InvalidBucketName');
-  const chosen = parameters.map(([name]) => name).filter((name) => name !== '' && choosing.has(name));
+  if (bucket === '' && (method === 'POST' || query.has('Action')))
+    throw new OtherServiceError(
+      'NotImplemented',
+      'STS and IAM actions such as AssumeRole are not supported. For temporary credentials: offshore key add --s3 --expires 1h',
+    );
+  const chosen = [...query.keys()].filter((name) => name !== '' && choosing.has(name));
   if (chosen.length > 1)
     throw new S3Error('InvalidArgument', `Conflicting query string parameters: ${chosen.join(', ')}`);
   const [part = ''] = chosen;
@@ -102,17 +114,24 @@ export function operationOf({ method, bucket, key, parameters, query }: S3Reques
     throw part === ''
       ? new S3Error('MethodNotAllowed')
       : new S3Error('NotImplemented', `${method} with ?${part} is not supported`);
-  if (part === '' && method !== 'GET' && method !== 'HEAD') {
-    const stray =
-      key === ''
-        ? parameters.find(([name, value]) => value === '' && !/^x-/i.test(name))?.[0]
-        : query.has('partNumber')
-          ? 'partNumber'
-          : undefined;
-    if (stray !== undefined) throw new S3Error('NotImplemented', `${method} with ?${stray} is not supported`);
-  }
+  const stray = part === '' ? strayParameterOf(request) : undefined;
+  if (stray !== undefined) throw new S3Error('NotImplemented', `${method} with ?${stray} is not supported`);
   return {
     name: `s3 ${method} ${bucket === '' ? 'service' : key === '' ? 'bucket' : 'object'}${part === '' ? '' : ` ${part}`}`,
-    run,
+    run: (call) => {
+      checkHeaders(call.request);
+      return run(call);
+    },
   };
+}
+
+/** An unknown parameter without a value names an operation that is not in the tables. Only a download may have one: browsers add them to bypass caches. */
+function strayParameterOf({ method, key, parameters }: S3Request): string | undefined {
+  const isRead = method === 'GET' || method === 'HEAD';
+  if (isRead && key !== '') return undefined;
+  return parameters.find(([name, value]) => {
+    if (name === 'partNumber') return true;
+    if (name === 'versionId') return method === 'PUT' && value !== '';
+    return value === '' && !/^x-/i.test(name) && !(isRead && listParameters.test(name));
+  })?.[0];
 }

@@ -17,6 +17,10 @@ export const s3Limits = {
   s3XmlBytesMax: 4 * MiB,
   s3XmlDepthMax: 6,
   s3XmlElementsMax: 100_000,
+  /** A longer bucket policy is refused. */
+  s3PolicyCharactersMax: 16 * KiB,
+  /** Parsed policies that one process keeps; when there are more, the cache is emptied. */
+  s3PoliciesCachedMax: 256,
   /** Of the fields of a form before its file. */
   s3FormFieldsBytesMax: 20 * KiB,
   s3ClockSkewMsMax: 15 * minute,

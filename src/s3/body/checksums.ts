@@ -1,7 +1,8 @@
-// The five checksums of S3: over a body as it comes, and of an object out of those of its parts.
+// The checksums of S3: over a body as it comes, and of an object out of those of its parts.
 
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import { createXXHash3, createXXHash64, createXXHash128 } from 'hash-wasm';
 import { crc32c } from '../../base/crc32c.ts';
 import { type Checksum, type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
 import { S3Error } from '../core/errors.ts';
@@ -28,8 +29,19 @@ const crcs = {
 
 type Crc = (typeof crcs)[keyof typeof crcs];
 
-export function startDigest(algorithm: ChecksumAlgorithm): Digest {
-  if (algorithm === 'SHA1' || algorithm === 'SHA256') return createHash(algorithm);
+const xxHashes = { XXHASH64: createXXHash64, XXHASH3: createXXHash3, XXHASH128: createXXHash128 } as const;
+
+/** Only the CRCs of parts can be combined into the checksum of the whole object. */
+export function isCrc(algorithm: ChecksumAlgorithm): algorithm is keyof typeof crcs {
+  return algorithm in crcs;
+}
+
+export async function startDigest(algorithm: ChecksumAlgorithm): Promise<Digest> {
+  if (algorithm === 'XXHASH64' || algorithm === 'XXHASH3' || algorithm === 'XXHASH128') {
+    const hasher = await xxHashes[algorithm]();
+    return { update: (bytes) => hasher.update(bytes), digest: () => Buffer.from(hasher.digest('binary')) };
+  }
+  if (!isCrc(algorithm)) return createHash(algorithm);
   const crc = crcs[algorithm];
   let value = 0n;
   return {
@@ -40,11 +52,33 @@ export function startDigest(algorithm: ChecksumAlgorithm): Digest {
   };
 }
 
+/** In base64. */
+export async function digestOf(
+  algorithm: ChecksumAlgorithm,
+  parts: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): Promise<string> {
+  const digest = await startDigest(algorithm);
+  for await (const part of parts) digest.update(part);
+  return digest.digest().toString('base64');
+}
+
+/** The checksum that the headers give a value for. Throws `InvalidRequest` for more than one. */
+export function claimedChecksum(
+  headers: ReadonlyMap<string, string>,
+): Pick<Checksum, 'algorithm' | 'value'> | undefined {
+  const [algorithm, other] = checksumAlgorithms.filter((each) => headers.has(checksumHeader(each)));
+  if (other !== undefined) throw new S3Error('InvalidRequest', 'A request cannot have more than one checksum');
+  return algorithm && { algorithm, value: headers.get(checksumHeader(algorithm)) ?? '' };
+}
+
 /** Undefined for no name. Throws `InvalidRequest` for an unknown one. */
 export function algorithmNamed(name: string | undefined): ChecksumAlgorithm | undefined {
   const algorithm = checksumAlgorithms.find((each) => each === name?.toUpperCase());
   if (name !== undefined && algorithm === undefined)
-    throw new S3Error('InvalidRequest', `The checksums are ${checksumAlgorithms.join(', ')}`);
+    throw new S3Error(
+      'InvalidRequest',
+      `The checksum algorithm ${name} is not supported. These are: ${checksumAlgorithms.join(', ')}`,
+    );
   return algorithm;
 }
 
@@ -59,14 +93,16 @@ export function checksumHeaders(checksum: Checksum | undefined): Readonly<Record
 }
 
 /** A CRC of the whole follows from those of the parts; a composite checksum is that of the parts' checksums. */
-export function joinChecksums(
-  { algorithm, type }: Checksum,
+export async function joinChecksums(
+  { algorithm, type }: Pick<Checksum, 'algorithm' | 'type'>,
   parts: readonly { readonly value: string; readonly bytes: number }[],
-): Checksum {
-  if (type === 'COMPOSITE' || algorithm === 'SHA1' || algorithm === 'SHA256') {
-    const digest = startDigest(algorithm);
-    for (const { value } of parts) digest.update(Buffer.from(value, 'base64'));
-    return { algorithm, type, value: `${digest.digest().toString('base64')}-${parts.length}` };
+): Promise<Checksum> {
+  if (type === 'COMPOSITE' || !isCrc(algorithm)) {
+    const joined = await digestOf(
+      algorithm,
+      parts.map(({ value }) => Buffer.from(value, 'base64')),
+    );
+    return { algorithm, type, value: `${joined}-${parts.length}` };
   }
   const crc = crcs[algorithm];
   const shifts = new Map<number, bigint>();

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { type Checksum, type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
 import { S3Error } from '../core/errors.ts';
 import { countIn } from '../core/request.ts';
-import { algorithmNamed, checksumHeader, startDigest } from './checksums.ts';
+import { algorithmNamed, checksumHeader, claimedChecksum, startDigest } from './checksums.ts';
 import { type FrameSigning, unframed } from './frames.ts';
 
 export interface SentBody {
@@ -51,17 +51,22 @@ export class Payload {
     if ((this.bytes ?? 0) > options.bytesMax) throw new S3Error('EntityTooLarge');
     if (!/^[A-Za-z0-9+/]{22}==$/.test(headers.get('content-md5') ?? `${'A'.repeat(22)}==`))
       throw new S3Error('InvalidDigest');
-    const named = checksumAlgorithms.filter(
-      (each) =>
-        headers.has(checksumHeader(each)) || headers.get('x-amz-trailer')?.toLowerCase() === checksumHeader(each),
-    );
+    const announced = headers.get('x-amz-trailer')?.trim().toLowerCase();
+    const inTrailer = checksumAlgorithms.find((each) => checksumHeader(each) === announced);
+    if (announced !== undefined && inTrailer === undefined)
+      throw new S3Error('InvalidRequest', `The trailer ${announced} is not supported`);
     const { checksum } = options;
-    if (checksum !== 'other' && new Set([...named, ...(checksum === undefined ? [] : [checksum])]).size > 1)
-      throw new S3Error('InvalidRequest', 'A request has one checksum, and a part has that of its upload');
-    this.#algorithm =
-      checksum === 'other'
-        ? undefined
-        : (named[0] ?? checksum ?? algorithmNamed(headers.get('x-amz-sdk-checksum-algorithm')));
+    const named = checksum === 'other' ? [inTrailer] : [claimedChecksum(headers)?.algorithm, inTrailer, checksum];
+    const [algorithm, other] = new Set(named.filter((each) => each !== undefined));
+    if (other !== undefined)
+      throw new S3Error(
+        'InvalidRequest',
+        `The checksums ${algorithm} and ${other} conflict. A request can have only one, and a part must use the algorithm of its upload`,
+      );
+    const wanted = algorithmNamed(
+      headers.get('x-amz-sdk-checksum-algorithm') ?? headers.get('x-amz-checksum-algorithm'),
+    );
+    this.#algorithm = algorithm ?? wanted;
   }
 
   async *parts(): AsyncGenerator<Uint8Array, void, undefined> {
@@ -70,7 +75,7 @@ export class Payload {
     const promised = headers.get('x-amz-content-sha256') ?? '';
     const sha256 = promised.length === 64 ? createHash('sha256') : undefined;
     const md5 = this.#options.md5 === 'always' || headers.has('content-md5') ? createHash('md5') : undefined;
-    const checksum = algorithm && startDigest(algorithm);
+    const checksum = algorithm && (await startDigest(algorithm));
     const trailer = new Map<string, string>();
     let bytes = 0;
     for await (const part of this.#isFramed
@@ -88,12 +93,19 @@ export class Payload {
     this.md5 = md5?.digest('hex');
     const given = headers.get('content-md5');
     if (given !== undefined && Buffer.from(given, 'base64').toString('hex') !== this.md5)
-      throw new S3Error('BadDigest', 'Content-MD5 is not that of the body');
-    if (algorithm === undefined || checksum === undefined) return;
+      throw new S3Error('BadDigest', 'Content-MD5 does not match the body');
+    const name = algorithm && checksumHeader(algorithm);
+    const unexpected = [...trailer.keys()].find((each) => each !== name);
+    if (unexpected !== undefined)
+      throw new S3Error('InvalidRequest', `The trailer ${unexpected} is not named in x-amz-trailer`);
+    if (algorithm === undefined || name === undefined || checksum === undefined) return;
     const value = checksum.digest().toString('base64');
-    const name = checksumHeader(algorithm);
-    if ((headers.get(name) ?? trailer.get(name) ?? (headers.has('x-amz-trailer') ? '' : value)) !== value)
-      throw new S3Error('BadDigest', `The ${algorithm} is not that of the body`);
+    const claims = [
+      this.#options.checksum === 'other' ? undefined : headers.get(name),
+      trailer.get(name) ?? (headers.has('x-amz-trailer') ? '' : undefined),
+    ];
+    if (claims.some((claim) => claim !== undefined && claim !== value))
+      throw new S3Error('BadDigest', `The ${algorithm} checksum does not match the body`);
     this.checksum = { algorithm, type: 'FULL_OBJECT', value };
   }
 

@@ -2,28 +2,28 @@
 
 import type { Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
-import { childrenOf, mustKnow, numberOf, textOf, textsOf } from './xml.ts';
+import { childrenOf, numberOf, textOf, textsOf } from './xml.ts';
 
 const methods = ['GET', 'PUT', 'HEAD', 'POST', 'DELETE'];
 const printable = /^[ -~]*$/;
 
 export function checkCors(xml: Xml): void {
   const rules = childrenOf(xml, 'CORSRule');
-  if (rules.length === 0 || rules.length > 100) throw new S3Error('MalformedXML', 'There are 1 to 100 CORS rules');
+  if (rules.length === 0 || rules.length > 100)
+    throw new S3Error('MalformedXML', 'A CORS configuration must have 1 to 100 rules');
   for (const rule of rules) {
-    mustKnow(rule, ['ID', 'AllowedOrigin', 'AllowedMethod', 'AllowedHeader', 'ExposeHeader', 'MaxAgeSeconds']);
     numberOf(rule, 'MaxAgeSeconds');
     const [origins, allowed] = [textsOf(rule, 'AllowedOrigin'), textsOf(rule, 'AllowedMethod')];
     if (origins.length === 0 || allowed.length === 0)
-      throw new S3Error('MalformedXML', 'A CORS rule has an origin and a method');
+      throw new S3Error('MalformedXML', 'A CORS rule must have an AllowedOrigin and an AllowedMethod');
     if (allowed.some((method) => !methods.includes(method)))
-      throw new S3Error('InvalidRequest', `The methods of CORS are ${methods.join(', ')}`);
+      throw new S3Error('InvalidRequest', `AllowedMethod must be one of ${methods.join(', ')}`);
     if (
       [...origins, ...textsOf(rule, 'AllowedHeader'), ...textsOf(rule, 'ExposeHeader')].some(
         (each) => each.split('*').length > 2 || !printable.test(each),
       )
     )
-      throw new S3Error('InvalidRequest', 'Origins and headers are ASCII, with at most one *');
+      throw new S3Error('InvalidRequest', 'Origins and headers must be ASCII, with at most one *');
   }
 }
 

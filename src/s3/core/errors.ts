@@ -1,7 +1,8 @@
 // S3's errors: their codes, statuses and usual messages, and what each of our own codes becomes. What cannot succeed is a 4xx, because clients repeat a 5xx.
 
 import type { ErrorCodeName } from '../../base/error-codes.ts';
-import { isOffshoreError } from '../../base/errors.ts';
+import { hintOf, isOffshoreError } from '../../base/errors.ts';
+import type { Xml } from '../../model/s3.ts';
 
 const table = {
   AccessControlListNotSupported: [400, 'Only canned ACLs are supported. A bucket policy can name single users'],
@@ -9,7 +10,7 @@ const table = {
   AccessForbidden: [403, 'No CORS rule of the bucket allows this request'],
   AuthorizationHeaderMalformed: [400, 'The authorization header is malformed'],
   AuthorizationQueryParametersError: [400, 'The parameters of the signature are malformed'],
-  BadDigest: [400, 'The checksum is not that of the body'],
+  BadDigest: [400, 'The checksum does not match the body'],
   BadRequest: [400, 'Bad Request'],
   BucketAlreadyExists: [409, 'This bucket name is taken'],
   BucketNotEmpty: [409, 'The bucket is not empty'],
@@ -19,7 +20,7 @@ const table = {
   InternalError: [500, 'Internal error. The log of the S3 role has the details'],
   InvalidAccessKeyId: [403, 'This access key is unknown, has ended, or was not made with: offshore key add --s3'],
   InvalidArgument: [400, 'Invalid Argument'],
-  InvalidBucketName: [400, 'A bucket name has 3 to 63 small letters, digits, dots and dashes'],
+  InvalidBucketName: [400, 'A bucket name must have 3 to 63 lowercase letters, digits, dots and dashes'],
   InvalidBucketState: [409, 'The state of the bucket does not allow this'],
   InvalidDigest: [400, 'Content-MD5 is not an MD5 in base64'],
   InvalidPart: [400, 'A part is missing, or has another ETag'],
@@ -28,7 +29,10 @@ const table = {
   InvalidRange: [416, 'The object has no such range'],
   InvalidRequest: [400, 'Invalid Request'],
   InvalidRetentionPeriod: [400, 'The retention period must be a positive whole number'],
-  InvalidStorageClass: [400, 'The only storage class is STANDARD. To choose copies or erasure codes: offshore policy'],
+  InvalidStorageClass: [
+    400,
+    'The storage class must be STANDARD or REDUCED_REDUNDANCY. To choose copies or erasure codes: offshore policy',
+  ],
   InvalidTag: [400, 'The tags are invalid'],
   InvalidURI: [400, "Couldn't parse the specified URI."],
   KeyTooLongError: [400, 'A key has at most 1,024 bytes, and at most 255 between two slashes'],
@@ -63,7 +67,7 @@ const table = {
   ServiceUnavailable: [503, 'The cluster cannot do this now. Try again'],
   SignatureDoesNotMatch: [403, 'The signature is wrong. Check the secret key, and that no proxy changes the request'],
   SlowDown: [503, 'Too many requests at once. Try again'],
-  XAmzContentSHA256Mismatch: [400, 'x-amz-content-sha256 is not that of the body'],
+  XAmzContentSHA256Mismatch: [400, 'x-amz-content-sha256 does not match the body'],
 } as const satisfies Record<string, readonly [number, string]>;
 
 export type S3Code = keyof typeof table;
@@ -79,6 +83,21 @@ export class S3Error extends Error {
     this.status = table[code][0];
     this.headers = this.status === 503 ? { 'retry-after': '1', ...headers } : headers;
   }
+}
+
+/** STS and IAM clients read an error only inside an `ErrorResponse`. */
+export class OtherServiceError extends S3Error {}
+
+export function errorElement(error: S3Error, requestId: string): Xml {
+  const element: Xml = [
+    'Error',
+    [
+      ['Code', error.code],
+      ['Message', error.message],
+      ['RequestId', requestId],
+    ],
+  ];
+  return error instanceof OtherServiceError ? ['ErrorResponse', [element]] : element;
 }
 
 const ours: Partial<Record<ErrorCodeName, S3Code>> = {
@@ -97,6 +116,8 @@ const ours: Partial<Record<ErrorCodeName, S3Code>> = {
   'symlink-in-path': 'InvalidArgument',
   'bad-request': 'InvalidRequest',
   'file-too-large': 'EntityTooLarge',
+  'too-many': 'QuotaExceeded',
+  locked: 'OperationAborted',
   overloaded: 'SlowDown',
   aborted: 'IncompleteBody',
   reupload: 'ServiceUnavailable',
@@ -105,6 +126,11 @@ const ours: Partial<Record<ErrorCodeName, S3Code>> = {
 export function toS3Error(error: unknown): S3Error {
   if (error instanceof S3Error) return error;
   if (!isOffshoreError(error)) return new S3Error('InternalError');
-  if (error.details['reason'] === 'object lock') return new S3Error('AccessDenied', 'The object is locked');
-  return new S3Error(ours[error.code] ?? (error.row.status > 502 ? 'ServiceUnavailable' : 'InternalError'));
+  const code = ours[error.code] ?? (error.row.status > 502 ? 'ServiceUnavailable' : 'InternalError');
+  if (code === 'InternalError') return new S3Error(code);
+  const message = error.details['reason'] === 'object lock' ? 'The object is locked' : table[code][1];
+  // The usual hints of these two are about the shell's login and about paths; S3 has its own.
+  const hint = ['key-refused', 'path-too-long'].includes(error.code) ? undefined : hintOf(error);
+  const cause = code === 'ServiceUnavailable' || code === 'QuotaExceeded' ? error.message : undefined;
+  return new S3Error(code, [message, cause, hint].filter((each) => each !== undefined).join('. '));
 }

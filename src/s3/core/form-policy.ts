@@ -29,7 +29,9 @@ export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: numb
       throw invalid('A condition is not understood');
     const name = field.slice(1).toLowerCase();
     const value = fields.get(name) ?? '';
-    if (kind === 'eq' ? value !== String(wanted) : !value.startsWith(String(wanted)))
+    // A content type with commas is a list, and browsers use its last value.
+    const values = name === 'content-type' ? value.split(/,\s*/) : [value];
+    if (kind === 'eq' ? value !== String(wanted) : !values.every((each) => each.startsWith(String(wanted))))
       throw denied(`Policy Condition failed: ${name}`);
     named.add(name);
   }

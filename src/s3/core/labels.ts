@@ -18,20 +18,18 @@ export const contentHeaders = [
 export const objectTagsMax = 10;
 export const bucketTagsMax = 50;
 
-/** Refuses what would be a promise that is not kept, such as encryption. */
+/** Stored and returned like metadata, but a copy never takes them from its source. */
+export const requestOnlyHeaders: readonly string[] = ['x-amz-storage-class', 'x-amz-website-redirect-location'];
+const keptHeaders = new Set([...contentHeaders, ...requestOnlyHeaders]);
+
 export function labelsIn(headers: ReadonlyMap<string, string>): ObjectLabels {
-  if ([...headers.keys()].some((name) => name.startsWith('x-amz-server-side-encryption')))
-    throw new S3Error(
-      'NotImplemented',
-      'Server-side encryption is not supported. Encrypt the disks, or encrypt in the client',
-    );
-  if (headers.has('x-amz-write-offset-bytes'))
-    throw new S3Error('NotImplemented', 'Appending to an object is not supported');
-  if (!['STANDARD', 'REDUCED_REDUNDANCY', ''].includes(headers.get('x-amz-storage-class') ?? ''))
-    throw new S3Error('InvalidStorageClass');
   const kept = [...headers].flatMap(([name, value]): Pairs => {
+    if (name === 'x-amz-storage-class' && value !== 'REDUCED_REDUNDANCY') {
+      if (value !== 'STANDARD' && value !== '') throw new S3Error('InvalidStorageClass');
+      return [];
+    }
     if (name !== 'content-encoding')
-      return name.startsWith('x-amz-meta-') || contentHeaders.some((each) => each === name) ? [[name, value]] : [];
+      return name.startsWith('x-amz-meta-') || keptHeaders.has(name) ? [[name, value]] : [];
     const codings = value
       .split(',')
       .filter((each) => each.trim() !== 'aws-chunked')
@@ -64,6 +62,11 @@ export function isHeaderValue(text: string): boolean {
 export function tagsIn(tagging: Xml, countMax: number): Pairs | undefined {
   const set = childOf(tagging, 'TagSet');
   if (set === undefined) throw new S3Error('MalformedXML');
+  return tagsOf(set, countMax);
+}
+
+/** From the `Tag` children of an element. */
+export function tagsOf(set: Xml | undefined, countMax: number): Pairs | undefined {
   return checked(
     childrenOf(set, 'Tag').map((tag) => [textOf(tag, 'Key') ?? '', textOf(tag, 'Value') ?? '']),
     countMax,
@@ -91,9 +94,9 @@ export function toTagXml(tags: Pairs = []): Element {
 }
 
 function checked(tags: Pairs, countMax: number): Pairs | undefined {
-  if (tags.length > countMax) throw new S3Error('InvalidTag', `There are at most ${countMax} tags`);
+  if (tags.length > countMax) throw new S3Error('InvalidTag', `There cannot be more than ${countMax} tags`);
   if (tags.some(([name, value]) => name === '' || name.length > 128 || value.length > 256))
-    throw new S3Error('InvalidTag', 'The key of a tag has 1 to 128 characters, and its value at most 256');
+    throw new S3Error('InvalidTag', 'The key of a tag must have 1 to 128 characters, and its value at most 256');
   if (new Map(tags).size < tags.length) throw new S3Error('InvalidTag', 'Two tags have the same key');
   return tags.length === 0 ? undefined : [...tags].sort(([left], [right]) => (left < right ? -1 : 1));
 }

@@ -23,7 +23,7 @@ export interface Aging {
   readonly key: string;
   readonly bytes: number;
   readonly tags: Pairs;
-  /** When it was written; of an older version, when the next one was. */
+  /** When it arrived in the bucket; of an older version, when it became noncurrent. */
   readonly sinceMs: number;
 }
 
@@ -37,6 +37,39 @@ export function readLifecycle(xml: Xml | undefined): readonly LifecycleRule[] {
   if (new Set(rules.map(({ id }) => id)).size < rules.length)
     throw new S3Error('InvalidArgument', 'Two rules have the same ID');
   return rules.filter((_, at) => textOf(all[at], 'Status') === 'Enabled');
+}
+
+/** For a new configuration: also refuses the combinations in which an element would have no effect. */
+export function checkLifecycle(xml: Xml): void {
+  for (const element of childrenOf(xml, 'Rule')) {
+    const { prefix, tags, largerThan, smallerThan, days, dateMs, removesMarkers, olderDays, olderKept, uploadDays } =
+      readRule(element);
+    const problems: readonly (readonly [boolean, string])[] = [
+      [
+        prefix !== (textOf(element, 'Prefix') || prefix),
+        'A rule cannot have both a Prefix and a Filter with another Prefix',
+      ],
+      [days !== undefined && dateMs !== undefined, 'Expiration cannot have both Days and Date'],
+      [olderKept > 0 && olderDays === undefined, 'NewerNoncurrentVersions requires NoncurrentDays'],
+      [removesMarkers && tags.length > 0, 'ExpiredObjectDeleteMarker cannot be used with a filter on tags'],
+      [
+        uploadDays !== undefined && (tags.length > 0 || largerThan > 0 || Number.isFinite(smallerThan)),
+        'AbortIncompleteMultipartUpload cannot be used with a filter on tags or sizes',
+      ],
+      [largerThan >= smallerThan, 'ObjectSizeGreaterThan must be less than ObjectSizeLessThan'],
+      [
+        (days ??
+          dateMs ??
+          olderDays ??
+          uploadDays ??
+          textOf(childOf(element, 'Expiration'), 'ExpiredObjectDeleteMarker')) === undefined,
+        'A rule must have an Expiration, a NoncurrentVersionExpiration or an AbortIncompleteMultipartUpload',
+      ],
+    ];
+    const problem = problems.find(([isFound]) => isFound)?.[1];
+    if (problem !== undefined) throw new S3Error('InvalidRequest', problem);
+  }
+  readLifecycle(xml);
 }
 
 /** The earliest end that a rule gives the newest version. */
@@ -110,9 +143,9 @@ function readRule(rule: Xml): LifecycleRule {
     'AbortIncompleteMultipartUpload',
   ]);
   if (!['Enabled', 'Disabled'].includes(textOf(rule, 'Status') ?? ''))
-    throw new S3Error('MalformedXML', 'Status is Enabled or Disabled');
+    throw new S3Error('MalformedXML', 'Status must be Enabled or Disabled');
   const id = textOf(rule, 'ID') ?? '';
-  if (id.length > 255) throw new S3Error('InvalidArgument', 'The ID of a rule has at most 255 characters');
+  if (id.length > 255) throw new S3Error('InvalidArgument', 'The ID of a rule cannot be longer than 255 characters');
   const outer = childOf(rule, 'Filter');
   mustKnow(outer, childOf(outer, 'And') === undefined ? filters : ['And']);
   const filter = childOf(outer, 'And') ?? outer;
@@ -138,13 +171,13 @@ function readRule(rule: Xml): LifecycleRule {
 function positive(parent: Xml | undefined, name: string): number | undefined {
   const value = numberOf(parent, name);
   if (value !== undefined && (value < 1 || value > 1_000_000))
-    throw new S3Error('InvalidArgument', `${name} is from 1 to 1,000,000`);
+    throw new S3Error('InvalidArgument', `${name} must be from 1 to 1,000,000`);
   return value;
 }
 
 function dateOf(text: string | undefined): number | undefined {
   const ms = text === undefined ? undefined : (parseTime(text) ?? 1);
   if (ms !== undefined && ms % day !== 0)
-    throw new S3Error('InvalidArgument', 'Date is midnight UTC, such as 2030-01-01T00:00:00Z');
+    throw new S3Error('InvalidArgument', 'Date must be midnight UTC, such as 2030-01-01T00:00:00Z');
   return ms;
 }

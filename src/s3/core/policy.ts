@@ -1,150 +1,126 @@
-// Bucket policies: statements that allow everybody, or named users, to use objects of the bucket or below a prefix. Any other policy is refused with the
-// part that is not understood, never passed over.
+// Bucket policies for S3 requests: validates a new policy, and evaluates a stored one. `model/bucket-policy` has the syntax.
 
-import { userNameForm } from '../../model/access.ts';
+import {
+  type Action,
+  isBucketAction,
+  listActions,
+  settingNames,
+  versionForms,
+  writeActions,
+} from '../../model/bucket-policy/actions.ts';
+import type { RequestContext } from '../../model/bucket-policy/conditions.ts';
+import {
+  applies,
+  denyLevel,
+  type Effect,
+  isDeny,
+  parsePolicy,
+  type Statement,
+  storedStatements,
+} from '../../model/bucket-policy/statements.ts';
+import { PolicyError } from '../../model/bucket-policy/syntax.ts';
+import { matches } from '../../model/bucket-policy/wildcards.ts';
+import { limits } from '../../base/limits.ts';
 import { S3Error } from './errors.ts';
+import { copySourceOf, countIn, type S3Request } from './request.ts';
 
-const bucketActions = ['ListBucket', 'ListBucketVersions', 'ListBucketMultipartUploads', 'GetBucketLocation'] as const;
-const readActions = [
-  'GetObject',
-  'GetObjectVersion',
-  'GetObjectTagging',
-  'GetObjectAttributes',
-  'ListMultipartUploadParts',
-] as const;
-const writeActions = [
-  'PutObject',
-  'PutObjectTagging',
-  'DeleteObjectTagging',
-  'DeleteObject',
-  'DeleteObjectVersion',
-  'AbortMultipartUpload',
-] as const;
-const actions = [...bucketActions, ...readActions, ...writeActions];
-
-export type Action = (typeof actions)[number];
-
-export interface Grant {
-  /** Names of users, or `*`. */
-  readonly users: readonly string[];
-  readonly actions: readonly Action[];
-  readonly onBucket: boolean;
-  /** Keys; one that ends with `*` is a prefix. */
-  readonly keys: readonly string[];
-}
-
-/** Throws `MalformedPolicy`. */
-export function readPolicy(text: string, bucket: string): readonly Grant[] {
-  const { Statement } = fieldsOf(parse(text), ['Version', 'Id', 'Statement']);
-  const statements = Array.isArray(Statement) ? Statement : [Statement];
-  if (statements.length === 0) throw refusal('The policy has no statement');
-  return statements.map((statement): Grant => {
-    const { Effect, Principal, Action, Resource } = fieldsOf(statement, [
-      'Sid',
-      'Effect',
-      'Principal',
-      'Action',
-      'Resource',
-    ]);
-    if (Effect !== 'Allow')
-      throw refusal('Only "Effect": "Allow" is supported: without a policy, only the owner and the group have access');
-    const resources = textsIn(Resource, 'Resource').map((each) => resourceOf(each, bucket));
-    return {
-      users: Principal === '*' ? ['*'] : textsIn(fieldsOf(Principal, ['AWS'])['AWS'], 'Principal').map(userOf),
-      actions: textsIn(Action, 'Action').flatMap(actionsOf),
-      onBucket: resources.includes(undefined),
-      keys: resources.filter((each) => each !== undefined),
-    };
-  });
-}
-
-/** A policy that does not read any more, as after the bucket was renamed, allows nothing. */
-export function grantsOf(policy: string | undefined, bucket: string): readonly Grant[] {
+/** For a new policy. Throws `MalformedPolicy`. */
+export function readPolicy(text: string, bucket: string, level: number): readonly Statement[] {
   try {
-    return policy === undefined ? [] : readPolicy(policy, bucket);
+    const statements = parsePolicy(text);
+    for (const statement of statements) check(statement, bucket, level);
+    return statements;
   } catch (error) {
-    if (error instanceof S3Error) return [];
-    throw error;
+    throw error instanceof PolicyError ? new S3Error('MalformedPolicy', error.message) : error;
   }
 }
 
-/** `user` is undefined for a request without a signature. */
-export function allows(
-  grants: readonly Grant[],
-  { user, action, key }: { readonly user: string | undefined; readonly action: Action; readonly key: string },
-): boolean {
-  const reaches = ({ onBucket, keys }: Grant): boolean =>
-    bucketActions.some((each) => each === action)
-      ? onBucket
-      : keys.some((each) => (each.endsWith('*') ? key.startsWith(each.slice(0, -1)) : key === each));
-  return grants.some(
-    (grant) =>
-      grant.users.some((each) => each === '*' || each === user) && grant.actions.includes(action) && reaches(grant),
+/** After a bucket is renamed, its policy names another bucket: it allows nothing, and still denies. */
+export function statementsOf(policy: string | undefined, bucket: string): readonly Statement[] {
+  return storedStatements(policy).filter((each) => isDeny(each) || each.buckets.every((name) => matches(name, bucket)));
+}
+
+/** Undefined where the policy says nothing, and the modes decide. */
+export function evaluate(
+  statements: readonly Statement[],
+  request: { readonly action: Action; readonly key: string; readonly context: RequestContext },
+): Effect | undefined {
+  const versionForm = request.context['s3:VersionId'] === undefined ? undefined : versionForms[request.action];
+  const applying = statements.filter(
+    (each) =>
+      applies(each, request) || (versionForm !== undefined && applies(each, { ...request, action: versionForm })),
   );
+  return applying.some(isDeny) ? 'Deny' : applying[0]?.effect;
 }
 
-export function isPublic({ users }: Grant): boolean {
-  return users.includes('*');
+export function isPublic({ effect, users }: Statement): boolean {
+  return effect === 'Allow' && users.includes('*');
 }
 
-/** For the record of the bucket, by which trackers bound the policy. */
-export function usersOf(grants: readonly Grant[]): {
+/** For the bucket's record, by which trackers bound what an Allow can grant. */
+export function usersOf(statements: readonly Statement[]): {
   readonly readers: readonly string[];
   readonly writers: readonly string[];
 } {
-  const writing = grants.filter((grant) => writeActions.some((action) => grant.actions.includes(action)));
-  const named = (some: readonly Grant[]): readonly string[] => [...new Set(some.flatMap(({ users }) => users))];
-  return { readers: named(grants), writers: named(writing) };
+  const allowing = statements.filter((each) => !isDeny(each));
+  const writing = allowing.filter(({ actions }) => writeActions.some((action) => actions.has(action)));
+  const named = (some: readonly Statement[]): readonly string[] => [...new Set(some.flatMap(({ users }) => users))];
+  return { readers: named(allowing), writers: named(writing) };
 }
 
-function userOf(principal: string): string {
-  const name = principal.replace(/^arn:aws:iam::[^:]*:(?:user\/)?/, '');
-  // `arn:aws:iam::ACCOUNT:root` names an account, and not the user root.
-  if (name !== '*' && (!userNameForm.test(name) || principal.endsWith(':root')))
-    throw refusal(`The principal ${principal} is not "*" or arn:aws:iam:::user/NAME`);
-  return name;
+/** The action of a request that reads or changes a bucket's setting, or deletes the bucket. */
+export function settingActionOf({ method, key, query }: S3Request): Action | undefined {
+  if (key !== '') return undefined;
+  const name = Object.entries(settingNames).find(([parameter]) => query.has(parameter))?.[1];
+  if (method === 'DELETE' && (name === undefined || name === 'BucketPolicy')) return `Delete${name ?? 'Bucket'}`;
+  return name && (method === 'GET' ? `Get${name}` : `Put${name}`);
 }
 
-function actionsOf(pattern: string): readonly Action[] {
-  const wanted = pattern === '*' ? '*' : (/^s3:(.*)$/.exec(pattern.toLowerCase())?.[1] ?? '');
-  const found = actions.filter((action) =>
-    wanted.endsWith('*') ? action.toLowerCase().startsWith(wanted.slice(0, -1)) : action.toLowerCase() === wanted,
-  );
-  if (found.length === 0) throw refusal(`The action ${pattern} is not supported. These are: ${actions.join(', ')}`);
-  return found;
+export interface Requester {
+  readonly user: string | undefined;
+  readonly origin: string;
+  readonly address: string;
 }
 
-/** Undefined stands for the bucket itself. */
-function resourceOf(resource: string, bucket: string): string | undefined {
-  const [, name, key] = /^arn:aws:s3:::([^/]+)(?:\/([^*?$]*\*?))?$/.exec(resource) ?? [];
-  if (name !== bucket && name !== '*')
-    throw refusal(`The resource ${resource} is not this bucket, a key in it, or a prefix with * at its end`);
-  return key;
+export function contextOf(
+  request: S3Request,
+  { user, origin, address }: Requester,
+  action: Action | undefined,
+): RequestContext {
+  const { headers, query } = request;
+  const source = copySourceOf(request);
+  // The parts of an upload and its completion do not repeat the headers that were evaluated when it was created.
+  const atCreation = (name: string): string | undefined | null => (query.has('uploadId') ? null : headers.get(name));
+  const listing = {
+    's3:prefix': query.get('prefix') ?? '',
+    's3:delimiter': query.get('delimiter'),
+    's3:max-keys': String(countIn(query.get('max-keys'), 'max-keys') ?? limits.s3PageMax),
+  };
+  return {
+    'aws:username': user,
+    'aws:SecureTransport': String(origin.startsWith('https:')),
+    'aws:SourceIp': address,
+    'aws:Referer': headers.get('referer'),
+    'aws:UserAgent': headers.get('user-agent'),
+    's3:x-amz-acl': atCreation('x-amz-acl'),
+    's3:x-amz-storage-class': atCreation('x-amz-storage-class'),
+    's3:x-amz-metadata-directive': atCreation('x-amz-metadata-directive'),
+    's3:x-amz-copy-source': source && `${source.bucket}/${source.key}`,
+    ...(listActions.some((each) => each === action) ? listing : {}),
+  };
 }
 
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw refusal('The policy is not JSON');
-  }
-}
-
-function fieldsOf(value: unknown, known: readonly string[]): Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw refusal(`An object with ${known.join(', ')} is missing`);
-  const other = Object.keys(value).find((name) => !known.includes(name));
-  if (other !== undefined) throw refusal(`${other} is not supported in a policy`);
-  return value as Readonly<Record<string, unknown>>;
-}
-
-function textsIn(value: unknown, name: string): readonly string[] {
-  const list: readonly unknown[] = Array.isArray(value) ? value : [value];
-  if (list.length === 0 || !list.every((each) => typeof each === 'string'))
-    throw refusal(`${name} is a text, or a list of texts`);
-  return list;
-}
-
-function refusal(message: string): S3Error {
-  return new S3Error('MalformedPolicy', message);
+function check(statement: Statement, bucket: string, level: number): void {
+  const { buckets, actions, onBucket, keyPatterns, exceptKeys } = statement;
+  const other = buckets.find((name) => !matches(name, bucket));
+  if (other !== undefined) throw new PolicyError(`The resource arn:aws:s3:::${other} is not the bucket ${bucket}`);
+  if (!isDeny(statement)) return;
+  if (level < denyLevel)
+    throw new PolicyError(
+      `Deny requires format level ${denyLevel}. Run: offshore config set format-level ${denyLevel}`,
+    );
+  if (![...actions].some((action) => (isBucketAction(action) ? onBucket : exceptKeys || keyPatterns.length > 0)))
+    throw new PolicyError(
+      `The actions of a Deny do not apply to its resources. Objects are arn:aws:s3:::${bucket}/*, the bucket is arn:aws:s3:::${bucket}`,
+    );
 }

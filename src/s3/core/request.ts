@@ -42,8 +42,9 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
   const hosted = domain !== undefined && host.endsWith(`.${domain}`) ? host.slice(0, -domain.length - 1) : undefined;
   const [bucket, key] = hosted === undefined ? splitAt(path.slice(1), '/') : [hosted, path.slice(1)];
   const query = new Map(parameters);
-  // A signature of version 2 does not cover repeats as this map does.
-  if (query.size < parameters.length) throw new S3Error('InvalidArgument', 'A parameter is given twice');
+  // A signature of version 2 does not cover repeats as this map does. MinIO's `events` repeats, and is refused by name later.
+  if (query.size < parameters.length && !query.has('events'))
+    throw new S3Error('InvalidArgument', 'A parameter is given twice');
   return {
     ...head,
     path,
@@ -53,6 +54,22 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
     key: decode(key),
     style: hosted === undefined ? 'path' : 'host',
   };
+}
+
+/** Undefined for a request that is not a copy. */
+export function copySourceOf({
+  headers,
+}: S3Request): { readonly bucket: string; readonly key: string; readonly version: string | undefined } | undefined {
+  const header = headers.get('x-amz-copy-source');
+  if (header === undefined) return undefined;
+  const [path, version] = splitAt(header.replace(/^\//, ''), '?versionId=');
+  const [bucket, key] = splitAt(decode(path).replace(/^\//, ''), '/');
+  return { bucket, key, version: mustVersionId(version === '' ? undefined : version) };
+}
+
+/** `origin`: scheme, host and port as the client sees them. */
+export function objectUrl(origin: string, { style, bucket, key }: Pick<S3Request, 'style' | 'bucket' | 'key'>): string {
+  return `${origin}${style === 'path' ? `/${bucket}` : ''}/${encodePath(key)}`;
 }
 
 export function splitAt(text: string, sign: string): readonly [string, string] {
@@ -81,7 +98,8 @@ export function encodePath(text: string): string {
 
 /** A whole number from 0 on. Throws `InvalidArgument`. */
 export function countIn(text: string | undefined, name: string): number | undefined {
-  if (text !== undefined && !/^\d{1,15}$/.test(text)) throw new S3Error('InvalidArgument', `${name} is a whole number`);
+  if (text !== undefined && !/^\d{1,15}$/.test(text))
+    throw new S3Error('InvalidArgument', `${name} must be a non-negative integer`);
   return text === undefined ? undefined : Number(text);
 }
 

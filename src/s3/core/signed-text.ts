@@ -35,9 +35,26 @@ export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefine
   return query.has('AWSAccessKeyId') || query.has('Signature') ? byOldQuery(request) : undefined;
 }
 
-/** A presigned URL may carry headers as parameters. The checksum that some SDKs put there is that of an empty body. */
+/** The checksums of no bytes, which SDKs put into a URL that they sign before the body is known. A CRC of no bytes is zero. */
+const emptyChecksums = [
+  'AAAAAA==',
+  'AAAAAAAAAAA=',
+  '2jmj7l5rSw0yVb/vlWAYkK/YBwk=',
+  '47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU=',
+  'z4PhNX7vuL3xVChQ1m2AB9Yg5AULVxXcg/SpIdNs6c5H0NE8XYXysP+DGNKHfuwvY7kxvUdBeoGlODJ6+SfaPg==',
+  '1B2M2Y8AsgTpgAmY7PhCfg==',
+  '70bbN1HY6Zk=',
+  'LQaABTjTlMI=',
+  'maoG0wFHmNhgAcMkRo1Jfw==',
+];
+
+/** A presigned URL may carry headers as parameters. */
 export function withQueryHeaders(request: S3Request): S3Request {
-  const lifted = liftedHeaders(request).filter(([name]) => !/^x-amz-(?:checksum-(?!mode)|sdk-checksum)/.test(name));
+  const lifted = liftedHeaders(request).filter(
+    ([name, value]) =>
+      name !== 'x-amz-sdk-checksum-algorithm' &&
+      !(name.startsWith('x-amz-checksum-') && emptyChecksums.includes(value)),
+  );
   return lifted.length === 0 ? request : { ...request, headers: new Map([...request.headers, ...lifted]) };
 }
 

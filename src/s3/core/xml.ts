@@ -12,7 +12,8 @@ export const xmlHead = '<?xml version="1.0" encoding="UTF-8"?>\n';
 
 export function toDocument([name, content]: Element): string {
   return (
-    xmlHead + write([name === 'Error' || name === 'PostResponse' ? name : `${name} xmlns="${namespace}"`, content])
+    xmlHead +
+    write([['Error', 'ErrorResponse', 'PostResponse'].includes(name) ? name : `${name} xmlns="${namespace}"`, content])
   );
 }
 
@@ -50,19 +51,19 @@ export function textOf(parent: Xml | undefined, name: string): string | undefine
 /** Throws `MalformedXML` for text that is no whole number. */
 export function numberOf(parent: Xml | undefined, name: string): number | undefined {
   const text = textOf(parent, name)?.trim();
-  if (text !== undefined && !/^-?\d{1,15}$/.test(text)) throw new S3Error('MalformedXML', `${name} is a whole number`);
+  if (text !== undefined && !/^-?\d{1,15}$/.test(text)) throw new S3Error('MalformedXML', `${name} must be an integer`);
   return text === undefined ? undefined : Number(text);
 }
 
 /** Throws `MalformedXML` for an element of another name: what is not understood is never passed over. */
 export function mustKnow(parent: Xml | undefined, names: readonly string[]): void {
   const other = childrenOf(parent).find(([name]) => !names.includes(name));
-  if (other !== undefined) throw new S3Error('MalformedXML', `${parent?.[0]} has no ${other[0]}`);
+  if (other !== undefined) throw new S3Error('MalformedXML', `${other[0]} is not supported in ${parent?.[0]}`);
 }
 
 /** ISO 8601, for any time that a file can have. */
 export function timeText(ms: number): string {
-  return new Date(Math.min(Math.max(ms, 0), 253_402_300_799_000)).toISOString();
+  return new Date(Math.min(Math.max(ms, -62_135_596_800_000), 253_402_300_799_000)).toISOString();
 }
 
 /** Undefined for text that is no ISO 8601 time with its zone. */

@@ -1,7 +1,7 @@
 // The settings of a bucket: versioning, object lock, policy, tags, CORS, lifecycle and the public access block. They are one record on its directory.
 // Only the owner changes them, with a key that has every right on the whole bucket.
 
-import { decodeUtf8 } from '../../base/utf8.ts';
+import { decodeTextFile, notTextReason } from '../../base/text-file.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { ExtendedChange } from '../../model/operation.ts';
 import { type BucketRecord, hasAttribute, s3Attributes, toAttribute, type Xml } from '../../model/s3.ts';
@@ -9,15 +9,16 @@ import { type Call, noContent, type Operation, smallBody, xmlBody, xmlReply } fr
 import { aclOf, blocks, publicBlocks } from '../core/acl.ts';
 import { label } from '../core/changes.ts';
 import { checkCors } from '../core/cors.ts';
+import { checkDocument } from '../core/documents.ts';
 import { type S3Code, S3Error } from '../core/errors.ts';
 import type { KeyState } from '../core/key-state.ts';
 import { pathIn } from '../core/keys.ts';
 import { bucketTagsMax, tagsIn, toTagXml } from '../core/labels.ts';
-import { readLifecycle } from '../core/lifecycle.ts';
+import { checkLifecycle } from '../core/lifecycle.ts';
 import { defaultRetention } from '../core/lock-rules.ts';
-import { grantsOf, isPublic, readPolicy, usersOf } from '../core/policy.ts';
+import { isPublic, readPolicy, statementsOf, usersOf } from '../core/policy.ts';
 import { childOf, childrenOf, type Element, mustKnow, textOf } from '../core/xml.ts';
-import { enter } from '../entered.ts';
+import { type Entered, enter } from '../entered.ts';
 
 export type Methods = Readonly<Partial<Record<string, Operation>>>;
 
@@ -33,7 +34,7 @@ export const versioning: Methods = {
   GET: reading(({ settings }) => ['VersioningConfiguration', [['Status', settings.versioning?.status]]]),
   PUT: changing(
     ok,
-    (call) => xmlBody(call, 'VersioningConfiguration'),
+    (call) => configurationIn(call, 'VersioningConfiguration'),
     (xml, { settings, place }) => {
       const status = textOf(xml, 'Status');
       if (textOf(xml, 'MfaDelete') === 'Enabled') throw new S3Error('NotImplemented', 'MFA delete is not supported');
@@ -53,7 +54,7 @@ export const objectLock: Methods = {
   ),
   PUT: changing(
     ok,
-    (call) => xmlBody(call, 'ObjectLockConfiguration'),
+    (call) => configurationIn(call, 'ObjectLockConfiguration'),
     (lock, { settings }) => {
       defaultRetention(lock, 0);
       if (settings.versioning?.status !== 'Enabled')
@@ -72,12 +73,13 @@ export const policy: Methods = {
   },
   PUT: changing(
     noContent,
-    async (call) => decodeUtf8(await smallBody(call)) ?? '',
-    (text, { bucket, settings }) => {
-      const grants = readPolicy(text, bucket);
-      if (grants.some(isPublic) && blocks(settings, 'BlockPublicPolicy'))
+    async (call) => decodeTextFile(await smallBody(call)),
+    (text, { bucket, settings }, { level }) => {
+      if (text === undefined) throw new S3Error('MalformedPolicy', `The policy is ${notTextReason}`);
+      const statements = readPolicy(text, bucket, level);
+      if (statements.some(isPublic) && blocks(settings, 'BlockPublicPolicy'))
         throw new S3Error('AccessDenied', 'The bucket blocks public policies');
-      return { policy: text, ...usersOf(grants) };
+      return { policy: text, ...usersOf(statements) };
     },
   ),
   DELETE: removing({ policy: undefined, readers: undefined, writers: undefined }),
@@ -86,7 +88,12 @@ export const policy: Methods = {
 export const policyStatus: Methods = {
   GET: reading(({ bucket, place, settings }) => [
     'PolicyStatus',
-    [['IsPublic', aclOf(place.bucket, settings.acl) !== 'private' || grantsOf(settings.policy, bucket).some(isPublic)]],
+    [
+      [
+        'IsPublic',
+        aclOf(place.bucket, settings.acl) !== 'private' || statementsOf(settings.policy, bucket).some(isPublic),
+      ],
+    ],
   ]),
 };
 
@@ -94,7 +101,7 @@ export const tagging: Methods = {
   GET: reading(({ settings }) => (settings.tags === undefined ? 'NoSuchTagSet' : toTagXml(settings.tags))),
   PUT: changing(
     noContent,
-    (call) => xmlBody(call, 'Tagging'),
+    (call) => configurationIn(call, 'Tagging'),
     (xml) => ({ tags: tagsIn(xml, bucketTagsMax) }),
   ),
   DELETE: removing({ tags: undefined }),
@@ -104,7 +111,7 @@ export const cors: Methods = {
   GET: reading(({ settings }) => settings.cors ?? 'NoSuchCORSConfiguration'),
   PUT: changing(
     ok,
-    (call) => xmlBody(call, 'CORSConfiguration'),
+    (call) => configurationIn(call, 'CORSConfiguration'),
     (xml) => {
       checkCors(xml);
       return { cors: xml };
@@ -122,8 +129,8 @@ export const lifecycle: Methods = {
     { ...ok, headers: smallestMoved },
     async (call) => withRuleIds(await xmlBody(call, 'LifecycleConfiguration'), call.id),
     (xml) => {
-      readLifecycle(xml);
-      return { lifecycle: xml };
+      checkLifecycle(xml);
+      return { lifecycle: checkDocument(xml) };
     },
   ),
   DELETE: removing({ lifecycle: undefined }),
@@ -137,11 +144,8 @@ export const publicAccessBlock: Methods = {
   ),
   PUT: changing(
     ok,
-    (call) => xmlBody(call, 'PublicAccessBlockConfiguration'),
-    (xml) => {
-      mustKnow(xml, publicBlocks);
-      return { publicBlock: xml };
-    },
+    (call) => configurationIn(call, 'PublicAccessBlockConfiguration'),
+    (publicBlock) => ({ publicBlock }),
   ),
   DELETE: removing({ publicBlock: undefined }),
 };
@@ -149,6 +153,10 @@ export const publicAccessBlock: Methods = {
 /** For settings that no bucket has. Terraform and others read them all. */
 export function always(answer: Element | S3Code): Methods {
   return { GET: reading(() => answer) };
+}
+
+export async function configurationIn(call: Call, ...names: readonly string[]): Promise<Xml> {
+  return checkDocument(await xmlBody(call, ...names));
 }
 
 function reading(read: (state: KeyState) => Element | S3Code, headers: HttpReply['headers'] = {}): Operation {
@@ -162,7 +170,7 @@ function reading(read: (state: KeyState) => Element | S3Code, headers: HttpReply
 function changing<Body>(
   reply: HttpReply,
   read: (call: Call) => Promise<Body>,
-  changed: (body: Body, state: KeyState) => BucketRecord,
+  changed: (body: Body, state: KeyState, entered: Entered) => BucketRecord,
   more: readonly ExtendedChange[] = [],
 ): Operation {
   return async (call) => {
@@ -171,7 +179,7 @@ function changing<Body>(
     const path = pathIn(call.request.bucket);
     await entered.change((state) => ({
       operations: [
-        label(path, bucketLabel({ ...state.settings, ...changed(body, state) }), state.place.bucket),
+        label(path, bucketLabel({ ...state.settings, ...changed(body, state, entered) }), state.place.bucket),
         ...more.map((each) => label(path, each)),
       ],
     }));

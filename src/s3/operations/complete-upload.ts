@@ -6,15 +6,15 @@ import { mapLimit } from '../../async/for-each-limit.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
-import type { ObjectRecord, Xml } from '../../model/s3.ts';
+import { type ChecksumAlgorithm, checksumAlgorithms, type ObjectRecord, type Xml } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
-import { checksumHeader, joinChecksums } from '../body/checksums.ts';
+import { claimedChecksum, digestOf, isCrc, joinChecksums } from '../body/checksums.ts';
 import { type Call, patiently, smallBody, xmlReply } from '../call.ts';
 import { unquoted } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
 import { toRuns } from '../core/parts.ts';
-import { encodePath } from '../core/request.ts';
+import { objectUrl } from '../core/request.ts';
 import { childrenOf, numberOf, textOf } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
@@ -30,11 +30,11 @@ interface Part {
 }
 
 export async function completeUpload(call: Call): Promise<HttpReply> {
-  const { bucket, key, query, style } = call.request;
+  const { bucket, key, query } = call.request;
   const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
   const named = childrenOf(readXml(await smallBody(call, 'other'), 'CompleteMultipartUpload'), 'Part');
   if (named.length === 0 || named.length > limits.s3PartsMax)
-    throw new S3Error('MalformedXML', 'An upload has 1 to 10,000 parts');
+    throw new S3Error('MalformedXML', 'An upload must have 1 to 10,000 parts');
   const done = join(call, entered, named).catch(async (error: unknown): Promise<Stored> => {
     // The object remembers its upload, so that a repeated request gets its answer again.
     const { current } =
@@ -45,7 +45,7 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
       headers: { etag: `"${current.record.etag}"`, ...versionHeader(entered.state, current) },
     };
   });
-  const location = `${style === 'path' ? `/${bucket}` : ''}/${encodePath(key)}`;
+  const location = objectUrl(call.http.origin, call.request);
   return patiently(
     call,
     done.then(({ record, headers: { etag, ...headers } }) =>
@@ -66,9 +66,14 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
   );
 }
 
-async function join(call: Call, entered: Entered, named: readonly Xml[]): Promise<Stored> {
-  const { signal, request } = call;
-  const upload = await mustUpload(call, entered);
+async function join(given: Call, entered: Entered, named: readonly Xml[]): Promise<Stored> {
+  const upload = await mustUpload(given, entered);
+  const request = {
+    ...given.request,
+    headers: new Map([...(upload.record.conditions ?? []), ...given.request.headers]),
+  };
+  const call = { ...given, request };
+  const { signal } = call;
   const numbers = named.map((part) => numberOf(part, 'PartNumber') ?? 0);
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0))) throw new S3Error('InvalidPartOrder');
   checkWrite(call, entered, { ...upload.record, writer: upload.id });
@@ -85,7 +90,7 @@ async function join(call: Call, entered: Entered, named: readonly Xml[]): Promis
     signal,
   );
   if (Number(request.headers.get('x-amz-mp-object-size') ?? source.bytes) !== source.bytes)
-    throw new S3Error('InvalidRequest', 'x-amz-mp-object-size is not the length of the parts');
+    throw new S3Error('InvalidRequest', 'x-amz-mp-object-size does not match the length of the parts');
   const chunkBytes = parts[0]?.file.chunkBytes ?? limits.chunkBytesDefault;
   if (source.bytes > chunkBytes * limits.pageEntriesMax * limits.uploadPagesMax) throw new S3Error('EntityTooLarge');
   const { headers, tags, acl } = upload.record;
@@ -97,7 +102,7 @@ async function join(call: Call, entered: Entered, named: readonly Xml[]): Promis
     etag,
     writer: upload.id,
     parts: toRuns(lengths),
-    ...checksumsOf(call, upload, parts),
+    ...(await checksumsOf(call, upload, parts)),
   };
   const lock = upload.record.lock ?? lockOfNew(new Map(), entered.state, request.nowMs);
   return store(call, entered, {
@@ -116,23 +121,50 @@ async function openPart({ client }: Entered, upload: Upload, named: Xml, signal:
       throw isOffshoreError(error, 'not-found') ? new S3Error('InvalidPart') : error;
     });
   const record = objectRecordOf(file.node);
-  const { algorithm, value } = record?.checksum ?? {};
-  if (
-    record === undefined ||
-    record.etag !== unquoted(textOf(named, 'ETag') ?? '') ||
-    (textOf(named, `Checksum${algorithm}`) ?? value) !== value
-  )
-    throw new S3Error('InvalidPart');
-  return { file, record };
+  if (record === undefined || record.etag !== unquoted(textOf(named, 'ETag') ?? '')) throw new S3Error('InvalidPart');
+  const part = { file, record };
+  for (const algorithm of checksumAlgorithms) {
+    const claimed = textOf(named, `Checksum${algorithm}`) ?? '';
+    if (claimed !== '' && claimed !== (await checksumOf(part, algorithm, signal)))
+      throw new S3Error(
+        'InvalidPart',
+        `The ${algorithm} checksum of part ${textOf(named, 'PartNumber')} does not match`,
+      );
+  }
+  return part;
 }
 
-function checksumsOf({ request }: Call, { record: { checksum: wish } }: Upload, parts: readonly Part[]): ObjectRecord {
-  if (wish === undefined) return {};
-  const values = parts.map(({ file, record }) => ({ value: record.checksum?.value ?? '', bytes: file.node.bytes }));
-  const checksum = joinChecksums(wish, values);
-  const given = request.headers.get(checksumHeader(wish.algorithm)) ?? checksum.value;
-  if (given !== checksum.value && `${given}-${parts.length}` !== checksum.value)
-    throw new S3Error('BadDigest', `The ${wish.algorithm} is not that of the parts`);
+/** A part that was uploaded without this algorithm is read. */
+async function checksumOf(
+  { file, record: { checksum } }: Part,
+  algorithm: ChecksumAlgorithm,
+  signal: AbortSignal,
+): Promise<string> {
+  if (checksum?.algorithm === algorithm) return checksum.value;
+  return digestOf(algorithm, file.read({ start: 0, end: file.node.bytes }, { signal, chunksInFlight: 1 }));
+}
+
+/** The algorithm is that of the upload, or else the one that this request gives a value for. */
+async function checksumsOf(
+  { request: { headers }, signal }: Call,
+  upload: Upload,
+  parts: readonly Part[],
+): Promise<ObjectRecord> {
+  const claimed = claimedChecksum(headers);
+  const planned = upload.record.checksum;
+  const algorithm = planned?.algorithm ?? claimed?.algorithm;
+  if (algorithm === undefined) return {};
+  const claimedType = headers.get('x-amz-checksum-type');
+  const isComposite = !isCrc(algorithm) || claimedType === 'COMPOSITE' || claimed?.value.includes('-') === true;
+  const type = planned?.type ?? (isComposite ? 'COMPOSITE' : 'FULL_OBJECT');
+  if (algorithm !== (claimed?.algorithm ?? algorithm) || type !== (claimedType ?? type))
+    throw new S3Error('InvalidRequest', `The checksum of this upload must be ${algorithm} of the type ${type}`);
+  const values = [];
+  for (const part of parts)
+    values.push({ value: await checksumOf(part, algorithm, signal), bytes: part.file.node.bytes });
+  const checksum = await joinChecksums({ algorithm, type }, values);
+  if (claimed !== undefined && ![claimed.value, `${claimed.value}-${parts.length}`].includes(checksum.value))
+    throw new S3Error('BadDigest', `The ${algorithm} checksum does not match the parts`);
   return {
     checksum,
     partChecksums: parts.length > limits.s3PartsKeptMax ? undefined : values.map(({ value }) => value),

@@ -3,19 +3,20 @@
 import type { ByteRange } from '../../base/byte-range.ts';
 import type { FileSource } from '../../client/remote-files.ts';
 import type { Checksum, ChecksumAlgorithm } from '../../model/s3.ts';
-import { algorithmNamed, startDigest } from '../body/checksums.ts';
+import { algorithmNamed, claimedChecksum, digestOf } from '../body/checksums.ts';
 import { type Call, patiently, xmlReply } from '../call.ts';
 import { judgeRead } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { bytesOf, etagOf } from '../core/key-state.ts';
-import { labelsIn } from '../core/labels.ts';
+import { labelsIn, requestOnlyHeaders } from '../core/labels.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
-import { decode, mustVersionId, splitAt } from '../core/request.ts';
+import { copySourceOf } from '../core/request.ts';
 import { type Element, timeText } from '../core/xml.ts';
 import { enter } from '../entered.ts';
 import { bytesIn, type Opened, openVersion } from './get-object.ts';
 import { inMemory, joinedSource } from '../../client/write/joined-source.ts';
 import type { HttpReply } from '../../http/reply.ts';
+import { enterToCreate } from './new-object.ts';
 import { checkWrite, store, versionHeader } from './store.ts';
 
 export interface CopySource extends Opened {
@@ -30,17 +31,30 @@ export async function copyObject(call: Call): Promise<HttpReply> {
   const [newHeaders, newTags] = ['metadata', 'tagging'].map((what) =>
     isReplaced(headers.get(`x-amz-${what}-directive`)),
   );
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
-  const source = await openSource(call);
-  const algorithm = algorithmNamed(headers.get('x-amz-checksum-algorithm'));
-  if (source.isTarget && !newHeaders && algorithm === undefined && !headers.has('x-amz-storage-class'))
+  const source = await openSource(call, newTags ? 'bytes' : 'tags');
+  const { record: old } = source.version;
+  const [own, copied] = [given.headers ?? [], old.headers ?? []];
+  const isOwn = ([name]: readonly string[]): boolean => newHeaders === true || requestOnlyHeaders.includes(name ?? '');
+  const labels = {
+    headers: [...copied.filter((pair) => !isOwn(pair)), ...own.filter(isOwn)],
+    tags: newTags ? given.tags : old.tags,
+    acl: given.acl,
+  };
+  const entered = await enterToCreate(call, labels);
+  const claimed = claimedChecksum(headers);
+  const algorithm = claimed?.algorithm ?? algorithmNamed(headers.get('x-amz-checksum-algorithm'));
+  if (
+    source.isTarget &&
+    !newHeaders &&
+    algorithm === undefined &&
+    !requestOnlyHeaders.some((name) => headers.has(name))
+  )
     throw new S3Error(
       'InvalidRequest',
       'This copy request is illegal because it is trying to copy an object to itself without changing the metadata',
     );
   checkWrite(call, entered, given);
   const lock = lockOfNew(headers, entered.state, nowMs);
-  const { record: old } = source.version;
   const range = { start: 0, end: bytesOf(source.version) };
   return patiently(
     call,
@@ -50,10 +64,10 @@ export async function copyObject(call: Call): Promise<HttpReply> {
         algorithm === undefined || algorithm === kept?.algorithm
           ? kept
           : await checksumOf(call, source, range, algorithm);
+      if (claimed !== undefined && claimed.value !== checksum?.value)
+        throw new S3Error('BadDigest', `The ${algorithm} checksum does not match the source`);
       const record = {
-        headers: newHeaders ? given.headers : old.headers,
-        tags: newTags ? given.tags : old.tags,
-        acl: given.acl,
+        ...labels,
         etag: etagOf(source.version),
         parts: old.parts,
         checksum,
@@ -76,22 +90,17 @@ export async function copyObject(call: Call): Promise<HttpReply> {
   );
 }
 
-export async function openSource(call: Call): Promise<CopySource> {
+/** `tags`: the copy also takes the tags of its source. */
+export async function openSource(call: Call, copies: 'bytes' | 'tags' = 'bytes'): Promise<CopySource> {
   const { request } = call;
-  const [path, query] = splitAt((request.headers.get('x-amz-copy-source') ?? '').replace(/^\//, ''), '?versionId=');
-  const [bucket, key] = splitAt(decode(path).replace(/^\//, ''), '/');
+  const { bucket = '', key = '', version: id } = copySourceOf(request) ?? {};
   if (bucket === '' || key === '')
     throw new S3Error('InvalidArgument', 'Copy Source must mention the source bucket and key: sourcebucket/sourcekey');
-  const id = mustVersionId(query === '' ? undefined : query);
-  const entered = await enter(call, {
-    bucket,
-    key,
-    version: id,
-    right: 'read',
-    need: 'object',
-    action: id === undefined ? 'GetObject' : 'GetObjectVersion',
-  });
+  const wish = { bucket, key, version: id, right: 'read', need: 'object' } as const;
+  const entered = await enter(call, { ...wish, action: id === undefined ? 'GetObject' : 'GetObjectVersion' });
   const opened = await openVersion(entered, call.signal);
+  if (copies === 'tags' && opened.version.record.tags !== undefined && entered.settings.policy !== undefined)
+    (await enter(call, { ...wish, action: 'GetObjectTagging' })).mustVersion('r');
   if (judgeRead(request.headers, opened.version, 'x-amz-copy-source-') === 'unchanged')
     throw new S3Error('PreconditionFailed');
   const isTarget = id === undefined && bucket === request.bucket && key === request.key;
@@ -110,9 +119,7 @@ export async function checksumOf(
   range: ByteRange,
   algorithm: ChecksumAlgorithm,
 ): Promise<Checksum> {
-  const digest = startDigest(algorithm);
-  for await (const part of bytesIn(call, source, range)) digest.update(part);
-  return { algorithm, type: 'FULL_OBJECT', value: digest.digest().toString('base64') };
+  return { algorithm, type: 'FULL_OBJECT', value: await digestOf(algorithm, bytesIn(call, source, range)) };
 }
 
 export function checksumElements(checksum: Checksum | undefined): readonly Element[] {
@@ -126,6 +133,6 @@ export function checksumElements(checksum: Checksum | undefined): readonly Eleme
 
 function isReplaced(directive = 'COPY'): boolean {
   if (directive !== 'COPY' && directive !== 'REPLACE')
-    throw new S3Error('InvalidArgument', 'A directive is COPY or REPLACE');
+    throw new S3Error('InvalidArgument', 'A directive must be COPY or REPLACE');
   return directive === 'REPLACE';
 }

@@ -8,7 +8,7 @@ import type { KeyRow, S3KeysAnswer, S3KeysQuery } from '../../protocol/s3-api.ts
 import { type Call, xmlReply } from '../call.ts';
 import { person } from '../core/acl.ts';
 import { S3Error } from '../core/errors.ts';
-import { countIn, encodePath, mustVersionId } from '../core/request.ts';
+import { countIn, encode, encodePath, mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, orderOf, versionIdOf } from '../core/versions.ts';
 import { type Element, timeText } from '../core/xml.ts';
 import { enter, inBucket } from '../entered.ts';
@@ -29,6 +29,7 @@ export async function listObjects(call: Call): Promise<HttpReply> {
   const options = listOptions(query, 'max-keys');
   const { prefix, delimiter, count, shown, common } = options;
   const isSecond = query.get('list-type') === '2';
+  if (!isSecond && (query.get('list-type') ?? '1') !== '1') throw new S3Error('InvalidArgument', 'list-type must be 2');
   const token = isSecond ? query.get('continuation-token') : undefined;
   const start = query.get(isSecond ? 'start-after' : 'marker');
   const { rows, last } = await page(call, options, {
@@ -42,9 +43,8 @@ export async function listObjects(call: Call): Promise<HttpReply> {
         ['NextContinuationToken', last && toBase64Url(encodeUtf8(last.key))],
         ['KeyCount', rows.length],
       ]
-    : // boto3 decodes the prefix of version 2 only.
-      [
-        ['Prefix', prefix],
+    : [
+        ['Prefix', query.has('encoding-type') ? encodeSparingly(prefix) : prefix],
         ['Marker', shown(start ?? '')],
         ['NextMarker', delimiter === '' ? undefined : shown(last?.key)],
       ];
@@ -156,7 +156,7 @@ async function toElements(
       : [
           ['ETag', `"${object.etag}"`],
           ['Size', object.bytes],
-          ['StorageClass', 'STANDARD'],
+          ['StorageClass', object.reducedRedundancy ? 'REDUCED_REDUNDANCY' : 'STANDARD'],
         ];
     return [
       [
@@ -178,6 +178,14 @@ async function toElements(
       .filter(({ object }) => object === undefined)
       .map(({ key }): Element => ['CommonPrefixes', [['Prefix', shown(key)]]]),
   ];
+}
+
+/**
+ * The SDK for Java decodes the prefix of a version 1 listing and requests the next page with it; boto3 does not decode it.
+ * So only the characters that decoding would change, or that XML cannot carry, are encoded.
+ */
+function encodeSparingly(prefix: string): string {
+  return prefix.replace(/[%+]|[^\t\n\r -\ufffd]/g, encode);
 }
 
 function keyInToken(token: string): string {

@@ -1,5 +1,6 @@
 // Tags, ACL, retention and legal hold of one version of an object. None of them makes a new version.
 
+import type { Action } from '../../model/bucket-policy/actions.ts';
 import { owns } from '../../model/permission.ts';
 import {
   formatLock,
@@ -10,19 +11,18 @@ import {
   s3Attributes,
   toAttribute,
 } from '../../model/s3.ts';
-import { type Call, smallBody, xmlBody, xmlReply } from '../call.ts';
+import { type Call, smallBody, xmlReply } from '../call.ts';
 import { aclInHeaders, aclInXml, aclOf, mustAllowAcl, objectMode, toAclXml } from '../core/acl.ts';
 import { type Change, relabel } from '../core/changes.ts';
 import { S3Error } from '../core/errors.ts';
-import { keyAllows } from '../core/key-rights.ts';
 import type { KeyState, Version } from '../core/key-state.ts';
-import { pathIn } from '../core/keys.ts';
 import { objectTagsMax, tagsIn, toTagXml } from '../core/labels.ts';
 import { isHold, mustHaveLock, retentionIn } from '../core/lock-rules.ts';
 import { mustVersionId } from '../core/request.ts';
 import { textOf, timeText } from '../core/xml.ts';
 import { type Entered, enter, type Wish } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
+import { configurationIn } from './bucket-settings.ts';
 import { versionHeader } from './store.ts';
 import type { HttpReply } from '../../http/reply.ts';
 
@@ -34,7 +34,7 @@ export async function getTags(call: Call): Promise<HttpReply> {
 
 export async function putTags(call: Call): Promise<HttpReply> {
   const entered = await enterVersion(call, { right: 'write', need: 'object', action: 'PutObjectTagging' });
-  return setTags(entered, tagsIn(await xmlBody(call, 'Tagging'), objectTagsMax));
+  return setTags(entered, tagsIn(await configurationIn(call, 'Tagging'), objectTagsMax));
 }
 
 export async function deleteTags(call: Call): Promise<HttpReply> {
@@ -48,7 +48,7 @@ export async function deleteTags(call: Call): Promise<HttpReply> {
 }
 
 export async function getObjectAcl(call: Call): Promise<HttpReply> {
-  const entered = await enterVersion(call, { right: 'read', need: 'object' });
+  const entered = await enterVersion(call, { right: 'read', need: 'object', action: 'GetObjectAcl' });
   const version = entered.mustVersion('r');
   const { node, record } = version;
   if (!owns(entered.user, node) && !entered.has('member')) throw new S3Error('AccessDenied');
@@ -58,10 +58,15 @@ export async function getObjectAcl(call: Call): Promise<HttpReply> {
   );
 }
 
-/** It can make the object public, so the key must be allowed to read it. */
+/** It can make the object public, so the caller must be allowed to read it. */
 export async function putObjectAcl(call: Call): Promise<HttpReply> {
-  const entered = await enterVersion(call, { right: 'write', need: 'object' });
-  mustHaveRight(call, 'read');
+  const entered = await enterVersion(call, {
+    right: 'write',
+    need: 'object',
+    action: 'PutObjectAcl',
+    also: ['GetObject'],
+  });
+  mustHaveRight(entered, 'read');
   const { node } = entered.mustVersion('w');
   if (call.ticket === undefined || !owns(entered.user, node)) throw new S3Error('AccessDenied');
   const acl =
@@ -83,7 +88,7 @@ export async function putObjectAcl(call: Call): Promise<HttpReply> {
 }
 
 export async function getRetention(call: Call): Promise<HttpReply> {
-  const { mode, untilMs } = await readLock(call);
+  const { mode, untilMs } = await readLock(call, 'GetObjectRetention');
   if (mode === 'NONE') throw new S3Error('NoSuchObjectLockConfiguration');
   return xmlReply([
     'Retention',
@@ -95,20 +100,20 @@ export async function getRetention(call: Call): Promise<HttpReply> {
 }
 
 export async function getLegalHold(call: Call): Promise<HttpReply> {
-  const { hold } = await readLock(call);
+  const { hold } = await readLock(call, 'GetObjectLegalHold');
   if (hold === 'NONE') throw new S3Error('NoSuchObjectLockConfiguration');
   return xmlReply(['LegalHold', [['Status', hold]]]);
 }
 
 export function putRetention(call: Call): Promise<HttpReply> {
-  return changeLock(call, async () =>
-    retentionIn(await xmlBody(call, 'Retention', 'ObjectLockRetention'), call.request.nowMs),
+  return changeLock(call, 'PutObjectRetention', async () =>
+    retentionIn(await configurationIn(call, 'Retention', 'ObjectLockRetention'), call.request.nowMs),
   );
 }
 
 export function putLegalHold(call: Call): Promise<HttpReply> {
-  return changeLock(call, async () => {
-    const hold = textOf(await xmlBody(call, 'LegalHold', 'ObjectLockLegalHold'), 'Status');
+  return changeLock(call, 'PutObjectLegalHold', async () => {
+    const hold = textOf(await configurationIn(call, 'LegalHold', 'ObjectLockLegalHold'), 'Status');
     if (!isHold(hold)) throw new S3Error('MalformedXML');
     return { hold };
   });
@@ -133,15 +138,15 @@ async function changeVersion(
   };
 }
 
-async function readLock(call: Call): Promise<ObjectLock> {
-  const entered = await enterVersion(call, { right: 'read', need: 'member' });
+async function readLock(call: Call, action: Action): Promise<ObjectLock> {
+  const entered = await enterVersion(call, { right: 'read', need: 'member', action });
   mustHaveLock(entered.state);
   return lockOf(entered.mustVersion('r').node);
 }
 
-async function changeLock(call: Call, read: () => Promise<Partial<ObjectLock>>): Promise<HttpReply> {
+async function changeLock(call: Call, action: Action, read: () => Promise<Partial<ObjectLock>>): Promise<HttpReply> {
   const { headers, nowMs } = call.request;
-  const entered = await enterVersion(call, { right: 'write', need: 'member' });
+  const entered = await enterVersion(call, { right: 'write', need: 'member', action });
   mustHaveLock(entered.state);
   const wish = await read();
   return changeVersion(entered, (state, version) => {
@@ -152,12 +157,15 @@ async function changeLock(call: Call, read: () => Promise<Partial<ObjectLock>>):
     const weakens = isWeakened(before, after, nowMs);
     if (weakens && headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true')
       throw new S3Error('AccessDenied', 'The object is locked');
-    if (weakens || (before.hold === 'ON' && after.hold !== 'ON')) mustHaveRight(call, 'remove');
+    if (weakens || (before.hold === 'ON' && after.hold !== 'ON')) {
+      // Trackers would take a caller whom the policy allows for the owner.
+      if (!entered.isOwner) throw new S3Error('AccessDenied', "Only the bucket's owner can lift a lock");
+      mustHaveRight(entered, 'remove');
+    }
     return relabel(state, version, {}, [toAttribute(s3Attributes.lock, formatLock(after))]);
   });
 }
 
-function mustHaveRight({ ticket, request: { bucket, key } }: Call, right: 'read' | 'remove'): void {
-  if (!keyAllows(ticket?.scopes ?? [], right, `${pathIn(bucket)}/${key}`))
-    throw new S3Error('AccessDenied', `This needs a key with the right ${right}`);
+function mustHaveRight(entered: Entered, right: 'read' | 'remove'): void {
+  if (!entered.keyAllows(right)) throw new S3Error('AccessDenied', `This needs a key with the right ${right}`);
 }

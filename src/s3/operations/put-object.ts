@@ -9,15 +9,17 @@ import { checksumHeaders } from '../body/checksums.ts';
 import { Payload } from '../body/payload.ts';
 import { type Call, xmlReply } from '../call.ts';
 import { isConditional } from '../core/conditions.ts';
+import { checkDocument } from '../core/documents.ts';
 import { S3Error } from '../core/errors.ts';
 import { checkFormPolicy, type SizeRange } from '../core/form-policy.ts';
 import { labelsIn, objectTagsMax, tagsIn } from '../core/labels.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
-import { encode, encodePath } from '../core/request.ts';
+import { encode, objectUrl } from '../core/request.ts';
 import { asBytes, type Claim, readCredential } from '../core/signed-text.ts';
-import { enter } from '../entered.ts';
+import { checkHeaders } from '../core/unsupported-headers.ts';
 import { readXml } from '../read-xml.ts';
 import type { ObjectLabels } from '../../model/s3.ts';
+import { enterToCreate } from './new-object.ts';
 import { checkWrite, sourceOf, store } from './store.ts';
 
 export async function putObject(call: Call): Promise<HttpReply> {
@@ -37,15 +39,24 @@ export async function postObject(call: Call): Promise<HttpReply> {
     claim === undefined
       ? undefined
       : checkFormPolicy(new Map([...fields, ['bucket', request.bucket], ['key', key]]), request.nowMs);
-  const headers = new Map(
-    [...fields].flatMap(([name, value]) =>
-      /^(?:content-length|x-amz-(?:content-sha256|decoded-.*|trailer))$|^if-/.test(name)
-        ? []
-        : [[name === 'acl' ? 'x-amz-acl' : name, asBytes(value)] as const],
-    ),
-  );
+  // Policies test the Referer and User-Agent that the browser sent, which a field must not replace.
+  const headers = new Map([
+    ...[...request.headers].filter(([name]) => name === 'referer' || name === 'user-agent'),
+    ...[...fields]
+      .filter(
+        ([name]) =>
+          !/^(?:content-length|referer|user-agent|x-amz-(?:content-sha256|copy-source|decoded-.*|trailer))$|^if-/.test(
+            name,
+          ),
+      )
+      .map(([name, value]) => [name === 'acl' ? 'x-amz-acl' : name, asBytes(value)] as const),
+  ]);
+  checkHeaders({ method: request.method, headers });
   const tagging = fields.get('tagging');
-  const tags = tagging === undefined ? {} : { tags: tagsIn(readXml(Buffer.from(tagging), 'Tagging'), objectTagsMax) };
+  const tags =
+    tagging === undefined
+      ? {}
+      : { tags: tagsIn(checkDocument(readXml(Buffer.from(tagging), 'Tagging')), objectTagsMax) };
   const sent = { headers, body: within(file.content, range), signing: undefined };
   const stored = await put(
     { ...call, ticket, sent, request: { ...request, key, headers } },
@@ -58,7 +69,7 @@ export async function postObject(call: Call): Promise<HttpReply> {
       status: 303,
       headers: { ...stored, location: `${redirect}${redirect.includes('?') ? '&' : '?'}${found}` },
     };
-  const location = `${request.style === 'path' ? `/${request.bucket}` : ''}/${encodePath(key)}`;
+  const location = objectUrl(call.http.origin, { ...request, key });
   const status = fields.get('success_action_status');
   if (status !== '201') return { status: status === '200' ? 200 : 204, headers: { ...stored, location } };
   return {
@@ -80,7 +91,7 @@ export async function postObject(call: Call): Promise<HttpReply> {
 
 async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<HttpReply['headers']>> {
   const { headers, nowMs } = call.request;
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
+  const entered = await enterToCreate(call, labels);
   // An SDK that lost the answer asks again, and must not fail against its own object.
   const invocation = isConditional(headers) ? headers.get('amz-sdk-invocation-id')?.slice(0, 64) : undefined;
   const writer = invocation && `${entered.user.uid} ${invocation}`;

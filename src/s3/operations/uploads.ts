@@ -10,11 +10,12 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, GroupedOperation, Outcome } from '../../model/operation.ts';
 import { type Checksum, type ObjectRecord, reserved } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
-import { algorithmNamed, checksumHeader } from '../body/checksums.ts';
+import { algorithmNamed, checksumHeader, isCrc } from '../body/checksums.ts';
 import { Payload } from '../body/payload.ts';
 import { type Call, noContent, patiently, xmlReply } from '../call.ts';
 import { mustAllowAcl } from '../core/acl.ts';
 import { label, makeWay, recordAttribute } from '../core/changes.ts';
+import { judgeWrite } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { bytesOf } from '../core/key-state.ts';
 import { isMarker, pathIn } from '../core/keys.ts';
@@ -24,6 +25,7 @@ import { chunkBytesOfPart } from '../core/parts.ts';
 import { timeText } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
 import { checksumElements, checksumOf, openSource, rangeOf } from './copy-object.ts';
+import { enterToCreate } from './new-object.ts';
 import { sourceOf } from './store.ts';
 
 export interface Upload {
@@ -37,10 +39,13 @@ export async function createUpload(call: Call): Promise<HttpReply> {
   const { bucket, key, headers, nowMs } = call.request;
   const labels = labelsIn(headers);
   const checksum = checksumWish(headers);
-  const entered = await enter(call, { right: 'write', need: 'write', action: 'PutObject' });
+  const entered = await enterToCreate(call, labels);
   if (isMarker(key))
     throw new S3Error('InvalidArgument', 'A key that ends with a slash is a directory, and holds at most 1 KiB');
   mustAllowAcl(entered.settings, labels.acl);
+  // Some clients send their conditions only with this request, so they are stored and checked again at the completion.
+  const conditions = [...headers].filter(([name]) => name === 'if-match' || name === 'if-none-match');
+  judgeWrite(headers, entered.state.current);
   // The bucket's default retention counts from the completion.
   const lock = [...headers.keys()].some((name) => name.startsWith('x-amz-object-lock-'))
     ? lockOfNew(headers, entered.state, nowMs)
@@ -53,7 +58,7 @@ export async function createUpload(call: Call): Promise<HttpReply> {
     if ((all?.children ?? 0) >= limits.s3UploadsMax)
       throw new S3Error('QuotaExceeded', `A bucket has at most ${limits.s3UploadsMax} open uploads`);
     const made: GroupedOperation = { kind: 'make-directory', path, mode: 0o770, parents: 'must-exist', follow: 'none' };
-    const record = recordAttribute({ ...labels, key, checksum, lock, writtenMs: Math.floor(nowMs) });
+    const record = recordAttribute({ ...labels, key, checksum, lock, conditions, writtenMs: Math.floor(nowMs) });
     return {
       operations: [
         ...makeWay(bucket, [reserved.uploads], all === undefined ? [] : [all]).operations,
@@ -144,7 +149,16 @@ export async function copyPart(call: Call): Promise<HttpReply> {
 
 export async function abortUpload(call: Call): Promise<HttpReply> {
   const entered = await enter(call, { right: 'write', need: 'write', action: 'AbortMultipartUpload' });
-  await entered.change(async () => ({ operations: [removalOf(await mustUpload(call, entered))] }));
+  const initiated = call.request.headers.get('x-amz-if-match-initiated-time');
+  await entered.change(async () => {
+    const upload = await mustUpload(call, entered);
+    if (
+      initiated !== undefined &&
+      Math.floor(Date.parse(initiated) / 1000) !== Math.floor((upload.record.writtenMs ?? 0) / 1000)
+    )
+      throw new S3Error('PreconditionFailed');
+    return { operations: [removalOf(upload)] };
+  });
   return noContent;
 }
 
@@ -212,9 +226,11 @@ async function storePart(
 
 function checksumWish(headers: ReadonlyMap<string, string>): Checksum | undefined {
   const algorithm = algorithmNamed(headers.get('x-amz-checksum-algorithm'));
+  if (algorithm === undefined && headers.has('x-amz-checksum-type'))
+    throw new S3Error('InvalidRequest', 'x-amz-checksum-type requires x-amz-checksum-algorithm');
   if (algorithm === undefined) return undefined;
   const type = headers.get('x-amz-checksum-type') ?? (algorithm === 'CRC64NVME' ? 'FULL_OBJECT' : 'COMPOSITE');
-  if (type === 'COMPOSITE' ? algorithm === 'CRC64NVME' : type !== 'FULL_OBJECT' || algorithm.startsWith('SHA'))
-    throw new S3Error('InvalidRequest', `The checksum ${algorithm} has no type ${type}`);
+  if (type === 'COMPOSITE' ? algorithm === 'CRC64NVME' : type !== 'FULL_OBJECT' || !isCrc(algorithm))
+    throw new S3Error('InvalidRequest', `The checksum type ${type} cannot be used with ${algorithm}`);
   return { algorithm, type: type === 'COMPOSITE' ? type : 'FULL_OBJECT', value: '' };
 }

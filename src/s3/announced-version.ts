@@ -1,0 +1,42 @@
+// The version id of a slow write, whose response headers leave before the object is published. Once an id has been
+// announced, the object gets that id or the write fails.
+
+import type { Change } from './core/changes.ts';
+import { S3Error } from './core/errors.ts';
+import type { KeyState } from './core/key-state.ts';
+import { isMarker } from './core/keys.ts';
+import { newVersionName, versionIdOf } from './core/versions.ts';
+
+export class AnnouncedVersion {
+  readonly #entered: { readonly state: KeyState };
+  /** What the version's name is made of: that of the last plan, which may be committing, until it is announced. */
+  #seed: { readonly index: number; readonly random: string };
+  #id: string | undefined;
+
+  /** `random`: at least 8 hex digits. */
+  constructor(entered: { readonly state: KeyState }, random: string) {
+    this.#entered = entered;
+    this.#seed = { index: entered.state.place.index, random };
+  }
+
+  /** The header for an early response; none unless versioning is enabled. */
+  announce(): Readonly<Record<string, string>> {
+    const { settings, key } = this.#entered.state;
+    if (settings.versioning?.status !== 'Enabled' || isMarker(key)) return {};
+    this.#id = versionIdOf(newVersionName(this.#seed.index, this.#seed.random, 'Enabled'));
+    return { 'x-amz-version-id': this.#id };
+  }
+
+  /** Plans the write. Throws when the announced id would no longer sort as the newest version. */
+  plan(state: KeyState, random: string, write: (state: KeyState, random: string) => Change): Change {
+    if (this.#id === undefined) {
+      this.#seed = { index: state.place.index, random };
+      return write(state, random);
+    }
+    const newest = state.current ?? state.older[0];
+    // The first 12 digits of a name fall as the log grows.
+    const isOvertaken = newest !== undefined && newest.name.slice(0, 12) <= this.#id.slice(0, 12);
+    if (isOvertaken || state.settings.versioning?.status !== 'Enabled') throw new S3Error('OperationAborted');
+    return write({ ...state, place: { ...state.place, index: this.#seed.index } }, this.#seed.random);
+  }
+}

@@ -1,0 +1,168 @@
+import fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { runs } from '../../../test/support/properties.ts';
+import type { Action } from '../../model/bucket-policy/actions.ts';
+import type { RequestContext } from '../../model/bucket-policy/conditions.ts';
+import { matches, matchesAllBelow, matchesSomeBelow } from '../../model/bucket-policy/wildcards.ts';
+import { evaluate, readPolicy, statementsOf, usersOf } from './policy.ts';
+
+const usual = { Effect: 'Allow', Principal: '*', Action: 's3:*', Resource: 'arn:aws:s3:::b*' };
+const policyOf = (...changes: readonly object[]): string =>
+  JSON.stringify({ Statement: changes.map((changed) => ({ ...usual, ...changed })) });
+
+function effectOf(policy: string, action: Action, key = 'k', context: RequestContext = {}): string {
+  return evaluate(readPolicy(policy, 'b', 5), { action, key, context }) ?? 'none';
+}
+
+test('a policy allows its users its actions on its keys', () => {
+  const policy = policyOf({
+    Principal: { AWS: 'arn:aws:iam:::user/ann' },
+    Action: 's3:Get*',
+    Resource: 'arn:aws:s3:::b/in/*.jp?',
+  });
+  const ann = { 'aws:username': 'ann' };
+  assert.is(effectOf(policy, 'GetObject', 'in/a/b.jpg', ann), 'Allow');
+  for (const [action, key, context] of [
+    ['GetObject', 'in/b.jpg', { 'aws:username': 'bob' }],
+    ['GetObject', 'in/b.jpg', {}],
+    ['PutObject', 'in/b.jpg', ann],
+    ['GetBucketLocation', '', ann],
+    ['GetObject', 'inner.jpg', ann],
+    ['GetObject', 'in/b.jpeg', ann],
+  ] as const)
+    assert.is(effectOf(policy, action, key, context), 'none', `${action} ${key}`);
+});
+
+test('a Deny overrides an Allow in either order, also for versions', () => {
+  const deny = { Effect: 'Deny', Action: ['s3:GetObject', 's3:DeleteObject'], Resource: 'arn:aws:s3:::b/private/*' };
+  for (const policy of [policyOf({}, deny), policyOf(deny, {})]) {
+    for (const action of ['GetObject', 'GetObjectVersion', 'GetObjectAttributes', 'DeleteObjectVersion'] as const)
+      assert.equal([effectOf(policy, action, 'private/k'), effectOf(policy, action, 'public/k')], ['Deny', 'Allow']);
+    assert.is(effectOf(policy, 'PutObject', 'private/k'), 'Allow');
+  }
+  assert.equal(usersOf(readPolicy(policyOf(deny), 'b', 5)), { readers: [], writers: [] });
+});
+
+test('a wildcard never allows settings or the governance bypass, but denies them', () => {
+  for (const action of ['PutBucketPolicy', 'DeleteBucket', 'BypassGovernanceRetention'] as const)
+    assert.equal([effectOf(policyOf({}), action), effectOf(policyOf({ Effect: 'Deny' }), action)], ['none', 'Deny']);
+});
+
+test('NotPrincipal, NotAction and NotResource name everything else', () => {
+  const deny = (changed: object): string => policyOf({ Effect: 'Deny', ...changed });
+  const others = deny({ Principal: undefined, NotPrincipal: { AWS: 'ann' } });
+  assert.equal(
+    ['ann', 'bob', undefined].map((user) => effectOf(others, 'GetObject', 'k', { 'aws:username': user })),
+    ['none', 'Deny', 'Deny'],
+  );
+  const readOnly = deny({ Action: undefined, NotAction: 's3:Get*' });
+  assert.equal([effectOf(readOnly, 'GetObject'), effectOf(readOnly, 'PutObject')], ['none', 'Deny']);
+  const pictures = deny({ Action: 's3:PutObject', Resource: undefined, NotResource: 'arn:aws:s3:::b/*.png' });
+  assert.equal(
+    ['a.png', 'a.exe'].map((key) => effectOf(pictures, 'PutObject', key)),
+    ['none', 'Deny'],
+  );
+});
+
+test("a resource can contain the caller's name", () => {
+  const policy = policyOf({ Resource: `arn:aws:s3:::b/home/\${aws:username}/*` });
+  assert.equal(
+    ['ann', 'bob', undefined].map((user) => effectOf(policy, 'GetObject', 'home/ann/k', { 'aws:username': user })),
+    ['Allow', 'none', 'none'],
+  );
+});
+
+test('conditions hold as on AWS, also for a key that the request lacks', () => {
+  const cases: readonly (readonly [
+    string,
+    keyof RequestContext,
+    unknown,
+    readonly (string | undefined)[],
+    readonly (string | undefined)[],
+  ])[] = [
+    ['StringEquals', 's3:prefix', ['', 'pub'], ['', 'pub'], ['pub/', 'PUB', undefined]],
+    ['StringNotEquals', 's3:delimiter', ['/', '-'], ['x', undefined], ['/', '-']],
+    ['StringEqualsIgnoreCase', 'aws:UserAgent', 'Curl', ['cURL'], ['wget']],
+    ['StringLike', 's3:prefix', 'pub/*', ['pub/', 'pub/a/b'], ['pub', '']],
+    ['StringLikeIfExists', 'aws:Referer', 'https://a/*', ['https://a/b', undefined], ['https://b/']],
+    ['StringNotLike', 's3:x-amz-acl', 'public*', ['private', undefined], ['public-read']],
+    ['NumericLessThanEquals', 's3:max-keys', 10, ['9', '10'], ['100', undefined]],
+    ['Bool', 'aws:SecureTransport', false, ['false'], ['true']],
+    ['Null', 's3:x-amz-acl', 'true', [undefined], ['private']],
+    [
+      'IpAddress',
+      'aws:SourceIp',
+      ['10.1.0.0/16', '2001:db8::/32'],
+      ['10.1.2.3', '::ffff:10.1.0.1', '2001:db8:1::5'],
+      ['10.2.0.1', '2001:db9::', '::1'],
+    ],
+    ['NotIpAddress', 'aws:SourceIp', '127.0.0.1', ['127.0.0.2', undefined], ['127.0.0.1']],
+  ];
+  for (const [operator, key, values, holding, failing] of cases) {
+    const policy = policyOf({ Condition: { [operator]: { [key]: values } } });
+    assert.equal(
+      [...holding, ...failing].map((value) => effectOf(policy, 'ListBucket', '', { [key]: value })),
+      [...holding.map(() => 'Allow'), ...failing.map(() => 'none')],
+      operator,
+    );
+  }
+});
+
+test('whatever is not understood is refused by name', () => {
+  const refused: readonly (readonly [object, string])[] = [
+    [{ Effect: 'deny' }, 'Effect'],
+    [{ Comment: 'x' }, 'Comment'],
+    [{ Principal: undefined, NotPrincipal: '*' }, 'NotPrincipal'],
+    [{ Principal: { AWS: 'arn:aws:iam::1:root' } }, '1:root'],
+    [{ Principal: { Service: 'x' } }, 'Service'],
+    [{ NotAction: 's3:*' }, 'NotAction'],
+    [{ Action: 's3:PutBucketPolicy' }, 's3:PutBucketPolicy'],
+    [{ Effect: 'Deny', Action: 's3:GetObjekt' }, 's3:GetObjekt'],
+    [{ Effect: 'Deny', Action: 's3:GetObject', Resource: 'arn:aws:s3:::b' }, 'do not apply'],
+    [{ Resource: 'arn:aws:s3:::c/*' }, ':::c'],
+    [{ Resource: `arn:aws:s3:::b/\${aws:userid}` }, 'aws:userid'],
+    [{ Resource: 'arn:aws:s3:::b/*a?*' }, '*a?*'],
+    [{ Condition: { DateLessThan: { 's3:prefix': 'x' } } }, 'DateLessThan'],
+    [{ Condition: { StringEquals: { 's3:ExistingObjectTag/a': 'x' } } }, 'ExistingObjectTag'],
+    [{ Condition: { IpAddress: { 'aws:SourceIp': '10.0.0.0/33' } } }, '10.0.0.0/33'],
+    [{ Condition: { Bool: { 'aws:SecureTransport': 'no' } } }, 'true or false'],
+  ];
+  for (const [changed, name] of refused)
+    assert.throws(
+      () => readPolicy(policyOf(changed), 'b', 5),
+      (error: { code: string; message: string }) => error.code === 'MalformedPolicy' && error.message.includes(name),
+      name,
+    );
+});
+
+test('a Deny is refused below format level 5, where older programs would ignore it', () => {
+  assert.throws(() => readPolicy(policyOf({ Effect: 'Deny' }), 'b', 4), /format level 5/);
+  assert.is(readPolicy(policyOf({ Condition: { StringLike: { 's3:prefix': 'a*' } } }), 'b', 4).length, 1);
+});
+
+test('the policy of a renamed bucket allows nothing, and still denies', () => {
+  assert.equal(
+    statementsOf(policyOf({}, { Effect: 'Deny' }), 'other').map(({ effect }) => effect),
+    ['Deny'],
+  );
+});
+
+test('wildcards match as a regular expression does, and the tests for a folder agree with those for its keys', () => {
+  const textOf = (...signs: string[]) =>
+    fc.array(fc.constantFrom(...signs), { maxLength: 5 }).map((each) => each.join(''));
+  const [pattern, text] = [
+    textOf('a', '/', '😀', '*', '?').filter((each) => !/\*.*\?.*\*/.test(each)),
+    textOf('a', '/', '😀'),
+  ];
+  fc.assert(
+    fc.property(pattern, text, text, (wanted, prefix, rest) => {
+      const isMatch = new RegExp(`^${wanted.replaceAll('?', '.').replaceAll('*', '.*')}$`, 'u').test(prefix + rest);
+      assert.is(matches(wanted, prefix + rest), isMatch);
+      assert.ok(isMatch ? matchesSomeBelow(wanted, prefix) : !matchesAllBelow(wanted, prefix));
+    }),
+    runs(5000),
+  );
+});
+
+test.run();

@@ -1,0 +1,46 @@
+// Request headers that ask for something that is not implemented. They are refused by name in every operation, so that none is silently ignored.
+
+import { checksumAlgorithms } from '../../model/s3.ts';
+import { S3Error } from './errors.ts';
+import type { S3Request } from './request.ts';
+
+const checksumWords = [...checksumAlgorithms.map((each) => each.toLowerCase()), 'algorithm', 'mode', 'type'];
+
+/** The only value of each header that describes what the cluster does. */
+const onlyValues = new Map([
+  ['x-amz-bucket-namespace', 'global'],
+  ['x-amz-object-ownership', 'ObjectWriter'],
+  ['x-amz-transition-default-minimum-object-size', 'all_storage_classes_128K'],
+  ['x-minio-extract', 'false'],
+  ['x-minio-force-delete', 'false'],
+]);
+
+const unsupported =
+  /^x-amz-(?:mfa$|write-offset-bytes$|rename-source|object-lock-(?!(?:mode|retain-until-date|legal-hold)$))/;
+
+const unsupportedByMethod: Readonly<Partial<Record<string, readonly string[]>>> = {
+  PUT: ['content-range', 'if-modified-since', 'if-unmodified-since'],
+  DELETE: ['if-none-match', 'if-modified-since', 'if-unmodified-since'],
+};
+
+export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'headers'>): void {
+  for (const [name, value] of headers) {
+    if (/^x-amz-(?:copy-source-)?server-side-encryption/.test(name))
+      throw new S3Error(
+        'NotImplemented',
+        'Server-side encryption is not supported. Encrypt the disks, or encrypt in the client',
+      );
+    if (unsupported.test(name) || unsupportedByMethod[method]?.includes(name) === true)
+      throw new S3Error('NotImplemented', `The header ${name} is not supported`);
+    if (value !== (onlyValues.get(name) ?? value))
+      throw new S3Error(
+        'NotImplemented',
+        `The header ${name} is only supported with the value ${onlyValues.get(name)}`,
+      );
+    if (name.startsWith('x-amz-checksum-') && !checksumWords.includes(name.slice('x-amz-checksum-'.length)))
+      throw new S3Error(
+        'InvalidRequest',
+        `The header ${name} is not supported. The checksums are ${checksumAlgorithms.join(', ')}`,
+      );
+  }
+}
