@@ -25,6 +25,7 @@ export const events = {
   'process.stopping': { fields: ['signal', 'reason'], about: 'A signal or a failed role asked it to stop.', concerns: 'cluster' },
   'process.stopped': { fields: ['ms'], about: 'Everything was stopped; the process ends.' },
   'process.stop-failed': { fields: ['resource', ...failure], about: 'A resource did not stop cleanly.' },
+  'option.ignored': { fields: ['option', 'reason'], about: 'An environment variable starts with `OFFSHORE_`, but is not an option.' },
   'role.listening': { fields: ['role', 'url'], about: 'A role answers on its port.' },
   'role.ready': { fields: ['role', 'ms'], about: 'A role can serve clients.' },
   'role.failed': { fields: ['role', ...failure, 'hint'], about: 'A role cannot go on; its process stops.', concerns: 'cluster' },

@@ -17,7 +17,8 @@ const refusals: ReadonlySet<string> = new Set([
 export class RefusalLog {
   readonly #deps: { readonly log: Logger; readonly clock: Clock };
   #second = 0;
-  #written = 0;
+  /** The address of each line written in that second. */
+  #written: string[] = [];
 
   constructor(deps: { readonly log: Logger; readonly clock: Clock }) {
     this.#deps = deps;
@@ -30,9 +31,11 @@ export class RefusalLog {
   ): void {
     if (!isOffshoreError(error) || !refusals.has(error.code)) return;
     const now = Math.floor(this.#deps.clock.monotonicMs() / second);
-    this.#written = now === this.#second ? this.#written + 1 : 1;
-    this.#second = now;
-    if (this.#written <= limits.refusalsLoggedMax)
-      this.#deps.log.warn('access.refused', { ...request, code: error.code });
+    if (now !== this.#second) [this.#second, this.#written] = [now, []];
+    // One address gets at most half of the lines, so that its flood cannot hide other refusals.
+    const own = this.#written.filter((address) => address === request.address).length;
+    if (own >= limits.refusalsLoggedMax - this.#written.length) return;
+    this.#written.push(request.address);
+    this.#deps.log.warn('access.refused', { ...request, code: error.code });
   }
 }
