@@ -69,6 +69,28 @@ export function struct<Model extends object>(fields: Fields<Model>): Shape<Model
   };
 }
 
+/**
+ * A whole row that gained optional fields at a later format level. They are stored only if one of them is set, so that older rows keep their bytes.
+ * Nothing may follow it.
+ */
+export function extendedStruct<Model extends object, Added extends keyof Model>(
+  fields: Fields<Omit<Model, Added>>,
+  added: Fields<Pick<Model, Added>>,
+): Shape<Model> {
+  const [head, tail] = [struct<Omit<Model, Added>>(fields), struct<Pick<Model, Added>>(added)];
+  const names = Object.keys(added) as Added[];
+  return {
+    write: (writer, value) => {
+      head.write(writer, value);
+      if (names.some((name) => value[name] !== undefined)) tail.write(writer, value);
+    },
+    read: (reader) => {
+      const value = head.read(reader);
+      return (reader.remaining === 0 ? value : Object.assign(value, tail.read(reader))) as Model;
+    },
+  };
+}
+
 /** A union whose members are told apart by `kind`. */
 export function kinds<Model extends { readonly kind: string }>(
   members: {

@@ -1,7 +1,7 @@
 // Port: links by which people without this program read or write one path, through a gateway; and the cluster's implementation.
 
 import type { WallMillis } from '../base/ids.ts';
-import type { Share } from '../model/share.ts';
+import type { OpenedShare, Share } from '../model/share.ts';
 import { makeShareAnswer, type MakeShareRequest, openShareAnswer, type OpenShareRequest } from '../protocol/share-api.ts';
 import { empty } from '../protocol/schema/values.ts';
 import type { TrackerClient } from '../rpc/tracker-client.ts';
@@ -18,8 +18,8 @@ export interface SharedLink {
 
 export interface Shares {
   make(share: Share, lastsMs: number, signal: AbortSignal): Promise<SharedLink>;
-  /** What the token allows now. Throws `link-refused` and `link-over`. */
-  open(token: string, signal: AbortSignal): Promise<Share>;
+  /** What the token allows now. Throws `link-refused`, `link-over`, and `not-found` while its path leads elsewhere than it was created for. */
+  open(token: string, signal: AbortSignal): Promise<OpenedShare>;
   /** No link works any more. */
   revokeAll(signal: AbortSignal): Promise<void>;
 }
@@ -35,7 +35,7 @@ export class ClusterShares implements Shares {
     return (await this.#trackers.mutate('makeShare', { share, lastsMs } satisfies MakeShareRequest, makeShareAnswer, signal)).value;
   }
 
-  async open(token: string, signal: AbortSignal): Promise<Share> {
+  async open(token: string, signal: AbortSignal): Promise<OpenedShare> {
     return (await this.#trackers.mutate('openShare', { token } satisfies OpenShareRequest, openShareAnswer, signal)).value.share;
   }
 

@@ -48,6 +48,8 @@ export interface Actor {
   readonly scopes: readonly Scope[];
   /** A link narrows further. */
   readonly link?: Scope;
+  /** When the link was created. */
+  readonly linkMade?: LogIndex;
 }
 
 /** A moment by both clocks of a leader. Something ends as soon as either clock has reached its end. */
@@ -100,6 +102,7 @@ export const operators = { name: 'operators', gid: 19_999 } as const;
 export const firstUid = 20_000;
 
 export const userNameForm = /^[a-z_][a-z0-9_-]{0,31}$/;
+export const userNameRule = 'must be 1 to 32 characters (a-z, 0-9, "_", "-") and start with a letter';
 
 export function isLoopbackUrl(url: string): boolean {
   return /^http:\/\/127\.\d{1,3}\.\d{1,3}\.\d{1,3}:\d+$/.test(url);

@@ -68,6 +68,33 @@ export function modeGiven(user: User, mode: number, gid: number): number {
   return user.uid === 0 || user.groups.includes(gid) ? mode : mode & ~setGidBit;
 }
 
+/** The mode without the bits by which it would give other users more than `before` does. */
+export function withoutWidening(mode: number, before: number): number {
+  return (mode & (before | stickyBit | 0o700)) | (before & stickyBit);
+}
+
+/** Whether other users may get rights from the change. */
+export function widensAccess(before: Owned, after: Pick<Owned, 'mode' | 'uid' | 'gid'>): boolean {
+  return (
+    after.uid !== before.uid || after.gid !== before.gid || after.mode !== withoutWidening(after.mode, before.mode)
+  );
+}
+
+/** Like Linux with `fs.protected_symlinks`, which binds root too: in a directory such as /tmp, anyone could have planted the link. */
+export function mayFollow(
+  uid: number,
+  { directory, link }: { readonly directory: Owned; readonly link: Owned },
+): boolean {
+  const isPublic = (directory.mode & (stickyBit | 0o002)) === (stickyBit | 0o002);
+  return !isPublic || link.uid === uid || link.uid === directory.uid;
+}
+
+/** The mode of a node whose creator gave none: a group-writable set-gid directory passes its group's rights on. */
+export function inheritedMode(node: Pick<Owned, 'kind' | 'mode'>, directoryMode: number): number {
+  const isShared = (directoryMode & (setGidBit | 0o020)) === (setGidBit | 0o020);
+  return isShared ? node.mode | (directoryMode & (node.kind === 'directory' ? 0o070 : 0o060)) : node.mode;
+}
+
 /** Root, with a key that narrows nothing. */
 export function isAlmighty({ uid, scopes, link }: Actor): boolean {
   return uid === 0 && scopes.length === 0 && link === undefined;

@@ -9,3 +9,6 @@ export type Share =
   | { readonly kind: 'write'; readonly path: string; readonly replaces?: LogIndex }
   /** Any number of new files in a directory; what is there stays as it is. */
   | { readonly kind: 'add'; readonly path: string };
+
+/** `user` created the link; absent for a signed link, and from older trackers. */
+export type OpenedShare = Share & { readonly user?: string };

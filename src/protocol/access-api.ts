@@ -3,17 +3,24 @@
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
-import { type Authority, nodeRoles, rights, type Trust, type TrustedNode, userNameForm } from '../model/access.ts';
+import {
+  type Authority,
+  nodeRoles,
+  rights,
+  type Trust,
+  type TrustedNode,
+  userNameForm,
+  userNameRule,
+} from '../model/access.ts';
 import { guestRoles, keyIdForm } from '../model/access-strings.ts';
 import { queryNumber } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { baseUrl, clusterAge, flag, hex, logIndex, newName, path, text, wallMs, whole } from './schema/values.ts';
 
-const userName = v.pipe(
-  v.string(),
-  v.regex(userNameForm, 'is 1 to 32 of a-z, 0-9, "_" and "-", and begins with a letter'),
-);
-const groupNames = v.pipe(v.array(userName), v.maxLength(limits.groupsPerUserMax));
+const userName = v.pipe(v.string(), v.regex(userNameForm, userNameRule));
+/** The leader stores it in lower case. */
+const typedName = v.pipe(v.string(), v.regex(/^[A-Za-z_][\w-]{0,31}$/, userNameRule));
+const groupNames = v.pipe(v.array(typedName), v.maxLength(limits.groupsPerUserMax));
 const keyId = v.pipe(v.string(), v.regex(keyIdForm, 'is 20 capital letters and digits'));
 const keyLabel = v.pipe(text, v.regex(/^[^\p{C}]{1,64}$/u, 'is 1 to 64 visible characters'));
 const hashedKey = v.object({ id: keyId, hash: hex(64) });
@@ -65,6 +72,7 @@ export const meAnswer = v.object({
       scopes: v.array(shownScope),
       /** The secret makes this key, so it ends when the secret is rotated. */
       isFirstKey: flag,
+      clusterAccess: v.exactOptional(accessState),
     }),
   ),
 });
@@ -84,18 +92,22 @@ export const usersAnswer = v.object({
 });
 export type UsersAnswer = TypeOf<typeof usersAnswer>;
 
-/** Answered with `{}`. `add` also makes `/home/NAME`, unless that is there. */
+/** `add` also makes `/home/NAME`, unless that is there. */
 export const userChangeRequest = v.variant('kind', [
   v.object({
     kind: v.literal('add'),
-    name: userName,
+    name: typedName,
     uid: v.exactOptional(v.pipe(whole, v.minValue(1), v.maxValue(0xffff_fffe))),
     groups: groupNames,
   }),
-  v.object({ kind: v.literal('state'), name: userName, state: v.picklist(['on', 'off']) }),
-  v.object({ kind: v.literal('groups'), name: userName, groups: groupNames }),
+  v.object({ kind: v.literal('state'), name: typedName, state: v.picklist(['on', 'off']) }),
+  v.object({ kind: v.literal('groups'), name: typedName, groups: groupNames }),
 ]);
 export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
+
+/** For `add`, if `/home/NAME` was there. `note`: the user adopted it. `warning`: the user has no home. */
+export const userChangeAnswer = v.object({ note: v.exactOptional(v.string()), warning: v.exactOptional(v.string()) });
+export type UserChangeAnswer = TypeOf<typeof userChangeAnswer>;
 
 /** Without `user`: the caller's own. */
 export const keysQuery = v.object({ user: v.optional(userName) });
@@ -138,6 +150,12 @@ export const addKeyAnswer = v.object({
 export type AddKeyAnswer = TypeOf<typeof addKeyAnswer>;
 
 export const removeKeyRequest = v.object({ id: keyId });
+
+/** `made`: keys that the removed key created, directly or by an invitation. They still work. */
+export const removeKeyAnswer = v.object({
+  made: v.exactOptional(v.array(v.object({ id: v.string(), user: v.string(), name: v.string() }))),
+});
+export type RemoveKeyAnswer = TypeOf<typeof removeKeyAnswer>;
 
 export const noteUseRequest = v.variant('kind', [
   v.object({ kind: v.literal('key'), id: keyId }),
@@ -216,9 +234,14 @@ export const accessAnswer = v.object({
   access: accessState,
   /** Absent until all trackers have the secret. */
   secret: v.exactOptional(whole),
-  /** `keyless`: a node without a key keeps the cluster from closing. */
+  /** `keyless`: a node without a key keeps the cluster from closing. `secretFile`: where such a tracker reads its secret. */
   nodes: v.array(
-    v.object({ role: nodeRole, name: v.string(), identity: v.picklist(['listed', 'has-secret', 'keyless']) }),
+    v.object({
+      role: nodeRole,
+      name: v.string(),
+      identity: v.picklist(['listed', 'has-secret', 'keyless']),
+      secretFile: v.exactOptional(v.string()),
+    }),
   ),
   /** Addresses from which this tracker heard clients without a key within the last hour. */
   keylessClients: whole,

@@ -101,6 +101,8 @@ export const trackerSelfAnswer = v.object({
   level: v.exactOptional(whole),
   /** Key of the authority that its secret makes; absent when it has none. */
   authority: v.exactOptional(v.string()),
+  /** Where it would read its first secret; absent when it has one. */
+  secretFile: v.exactOptional(v.string()),
   marks: stateMarks,
 });
 export type TrackerSelf = TypeOf<typeof trackerSelfAnswer>;

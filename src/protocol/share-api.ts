@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import type { Share } from '../model/share.ts';
+import type { OpenedShare, Share } from '../model/share.ts';
 import { pathTo } from './routes.ts';
 import { kindsOf, meaning, type TypeOf } from './schema/typed.ts';
 import { contentId, logIndex, path, wallMs, whole } from './schema/values.ts';
@@ -38,8 +38,9 @@ export const openShareRequest = v.object({ token: v.pipe(v.string(), v.maxLength
 export type OpenShareRequest = TypeOf<typeof openShareRequest>;
 
 export const openShareAnswer = v.object({
-  share: meaning<Share>(v.object({
+  share: meaning<OpenedShare>(v.object({
     kind: v.picklist(['read', 'write', 'add']), path: v.string(), contentId: v.exactOptional(contentId), replaces: v.exactOptional(logIndex),
+    user: v.exactOptional(v.string()),
   })),
 });
 export type OpenShareAnswer = TypeOf<typeof openShareAnswer>;

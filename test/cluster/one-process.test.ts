@@ -26,6 +26,8 @@ test('each role answers for itself at a port of its own, and a stop ends them in
   await Machines.use(async (machines) => {
     const started = names.map((name) => machines.start(name, 'tracker,seeder,gateway'));
     await machines.untilSeeders();
+    const { stdout: advice } = await machines.must(['secure']);
+    for (const name of names) assert.match(advice, `${name}: ${machines.dataOf(name)}/tracker/secrets/1\n`);
     const port = machines.portOf('pc1');
     for (const [at, role] of ['tracker', 'seeder', 'gateway'].entries()) {
       await machines.must(['health', '--url', `http://127.0.0.1:${port + at}`, '--timeout', '60s']);

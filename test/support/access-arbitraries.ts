@@ -79,6 +79,7 @@ const changes: { readonly [Kind in AccessChange['kind']]: fc.Arbitrary<ChangeOf<
   deed: of('deed', { what: text }),
   'keep-s3-key': of('keep-s3-key', { authority: text, sealed: text }),
   'keep-s3-secret': of('keep-s3-secret', { key, sealed: text }),
+  'reserve-ids': of('reserve-ids', { freeFrom: fc.nat() }),
 };
 
 export const accessChange: fc.Arbitrary<AccessChange> = fc.oneof(...Object.values<fc.Arbitrary<AccessChange>>(changes));

@@ -8,13 +8,21 @@ export const accessLimits = {
   groupsPerUserMax: 64,
   keysPerUserMax: 256,
   scopesPerKeyMax: 16,
+  /** A key that is limited to a directory follows the undo of so many restores of it in a row, also if it was renamed in between. */
+  keyRestoresMax: 16,
+  /** Keys that are limited to directories cannot use the second half. */
   linksPerUserMax: 100_000,
+  /** Revoked browser keys that are remembered for one user. Beyond it the oldest two are merged, which also ends other browsers' links of that time. */
+  revocationsPerUserMax: 64,
+  /** Invitations of nodes. Those of users do not count: each user has at most one. */
   invitationsMax: 1024,
   nodesMax: 4608,
   /** The oldest are forgotten: a node that was removed longer ago is refused as a stranger, and a client that missed more secrets logs in again. */
   removedNodesMax: 256,
   endorsementsMax: 16,
+  /** Audit records that are kept of root and the cluster, and of each other user; the oldest is evicted. */
   deedsMax: 100_000,
+  deedsPerUserMax: 2000,
   deedTextMax: 1024,
   /** The same deed within this time is written once. */
   deedRepeatMs: 1 * minute,
@@ -33,6 +41,11 @@ export const accessLimits = {
   /** The last use of a key or link is written so often at most, and so many wait to be written. */
   useNotedMs: 1 * hour,
   usesWaitingMax: 1024,
+  /** A tracker queues so many uses of one user's keys, and as many of their links, in `useWindowMs`. The others are written at a later use. */
+  usesPerUserMax: 32,
+  useWindowMs: 10 * second,
+  /** The leader's list of the ids that own files is updated from the log for this long, and then read again. */
+  fileOwnersKeptMs: 10 * minute,
   /** The leader looks for links that have ended so often. */
   linkSweepMs: 1 * hour,
   /** A user who may write a file may set its time to now: this far from the leader's clock. */

@@ -22,9 +22,13 @@ import {
   meAnswer,
   type NodesAnswer,
   nodesAnswer,
+  type RemoveKeyAnswer,
+  removeKeyAnswer,
   type RotateRequest,
   type SecretAnswer,
   secretAnswer,
+  type UserChangeAnswer,
+  userChangeAnswer,
   type UserChangeRequest,
   type UsersAnswer,
   usersAnswer,
@@ -37,11 +41,11 @@ export interface AccessAdmin {
   me(signal: AbortSignal): Promise<MeAnswer['user']>;
   /** None for a client without a key. */
   users(signal: AbortSignal): Promise<UsersAnswer>;
-  changeUser(request: UserChangeRequest, signal: AbortSignal): Promise<void>;
+  changeUser(request: UserChangeRequest, signal: AbortSignal): Promise<UserChangeAnswer>;
   /** Without a user the caller's own. */
   keys(user: string | undefined, signal: AbortSignal): Promise<readonly KeyInfo[]>;
   addKey(request: AddKeyRequest, signal: AbortSignal): Promise<AddKeyAnswer>;
-  removeKey(id: string, signal: AbortSignal): Promise<void>;
+  removeKey(id: string, signal: AbortSignal): Promise<RemoveKeyAnswer>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<InviteAnswer>;
   /** For a further device of the caller. */
   inviteSelf(signal: AbortSignal): Promise<InviteAnswer>;
@@ -80,8 +84,8 @@ export class ClusterAccess implements AccessAdmin {
     return this.#hasKey ? this.#trackers.read('users', {}, usersAnswer, signal) : { users: [], groups: [] };
   }
 
-  async changeUser(request: UserChangeRequest, signal: AbortSignal): Promise<void> {
-    await this.#trackers.mutate('changeUser', request, empty, signal);
+  async changeUser(request: UserChangeRequest, signal: AbortSignal): Promise<UserChangeAnswer> {
+    return (await this.#trackers.mutate('changeUser', request, userChangeAnswer, signal)).value;
   }
 
   async keys(user: string | undefined, signal: AbortSignal): Promise<readonly KeyInfo[]> {
@@ -92,8 +96,8 @@ export class ClusterAccess implements AccessAdmin {
     return this.#trackers.ask('addKey', request, addKeyAnswer, signal);
   }
 
-  async removeKey(id: string, signal: AbortSignal): Promise<void> {
-    await this.#trackers.mutate('removeKey', { id }, empty, signal);
+  async removeKey(id: string, signal: AbortSignal): Promise<RemoveKeyAnswer> {
+    return (await this.#trackers.mutate('removeKey', { id }, removeKeyAnswer, signal)).value;
   }
 
   invite(request: InviteRequest, signal: AbortSignal): Promise<InviteAnswer> {

@@ -7,8 +7,9 @@ import { fromBase64Url, toBase64Url } from '../../base/base64.ts';
 import { concatBytes, emptyBytes, fromHex, toHex } from '../../base/bytes.ts';
 import { ByteReader, ByteWriter, DecodeError } from '../../base/codec.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { ClusterAge, ContentId, LogIndex, WallMillis } from '../../base/ids.ts';
+import type { ClusterAge, ContentId, Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import type { Share } from '../../model/share.ts';
+import type { BoundLink } from '../../storage/meta/core/access/link-target.ts';
 import { readVariant } from '../../storage/meta/core/record-parts.ts';
 import type { ShareKey } from '../../storage/meta/core/shares.ts';
 
@@ -25,10 +26,15 @@ export interface ShareTime {
   readonly wallMs: WallMillis;
 }
 
-export function toToken(share: Share, ends: ShareTime, key: ShareKey): string {
+/** What the link was created for. It is stored last, where older trackers ignore it; their tokens have none. */
+export type Binding = Pick<BoundLink, 'made' | 'target'>;
+
+export function toToken(share: Share, ends: ShareTime, key: ShareKey, binding?: Binding): string {
   const writer = new ByteWriter().u8(format).varint(key.number).varint(ends.age).varint(ends.wallMs).u8(kinds.indexOf(share.kind)).text(share.path);
   if (share.kind === 'read') writer.bytes(share.contentId === undefined ? emptyBytes : fromHex(share.contentId));
   if (share.kind === 'write') writer.varint(share.replaces ?? 0);
+  if (binding !== undefined) writer.varint(binding.made);
+  if (binding?.target !== undefined) writer.varint(binding.target.folder).text(binding.target.path === share.path ? '' : binding.target.path);
   const body = writer.finish();
   return toBase64Url(concatBytes([body, sign(body, key)]));
 }
@@ -37,7 +43,7 @@ export function toToken(share: Share, ends: ShareTime, key: ShareKey): string {
  * What the token allows now. Throws `link-refused` for one that no tracker made, and `link-over` once either clock is past the end: a wall clock that is
  * wrong can end a link too early, never too late.
  */
-export function readToken(token: string, now: ShareTime, key: ShareKey | undefined): Share {
+export function readToken(token: string, now: ShareTime, key: ShareKey | undefined): Share & { readonly binding?: Binding } {
   const bytes = fromBase64Url(token);
   if (bytes === undefined || bytes.length <= signatureBytes || key === undefined) throw new OffshoreError('link-refused');
   const body = bytes.subarray(0, -signatureBytes);
@@ -48,7 +54,8 @@ export function readToken(token: string, now: ShareTime, key: ShareKey | undefin
     // Its key is forgotten, so nobody can tell whether it was ever right; it does not matter any more.
     if (number > 0 && number < key.number) throw new OffshoreError('link-over', {}, { message: 'This link was revoked' });
     if (!timingSafeEqual(sign(body, key), bytes.subarray(-signatureBytes))) throw new OffshoreError('link-refused');
-    return readShare(reader, now);
+    const share = readShare(reader, now);
+    return reader.remaining === 0 ? share : { ...share, binding: readBinding(reader, share) };
   } catch (cause) {
     if (cause instanceof DecodeError) throw new OffshoreError('link-refused', {}, { cause });
     throw cause;
@@ -72,6 +79,11 @@ function readShare(reader: ByteReader, now: ShareTime): Share {
     case 'add': return { kind, path };
     default: return unreachable(kind);
   }
+}
+
+function readBinding(reader: ByteReader, { path }: Share): Binding {
+  const made = reader.varint() as LogIndex;
+  return reader.remaining === 0 ? { made } : { made, target: { folder: reader.varint() as Ino, path: reader.text() || path } };
 }
 
 function sign(body: Uint8Array, key: ShareKey): Uint8Array {

@@ -5,6 +5,7 @@ import type { Rows, Table } from './core/tables.ts';
 export function once(rows: Rows): Rows {
   const known = new Map<string, unknown>();
   return {
+    follower: rows.follower,
     get: <K, V>(table: Table<K, V>, name: K) => {
       const key = `${table.number} ${table.key(name)}`;
       if (!known.has(key)) known.set(key, rows.get(table, name));

@@ -1,6 +1,7 @@
 // Duty of the leader: gives the state its first secret once every tracker has it, ends the keys of trackers that have left, rotates a secret that such a tracker
 // has, and forgets links that have ended. A new secret is on a majority of the trackers' disks before the log names it.
 
+import { resolve } from 'node:path';
 import { Mutex } from '../../../async/mutex.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -12,7 +13,7 @@ import { pathTo } from '../../../protocol/routes.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
 import { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { hashOfSecret } from '../../../security/key-pair.ts';
-import { endedLinks } from '../../../storage/meta/access/lists.ts';
+import { linksToSweep } from '../../../storage/meta/access/lists.ts';
 import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
 import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
 import { foundedFact } from '../../../storage/meta/core/records-facts.ts';
@@ -38,14 +39,20 @@ export class Custodian implements Duty {
   readonly name = 'keys';
   readonly restMs = limits.foundRestMs;
   readonly wokenBy = [foundedFact, accessFact, nodesFact];
+  /** Where this tracker would read its first secret; undefined when it has one. */
+  readonly secretFile?: string | undefined;
   readonly #chunks: ChunkTransport;
   readonly #deps: CustodianDeps;
   readonly #alone = new Mutex({ waitersMax: limits.changeWaitersMax });
   /** Where the search for links that have ended goes on, and when. */
   #sweep: { readonly after?: string; readonly atMs: number } = { atMs: 0 };
+  /** The format level and the revocations that the last sweep began with. */
+  #swept = '';
+  #keysRemoved = 0;
 
   /** `chunks`: for a cluster that gets its first secret. */
-  constructor({ chunks }: { readonly chunks: ChunkTransport }, deps: CustodianDeps) {
+  constructor({ chunks, data }: { readonly chunks: ChunkTransport; readonly data: string }, deps: CustodianDeps) {
+    this.secretFile = deps.identity?.secrets.newest === undefined ? resolve(data, 'secrets/1') : undefined;
     this.#chunks = chunks;
     this.#deps = deps;
   }
@@ -56,6 +63,11 @@ export class Custodian implements Duty {
     if (this.#fact() === undefined) return (await this.#begin(secret, signal)) ? this.restMs : limits.heartbeatMs;
     await this.tidy(signal);
     return this.#forgetLinks(signal);
+  }
+
+  /** The key's links stop counting against its user at the next round. */
+  noteKeyRemoved(): void {
+    this.#keysRemoved += 1;
   }
 
   hasBegun(): boolean {
@@ -205,10 +217,12 @@ export class Custodian implements Duty {
 
   async #forgetLinks(signal: AbortSignal): Promise<number | undefined> {
     const { raft, proposer, clock } = this.#deps;
-    if (clock.monotonicMs() < this.#sweep.atMs) return undefined;
+    const cause = [this.#rows().get(foundedFact, 'only')?.level, this.#fact()?.linksFrom, this.#keysRemoved].join();
+    if (clock.monotonicMs() < this.#sweep.atMs && cause === this.#swept) return undefined;
+    if (this.#sweep.after === undefined) this.#swept = cause;
     const now = { age: proposer.clusterAge(), wallMs: clock.wallMs() as WallMillis };
     const { ids, next } = await readLocal(raft, (queries) =>
-      queries.pinned((view) => endedLinks(view, this.#sweep.after, now)),
+      queries.pinned((view) => linksToSweep(view, this.#sweep.after, now)),
     );
     if (ids.length > 0) await this.#propose({ kind: 'forget-links', ids }, signal);
     this.#sweep = next === undefined ? { atMs: clock.monotonicMs() + limits.linkSweepMs } : { after: next, atMs: 0 };

@@ -105,11 +105,12 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
 
 async function invite(
   c: Context,
-  { role, name, lastsMs }: InviteRequest,
+  { role, name: typed, lastsMs }: InviteRequest,
   deps: NodesApiDeps,
   signal: AbortSignal,
 ): Promise<Response> {
   mustLead(deps.raft);
+  const name = role === 'user' ? typed.toLowerCase() : typed;
   const { authority } = deps.custodian.mustSecret();
   const token = deps.drawSecret();
   const ends = later(nowOf(deps), lastsMs);

@@ -4,7 +4,6 @@ import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { later, type Scope } from '../../../model/access.ts';
-import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import {
   type AddKeyAnswer,
@@ -16,6 +15,7 @@ import {
   loginRequest,
   type MeAnswer,
   noteUseRequest,
+  type RemoveKeyAnswer,
   removeKeyRequest,
   type UsersAnswer,
   userChangeRequest,
@@ -33,22 +33,21 @@ import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exch
 import { mustLead } from '../must-lead.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
+import { addUser, type AddUserDeps } from './add-user.ts';
 import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
-import { change, type DeskDeps, mustActorOf, nowOf, readRows, seenBy, changeAll } from './desk.ts';
+import { change, mustActorOf, nowOf, readRows, seenBy, changeAll } from './desk.ts';
 import { isSecretOf } from '../../../security/key-pair.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import type { Proposer } from '../proposer.ts';
 import { makeBucketsDirectory } from '../s3/s3-api.ts';
 import type { Custodian } from './custodian.ts';
 
-export interface PeopleApiDeps extends DeskDeps, GuestDeps {
+export interface PeopleApiDeps extends AddUserDeps, GuestDeps {
   readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
   readonly proposer: Pick<Proposer, 'one' | 'propose' | 'clusterAge'>;
-  readonly custodian: Pick<Custodian, 'mustSecret' | 'sealS3Secret'>;
+  readonly custodian: Pick<Custodian, 'mustSecret' | 'sealS3Secret' | 'noteKeyRemoved'>;
   readonly drawSecret: () => string;
 }
-
-const homes = '/home';
 
 export function mountPeopleApi(app: Hono, deps: PeopleApiDeps): void {
   mount(app, 'me', async (c, signal) => answerJson(c, await readRows(deps, signal, (view) => me(c, view))));
@@ -57,15 +56,7 @@ export function mountPeopleApi(app: Hono, deps: PeopleApiDeps): void {
   mount(app, 'keys', (c, signal) => keys(c, deps, signal));
   mount(app, 'addKey', (c, signal) => addKey(c, deps, signal));
   mount(app, 'login', (c, signal) => login(c, deps, signal));
-  mount(app, 'removeKey', async (c, signal) => {
-    await change(
-      c,
-      deps,
-      { kind: 'remove-key', ...(await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal)) },
-      signal,
-    );
-    return answerJson(c, {});
-  });
+  mount(app, 'removeKey', (c, signal) => removeKey(c, deps, signal));
   mount(app, 'noteUse', async (c, signal) => {
     const { kind, id } = await readJson(c, noteUseRequest, limits.jsonBodyBytesMax, signal);
     if (kind !== 'backup') await change(c, deps, { kind: 'note-use', used: { kind, id } }, signal);
@@ -96,6 +87,7 @@ function me(c: Context, view: PinnedView): MeAnswer {
       key: by.id,
       scopes: shownScopes(view, scopes),
       isFirstKey: view.get(accessFact, 'only')?.firstKey === by.id,
+      clusterAccess: view.get(accessFact, 'only')?.access ?? 'open',
     },
   };
 }
@@ -122,33 +114,33 @@ function users(view: PinnedView): UsersAnswer {
   };
 }
 
+/** Names are stored in lower case, however they were typed. */
 async function changeUser(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
-  const { kind, ...request } = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
-  if (kind !== 'add' || !('groups' in request)) await change(c, deps, { kind: 'change-user', ...request }, signal);
+  const request = await readJson(c, userChangeRequest, limits.jsonBodyBytesMax, signal);
+  const name = request.name.toLowerCase();
+  if (request.kind === 'state') await change(c, deps, { kind: 'change-user', name, state: request.state }, signal);
   else {
-    await change(c, deps, { kind: 'add-user', ...request }, signal);
-    await makeHome(c, request.name, deps, signal);
+    const { kind, ...rest } = request;
+    const user = { ...rest, name, groups: request.groups.map((group) => group.toLowerCase()) };
+    if (kind === 'add') return answerJson(c, await addUser(c, user, deps, signal));
+    await change(c, deps, { kind: 'change-user', ...user }, signal);
   }
   return answerJson(c, {});
 }
 
-/** A directory that is there already stays as it is. */
-async function makeHome(c: Context, name: string, deps: PeopleApiDeps, signal: AbortSignal): Promise<void> {
-  const uid = metaMachine(deps.raft).rows.get(userTable, name)?.uid ?? 0;
-  const path = `${homes}/${name}`;
-  const operations: readonly GroupedOperation[] = [
-    { kind: 'make-directory', path: homes, mode: 0o755, parents: 'make' },
-    { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist' },
-    { kind: 'set-attributes', path, change: { uid, gid: uid }, follow: 'never' },
-  ];
-  const { by } = frameOf(c).caller;
-  const batch = {
-    kind: 'batch',
-    operation: deps.drawSecret().slice(0, 32) as OperationId,
-    user: mustActorOf(c).name,
-    operations: [{ kind: 'together', operations }],
-  } as const;
-  await deps.recalls.change(by === undefined ? batch : { ...batch, by }, signal, 'ordinary');
+async function removeKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
+  const { id } = await readJson(c, removeKeyRequest, limits.jsonBodyBytesMax, signal);
+  const actor = mustActorOf(c);
+  await change(c, deps, { kind: 'remove-key', id }, signal);
+  deps.custodian.noteKeyRemoved();
+  const made = await readRows(deps, signal, (view) => {
+    const everyone = view.get(peopleFact, 'only')?.users ?? [];
+    const seen = isAlmighty(actor) ? everyone : actor.scopes.length === 0 ? [actor] : [];
+    return seen
+      .flatMap(({ name }) => keysOfUser(view, name, nowOf(deps)))
+      .flatMap(([key, { user, name, madeBy }]) => (madeBy === id ? [{ id: key, user, name }] : []));
+  });
+  return answerJson(c, (made.length === 0 ? {} : { made }) satisfies RemoveKeyAnswer);
 }
 
 async function keys(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promise<Response> {
@@ -192,7 +184,9 @@ async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Pro
     const reach = { looks: [{ path, follow: 'final-symlink', extent: 'itself' } as const] };
     scopes.push({
       ino: (
-        await deps.recalls.read({ holder: undefined, reach }, signal, (queries) => seenBy(c, queries).directoryAt(path))
+        await deps.recalls.read({ holder: undefined, reach }, signal, (queries) =>
+          seenBy(c, queries).directoryAt(path, user),
+        )
       ).value,
       rights,
     });

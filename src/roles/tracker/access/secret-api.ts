@@ -29,7 +29,7 @@ import { isFront } from '../../../model/access.ts';
 
 export interface SecretApiDeps extends DeskDeps, TrackerViewDeps {
   readonly identity: TrackerIdentity | undefined;
-  readonly custodian: Pick<Custodian, 'mustSecret' | 'rotate'>;
+  readonly custodian: Pick<Custodian, 'mustSecret' | 'rotate' | 'secretFile'>;
   readonly keeper: Pick<Keeper, 'fetchSecrets'>;
   readonly gate: Pick<TrackerGate, 'keylessClients'>;
   readonly clientOf: (trackers: readonly string[]) => TrackerClient;
@@ -129,6 +129,7 @@ async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessA
           : (member.id === deps.raft.status().id ? deps.identity?.secrets.newest : self?.authority) === undefined
             ? 'keyless'
             : 'has-secret',
+        ...secretFileOf(member.id === deps.raft.status().id ? deps.custodian : self),
       }) as const,
   );
   const others = [
@@ -148,6 +149,12 @@ async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessA
     nodes: [...trackers, ...others],
     keylessClients: deps.gate.keylessClients(),
   };
+}
+
+function secretFileOf(tracker: { readonly secretFile?: string | undefined } | undefined): {
+  readonly secretFile?: string;
+} {
+  return tracker?.secretFile === undefined ? {} : { secretFile: tracker.secretFile };
 }
 
 function revealed(secret: ClusterSecret): SecretAnswer {

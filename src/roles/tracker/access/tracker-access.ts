@@ -7,9 +7,10 @@ import { ClusterIdentity } from '../../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../../rpc/tracker-client.ts';
 import type { RoleDeps } from '../../role.ts';
 import type { Proposer } from '../proposer.ts';
-import type { TrackerRaft } from '../tracker-raft.ts';
+import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { Custodian } from './custodian.ts';
+import { FileOwners } from './file-owners.ts';
 import { Keeper } from './keeper.ts';
 import { mountNodesApi } from './nodes-api.ts';
 import { mountPeopleApi } from './people-api.ts';
@@ -57,9 +58,13 @@ export function trackerAccess(
     used: (credential) => keeper.noteUse(credential),
   });
   const keeper = new Keeper(options, { ...deps, fact: () => gate.fact(), trackers });
-  const custodian = new Custodian({ chunks: options.chunks ?? 'tls' }, { ...deps, s3Secrets });
+  const custodian = new Custodian({ chunks: options.chunks ?? 'tls', data: options.data }, { ...deps, s3Secrets });
+  const owners = new FileOwners({
+    read: (read) => readLocal(raft, (queries) => queries.pinned(read)),
+    clock: deps.clock,
+  });
   const mount = (app: Hono): void => {
-    mountPeopleApi(app, { ...deps, custodian });
+    mountPeopleApi(app, { ...deps, custodian, owners });
     mountNodesApi(app, { ...deps, custodian, list });
     mountS3Api(app, { ...deps, s3Secrets });
     mountSecretApi(app, { ...deps, custodian, keeper, gate, clientOf });

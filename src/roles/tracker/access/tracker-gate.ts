@@ -41,6 +41,8 @@ export class TrackerGate implements Gate {
   readonly #deps: TrackerGateDeps;
   /** When each address last asked without a key, the latest last. */
   readonly #keyless = new Map<string, number>();
+  /** The keys and the links of each user whose use was queued since `sinceMs`. */
+  #uses = { sinceMs: 0, ids: new Map<string, Set<string>>() };
 
   constructor(deps: TrackerGateDeps) {
     this.#deps = deps;
@@ -92,7 +94,7 @@ export class TrackerGate implements Gate {
     const link = liveLink(rows, id, now);
     if (link === undefined) throw new OffshoreError('link-over');
     if (!isSecretOf(link.hash, secret)) throw new OffshoreError('link-refused');
-    this.#noteUse({ kind: 'link', id }, link.usedMs);
+    this.#noteUse({ kind: 'link', id }, link);
     return link;
   }
 
@@ -121,7 +123,7 @@ export class TrackerGate implements Gate {
     if (row === undefined || !isSecretOf(row.hash, key.secret)) throw new OffshoreError('key-refused');
     // The user may have been switched on again a moment ago.
     if (rows.get(userTable, row.user)?.state !== 'on') return undefined;
-    this.#noteUse({ kind: 'key', id: key.id }, row.usedMs);
+    this.#noteUse({ kind: 'key', id: key.id }, row);
     if (row.use === 'metrics') return { parties: ['metrics'] };
     const by: Asker = { kind: 'key', id: key.id, ...(as === undefined ? {} : { as: Number(as) }) };
     const actor = mustActor(rows, by, now);
@@ -153,7 +155,7 @@ export class TrackerGate implements Gate {
     const by: Asker = { kind: 's3', id, as, ...(bucket === '0' ? {} : { bucket: Number(bucket) as Ino }) };
     try {
       const actor = mustActor(rows, by, now);
-      if (id !== '') this.#noteUse({ kind: 'key', id }, rows.get(keyTable, id)?.usedMs);
+      if (id !== '') this.#noteUse({ kind: 'key', id }, rows.get(keyTable, id));
       return { parties: ['s3-user'], user: actor.name, by, actor };
     } catch (error) {
       // This tracker may not have applied the policy, or the bucket, yet.
@@ -162,9 +164,18 @@ export class TrackerGate implements Gate {
     }
   }
 
-  #noteUse(credential: Asker, usedMs: number | undefined): void {
-    if (usedMs === undefined || Math.abs(this.#deps.clock.wallMs() - usedMs) > limits.useNotedMs)
-      this.#deps.used(credential);
+  /** Each user has a share of the queue: a browser key expires if its uses are never written. */
+  #noteUse(credential: Asker, row: Pick<LinkRow, 'user' | 'usedMs'> | undefined): void {
+    const { clock, used } = this.#deps;
+    if (row === undefined || (row.usedMs !== undefined && Math.abs(clock.wallMs() - row.usedMs) <= limits.useNotedMs))
+      return;
+    if (clock.monotonicMs() - this.#uses.sinceMs > limits.useWindowMs)
+      this.#uses = { sinceMs: clock.monotonicMs(), ids: new Map() };
+    const share = `${credential.kind} ${row.user}`;
+    const ids = this.#uses.ids.get(share) ?? new Set();
+    if (ids.size >= limits.usesPerUserMax) return;
+    this.#uses.ids.set(share, ids.add(credential.id));
+    used(credential);
   }
 
   #now(): Moment {

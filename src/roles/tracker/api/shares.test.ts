@@ -20,8 +20,8 @@ import { mountShareApi } from './shares.ts';
 
 const share = { kind: 'read', path: '/f' } as const;
 
-async function desk() {
-  const world = await TrackerWorld.founded();
+async function desk(level?: number) {
+  const world = await TrackerWorld.founded(level);
   const network = new InProcessNetwork();
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => clusterId, onBug: (error) => { throw error; } });
   const secrets: string[] = [];
@@ -53,7 +53,7 @@ test('the first link has the cluster make a key, in one entry; later ones are si
   assert.is(keys(), 0, 'nothing to revoke');
   const token = await make();
   assert.is(keys(), 1);
-  assert.equal([await make(), keys()], [token, 1]);
+  assert.equal([await open(await make()), keys()], [{ share }, 1]);
   assert.equal(await open(token), { share });
 });
 
@@ -83,5 +83,20 @@ test('no answer has the key, and where links lead is a setting', async () => {
   assert.is(fits(made, makeShareAnswer) && made.gateway, 'https://files.example.org');
   for (const bad of [{ share, lastsMs: 31 * 24 * hour }, { share: { kind: 'rule', path: '/' }, lastsMs: 1 }, {}]) assert.is(await post('/v1/shares', bad), 'bad-request');
 });
+
+for (const level of [4, 5]) {
+  test(`at format level ${level} a signed link does not follow a symbolic link that replaced its directory`, async () => {
+    const { post, open, world } = await desk(level);
+    await world.state.mkdir('/d');
+    const made = await post('/v1/shares', { share: { kind: 'read', path: '/d' }, lastsMs: hour });
+    const token = fits(made, makeShareAnswer) ? made.token : '';
+    await world.state.must({ kind: 'rename', from: '/d', to: '/old', replace: 'never' });
+    await world.state.must({ kind: 'symlink', path: '/d', target: '/' });
+    assert.is(await open(token), 'not-found');
+    await world.state.must({ kind: 'remove', path: '/d', what: 'file' });
+    await world.state.must({ kind: 'rename', from: '/old', to: '/d', replace: 'never' });
+    assert.equal(await open(token), { share: { kind: 'read', path: '/d' } });
+  });
+}
 
 test.run();

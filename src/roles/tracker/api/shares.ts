@@ -14,14 +14,18 @@ import { hashOfSecret } from '../../../security/key-pair.ts';
 import { drawLinkToken, parseLinkToken } from '../../../security/link-token.ts';
 import { linkPage } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
+import { type BoundLink, boundScope, targetOf } from '../../../storage/meta/core/access/link-target.ts';
+import { mustTarget } from '../../../storage/meta/core/access/links.ts';
+import { foundedFact } from '../../../storage/meta/core/records-facts.ts';
 import { noGateway } from '../../../storage/meta/core/settings.ts';
 import type { ShareKey } from '../../../storage/meta/core/shares.ts';
+import type { Rows } from '../../../storage/meta/core/tables.ts';
 import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { change, type DeskDeps, nowOf, readRows } from '../access/desk.ts';
 import type { TrackerGate } from '../access/tracker-gate.ts';
 import { mustLead } from '../must-lead.ts';
 import { readSettings } from '../read-settings.ts';
-import { isSignedToken, readToken, toToken } from '../share-token.ts';
+import { type Binding, isSignedToken, readToken, toToken } from '../share-token.ts';
 import { readState } from '../tracker-raft.ts';
 
 export interface ShareApiDeps extends DeskDeps {
@@ -52,12 +56,23 @@ async function make(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promis
   const { share, lastsMs } = await readJson(c, makeShareRequest, limits.jsonBodyBytesMax, signal);
   mustLead(deps.raft);
   const ends = later(nowOf(deps), lastsMs);
-  const link = deps.gate.isClosed() ? await addRow(c, { share, ends }, deps, signal) : { token: toToken(share, ends, await mustHaveKey(deps, signal)) };
+  const link = deps.gate.isClosed() ? await addRow(c, { share, ends }, deps, signal) : { token: toToken(share, ends, await mustHaveKey(deps, signal), await bindingOf(share, deps, signal)) };
   const { settings: { gateway } } = await readSettings(deps.raft, signal);
   return answerJson(c, { ...link, endsMs: ends.wallMs, ...(gateway === noGateway ? {} : { gateway }) } satisfies MakeShareAnswer);
 }
 
+/** Below format level 5 a restored directory cannot be recognized, so a target would end the link at a restore. */
+function bindingOf(share: Share, deps: ShareApiDeps, signal: AbortSignal): Promise<Binding> {
+  return readRows(deps, signal, (view) => {
+    const target = (view.get(foundedFact, 'only')?.level ?? 0) < 5 ? undefined : targetOf(view, share);
+    return { made: view.index, ...(target === undefined ? {} : { target }) };
+  });
+}
+
 async function addRow(c: Context, link: { readonly share: Share; readonly ends: Moment }, deps: ShareApiDeps, signal: AbortSignal): Promise<{ readonly token: string; readonly id: string }> {
+  const { actor } = frameOf(c).caller;
+  // Apply checks this too, but only from format level 5 on.
+  if (actor !== undefined) await readRows(deps, signal, (view) => mustTarget(view, actor, link.share));
   const token = drawLinkToken();
   const { id, secret } = mustExist(parseLinkToken(token), 'a token that was drawn can be read');
   await change(c, deps, { kind: 'add-link', id, hash: hashOfSecret(secret), ...link }, signal);
@@ -72,13 +87,21 @@ async function open(c: Context, deps: ShareApiDeps, signal: AbortSignal): Promis
     const share = await readRows(deps, signal, (view) => {
       const link = deps.gate.mustLink(view, row, nowOf(deps));
       mustActor(view, { kind: 'link', id: row.id }, nowOf(deps));
-      return link.share;
+      mustBeBound(view, link);
+      return { ...link.share, user: link.user };
     });
     return answerJson(c, { share } satisfies OpenShareAnswer);
   }
   if (deps.gate.isClosed() && isSignedToken(token)) throw new OffshoreError('link-over');
   const key = await readKey(deps, signal);
-  return answerJson(c, { share: readToken(token, nowOf(deps), deps.gate.isClosed() ? undefined : key) } satisfies OpenShareAnswer);
+  const { binding, ...share } = readToken(token, nowOf(deps), deps.gate.isClosed() ? undefined : key);
+  if (binding !== undefined) await readRows(deps, signal, (view) => mustBeBound(view, { share, ...binding }));
+  return answerJson(c, { share } satisfies OpenShareAnswer);
+}
+
+/** The link is not over: it works again when its directory comes back. */
+function mustBeBound(rows: Rows, link: BoundLink): void {
+  if (boundScope(rows, link) === undefined) throw new OffshoreError('not-found');
 }
 
 /** A key with scopes sees only the links that it made. */

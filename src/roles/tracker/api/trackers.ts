@@ -21,13 +21,13 @@ import type { Proposer } from '../proposer.ts';
 
 export interface TrackerApiDeps extends TrackerViewDeps {
   readonly proposer: Pick<Proposer, 'one'>;
-  readonly custodian: Pick<Custodian, 'tidy' | 'hasBegun'>;
+  readonly custodian: Pick<Custodian, 'tidy' | 'hasBegun' | 'secretFile'>;
   readonly secrets: Pick<SecretFolder, 'newest'> | undefined;
 }
 
 export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   const changes = new TrackerChanges(deps);
-  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft), authority: deps.secrets?.newest?.authority.key }));
+  mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft), authority: deps.secrets?.newest?.authority.key, secretFile: deps.custodian.secretFile }));
   mount(app, 'leader', (c) => {
     const { term, leader } = deps.raft.status();
     return answerJson(c, { term, ...(leader === undefined ? {} : { leader: leader.url }) } satisfies LeaderAnswer);

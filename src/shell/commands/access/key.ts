@@ -16,7 +16,7 @@ export class Key extends AccessCommand {
     description: 'List, make and end keys for programs and machines',
     details: `key [ls]        lists your keys, with their last use
 key add [NAME]  makes a key and prints it, once. A program finds it in OFFSHORE_KEY, or in the file that OFFSHORE_KEY_FILE names
-key remove ID   ends a key and the links that it made: at trackers at once, at seeders within 15 minutes
+key remove ID   revokes a key with its links and invitations: at trackers at once, at seeders within 15 minutes. Keys that it created keep working, and are listed
 A key can only narrow what its user may. --rights takes read, list, write and remove; or metrics alone, which prints the bearer token for Prometheus.`,
     examples: [
       ['for a backup program', 'key add backup --path /backups --rights list,write'],
@@ -92,8 +92,14 @@ A key can only narrow what its user may. --rights takes read, list, write and re
 
   async #remove(id: string): Promise<void> {
     if (!keyIdForm.test(id)) throw new UsageProblem('a key is named by its id of 20 characters: see key ls');
-    await (await this.access()).removeKey(id, this.signal);
-    await this.done({ type: 'key-removed', id }, `Key ${id} has ended`);
+    const answer = await (await this.access()).removeKey(id, this.signal);
+    await this.done({ type: 'key-removed', id, ...answer }, `Key ${id} has ended`);
+    for (const key of this.json ? [] : (answer.made ?? []))
+      await this.note(
+        this.safe(
+          `It created the key "${key.name}" of ${key.user}, which still works. To revoke it: key remove ${key.id}`,
+        ),
+      );
   }
 
   get #user(): string | undefined {

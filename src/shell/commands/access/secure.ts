@@ -89,7 +89,10 @@ function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
     return [
       open,
       ...first,
-      `Write the secret to secrets/1 in the data folders of ${keyless('tracker')}, and restart them one after the other.`,
+      'Write the secret to these files, and restart the trackers one after the other:',
+      ...nodes
+        .filter(({ role, identity }) => role === 'tracker' && identity === 'keyless')
+        .map(({ name, secretFile }) => `  ${name}: ${secretFile ?? inDataFolder('tracker', 'secrets/1')}`),
     ];
   }
   if (secret === undefined)
@@ -103,6 +106,10 @@ function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
   return [
     open,
     login,
-    `Restart ${keyless('seeder')}, each with an invitation in the file "invitation" of its data folder: offshore invite seeder NAME`,
+    `Restart ${keyless('seeder')}, each with the output of "offshore invite seeder NAME" in ${inDataFolder('seeder', 'invitation')}`,
   ];
+}
+
+function inDataFolder(role: string, file: string): string {
+  return `DATA/${file}, or DATA/${role}/${file} if its process has several roles (DATA is its --data)`;
 }

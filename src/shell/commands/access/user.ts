@@ -1,7 +1,7 @@
 // user: who may use the cluster, and in which groups.
 
 import { limits } from '../../../base/limits.ts';
-import { userNameForm } from '../../../model/access.ts';
+import { userNameForm, userNameRule } from '../../../model/access.ts';
 import { Option } from '../../base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
@@ -16,6 +16,7 @@ export class User extends AccessCommand {
 user add NAME           adds a user with the home /home/NAME, and prints an invitation that works once, for a day
 user groups NAME [A,B]  sets the groups of a user; a group is made when it is first named
 user off NAME           ends all keys and links of the user, until: user on NAME
+A new user never gets a uid that owns files, except that the owner of a restored /home/NAME is adopted.
 Members of the group operators may restart and drain nodes, run jobs and change settings. All changes are root's.`,
     examples: [
       ['a colleague', 'user add alice --group staff'],
@@ -52,7 +53,7 @@ Members of the group operators may restart and drain nodes, run jobs and change 
       throw new UsageProblem('--uid is a number from 1 on');
     const access = await this.access();
     const groups = namesIn(this.groups.map((each) => this.literal(each)));
-    await access.changeUser(
+    const home = await access.changeUser(
       { kind: 'add', name, groups, ...(this.uid === undefined ? {} : { uid: Number(this.uid) }) },
       this.signal,
     );
@@ -61,7 +62,9 @@ Members of the group operators may restart and drain nodes, run jobs and change 
       this.signal,
     );
     const url = await consoleUrl(await this.remote(), invitation, this.signal);
-    if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, url, endsMs });
+    if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, url, endsMs, ...home });
+    if (home.warning !== undefined) await this.note(`Warning: ${home.warning}`);
+    if (home.note !== undefined) await this.note(home.note);
     await this.line(invitation);
     await this.note(`${name} gets in with this invitation, once, until ${this.timeText(endsMs)}: offshore login`);
     if (url !== undefined) await this.note(`Or in a browser: ${url}`);
@@ -91,8 +94,9 @@ function namesIn(lists: readonly string[]): readonly string[] {
     .map(mustName);
 }
 
-export function mustName(name: string): string {
-  if (!userNameForm.test(name))
-    throw new UsageProblem('names of users and groups are 1 to 32 of a-z, 0-9, "_" and "-", and begin with a letter');
+/** `Anna` is `anna`. */
+export function mustName(typed: string): string {
+  const name = typed.trim().toLowerCase();
+  if (!userNameForm.test(name)) throw new UsageProblem(`the name of a user or group ${userNameRule}`);
   return name;
 }

@@ -27,7 +27,7 @@ export class Mkdir extends ShellCommand {
     if (mode === undefined) throw new UsageProblem(`invalid mode: '${this.mode ?? ''}' (use 750 or u=rwx,go=)`);
     const operands = await this.remoteOperands(this.operands);
     const wanted = operands.flatMap((operand) => [...(this.parents ? this.#onTheWay(operand.typed) : []), operand.path].map((path) => ({ operand, path })));
-    const operations = wanted.map(({ path }): Operation => ({ kind: 'make-directory', path, mode, parents: this.parents ? 'make' : 'must-exist' }));
+    const operations = wanted.map(({ path }): Operation => ({ kind: 'make-directory', path, mode, parents: this.parents ? 'make' : 'must-exist', ...(this.mode === undefined ? { inherit: 'group' } : {}) }));
     const outcomes = this.dryRun ? [] : await (await this.remote()).run(operations, { signal: this.signal, operationId: this.run.operationId });
     for (const operand of operands) {
       await this.attempt(`cannot create directory ${quoteName(operand.typed)}`, operand.path, async () => {

@@ -89,8 +89,13 @@ Links need a gateway (offshore --role=gateway).`,
       else rows.push([id, user, kind === 'read' ? 'GET' : 'PUT', this.timeText(endsMs), usedMs === undefined ? '-' : this.timeText(usedMs), path]);
     }
     if (rows.length > 1) for (const line of toTable(rows, ['left', 'left', 'left', 'left', 'left', 'left'])) await this.line(this.safe(line));
-    else if (!this.json) await this.note('There are no links. An open cluster does not list its links');
+    else if (!this.json) await this.note((await this.#isOpen()) ? 'There are no links to list: an open cluster does not record its links' : 'There are no links');
     return exitStatus.ok;
+  }
+
+  async #isOpen(): Promise<boolean> {
+    const me = await (await this.remote()).access.me(this.signal);
+    return me === undefined || me.clusterAccess === 'open';
   }
 
   async #revoke(id: string): Promise<number> {

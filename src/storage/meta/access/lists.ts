@@ -14,6 +14,7 @@ import {
   userTable,
 } from '../core/access/records.ts';
 import { hex, readHex, readU64, u64 } from '../core/key.ts';
+import { foundedFact } from '../core/records-facts.ts';
 import type { Rows } from '../core/tables.ts';
 import { bodyBehind, type PinnedView } from '../pinned-view.ts';
 import { pathOf } from '../query-names.ts';
@@ -60,13 +61,16 @@ export async function linkPage(view: PinnedView, after: string | undefined, now:
   return { links, ...(next === undefined ? {} : { next }) };
 }
 
-export async function endedLinks(
+/** Links that have ended, and from format level 5 on those that are not bound to a target yet. */
+export async function linksToSweep(
   view: PinnedView,
   after: string | undefined,
   now: Moment,
 ): Promise<{ readonly ids: readonly string[]; readonly next: string | undefined }> {
   const { links, next } = await linkPage(view, after, now);
-  return { ids: links.filter(({ state }) => state === 'ended').map(({ id }) => id), next };
+  const binds = (view.get(foundedFact, 'only')?.level ?? 0) >= 5;
+  const due = links.filter(({ state, row }) => state === 'ended' || (binds && row.target === undefined));
+  return { ids: due.map(({ id }) => id), next };
 }
 
 /** Newest first. */

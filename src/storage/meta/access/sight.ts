@@ -2,12 +2,12 @@
 // The past must be open then and now: a `chmod 600` hides old versions, and moving a draft to a public directory does not show them.
 
 import { isOffshoreError } from '../../../base/errors.ts';
-import { joinPath } from '../../../base/fs-path.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import type { Actor, Right } from '../../../model/access.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Follow } from '../../../model/operation.ts';
 import { owns } from '../../../model/permission.ts';
+import { lastPathOf } from '../core/access/folders.ts';
 import { denied, May, type Place } from '../core/access/may.ts';
 import type { ChangeRow } from '../core/records-change.ts';
 import { historyPrefix, historyTable, type Inode, inodeTable } from '../core/records-names.ts';
@@ -73,7 +73,7 @@ export class Sight {
     { from, through }: { readonly from: LogIndex; readonly through: LogIndex },
   ): Promise<boolean> {
     if (owns(this.may.actor, version)) return true;
-    const path = this.#pathOf(ino);
+    const path = lastPathOf(this.#view, ino);
     const kept = (this.#view.get(snapshotsFact, 'only') ?? [])
       .map(({ index }) => index)
       .filter((index) => index >= from && index <= through);
@@ -134,18 +134,6 @@ export class Sight {
     const known = this.#listable.get(name) ?? ask();
     this.#listable.set(name, known);
     return known;
-  }
-
-  /** Of a removed node its last path. */
-  #pathOf(ino: Ino): string | undefined {
-    const names: string[] = [];
-    for (let at = ino; at !== rootIno; ) {
-      const [name] = this.may.namesOf(at);
-      if (name === undefined) return undefined;
-      names.push(name.name);
-      at = name.parent;
-    }
-    return names.reduceRight(joinPath, '/');
   }
 
   /** The node as it is; if only a snapshot has it, as it was last. */

@@ -13,7 +13,10 @@ import type { Retentions } from '../../../model/retention.ts';
 import type { QuotaUse } from '../../../model/tree-quota.ts';
 import { actorOf } from '../core/access/actor.ts';
 import { anyone } from '../core/access/batch-user.ts';
+import { mustTrustSymlinks } from '../core/access/folders.ts';
 import { denied, placeOf } from '../core/access/may.ts';
+import { userTable } from '../core/access/records.ts';
+import { isOpenThumbnail } from './thumbnails.ts';
 import { changeTable } from '../core/records-change.ts';
 import { historyTable, inodeTable } from '../core/records-names.ts';
 import { pastView } from '../past-view.ts';
@@ -106,6 +109,8 @@ export class UserQueries {
       const read = (): Promise<FileManifest> =>
         at === undefined ? names.manifest(view, target, range) : past.manifest(pastView(view, at), target, range);
       if (sight === undefined) return { ...(await read()), bundles: 'named' };
+      if (at === undefined && (await isOpenThumbnail(view, sight, target)))
+        return { ...(await read()), bundles: 'hidden' };
       const path = target.kind === 'path' ? target.path : '';
       const follow = target.kind === 'path' ? (target.follow ?? 'final-symlink') : 'never';
       if (target.kind === 'ino' && (at !== undefined || !sight.may.canReach(target.ino))) throw denied(path);
@@ -275,16 +280,21 @@ export class UserQueries {
     });
   }
 
-  /** The directory at this path, for the scope of a key. */
-  async directoryAt(path: string): Promise<Ino> {
-    const node = await this.stat(path, 'final-symlink');
-    if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
-    return node.ino;
+  /** The directory at this path, for the scope of a key of `user`. */
+  directoryAt(path: string, user: string): Promise<Ino> {
+    return this.#at(async (view, sight, actor) => {
+      sight?.may.reach(path, 'final-symlink');
+      mustTrustSymlinks(view, path, [actor?.uid ?? 0, view.get(userTable, user)?.uid ?? 0]);
+      const node = await names.stat(view, path, 'final-symlink');
+      if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
+      return node.ino;
+    });
   }
 
   #at<Answer>(query: Query<Answer>): Promise<Answer> {
-    return this.#queries.pinned((view) => {
-      const actor = this.#actorIn(view);
+    return this.#queries.pinned((pinned) => {
+      const actor = this.#actorIn(pinned);
+      const view = actor === undefined ? pinned : { ...pinned, follower: actor.uid };
       return query(view, actor === undefined || isAlmighty(actor) ? undefined : new Sight(view, actor), actor);
     });
   }

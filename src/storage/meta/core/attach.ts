@@ -17,11 +17,16 @@ import { asCopiedBy } from './access/batch-user.ts';
 /** Shares the bytes of the version that is copied. */
 export function copyNode(context: Context, { source, into, times }: Extract<Operation, { kind: 'copy-node' }>): Outcome {
   const version = mustVersion(context, source);
-  const inode = { ...asCopiedBy(context.actor, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs };
+  const inode = { ...asCopiedBy(context.actor, version), ...originOf(context, source.ino, version), links: 1, ctimeMs: context.wallMs, mtimeMs: times === 'kept' ? version.mtimeMs : context.wallMs };
   const ino = into === undefined ? createTop(context, inode) : createBelow(context, inode, into);
   // Nobody can see it yet, so there is no change to tell, to prune or to take back: `attach` is that.
   context.touched = new Map();
   return { ok: true, index: context.index, ino, version: context.index };
+}
+
+/** Keys and links recognize a restored directory by it. */
+function originOf({ level }: Context, ino: Ino, version: Inode): { readonly origin?: Ino } {
+  return level >= 5 && version.kind === 'directory' ? { origin: version.origin ?? ino } : {};
 }
 
 function mustVersion({ draft }: Context, { ino, version, until }: NodeVersion): Inode {

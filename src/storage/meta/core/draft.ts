@@ -30,6 +30,8 @@ const asStored = Symbol('as stored');
 type Undo = Readonly<Pick<Cell, 'row' | 'changed' | 'encoded'>> & { readonly cell: Cell };
 
 export class Draft implements Rows {
+  /** Set while a user's batch runs. */
+  follower: number | undefined;
   readonly #view: View;
   readonly #heads: readonly string[];
   readonly #cells = new Map<Key, Cell>();

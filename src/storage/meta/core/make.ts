@@ -2,6 +2,7 @@
 
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
+import { inheritedMode } from '../../../model/permission.ts';
 import { takeIno } from './allocate.ts';
 import { attributesOf, mustMode } from './attributes.ts';
 import { type Context, refusal } from './context.ts';
@@ -23,7 +24,7 @@ export function makeDirectory(context: Context, operation: Extract<Operation, { 
     // The link itself is there, whatever it points to (mkdir(2): EEXIST).
     if (found.via === 'link') throw refusal('exists', { path: operation.path });
     const at = makeParents(context, found, operation.path);
-    return made(context, createNode(context, at, { path: operation.path, inode: directory(context, mode), content: 'fresh' }));
+    return made(context, createNode(context, at, { path: operation.path, inode: directory(context, mode), content: 'fresh', inherit: operation.inherit }));
   }
   const ino = found.kind === 'root' ? undefined : found.dirent;
   if (operation.parents === 'must-exist' || (ino !== undefined && ino.kind !== 'directory')) throw refusal('exists', { path: operation.path });
@@ -56,7 +57,7 @@ export function makeParents(context: Context, vacant: Vacant, path: string): Nod
   vacant.rest.forEach((name, i) => {
     // Each holds the ones made after it: known now, so the sums above change once and not once a level.
     const below = levels - 1 - i;
-    const ino = placeNode(context, place, { path, inode: directory(context, parentMode), content: 'fresh', children: below > 0 ? 1 : 0, inodes: below });
+    const ino = placeNode(context, place, { path, inode: directory(context, parentMode), content: 'fresh', inherit: 'group', children: below > 0 ? 1 : 0, inodes: below });
     place = { parent: ino, name };
   });
   growTree(context, vacant.parent, { children: 1, bytes: 0, inodes: levels });
@@ -70,6 +71,8 @@ export interface NewNode {
   readonly content: 'fresh' | 'shared';
   /** `own`: whoever makes it names its group, or it is an exact copy. Otherwise a directory with the set-gid bit gives it its own. */
   readonly group?: 'own';
+  /** `group`: the creator gave no mode, so a group-writable set-gid directory passes its group's rights on. */
+  readonly inherit?: 'group' | undefined;
 }
 
 export function createNode(context: Context, place: NodePlace, node: NewNode): Ino {
@@ -86,7 +89,8 @@ function placeNode(context: Context, { parent, name }: NodePlace, node: NewNode 
   checkName(name, path);
   const { draft } = context;
   const own = asMadeBy(context.actor, node.inode, node.group === 'own' ? 'named' : 'own');
-  const inode = node.group === 'own' ? own : withGroupOf(context, parent, own);
+  const grouped = node.group === 'own' ? own : withGroupOf(context, parent, own);
+  const inode = node.inherit === undefined ? grouped : withInheritedMode(context, parent, grouped);
   const ino = takeIno(context);
   putDirent(context, { parent, name }, { ino, kind: inode.kind });
   insertInode(context, ino, inode, content);
@@ -103,6 +107,12 @@ function withGroupOf(context: Context, parent: Ino, inode: InodeDraft): InodeDra
   const { mode, gid } = mustInode(context, parent);
   if ((mode & setGidBit) === 0) return inode;
   return inode.kind === 'directory' ? { ...inode, gid, mode: inode.mode | setGidBit } : { ...inode, gid };
+}
+
+function withInheritedMode(context: Context, parent: Ino, inode: InodeDraft): InodeDraft {
+  const directory = mustInode(context, parent);
+  const mode = context.level < 5 || inode.gid !== directory.gid ? inode.mode : inheritedMode(inode, directory.mode);
+  return mode === inode.mode ? inode : { ...inode, mode };
 }
 
 function directory(context: Context, mode: number): InodeDraft {

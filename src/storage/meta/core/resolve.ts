@@ -5,9 +5,10 @@ import { assert, mustExist, unreachable } from '../../../base/assert.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Follow } from '../../../model/operation.ts';
+import { mayFollow, type Owned } from '../../../model/permission.ts';
 import { refusal } from './context.ts';
 import { parsePath } from './path.ts';
-import { direntTable, type Dirent, inodeTable, standingTable } from './records-names.ts';
+import { direntTable, type Dirent, inodeTable, standingTable, type SymlinkInode } from './records-names.ts';
 import type { Rows } from './tables.ts';
 
 export const rootIno = 1 as Ino;
@@ -30,7 +31,7 @@ export interface Vacant {
 
 export type Found = { readonly kind: 'root' } | FoundEntry | Vacant;
 
-/** Throws `not-a-directory`, `too-many-links`, `symlink-in-path`, and what the form of the path throws. A missing name is `vacant`, wherever it is. `passing` hears of every node on the way. */
+/** Throws `not-a-directory`, `too-many-links`, `symlink-in-path`, `permission-denied` (see `mustFollow`), and what the form of the path throws. A missing name is `vacant`, wherever it is. `passing` hears of every node on the way. */
 export function resolve(rows: Rows, path: string, follow: Follow, passing?: (ino: Ino) => void): Found {
   const pending = parsePath(path).reverse();
   passing?.(rootIno);
@@ -62,7 +63,9 @@ export function resolve(rows: Rows, path: string, follow: Follow, passing?: (ino
         if (follow === 'none') throw refusal('symlink-in-path', { path });
         hops += 1;
         if (hops > limits.symlinkHopsMax) throw refusal('too-many-links', { path });
-        const target = targetOf(rows, dirent.ino);
+        const link = symlinkOf(rows, dirent.ino);
+        mustFollow(rows, { directory: mustExist(rows.get(inodeTable, current), 'a directory has an inode'), link, path });
+        const { target } = link;
         const names = target.split('/');
         linked += names.length;
         pending.push(...names.reverse());
@@ -72,6 +75,12 @@ export function resolve(rows: Rows, path: string, follow: Follow, passing?: (ino
       default: return unreachable(dirent.kind);
     }
   }
+}
+
+/** Throws `permission-denied` for another user's symbolic link in a sticky directory that everyone may write. */
+export function mustFollow({ follower }: Rows, step: { readonly directory: Owned; readonly link: Owned; readonly path: string }): void {
+  if (follower === undefined || mayFollow(follower, step)) return;
+  throw refusal('permission-denied', { path: step.path, hint: "The path passes another user's symbolic link in a directory that everyone may write. Such links are not followed." });
 }
 
 /** For what is about a file or directory: a link as the last name is followed, or refused where no link may be. */
@@ -114,8 +123,8 @@ function foundDirectory(rows: Rows, ino: Ino): Found {
   return { kind: 'entry', parent, name: standing.name, dirent };
 }
 
-function targetOf(rows: Rows, ino: Ino): string {
+function symlinkOf(rows: Rows, ino: Ino): SymlinkInode {
   const inode = mustExist(rows.get(inodeTable, ino), 'a directory entry names an inode');
   assert(inode.kind === 'symlink', 'a directory entry and its inode are of one kind');
-  return inode.target;
+  return inode;
 }

@@ -1,30 +1,36 @@
 // From the key or link that a request names to the user it acts for. Apply and queries both ask here, so a key that ended a moment ago counts for neither.
 // Whether the caller knows the secret is for the tracker's gate to check.
 
-import { unreachable } from '../../../../base/assert.ts';
-import type { Ino } from '../../../../base/ids.ts';
 import { type Actor, type Asker, hasEnded, type Moment, nobody, type Scope } from '../../../../model/access.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
-import type { Share } from '../../../../model/share.ts';
-import { Refusal, refusal } from '../context.ts';
-import { resolve, rootIno } from '../resolve.ts';
+import { refusal } from '../context.ts';
 import type { Rows } from '../tables.ts';
-import { accessFact, type KeyRow, keyTable, type LinkRow, linkTable, peopleFact, userTable } from './records.ts';
+import { boundScope, nowhere, scopeAtPath } from './link-target.ts';
+import {
+  accessFact,
+  type KeyRow,
+  keyTable,
+  type LinkRow,
+  linkTable,
+  peopleFact,
+  revocationTable,
+  userTable,
+} from './records.ts';
 import { s3Actor } from '../s3/actor.ts';
 
 /**
  * Undefined when nothing needs to be judged: for a request without a key in an open cluster. Throws `key-refused`, `link-over`, and `permission-denied` for
- * a request without a key in a closed cluster.
+ * a request without a key in a closed cluster. Apply passes the format `level`; queries use the newest rules at every level.
  */
-export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment): Actor | undefined {
-  if (asker !== undefined) return mustActor(rows, asker, now);
+export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment, level = Infinity): Actor | undefined {
+  if (asker !== undefined) return mustActor(rows, asker, now, level);
   if (rows.get(accessFact, 'only')?.access === 'closed')
     throw refusal('permission-denied', { reason: 'the cluster is closed' });
   return undefined;
 }
 
-export function mustActor(rows: Rows, asker: Asker, now: Moment): Actor {
-  if (asker.kind === 'link') return actorOfLink(rows, asker.id, now);
+export function mustActor(rows: Rows, asker: Asker, now: Moment, level = Infinity): Actor {
+  if (asker.kind === 'link') return actorOfLink(rows, asker.id, now, level);
   if (asker.kind === 's3') {
     const caller = asker.id === '' ? undefined : mustActor(rows, { kind: 'key', id: asker.id }, now);
     return s3Actor(rows, asker, { caller, owner: (uid) => actorWithUid(rows, uid) });
@@ -51,7 +57,8 @@ export function liveLink(rows: Rows, id: string, now: Moment): LinkRow | undefin
   const link = rows.get(linkTable, id);
   if (link === undefined || hasEnded(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
     return undefined;
-  return link.key === undefined || liveKey(rows, link.key, now) !== undefined ? link : undefined;
+  const isEnded = link.key === undefined ? isRevoked(rows, link) : liveKey(rows, link.key, now) === undefined;
+  return isEnded ? undefined : link;
 }
 
 function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor | undefined {
@@ -69,33 +76,18 @@ function actorWithUid(rows: Rows, uid: number): Actor {
   return actor;
 }
 
-/** A link allows what its maker may do now, at its path alone. */
-function actorOfLink(rows: Rows, id: string, now: Moment): Actor {
+/** A link allows what its maker may do now, and only where it was created for. */
+function actorOfLink(rows: Rows, id: string, now: Moment, level: number): Actor {
   const link = liveLink(rows, id, now);
   const scopes = link?.key === undefined ? [] : (rows.get(keyTable, link.key)?.scopes ?? []);
   const maker = link === undefined ? undefined : actorNamed(rows, link.user, scopes);
   if (link === undefined || maker === undefined) throw refusal('link-over');
-  return { ...maker, link: scopeOf(rows, link.share) };
+  const scope = level < 5 ? scopeAtPath(rows, link.share) : boundScope(rows, link);
+  return { ...maker, link: scope ?? nowhere, linkMade: link.made };
 }
 
-function scopeOf(rows: Rows, share: Share): Scope {
-  const rights = share.kind === 'read' ? (['read', 'list'] as const) : (['write'] as const);
-  try {
-    const found = resolve(rows, share.path, share.kind === 'write' ? 'never' : 'final-symlink');
-    switch (found.kind) {
-      case 'root':
-        return { ino: rootIno, rights };
-      case 'entry':
-        return found.dirent.kind === 'directory' && share.kind !== 'write'
-          ? { ino: found.dirent.ino, rights }
-          : { ino: found.parent, name: found.name, rights };
-      case 'vacant':
-        return { ino: found.parent, name: found.name, rights: found.rest.length === 0 ? rights : [] };
-      default:
-        return unreachable(found);
-    }
-  } catch (error) {
-    if (error instanceof Refusal) return { ino: 0 as Ino, rights: [] };
-    throw error;
-  }
+function isRevoked(rows: Rows, { user, made, madeBy }: LinkRow): boolean {
+  return (rows.get(revocationTable, user) ?? []).some(({ key, from, to }) =>
+    key !== undefined && madeBy !== undefined ? key === madeBy : from <= made && made <= to,
+  );
 }

@@ -18,6 +18,7 @@ import type { CommandResult } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { shareKeyFact } from '../shares.ts';
 import { mustActor } from './actor.ts';
+import { writeAuditRecord } from './audit-log.ts';
 import type { AccessChange, ChangeOf } from './change.ts';
 import { deedText } from './deed-text.ts';
 import { changeFact, momentOf, mustFact } from './fact.ts';
@@ -27,8 +28,6 @@ import { join, markTracker, removeNode } from './nodes.ts';
 import { addKey, addUser, changeUser, dropKey, logIn, putFirstKey, removeKey } from './people.ts';
 import {
   accessFact,
-  deedsFact,
-  deedTable,
   invitationsFact,
   nodesFact,
   peopleFact,
@@ -46,8 +45,8 @@ export function applyAccess(
   const actor = by === undefined ? undefined : mustActor(context.draft, by, momentOf(context));
   const what = deedText(context.draft, change);
   perform(context, change, { actor, by });
-  const user = actor?.name ?? (change.kind === 'log-in' ? change.user : 'cluster');
-  if (what !== undefined) noteDeed(context, { user, key: by === undefined ? '' : askerName(by), what });
+  const user = actor?.name ?? (change.kind === 'log-in' ? change.user : undefined);
+  if (what !== undefined) writeAuditRecord(context, { user, key: by === undefined ? '' : askerName(by), what });
   return { kind: 'done' };
 }
 
@@ -78,6 +77,10 @@ function perform(
     case 'add-user':
       addUser(context, change);
       return;
+    case 'reserve-ids':
+      if (context.level < 5) throw refusal('version-unsupported', { level: context.level, needed: 5 });
+      context.draft.update(peopleFact, 'only', (people) => ({ ...people, freeFrom: change.freeFrom }));
+      return;
     case 'change-user':
       changeUser(context, change);
       return;
@@ -88,7 +91,7 @@ function perform(
       removeKey(context, change, { actor, by });
       return;
     case 'invite':
-      invite(context, change);
+      invite(context, change, by);
       return;
     case 'withdraw':
       withdraw(context, change);
@@ -202,7 +205,7 @@ function rotate(context: Context, { replaces, authority, endorsement, firstKey, 
   dropKey(context, fact.firstKey);
   changeFact(context, { authority, endorsements, secret: 'unsaved', firstKey: firstKey.id, changed: index });
   // The old secret lets no guest in any more, so its spent invitations need not be remembered.
-  draft.update(invitationsFact, 'only', ({ open }) => ({ open: why === 'stolen' ? [] : open, spent: [] }));
+  draft.update(invitationsFact, 'only', (before) => ({ ...(why === 'stolen' ? { open: [] } : before), spent: [] }));
   if (why === 'stolen') changeFact(context, { keysFrom: index, linksFrom: index });
   putFirstKey(context, firstKey);
 }
@@ -216,19 +219,4 @@ function closeRestored(context: Context, { keys }: ChangeOf<'close-restored'>): 
   draft.update(invitationsFact, 'only', ({ spent }) => ({ open: [], spent }));
   changeFact(context, { access: 'closed', changed: index, ...(keys === 'root' ? { keysFrom: index } : {}) });
   endLinks(context);
-}
-
-/** A client that repeats a request, or asks how far a change is, leaves one deed. */
-function noteDeed(
-  context: Context,
-  deed: { readonly user: string; readonly key: string; readonly what: string },
-): void {
-  const { draft } = context;
-  const { wallMs } = momentOf(context);
-  const count = draft.get(deedsFact, 'only') ?? 0;
-  const last = draft.get(deedTable, count);
-  if (last?.what === deed.what && last.key === deed.key && Math.abs(wallMs - last.wallMs) < limits.deedRepeatMs) return;
-  draft.put(deedsFact, 'only', count + 1);
-  draft.put(deedTable, count + 1, { wallMs, ...deed });
-  if (count >= limits.deedsMax) draft.remove(deedTable, count + 1 - limits.deedsMax);
 }

@@ -22,7 +22,7 @@ export function sessionOwner(by: Asker | undefined): string {
 export function actorOfBatch(context: Context, batch: BatchCommand): Actor | undefined {
   if (isLeadersOwn(batch)) return undefined;
   const { draft } = context;
-  const actor = actorOf(draft, batch.by, momentOf(context));
+  const actor = actorOf(draft, batch.by, momentOf(context), context.level);
   const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
   if (session !== undefined && session.user !== (batch.by === undefined ? batch.user : sessionOwner(batch.by)))
     throw refusal('permission-denied', { reason: 'the session belongs to another key' });

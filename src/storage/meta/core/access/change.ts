@@ -107,14 +107,16 @@ export type AccessChange =
     }
   | { readonly kind: 'remove-link'; readonly id: string }
   | { readonly kind: 'end-links' }
-  /** Removes the rows of those links that have ended. */
+  /** Removes the rows of those links that have ended, and binds the others to their targets. */
   | { readonly kind: 'forget-links'; readonly ids: readonly string[] }
   | { readonly kind: 'note-use'; readonly used: Asker }
   | { readonly kind: 'deed'; readonly what: string }
   /** The key that encrypts the secrets of S3's keys, itself encrypted by the secret with this authority. */
   | { readonly kind: 'keep-s3-key'; readonly authority: string; readonly sealed: string }
   /** The encrypted secret of a key, which the same entry has added. */
-  | { readonly kind: 'keep-s3-secret'; readonly key: HashedKey; readonly sealed: string };
+  | { readonly kind: 'keep-s3-secret'; readonly key: HashedKey; readonly sealed: string }
+  /** New users and groups get numbers from `freeFrom` on. Format level 5. */
+  | { readonly kind: 'reserve-ids'; readonly freeFrom: number };
 
 export const askerShape = kinds<Asker>({
   key: { id: text, as: maybe(count()) },
@@ -168,6 +170,7 @@ export const accessChangeShape = kinds<AccessChange>({
   deed: { what: text },
   'keep-s3-key': { authority: text, sealed: text },
   'keep-s3-secret': { key: hashedKey, sealed: text },
+  'reserve-ids': { freeFrom: count() },
 });
 
 export type ChangeOf<Kind extends AccessChange['kind']> = Extract<AccessChange, { readonly kind: Kind }>;

@@ -54,6 +54,7 @@ export function deedText(rows: Rows, change: AccessChange): string | undefined {
     case 'note-use':
     case 'keep-s3-key':
     case 'keep-s3-secret':
+    case 'reserve-ids':
       return undefined;
     default:
       return unreachable(change);

@@ -2,28 +2,45 @@
 
 import { unreachable } from '../../../../base/assert.ts';
 import { limits } from '../../../../base/limits.ts';
-import { hasEnded } from '../../../../model/access.ts';
+import { type Asker, hasEnded } from '../../../../model/access.ts';
 import type { GuestRole } from '../../../../model/access-strings.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Admission, ChangeOf } from './change.ts';
 import { momentOf, mustFact } from './fact.ts';
-import { type InvitationsFact, invitationsFact, userTable } from './records.ts';
+import { type InvitationRow, type InvitationsFact, invitationsFact, userTable } from './records.ts';
 
 /** A new invitation takes the place of an earlier one for the same guest. */
-export function invite(context: Context, { invitation }: ChangeOf<'invite'>): void {
+export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by: Asker | undefined): void {
   const { role, name } = invitation;
   if (role === 'user' && context.draft.get(userTable, name) === undefined)
     throw refusal('no-such-user', { user: name });
-  const { open, spent } = present(context);
+  const { open, spent, makers = [] } = present(context);
   const others = open.filter((each) => each.role !== role || each.name !== name);
-  if (others.length >= limits.invitationsMax)
+  const isCounted = (each: InvitationRow): boolean => context.level < 5 || each.role !== 'user';
+  if (isCounted(invitation) && others.filter(isCounted).length >= limits.invitationsMax)
     throw refusal('too-many', { hint: `At most ${limits.invitationsMax} invitations may be open.` });
-  context.draft.put(invitationsFact, 'only', { open: [...others, invitation], spent });
+  const maker = context.level < 5 || by === undefined ? [] : [{ hash: invitation.hash, key: by.id }];
+  save(context, { open: [...others, invitation], spent, makers: [...makers, ...maker] });
 }
 
 export function withdraw(context: Context, { name }: ChangeOf<'withdraw'>): void {
-  const { open, spent } = present(context);
-  context.draft.put(invitationsFact, 'only', { open: open.filter((each) => each.name !== name), spent });
+  const fact = present(context);
+  save(context, { ...fact, open: fact.open.filter((each) => each.name !== name) });
+}
+
+/** Withdraws the invitations that a revoked key created. Those of format level 4 name no key: any for the key's user may be its device code. */
+export function withdrawMadeBy(context: Context, key: { readonly id: string; readonly user: string }): void {
+  const fact = present(context);
+  const makers = new Map(fact.makers?.map((maker) => [maker.hash, maker.key]));
+  const isMade = ({ hash, role, name }: InvitationRow): boolean =>
+    makers.has(hash) ? makers.get(hash) === key.id : role === 'user' && name === key.user;
+  save(context, { ...fact, open: fact.open.filter((each) => !isMade(each)) });
+}
+
+/** The key that created an open invitation, if it is known. */
+export function makerOf(context: Context, admission: Admission): string | undefined {
+  if (admission.kind !== 'invitation') return undefined;
+  return present(context).makers?.find(({ hash }) => hash === admission.hash)?.key;
 }
 
 /** Uses the invitation up. Throws `invitation-refused`, and says no more: the caller has proved nothing. */
@@ -32,7 +49,8 @@ export function admit(
   admission: Admission,
   guest: { readonly role: GuestRole; readonly name: string },
 ): void {
-  const { open, spent } = present(context);
+  const fact = present(context);
+  const { open, spent } = fact;
   const { authority, secret } = mustFact(context);
   const isCurrent = (number: number): boolean => number === authority.number && secret !== 'exposed';
   switch (admission.kind) {
@@ -41,13 +59,13 @@ export function admit(
         ({ hash, role, name }) => hash === admission.hash && role === guest.role && name === guest.name,
       );
       if (row === undefined) throw refusal('invitation-refused');
-      context.draft.put(invitationsFact, 'only', { open: open.filter((each) => each !== row), spent });
+      save(context, { ...fact, open: open.filter((each) => each !== row) });
       return;
     }
     case 'made-from-secret':
       if (!isCurrent(admission.number) || spent.includes(admission.hash) || spent.length >= limits.nodesMax)
         throw refusal('invitation-refused');
-      context.draft.put(invitationsFact, 'only', { open, spent: [...spent, admission.hash] });
+      save(context, { ...fact, spent: [...spent, admission.hash] });
       return;
     case 'holds-secret':
       if (!isCurrent(admission.number) || guest.role !== 'tracker') throw refusal('invitation-refused');
@@ -58,6 +76,12 @@ export function admit(
 }
 
 function present(context: Context): InvitationsFact {
-  const { open = [], spent = [] } = context.draft.get(invitationsFact, 'only') ?? {};
-  return { open: open.filter(({ ends }) => !hasEnded(ends, momentOf(context))), spent };
+  const { open = [], spent = [], makers = [] } = context.draft.get(invitationsFact, 'only') ?? {};
+  return { open: open.filter(({ ends }) => !hasEnded(ends, momentOf(context))), spent, makers };
+}
+
+function save({ draft }: Context, { open, spent, makers = [] }: InvitationsFact): void {
+  const hashes = new Set(open.map(({ hash }) => hash));
+  const kept = makers.filter(({ hash }) => hashes.has(hash));
+  draft.put(invitationsFact, 'only', kept.length === 0 ? { open, spent } : { open, spent, makers: kept });
 }

@@ -3,7 +3,8 @@
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
-import { owns } from '../../../../model/permission.ts';
+import { owns, widensAccess } from '../../../../model/permission.ts';
+import { s3Attributes } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
 import type { Since } from '../record-parts.ts';
 import { changeTable } from '../records-change.ts';
@@ -64,17 +65,28 @@ function mayFetch(may: May, ino: Ino): boolean {
   );
 }
 
-function mayRevert({ draft }: Context, may: May, ino: Ino, until: Since): boolean {
+function mayRevert({ draft, level }: Context, may: May, ino: Ino, until: Since): boolean {
   const stored = draft.get(historyTable, { of: { kind: 'inode', ino }, until });
   const present = may.inode(ino);
   if (stored === undefined || present === undefined) return true;
   const before = inodeTable.decode(stored);
   const { actor } = may;
   if (!may.canReach(ino, 'write')) return false;
+  const canExpose = may.canReach(ino, 'read') && (present.kind !== 'directory' || may.canReach(ino, 'list'));
+  const changesAcl =
+    objectRecordOf(before) !== objectRecordOf(present) &&
+    before.kind === 'file' &&
+    present.kind === 'file' &&
+    before.contentId === present.contentId;
+  if (level >= 5 && !canExpose && (widensAccess(present, before) || changesAcl)) return false;
   if (actor.uid === 0) return true;
   if (before.uid !== present.uid || boundsOf(before) !== boundsOf(present)) return false;
   if (before.gid !== present.gid && !actor.groups.includes(before.gid)) return false;
   return owns(actor, present) || (before.mode === present.mode && before.gid === present.gid && may.has(present, 'w'));
+}
+
+function objectRecordOf({ extended }: Inode): string | undefined {
+  return extended?.find(({ name }) => name === s3Attributes.object)?.value;
 }
 
 /** Quota and retention: taking a change of them back may shorten the past, which only root does. */

@@ -13,12 +13,15 @@ import {
   mayLink,
   modeGiven,
   owns,
+  widensAccess,
   withoutSetIds,
+  withoutWidening,
 } from '../../../../model/permission.ts';
 import type { Retention } from '../../../../model/retention.ts';
-import { type Context, Refusal } from '../context.ts';
+import { type Context, Refusal, refusal } from '../context.ts';
 import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records-names.ts';
 import { type Found, rootIno } from '../resolve.ts';
+import { isTakenOver } from './batch-user.ts';
 import { judgeAttach, judgeCopyNode, judgeTakeBack } from './judge-history.ts';
 import { denied, type May, placeOf } from './may.ts';
 import { s3Attributes } from '../../../../model/s3.ts';
@@ -27,7 +30,7 @@ type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { reado
 
 /** The operation as it may run: without owners and modes that this user cannot give. Throws `permission-denied`. */
 export function judge(context: Context, may: May, operation: SingleOperation): SingleOperation {
-  if (operation.kind === 'publish') return judgePublish(may, operation);
+  if (operation.kind === 'publish') return judgePublish(context, may, operation);
   if (operation.kind === 'set-attributes') return judgeAttributes(context, may, operation);
   if (isAllowed(context, may, operation)) return operation;
   throw denied('path' in operation ? operation.path : 'to' in operation ? operation.to : '');
@@ -49,7 +52,7 @@ function isAllowed(
     case 'remove':
       return mayRemove(context, may, operation);
     case 'rename':
-      return mayRename(may, operation);
+      return mayRename(context, may, operation);
     case 'copy':
       return mayCopy(may, operation);
     case 'link': {
@@ -63,16 +66,16 @@ function isAllowed(
       );
     }
     case 'set-extended':
-      return atNode(
-        may,
-        operation.path,
-        operation.follow,
-        (node, found) =>
-          may.grants(placeOf(found), 'write') &&
-          mayLabel(may, node, operation.name) &&
-          (!rulesBucket(node, operation.name) ||
-            (owns(actor, node) && rights.every((right) => may.grants(placeOf(found), right)))),
-      );
+      return atNode(may, operation.path, operation.follow, (node, found) => {
+        const place = placeOf(found);
+        if (!mayLabel(may, node, operation.name)) return false;
+        // A policy that denies everything must not keep the owner from changing it.
+        if (rulesBucket(node, operation.name))
+          return owns(actor, node) && rights.every((right) => may.scopesGrant(place, right));
+        return (
+          may.grants(place, 'write') && (context.level < 5 || !isAclOrLock(operation) || may.canExpose(place, node))
+        );
+      });
     case 'set-policy':
       return atNode(
         may,
@@ -164,15 +167,18 @@ function mayRemove({ draft }: Context, may: May, { path, follow, what }: Of<'rem
   return isTree ? may.canMoveAway(found, ino) : may.canUnlink(found, ino, 'remove');
 }
 
-function mayRename(may: May, { from, to, follow, replace }: Of<'rename'>): boolean {
+function mayRename({ level }: Context, may: May, { from, to, follow, replace }: Of<'rename'>): boolean {
   const [source, target] = [may.reach(from, follow ?? 'never'), may.reach(to, follow ?? 'never')];
   if (source.kind !== 'entry' || target.kind === 'root' || (target.kind === 'vacant' && target.rest.length > 0))
     return true;
   if (target.kind === 'entry' && target.dirent.ino === source.dirent.ino) return true;
   const mayLeave = (entry: typeof source, there: typeof target): boolean => {
     const { ino } = entry.dirent;
-    // A key that may not read a file must not move it to a scope where it may.
-    const gains = may.grants({ parent: there.parent, name: there.name }, 'read') && !may.grants(placeOf(entry), 'read');
+    // A key that may not read a file must not move it to a scope where it may, or to where more users may.
+    const gains =
+      !may.grants(placeOf(entry), 'read') &&
+      (may.grants({ parent: there.parent, name: there.name }, 'read') ||
+        (level >= 5 && may.isMoreOpen({ from: entry.parent, to: there.parent })));
     return (
       !gains && (entry.parent === there.parent ? may.canUnlink(entry, ino, 'remove') : may.canMoveAway(entry, ino))
     );
@@ -202,7 +208,7 @@ function mayWriteInPlace(may: May, found: Found): boolean {
   );
 }
 
-function judgePublish(may: May, operation: Of<'publish'>): Of<'publish'> {
+function judgePublish({ level }: Context, may: May, operation: Of<'publish'>): Of<'publish'> {
   const { path, follow = 'final-symlink', parents, expect } = operation;
   const found = may.reach(path, follow);
   const isMade = found.kind === 'vacant' && parents === 'make';
@@ -210,11 +216,28 @@ function judgePublish(may: May, operation: Of<'publish'>): Of<'publish'> {
     ? may.canMake(found)
     : mayWriteInPlace(may, found) || mayTakeName(may, found, expect?.kind === 'absent' ? 'never' : 'allowed');
   if (!isAllowedThere) throw denied(path);
-  const { actor } = may;
-  if (actor.uid === 0) return operation;
-  if (operation.extended?.some(({ name }) => isRootsAttribute(name)) === true) throw denied(path);
   const there = found.kind === 'entry' ? may.inode(found.dirent.ino) : undefined;
-  const old = there !== undefined && (owns(actor, there) || may.has(there, 'w')) ? there : undefined;
+  if (level < 5) return withGivenAttributes(may, operation, there);
+  const isBlind = !may.canExpose(placeOf(found), { kind: 'file' });
+  if (isBlind && operation.extended?.some(isAclOrLock) === true) throw denied(path);
+  if (there?.kind !== 'file') return withGivenAttributes(may, operation, there);
+  const attributes = isBlind ? narrowed(operation.attributes, there) : operation.attributes;
+  // A file that takes the place of another user's file must not be more open than that was.
+  const kept =
+    isTakenOver(may.actor, there) && attributes.mode === undefined ? { mode: there.mode & 0o777, gid: there.gid } : {};
+  return withGivenAttributes(may, { ...operation, attributes: { ...kept, ...attributes } }, there);
+}
+
+/** Without what would open the file, and with it its older versions, to other users. */
+function narrowed({ uid: _uid, gid: _gid, mode, ...rest }: AttributeChange, file: Inode): AttributeChange {
+  return mode === undefined ? rest : { ...rest, mode: withoutWidening(mode, file.mode) };
+}
+
+/** Without the owners and modes that this user cannot give. `there`: the node that has the name now. */
+function withGivenAttributes({ actor }: May, operation: Of<'publish'>, there: Inode | undefined): Of<'publish'> {
+  if (actor.uid === 0) return operation;
+  if (operation.extended?.some(({ name }) => isRootsAttribute(name)) === true) throw denied(operation.path);
+  const old = there !== undefined && !isTakenOver(actor, there) ? there : undefined;
   const isOwner = old === undefined || owns(actor, old);
   const { uid: _uid, gid: wished, mode: given, ...rest } = operation.attributes;
   const gid = isOwner && wished !== undefined && actor.groups.includes(wished) ? wished : undefined;
@@ -228,7 +251,11 @@ function judgePublish(may: May, operation: Of<'publish'>): Of<'publish'> {
   };
 }
 
-function judgeAttributes({ enteredMs }: Context, may: May, operation: Of<'set-attributes'>): Of<'set-attributes'> {
+function judgeAttributes(
+  { enteredMs, level }: Context,
+  may: May,
+  operation: Of<'set-attributes'>,
+): Of<'set-attributes'> {
   const { actor } = may;
   const found = may.reach(operation.path, operation.follow);
   const { ino } = placeOf(found);
@@ -236,6 +263,11 @@ function judgeAttributes({ enteredMs }: Context, may: May, operation: Of<'set-at
   if (node === undefined) return operation;
   const change = actor.uid === 0 ? operation.change : withoutCopiedOwner(may, operation.change);
   if (!may.grants(placeOf(found), 'write') || !mayChange(actor, node, change, enteredMs)) throw denied(operation.path);
+  if (level >= 5 && !may.canExpose(placeOf(found), node) && widensAccess(node, { ...node, ...change }))
+    throw refusal('permission-denied', {
+      path: operation.path,
+      hint: 'A key must have the rights read and list to open a file or directory to other users.',
+    });
   const { gid = node.gid } = change;
   // chown(2) clears the set-id bits of a file, for root too, and also when the owner stays.
   const isChown = node.kind === 'file' && (change.uid ?? change.gid) !== undefined;
@@ -254,6 +286,11 @@ function withoutCopiedOwner({ actor }: May, change: AttributeChange): AttributeC
 /** A policy lets others act as the bucket's owner, and lifecycle rules remove files. */
 function rulesBucket(node: Inode, name: string): boolean {
   return node.kind === 'directory' && (name === s3Attributes.bucket || name === s3Attributes.lock);
+}
+
+/** An object's record holds its ACL, which can make it public, and a lock can keep it forever. */
+function isAclOrLock({ name }: { readonly name: string }): boolean {
+  return name === s3Attributes.object || name === s3Attributes.lock;
 }
 
 function isRootsAttribute(name: string): boolean {

@@ -5,9 +5,14 @@ import { type Context, refusal } from '../context.ts';
 import { liveLink, liveKey } from './actor.ts';
 import type { ChangeOf } from './change.ts';
 import { type Asking, momentOf, mustFact } from './fact.ts';
+import { mustTrustSymlinks } from './folders.ts';
+import { lookUpShare, targetOf, wasRedirected } from './link-target.ts';
+import { May } from './may.ts';
 import { isRoot, mustUser } from './people.ts';
-import { keyTable, type LinkRow, linkTable, userTable } from './records.ts';
-import { later } from '../../../../model/access.ts';
+import { keyTable, type LinkRow, type LinkTarget, linkTable, userTable } from './records.ts';
+import { type Actor, later } from '../../../../model/access.ts';
+import type { Share } from '../../../../model/share.ts';
+import type { Rows } from '../tables.ts';
 
 /** What the link allows is judged at each use, by what its maker may do then. */
 export function addLink(
@@ -19,15 +24,22 @@ export function addLink(
   if (actor === undefined || by?.kind !== 'key' || by.as !== undefined) throw refusal('permission-denied');
   if (draft.get(linkTable, id) !== undefined) throw refusal('exists');
   const user = mustUser(context, actor.name);
-  if (user.links >= limits.linksPerUserMax)
+  const isLimited = context.level >= 5 && actor.scopes.length > 0;
+  const linksMax = isLimited ? limits.linksPerUserMax / 2 : limits.linksPerUserMax;
+  if (user.links >= linksMax)
     throw refusal('too-many', {
-      hint: `A user has at most ${limits.linksPerUserMax} links. To see them: share --list`,
+      hint: isLimited
+        ? `A limited key cannot create links while its user has ${linksMax}. To see them: share --list`
+        : `A user has at most ${linksMax} links. To see them: share --list`,
     });
   const key =
     by.id === mustFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };
   draft.put(linkTable, id, {
     user: actor.name,
     ...key,
+    ...(context.level < 5
+      ? {}
+      : { target: mustTarget(draft, actor, share), ...('key' in key ? {} : { madeBy: by.id }) }),
     hash,
     share,
     ends,
@@ -37,6 +49,15 @@ export function addLink(
   draft.put(userTable, actor.name, { ...user, links: user.links + 1 });
 }
 
+/** What a new link of this user would be bound to. Throws if the user cannot reach it, or another user controls the way there. */
+export function mustTarget(rows: Rows, actor: Actor, share: Share): LinkTarget {
+  new May(rows, actor).reach(share.path, 'final-symlink');
+  mustTrustSymlinks(rows, share.path, [actor.uid]);
+  const target = targetOf(rows, share);
+  if (target === undefined) throw refusal('not-found', { path: share.path });
+  return target;
+}
+
 export function removeLink(context: Context, { id }: ChangeOf<'remove-link'>, { actor, by }: Asking): void {
   const link = context.draft.get(linkTable, id);
   const isOwn = link !== undefined && actor?.name === link.user && (actor.scopes.length === 0 || by?.id === link.key);
@@ -44,10 +65,13 @@ export function removeLink(context: Context, { id }: ChangeOf<'remove-link'>, { 
   dropLink(context, id, link);
 }
 
+/** From format level 5 on it also binds links of earlier levels to their targets. */
 export function forgetLinks(context: Context, { ids }: ChangeOf<'forget-links'>): void {
   for (const id of ids) {
     const link = context.draft.get(linkTable, id);
-    if (link !== undefined && liveLink(context.draft, id, momentOf(context)) === undefined) dropLink(context, id, link);
+    if (link === undefined) continue;
+    if (liveLink(context.draft, id, momentOf(context)) === undefined) dropLink(context, id, link);
+    else if (context.level >= 5 && link.target === undefined) bind(context, id, link);
   }
 }
 
@@ -63,6 +87,15 @@ export function noteUse(context: Context, { used: { kind, id } }: ChangeOf<'note
     });
   if (kind === 'link' && draft.get(linkTable, id) !== undefined)
     draft.update(linkTable, id, (row) => ({ ...row, usedMs }));
+}
+
+/** A link that was redirected ends, because the evidence lasts only as long as history. One whose file or directory is missing stays unbound. */
+function bind(context: Context, id: string, link: LinkRow): void {
+  const { draft } = context;
+  const isMissing = link.share.kind !== 'write' && lookUpShare(draft, link.share)?.kind === 'vacant';
+  const target = isMissing ? undefined : targetOf(draft, link.share);
+  if (wasRedirected(draft, link)) dropLink(context, id, link);
+  else if (target !== undefined) draft.put(linkTable, id, { ...link, target });
 }
 
 function dropLink({ draft }: Context, id: string, link: LinkRow): void {

@@ -6,19 +6,13 @@ import { limits } from '../../../../base/limits.ts';
 import type { Actor, Right, Scope } from '../../../../model/access.ts';
 import type { Follow } from '../../../../model/operation.ts';
 import { type Need, type Owned, owns, passesSticky, permits } from '../../../../model/permission.ts';
+import { isDeniedByPolicy } from '../bucket-policy/denials.ts';
 import { type Refusal, refusal } from '../context.ts';
-import { changeTable } from '../records-change.ts';
-import {
-  type DirentName,
-  direntTable,
-  historyTable,
-  type Inode,
-  inodeTable,
-  namesTable,
-  standingTable,
-} from '../records-names.ts';
+import { type Dirent, type DirentName, direntTable, type Inode, inodeTable } from '../records-names.ts';
 import { type Found, resolve, rootIno } from '../resolve.ts';
+import { isClosedByS3 } from '../s3/closed-directories.ts';
 import type { Rows, Table } from '../tables.ts';
+import { lastNamesOf } from './folders.ts';
 
 /** A name in a directory, and the node that has it; the root has no name. */
 export interface Place extends Partial<DirentName> {
@@ -57,6 +51,7 @@ export class May {
   has(node: Owned | undefined, need: Need): boolean {
     return (
       node !== undefined &&
+      !isClosedByS3(this.#rows, this.actor, node) &&
       (permits(this.actor, node, need) || (this.#owners === 'unhindered' && owns(this.actor, node)))
     );
   }
@@ -72,8 +67,9 @@ export class May {
       if (!this.has(this.inode(parent), 'x') || !this.#touches(this.actor.scopes, place)) throw denied(path);
       return row;
     };
-    const found = resolve({ get }, path, follow);
-    if (!this.sees(placeOf(found))) throw denied(path);
+    const found = resolve({ get, follower: this.#rows.follower }, path, follow);
+    if (!this.sees(placeOf(found)) || (found.kind === 'entry' && this.#isHiddenFromLink(found.dirent)))
+      throw denied(path);
     return found;
   }
 
@@ -83,8 +79,12 @@ export class May {
     return this.#touches(scopes, place) && (link === undefined || this.#touches([link], place));
   }
 
-  /** Whether the scopes give the right there. A scope covers its own directory only where `place` names that directory's inode. */
   grants(place: Place, right: Right): boolean {
+    return this.scopesGrant(place, right) && !isDeniedByPolicy(this.#rows, this, place, right);
+  }
+
+  /** Whether the scopes give the right there. A scope covers its own directory only where `place` names that directory's inode. */
+  scopesGrant(place: Place, right: Right): boolean {
     const { scopes, link } = this.actor;
     const gives = (scope: Scope): boolean => scope.rights.includes(right) && this.#covers(scope, place);
     return (scopes.length === 0 || scopes.some(gives)) && (link === undefined || gives(link));
@@ -141,20 +141,27 @@ export class May {
     return node !== undefined && owns(this.actor, node);
   }
 
-  /** The names of a node; of the top of a removed tree the last one that it had. None for the root, and for a tree that is being built out of sight. */
   namesOf(ino: Ino): readonly DirentName[] {
-    const standing = this.#rows.get(standingTable, ino);
-    if (standing === undefined) return [];
-    const listed = standing.tally === undefined ? this.#rows.get(namesTable, ino) : undefined;
-    if (standing.parent !== 0) return listed ?? [{ parent: standing.parent as Ino, name: standing.name }];
-    const until = standing.removed;
-    for (const of of until === undefined ? [] : (this.#rows.get(changeTable, until)?.records ?? [])) {
-      const stored =
-        of.kind === 'dirent' && until !== undefined ? this.#rows.get(historyTable, { of, until }) : undefined;
-      if (of.kind === 'dirent' && stored !== undefined && direntTable.decode(stored).ino === ino)
-        return [{ parent: of.parent, name: of.name }, ...(listed ?? [])];
-    }
-    return listed ?? [];
+    return lastNamesOf(this.#rows, ino);
+  }
+
+  /** Whether the scopes let the key see all that is at the place. A key that cannot must not open the place to other users. */
+  canExpose(place: Place, { kind }: Pick<Owned, 'kind'>): boolean {
+    return this.grants(place, 'read') && (kind !== 'directory' || this.grants(place, 'list'));
+  }
+
+  /** Whether group or others may search the way to `to` where they may not search the way to `from`. Directories above both do not count. */
+  isMoreOpen({ from, to }: { readonly from: Ino; readonly to: Ino }): boolean {
+    const searchBits = (directory: Ino, other: Ino): number => {
+      const common = new Set(this.#upFrom(other));
+      const own = [...this.#upFrom(directory)].filter((ino) => !common.has(ino));
+      return own.reduce((bits, ino) => bits & (this.inode(ino)?.mode ?? 0), 0o011);
+    };
+    return (searchBits(to, from) & ~searchBits(from, to)) !== 0;
+  }
+
+  #isHiddenFromLink({ movedUnread, since }: Dirent): boolean {
+    return movedUnread === true && since.index > (this.actor.linkMade ?? Infinity);
   }
 
   *#upFrom(directory: Ino): Generator<Ino, void, undefined> {

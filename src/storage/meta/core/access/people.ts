@@ -2,6 +2,7 @@
 // A change that was made already is no error, so that a client may send it again.
 
 import { mustExist } from '../../../../base/assert.ts';
+import type { LogIndex } from '../../../../base/ids.ts';
 import { limits, day } from '../../../../base/limits.ts';
 import { type Actor, firstUid, hasEnded, type Moment, rootUser, later } from '../../../../model/access.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
@@ -9,7 +10,7 @@ import { type Context, refusal } from '../context.ts';
 import { liveKey } from './actor.ts';
 import type { ChangeOf, HashedKey } from './change.ts';
 import { type Asking, changeFact, momentOf, mustFact } from './fact.ts';
-import { admit } from './invitations.ts';
+import { admit, makerOf, withdrawMadeBy } from './invitations.ts';
 import {
   type KeyRow,
   keyTable,
@@ -17,10 +18,12 @@ import {
   peopleFact,
   type UserRow,
   userTable,
+  revocationTable,
   s3SecretTable,
 } from './records.ts';
+import { keyFolderOf } from './restored-keys.ts';
 
-type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends'>;
+type NewKey = Pick<KeyRow, 'user' | 'name' | 'use' | 'scopes' | 'ends' | 'madeBy' | 'folders'>;
 
 export function addUser(context: Context, { name, uid: wished, groups }: ChangeOf<'add-user'>): void {
   const { draft } = context;
@@ -30,7 +33,7 @@ export function addUser(context: Context, { name, uid: wished, groups }: ChangeO
   const other = people.groups.find(({ id }) => id === wished);
   if (other !== undefined) throw refusal('exists', { uid: wished, hint: `${other.name} has the number ${other.id}.` });
   const user = { name, id: wished ?? freeId(people) };
-  draft.put(peopleFact, 'only', { users: [...people.users, user], groups: [...people.groups, user] });
+  draft.put(peopleFact, 'only', { ...people, users: [...people.users, user], groups: [...people.groups, user] });
   draft.put(userTable, name, { uid: user.id, groups: groupIds(context, groups), state: 'on', keys: [], links: 0 });
 }
 
@@ -57,10 +60,14 @@ export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-k
     use: wish.use,
     scopes: wish.scopes,
     ...(end === undefined ? {} : { ends: end }),
+    ...(context.level < 5 || by === undefined ? {} : { madeBy: by.id }),
+    ...(context.level < 5 || wish.scopes.length === 0
+      ? {}
+      : { folders: wish.scopes.map((scope) => keyFolderOf(context.draft, scope)) }),
   });
 }
 
-/** A key with scopes may end itself and no other. */
+/** A key with scopes may end itself and no other. A browser key that removes itself logs out, which keeps its links and invitations. */
 export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { actor, by }: Asking): void {
   const row = context.draft.get(keyTable, id);
   const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
@@ -68,16 +75,28 @@ export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { ac
   if (id === mustFact(context).firstKey)
     throw refusal('permission-denied', { hint: 'The secret makes this key. It ends with: secret rotate' });
   dropKey(context, id);
+  if (context.level < 5 || (row.use === 'browser' && by?.id === id)) return;
+  withdrawMadeBy(context, { id, user: row.user });
+  if (row.use === 'browser') revokeLinks(context, id, row);
 }
 
 export function logIn(context: Context, { admission, user, key, name, browser }: ChangeOf<'log-in'>): void {
   const known = context.draft.get(keyTable, key.id);
   if (known?.hash === key.hash && known.user === user) return;
+  const madeBy = makerOf(context, admission);
   admit(context, admission, { role: 'user', name: user });
   if (mustUser(context, user).state === 'off') throw refusal('invitation-refused');
+  if (context.level >= 5) evictIdleBrowser(context, user);
   const ends =
     browser === undefined ? {} : { ends: later(momentOf(context), browser === 'day' ? day : limits.browserKeyMs) };
-  putKey(context, key, { user, name, use: browser === 'in-use' ? 'browser' : 'files', scopes: [], ...ends });
+  putKey(context, key, {
+    user,
+    name,
+    use: browser === 'in-use' ? 'browser' : 'files',
+    scopes: [],
+    ...ends,
+    ...(madeBy === undefined ? {} : { madeBy }),
+  });
 }
 
 export function putFirstKey(context: Context, key: HashedKey): void {
@@ -108,6 +127,36 @@ export function fixedEndOf(key: KeyRow | undefined): Moment | undefined {
 
 export function isRoot(actor: Actor | undefined): boolean {
   return actor !== undefined && isAlmighty(actor);
+}
+
+/** The links of a browser key outlive the key's row, so its revocation needs a record of its own. */
+function revokeLinks(context: Context, key: string, { user, made }: KeyRow): void {
+  const { draft, index } = context;
+  if (mustUser(context, user).links === 0) return;
+  const now = momentOf(context);
+  const all = [
+    ...(draft.get(revocationTable, user) ?? []).filter(({ ends }) => !hasEnded(ends, now)),
+    { key, from: made, to: index, ends: later(now, limits.shareMsMax) },
+  ];
+  const [first, second, ...rest] = all;
+  const isFull = all.length > limits.revocationsPerUserMax && first !== undefined && second !== undefined;
+  draft.put(
+    revocationTable,
+    user,
+    isFull ? [{ from: Math.min(first.from, second.from) as LogIndex, to: second.to, ends: second.ends }, ...rest] : all,
+  );
+}
+
+/** Browsers that were never logged out must not keep a user from logging in. */
+function evictIdleBrowser(context: Context, user: string): void {
+  const keys = mustUser(context, user).keys.filter((id) => liveKey(context.draft, id, momentOf(context)) !== undefined);
+  if (keys.length < limits.keysPerUserMax) return;
+  const browsers = keys.flatMap((id) => {
+    const key = context.draft.get(keyTable, id);
+    return key?.use === 'browser' ? [{ id, usedMs: key.usedMs ?? key.madeMs }] : [];
+  });
+  const [idlest] = browsers.sort((left, right) => left.usedMs - right.usedMs);
+  if (idlest !== undefined) dropKey(context, idlest.id);
 }
 
 /** The user's keys that have ended make room. */
@@ -154,9 +203,9 @@ function groupIds(context: Context, names: readonly string[]): readonly number[]
   return ids;
 }
 
-function freeId({ groups }: PeopleFact): number {
+function freeId({ groups, freeFrom = firstUid }: PeopleFact): number {
   const taken = new Set(groups.map(({ id }) => id));
-  let id = firstUid;
+  let id = freeFrom;
   while (taken.has(id)) id += 1;
   return id;
 }

@@ -2,7 +2,18 @@
 // They hold secrets as hashes, or encrypted, so that a backup gives nobody the right to act.
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
-import { count, hexOf, kinds, listOf, maybe, oneOf, type Shape, struct, text } from '../../../../base/shape.ts';
+import {
+  count,
+  extendedStruct,
+  hexOf,
+  kinds,
+  listOf,
+  maybe,
+  oneOf,
+  type Shape,
+  struct,
+  text,
+} from '../../../../base/shape.ts';
 import {
   type Access,
   type Authority,
@@ -58,6 +69,8 @@ export interface NamedId {
 export interface PeopleFact {
   readonly users: readonly NamedId[];
   readonly groups: readonly NamedId[];
+  /** New users and groups get numbers from here on, because files belong to lower ones. Level 5. */
+  readonly freeFrom?: number;
 }
 
 export interface KeyRow {
@@ -73,6 +86,19 @@ export interface KeyRow {
   readonly made: LogIndex;
   readonly madeMs: WallMillis;
   readonly usedMs?: WallMillis;
+  /** The key that created this one, or its invitation. Level 5. */
+  readonly madeBy?: string;
+  /** One for each scope. Level 5. */
+  readonly folders?: readonly KeyFolder[];
+}
+
+/** What identifies the directory of a scope after a restore. */
+export interface KeyFolder {
+  readonly identity: Ino;
+  /** When the key was created. */
+  readonly path: string;
+  /** Directories that the scope had before restores, newest first. */
+  readonly earlier: readonly Ino[];
 }
 
 export interface InvitationRow {
@@ -87,6 +113,25 @@ export interface InvitationsFact {
   readonly open: readonly InvitationRow[];
   /** Hashes of invitations that were made from the secret, without the log, and have been used. */
   readonly spent: readonly string[];
+  /** The keys that created the open invitations. Level 5. */
+  readonly makers?: readonly { readonly hash: string; readonly key: string }[];
+}
+
+/** What a link was created for. */
+export interface LinkTarget {
+  /** Identity of the shared directory, or of the shared file's directory. */
+  readonly folder: Ino;
+  /** Without symbolic links. */
+  readonly path: string;
+}
+
+/** A revoked browser key. It ends the links that it created; of links that name no creator, and without `key`, all that were created in its lifetime. */
+export interface Revocation {
+  readonly key?: string;
+  readonly from: LogIndex;
+  readonly to: LogIndex;
+  /** When all of those links have expired. */
+  readonly ends: Moment;
 }
 
 export interface LinkRow {
@@ -99,6 +144,10 @@ export interface LinkRow {
   readonly made: LogIndex;
   readonly madeMs: WallMillis;
   readonly usedMs?: WallMillis;
+  /** Where `key` is absent: the key that created the link. Level 5. */
+  readonly madeBy?: string;
+  /** Level 5. */
+  readonly target?: LinkTarget;
 }
 
 /** A command of an administrator. */
@@ -156,10 +205,16 @@ export const accessFact = fact(
   }),
 );
 export const nodesFact = fact(15, listOf(nodeShape));
-export const peopleFact = fact(16, struct<PeopleFact>({ users: namedIds, groups: namedIds }));
+export const peopleFact = fact(
+  16,
+  extendedStruct<PeopleFact, 'freeFrom'>({ users: namedIds, groups: namedIds }, { freeFrom: maybe(count()) }),
+);
 export const invitationsFact = fact(
   17,
-  struct<InvitationsFact>({ open: listOf(invitationShape), spent: listOf(hashShape) }),
+  extendedStruct<InvitationsFact, 'makers'>(
+    { open: listOf(invitationShape), spent: listOf(hashShape) },
+    { makers: maybe(listOf(struct({ hash: hashShape, key: text }))) },
+  ),
 );
 /** How many deeds there have been. */
 export const deedsFact = fact(18, count());
@@ -188,33 +243,42 @@ export const userTable = table<string, UserRow>(
 export const keyTable = table<string, KeyRow>(
   tableNumbers.key,
   utf8,
-  struct<KeyRow>({
-    user: text,
-    name: text,
-    hash: hashShape,
-    use: keyUseShape,
-    scopes: scopesShape,
-    ends: maybe(momentShape),
-    made: count(),
-    madeMs: count(),
-    usedMs: maybe(count<WallMillis>()),
-  }),
+  extendedStruct<KeyRow, 'madeBy' | 'folders'>(
+    {
+      user: text,
+      name: text,
+      hash: hashShape,
+      use: keyUseShape,
+      scopes: scopesShape,
+      ends: maybe(momentShape),
+      made: count(),
+      madeMs: count(),
+      usedMs: maybe(count<WallMillis>()),
+    },
+    {
+      madeBy: maybe(text),
+      folders: maybe(listOf(struct<KeyFolder>({ identity: count(), path: text, earlier: listOf(count<Ino>()) }))),
+    },
+  ),
 );
 
 /** By 16 hex digits. */
 export const linkTable = table<string, LinkRow>(
   tableNumbers.link,
   hex,
-  struct<LinkRow>({
-    user: text,
-    key: maybe(text),
-    hash: hashShape,
-    share: shareShape,
-    ends: momentShape,
-    made: count(),
-    madeMs: count(),
-    usedMs: maybe(count<WallMillis>()),
-  }),
+  extendedStruct<LinkRow, 'madeBy' | 'target'>(
+    {
+      user: text,
+      key: maybe(text),
+      hash: hashShape,
+      share: shareShape,
+      ends: momentShape,
+      made: count(),
+      madeMs: count(),
+      usedMs: maybe(count<WallMillis>()),
+    },
+    { madeBy: maybe(text), target: maybe(struct<LinkTarget>({ folder: count(), path: text })) },
+  ),
 );
 
 /** By their number, from 1. */
@@ -223,6 +287,16 @@ export const deedTable = table<number, DeedRow>(
   u64,
   struct<DeedRow>({ wallMs: count(), user: text, key: text, what: text }),
 );
+
+/** By user, oldest first. Level 5. */
+export const revocationTable = table<string, readonly Revocation[]>(
+  tableNumbers.revocation,
+  utf8,
+  listOf(struct<Revocation>({ key: maybe(text), from: count(), to: count(), ends: momentShape })),
+);
+
+/** `USER`: how many audit records the user has written. `USER/SLOT`: the number of the record in that slot of the user's ring. Level 5. */
+export const deedRingTable = table<string, number>(tableNumbers.deedRing, utf8, count());
 
 function fact<Row>(id: number, shape: Shape<Row>): Table<Only, Row> {
   return factTable(id, shape.write, shape.read);

@@ -1,0 +1,107 @@
+// Adds a user: chooses a number that owns no files, or adopts the owner of an existing home, and creates the home.
+// It never changes a node that is already at /home/NAME.
+
+import type { Context } from 'hono';
+import { limits } from '../../../base/limits.ts';
+import { firstUid } from '../../../model/access.ts';
+import type { GroupedOperation, OperationId } from '../../../model/operation.ts';
+import type { UserChangeAnswer, UserChangeRequest } from '../../../protocol/access-api.ts';
+import { peopleFact, userTable } from '../../../storage/meta/core/access/records.ts';
+import { foundedFact } from '../../../storage/meta/core/records-facts.ts';
+import { inodeTable } from '../../../storage/meta/core/records-names.ts';
+import type { Rows } from '../../../storage/meta/core/tables.ts';
+import { lookUp } from '../../../storage/meta/core/tree-reach.ts';
+import { frameOf } from '../../http/exchange.ts';
+import { mustLead } from '../must-lead.ts';
+import type { TreeRecalls } from '../tree-recalls.ts';
+import { change, type DeskDeps, mustActorOf, readRows } from './desk.ts';
+import type { FileOwners } from './file-owners.ts';
+
+export interface AddUserDeps extends DeskDeps {
+  readonly recalls: Pick<TreeRecalls, 'change'>;
+  readonly owners: Pick<FileOwners, 'ids'>;
+  readonly drawSecret: () => string;
+}
+
+type NewUser = Omit<Extract<UserChangeRequest, { readonly kind: 'add' }>, 'kind'>;
+
+const homes = '/home';
+
+export async function addUser(
+  c: Context,
+  user: NewUser,
+  deps: AddUserDeps,
+  signal: AbortSignal,
+): Promise<UserChangeAnswer> {
+  mustLead(deps.raft);
+  const path = `${homes}/${user.name}`;
+  const owners = await deps.owners.ids();
+  const { adopted, free, canReserve } = await readRows(deps, signal, (view) => ({
+    adopted: user.uid === undefined ? orphanedOwner(view, path) : undefined,
+    free: freeIds(view, owners),
+    canReserve: (view.get(foundedFact, 'only')?.level ?? 0) >= 5,
+  }));
+  if (free !== undefined && canReserve) await change(c, deps, { kind: 'reserve-ids', freeFrom: free.from }, signal);
+  const uid = user.uid ?? adopted ?? (canReserve ? undefined : free?.first);
+  await change(c, deps, { kind: 'add-user', ...user, ...(uid === undefined ? {} : { uid }) }, signal);
+  const given = await readRows(deps, signal, (view) => view.get(userTable, user.name)?.uid ?? 0);
+  await makeHome(c, { path, uid: given }, deps, signal);
+  if (adopted !== undefined)
+    return {
+      note: `${path} already exists. ${user.name} has the uid of its owner, ${adopted}, and owns all files with that uid.`,
+    };
+  if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === given)) return {};
+  return {
+    warning: `${user.name} has no home: ${path} cannot be created, or is not a directory of ${user.name}. Check what is there, then move it away or run: chown -R ${user.name} ${path}`,
+  };
+}
+
+/** The owner of the home, if that is a number of the cluster's range without a user or group, and only root can have put the directory there. */
+function orphanedOwner(rows: Rows, path: string): number | undefined {
+  const [parent, uid] = [directoryAt(rows, homes), directoryAt(rows, path)?.uid];
+  if (parent?.uid !== 0 || (parent.mode & 0o022) !== 0 || uid === undefined || uid < firstUid) return undefined;
+  return rows.get(peopleFact, 'only')?.groups.some(({ id }) => id === uid) === true ? undefined : uid;
+}
+
+/** The start of a range that owns no files and has room for all users and groups, and its first unused number. Undefined if the current range is one. */
+function freeIds(
+  rows: Rows,
+  owners: ReadonlySet<number>,
+): { readonly from: number; readonly first: number } | undefined {
+  const { groups = [], freeFrom = firstUid } = rows.get(peopleFact, 'only') ?? {};
+  const known = new Set(groups.map(({ id }) => id));
+  let from = freeFrom;
+  for (const id of [...owners].filter((each) => !known.has(each)).sort((left, right) => left - right))
+    if (id >= from && id <= from + limits.usersAndGroupsMax) from = id + 1;
+  let first = from;
+  while (known.has(first)) first += 1;
+  return from === freeFrom ? undefined : { from, first };
+}
+
+function directoryAt(rows: Rows, path: string): { readonly uid: number; readonly mode: number } | undefined {
+  const found = lookUp(rows, { path, follow: path === homes ? 'final-symlink' : 'never' });
+  return found?.kind === 'entry' && found.dirent.kind === 'directory'
+    ? rows.get(inodeTable, found.dirent.ino)
+    : undefined;
+}
+
+async function makeHome(
+  c: Context,
+  { path, uid }: { readonly path: string; readonly uid: number },
+  deps: AddUserDeps,
+  signal: AbortSignal,
+): Promise<void> {
+  const operations: readonly GroupedOperation[] = [
+    { kind: 'make-directory', path: homes, mode: 0o755, parents: 'make' },
+    { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist' },
+    { kind: 'set-attributes', path, change: { uid, gid: uid }, follow: 'never' },
+  ];
+  const { by } = frameOf(c).caller;
+  const batch = {
+    kind: 'batch',
+    operation: deps.drawSecret().slice(0, 32) as OperationId,
+    user: mustActorOf(c).name,
+    operations: [{ kind: 'together', operations }],
+  } as const;
+  await deps.recalls.change(by === undefined ? batch : { ...batch, by }, signal, 'ordinary');
+}

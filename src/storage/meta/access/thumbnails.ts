@@ -1,0 +1,27 @@
+// Who may read a stored thumbnail. Its folder is closed to everyone but its owner, so this is the only way in for other users, and it closes together with
+// the picture.
+
+import { limits } from '../../../base/limits.ts';
+import { thumbnailsPath } from '../../../model/console.ts';
+import type { Sight } from './sight.ts';
+import { inodeTable } from '../core/records-names.ts';
+import { lookUp } from '../core/tree-reach.ts';
+import type { PinnedView } from '../pinned-view.ts';
+import { findContent } from '../query-names.ts';
+import type { ContentMatch, FileTarget } from '../query-types.ts';
+
+/** True if the target is the thumbnail that a user stored for one of their own files, and the reader may read that file now. */
+export async function isOpenThumbnail(view: PinnedView, { may }: Sight, target: FileTarget): Promise<boolean> {
+  if (target.kind !== 'path' || !target.path.startsWith(`${thumbnailsPath}/`)) return false;
+  const [, owner, contentId] = /^\/(\d+)\/([0-9a-f]{64})$/.exec(target.path.slice(thumbnailsPath.length)) ?? [];
+  const found = contentId === undefined ? undefined : lookUp(view, { path: target.path, follow: 'none' });
+  if (contentId === undefined || found?.kind !== 'entry' || found.dirent.kind !== 'file') return false;
+  const [folder, file] = [view.get(inodeTable, found.parent), view.get(inodeTable, found.dirent.ino)];
+  const uid = Number(owner);
+  // Any user can create a folder with another user's number, and link or move that user's files into it.
+  if (folder?.uid !== uid || file?.kind !== 'file' || file.uid !== uid || file.bytes > limits.thumbnailBytesMax)
+    return false;
+  const isReadable = ({ node }: ContentMatch): boolean =>
+    node.uid === uid && may.has(node, 'r') && may.canReach(node.ino, 'read');
+  return (await findContent(view, contentId, 1, isReadable)).length > 0;
+}

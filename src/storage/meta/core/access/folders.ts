@@ -1,0 +1,54 @@
+// The identity and the path of a directory, by which keys and links recognize the directory that they were created for.
+// A restore creates new inodes, so the identity is the number of the first directory in a line of copies.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
+import { refusal } from '../context.ts';
+import { changeTable } from '../records-change.ts';
+import { type DirentName, direntTable, historyTable, inodeTable, namesTable, standingTable } from '../records-names.ts';
+import { resolve, rootIno } from '../resolve.ts';
+import type { Rows } from '../tables.ts';
+
+export function identityOf(rows: Rows, directory: Ino): Ino {
+  const inode = rows.get(inodeTable, directory);
+  return (inode?.kind === 'directory' ? inode.origin : undefined) ?? directory;
+}
+
+/** The names of a node; for the top of a removed tree, the last name that it had. None for the root, and for a tree that is still being built. */
+export function lastNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {
+  const standing = rows.get(standingTable, ino);
+  if (standing === undefined) return [];
+  const listed = standing.tally === undefined ? rows.get(namesTable, ino) : undefined;
+  if (standing.parent !== 0) return listed ?? [{ parent: standing.parent as Ino, name: standing.name }];
+  const until = standing.removed;
+  for (const of of until === undefined ? [] : (rows.get(changeTable, until)?.records ?? [])) {
+    const stored = of.kind === 'dirent' && until !== undefined ? rows.get(historyTable, { of, until }) : undefined;
+    if (of.kind === 'dirent' && stored !== undefined && direntTable.decode(stored).ino === ino)
+      return [{ parent: of.parent, name: of.name }, ...(listed ?? [])];
+  }
+  return listed ?? [];
+}
+
+/** The path without symbolic links; for a removed node, its last path while history has it. */
+export function lastPathOf(rows: Rows, ino: Ino): string | undefined {
+  const names: string[] = [];
+  for (let at = ino; at !== rootIno; ) {
+    const [name] = lastNamesOf(rows, at);
+    if (name === undefined || names.length > 2 * limits.directoryDepthMax) return undefined;
+    names.push(name.name);
+    at = name.parent;
+  }
+  return `/${names.reverse().join('/')}`;
+}
+
+/** Throws `permission-denied` if the path passes a symbolic link of a user other than root and `trusted`: that user would choose what is granted. */
+export function mustTrustSymlinks(rows: Rows, path: string, trusted: readonly number[]): void {
+  resolve(rows, path, 'final-symlink', (ino) => {
+    const inode = rows.get(inodeTable, ino);
+    if (inode?.kind !== 'symlink' || inode.uid === 0 || trusted.includes(inode.uid)) return;
+    throw refusal('permission-denied', {
+      path,
+      hint: `${lastPathOf(rows, ino) ?? path} is another user's symbolic link. Check where it leads, and name that path instead.`,
+    });
+  });
+}

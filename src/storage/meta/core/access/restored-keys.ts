@@ -1,0 +1,64 @@
+// Moves keys that are limited to a directory over to the directory's restored copy, and back when the restore is undone.
+// Apply cannot list a tree, so it checks the keys instead: once per batch, and only after a batch that can bring a directory back.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
+import type { Scope } from '../../../../model/access.ts';
+import { singlesOf } from '../../../../model/operation.ts';
+import type { BatchCommand } from '../command.ts';
+import type { Context, Steps } from '../context.ts';
+import { direntTable, standingTable } from '../records-names.ts';
+import { rootIno } from '../resolve.ts';
+import type { Rows } from '../tables.ts';
+import { topOf } from '../tree.ts';
+import { above, lookUp } from '../tree-reach.ts';
+import { identityOf, lastPathOf } from './folders.ts';
+import { type KeyFolder, keyTable, peopleFact, userTable } from './records.ts';
+
+export function* rebindKeys(context: Context, { operations }: BatchCommand): Steps<void> {
+  const { draft } = context;
+  if (context.level < 5 || !singlesOf(operations).some(({ kind }) => kind === 'attach' || kind === 'take-back')) return;
+  for (const { name } of draft.get(peopleFact, 'only')?.users ?? []) {
+    for (const id of draft.get(userTable, name)?.keys ?? []) rebindKey(context, id);
+    yield;
+  }
+}
+
+export function keyFolderOf(rows: Rows, { ino }: Scope): KeyFolder {
+  return { identity: identityOf(rows, ino), path: lastPathOf(rows, ino) ?? '/', earlier: [] };
+}
+
+function rebindKey(context: Context, id: string): void {
+  const { draft } = context;
+  const key = draft.get(keyTable, id);
+  if (key === undefined || key.scopes.every(({ ino }) => topOf(draft, ino) === rootIno)) return;
+  const bound = key.scopes.map((scope, at) => {
+    const folder = key.folders?.[at] ?? keyFolderOf(draft, scope);
+    const ino = topOf(draft, scope.ino) === rootIno ? undefined : successorOf(context, scope.ino, folder);
+    if (ino === undefined) return { scope, folder };
+    const earlier = [scope.ino, ...folder.earlier.filter((each) => each !== ino)].slice(0, limits.keyRestoresMax);
+    return { scope: { ...scope, ino }, folder: { ...folder, earlier } };
+  });
+  draft.put(keyTable, id, {
+    ...key,
+    scopes: bound.map(({ scope }) => scope),
+    folders: bound.map(({ folder }) => folder),
+  });
+}
+
+function successorOf(context: Context, removed: Ino, { identity, path, earlier }: KeyFolder): Ino | undefined {
+  const { draft } = context;
+  const copies = [lastPathOf(draft, removed) ?? path, path].flatMap((each) => {
+    const found = lookUp(draft, { path: each, follow: 'none' });
+    return found?.kind === 'entry' && identityOf(draft, found.dirent.ino) === identity ? [found.dirent.ino] : [];
+  });
+  return [...earlier, ...copies].find((ino) => topOf(draft, ino) === rootIno && hasJustArrived(context, ino));
+}
+
+/** Whether this entry gave the directory, or one above it, its name. */
+function hasJustArrived({ draft, index }: Context, directory: Ino): boolean {
+  return [...above(draft, directory)].some((ino) => {
+    const { parent = 0, name = '' } = draft.get(standingTable, ino) ?? {};
+    return draft.get(direntTable, { parent: parent as Ino, name })?.since.index === index;
+  });
+}

@@ -1,0 +1,120 @@
+// Keys, links, invitations, audit records and the queue of last uses: one user takes all it can, and another is still served.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { mustExist } from '../../src/base/assert.ts';
+import { day, limits } from '../../src/base/limits.ts';
+import { type Asker, later } from '../../src/model/access.ts';
+import { TrackerGate } from '../../src/roles/tracker/access/tracker-gate.ts';
+import { hashOfSecret } from '../../src/security/key-pair.ts';
+import { drawLinkToken, parseLinkToken } from '../../src/security/link-token.ts';
+import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
+import { deedTable } from '../../src/storage/meta/core/access/records.ts';
+import { AccessWorld, ann, ben, drawHex, keyNamed, root } from '../meta/access/access-world.ts';
+import { TrackerWorld } from '../support/tracker-world.ts';
+
+/** Returns how many of the changes were accepted. */
+async function flood(
+  world: AccessWorld,
+  by: Asker,
+  count: number,
+  change: (at: number) => AccessChange,
+): Promise<number> {
+  let accepted = 0;
+  for (let first = 0; first < count; first += limits.entryCommandsMax) {
+    const length = Math.min(limits.entryCommandsMax, count - first);
+    const commands = Array.from({ length }, (_, at) => ({ kind: 'access', by, change: change(first + at) }) as const);
+    accepted += (await world.state.entry(commands)).filter(({ kind }) => kind !== 'refused').length;
+  }
+  return accepted;
+}
+
+const newKey = (user: string): AccessChange => ({
+  kind: 'add-key',
+  key: keyNamed(),
+  user,
+  name: 'key',
+  use: 'files',
+  scopes: [],
+});
+
+test('keys: a user with all keys does not stop another, and revoking one frees its place', async () => {
+  const world = await AccessWorld.make();
+  const spare = await world.key(ann, '/team');
+  assert.is(await flood(world, ann, limits.keysPerUserMax, () => newKey('ann')), limits.keysPerUserMax - 2);
+  assert.is(await world.change(ben, newKey('ben')), 'ok');
+  await world.mustChange(ann, { kind: 'remove-key', id: spare.id });
+  assert.is(await world.change(ann, newKey('ann')), 'ok');
+});
+
+test('keys: browsers that never logged out do not stop a login', async () => {
+  const world = await AccessWorld.make();
+  const [used, idle] = [await world.browser(ann), await world.browser(ann)];
+  await flood(world, ann, limits.keysPerUserMax, () => newKey('ann'));
+  await world.mustChange(undefined, { kind: 'note-use', used });
+  await world.browser(ann);
+  assert.equal([await world.read(used, '/nothing'), await world.read(idle, '/nothing')], ['not-found', 'key-refused']);
+});
+
+test('links: a limited key leaves half of them to its user, and revoking it frees its links', async () => {
+  const world = await AccessWorld.make();
+  const [key, other] = [await world.key(ann, '/team'), await world.key(ann, '/team')];
+  const half = limits.linksPerUserMax / 2;
+  assert.is(await flood(world, key, half + 1, () => world.newLink('/team')), half);
+  for (const by of [ann, ben]) assert.is(await world.change(by, world.newLink('/team')), 'ok');
+  await world.mustChange(ann, { kind: 'remove-key', id: key.id });
+  await world.sweepLinks();
+  assert.is(await world.change(other, world.newLink('/team')), 'ok');
+});
+
+test('invitations: a user holds one, and those of users and nodes do not compete', async () => {
+  const world = await AccessWorld.make();
+  const invitation = (role: 'user' | 'seeder', name: string): AccessChange => ({
+    kind: 'invite',
+    invitation: { hash: drawHex(32), role, name, ends: later(world.now, day) },
+  });
+  await flood(world, ann, limits.invitationsMax, () => invitation('user', 'ann'));
+  assert.is(
+    await flood(world, root, limits.invitationsMax + 1, (at) => invitation('seeder', `s${at}`)),
+    limits.invitationsMax,
+  );
+  assert.is(await world.logIn('ben', await world.invite(ben)), 'ok');
+});
+
+test("audit records: a user's flood evicts only that user's records", async () => {
+  const world = await AccessWorld.make();
+  await world.mustChange(ben, newKey('ben'));
+  const users = async (): Promise<readonly string[]> =>
+    (await world.state.machine.queries.pinned((view) => view.scan(deedTable, {}, limits.deedsMax))).map(
+      ({ row }) => row.user,
+    );
+  const before = await users();
+  await flood(world, ann, 2 * limits.deedsPerUserMax, (at) => ({ kind: 'deed', what: `command ${at}` }));
+  const after = await users();
+  assert.equal(after.slice(0, before.length), before);
+  assert.is(after.length, before.length + limits.deedsPerUserMax);
+});
+
+test("last uses: one user's links take only a share of the queue", async () => {
+  const world = await AccessWorld.make();
+  const { raft, clock } = new TrackerWorld(world.state);
+  const queued: string[] = [];
+  const gate = new TrackerGate({
+    raft,
+    clock,
+    list: undefined,
+    s3Secrets: { keyOf: () => undefined },
+    used: ({ id }) => queued.push(id),
+  });
+  const use = async (by: Asker): Promise<string> => {
+    const token = mustExist(parseLinkToken(drawLinkToken()), 'a token');
+    await world.mustChange(by, { ...world.newLink('/team'), id: token.id, hash: hashOfSecret(token.secret) });
+    gate.mustLink(world.state.machine.rows, token, world.now);
+    return token.id;
+  };
+  for (let count = 0; count < 2 * limits.usesPerUserMax; count += 1) await use(ann);
+  const bens = await use(ben);
+  assert.equal(queued.slice(limits.usesPerUserMax), [bens]);
+});
+
+test.run();

@@ -1,0 +1,221 @@
+// A state machine of a closed cluster with the users ann, ben and cy, for tests of access without processes. ann and ben are in the group staff.
+
+import { randomBytes } from 'node:crypto';
+import { isOffshoreError } from '../../../src/base/errors.ts';
+import type { ClusterAge, LogIndex, WallMillis } from '../../../src/base/ids.ts';
+import { day } from '../../../src/base/limits.ts';
+import { buildTree } from '../../../src/client/history/tree-copy.ts';
+import { type Asker, later, type Moment, type Right, rights } from '../../../src/model/access.ts';
+import type { AttributeChange, Operation, OperationId, Outcome } from '../../../src/model/operation.ts';
+import type { Share } from '../../../src/model/share.ts';
+import { linksToSweep } from '../../../src/storage/meta/access/lists.ts';
+import { UserQueries } from '../../../src/storage/meta/access/user-queries.ts';
+import { mustActor } from '../../../src/storage/meta/core/access/actor.ts';
+import type { AccessChange, HashedKey } from '../../../src/storage/meta/core/access/change.ts';
+import { supportedLevel } from '../../../src/storage/meta/core/levels.ts';
+import { inlineFile, StateWorld } from '../state-world.ts';
+
+export const root: Asker = { kind: 'key', id: 'root' };
+export const ann: Asker = { kind: 'key', id: 'ann' };
+export const ben: Asker = { kind: 'key', id: 'ben' };
+export const cy: Asker = { kind: 'key', id: 'cy' };
+
+export const drawHex = (bytes: number): string => randomBytes(bytes).toString('hex');
+export const keyNamed = (id = drawHex(10)): HashedKey => ({ id, hash: drawHex(32) });
+
+export const mkdir = (path: string, mode = 0o755): Operation => ({
+  kind: 'make-directory',
+  path,
+  mode,
+  parents: 'make',
+});
+export const put = (path: string, attributes: AttributeChange = {}): Operation => ({
+  ...inlineFile(path, drawHex(4)),
+  attributes,
+});
+export const mv = (from: string, to: string): Operation => ({ kind: 'rename', from, to, replace: 'allowed' });
+export const rm = (path: string): Operation => ({ kind: 'remove', path, what: 'tree' });
+export const symlink = (path: string, target: string): Operation => ({ kind: 'symlink', path, target });
+export const set = (path: string, change: AttributeChange): Operation => ({
+  kind: 'set-attributes',
+  path,
+  change,
+  follow: 'never',
+});
+
+export class AccessWorld {
+  readonly state: StateWorld;
+
+  /** Each user has a home of mode 700. `/team` is 2775 of staff, and `/tmp` is 1777. */
+  static async make(level: number = supportedLevel): Promise<AccessWorld> {
+    const world = new AccessWorld(await StateWorld.ready(4, level));
+    const authority = { number: 1, key: `02${'ab'.repeat(32)}` };
+    await world.mustChange(undefined, {
+      kind: 'begin',
+      access: 'closed',
+      chunks: 'tls',
+      authority,
+      firstKey: keyNamed('root'),
+    });
+    for (const name of ['ann', 'ben', 'cy']) {
+      await world.mustChange(root, { kind: 'add-user', name, groups: name === 'cy' ? [] : ['staff'] });
+      await world.mustChange(root, {
+        kind: 'add-key',
+        key: keyNamed(name),
+        user: name,
+        name,
+        use: 'files',
+        scopes: [],
+      });
+      const { uid } = world.actor({ kind: 'key', id: name });
+      await world.must(root, mkdir(`/home/${name}`, 0o700), set(`/home/${name}`, { uid, gid: uid }));
+    }
+    await world.must(root, mkdir('/tmp', 0o1777), mkdir('/team'), set('/team', { gid: world.staff, mode: 0o2775 }));
+    return world;
+  }
+
+  constructor(state: StateWorld) {
+    this.state = state;
+  }
+
+  get now(): Moment {
+    return { age: this.state.age as ClusterAge, wallMs: this.state.wallMs as WallMillis };
+  }
+
+  get staff(): number {
+    return this.actor(ann).groups[1] ?? 0;
+  }
+
+  actor(by: Asker): ReturnType<typeof mustActor> {
+    return mustActor(this.state.machine.rows, by, this.now);
+  }
+
+  queries(by: Asker): UserQueries {
+    return new UserQueries(this.state.machine.queries, { by, wallMs: this.now.wallMs });
+  }
+
+  /** `ok`, or the code of the refusal. */
+  async change(by: Asker | undefined, change: AccessChange): Promise<string> {
+    const result = await this.state.command({ kind: 'access', ...(by === undefined ? {} : { by }), change });
+    return result.kind === 'refused' ? result.code : 'ok';
+  }
+
+  async mustChange(by: Asker | undefined, change: AccessChange): Promise<void> {
+    const code = await this.change(by, change);
+    if (code !== 'ok') throw new Error(`${change.kind}: ${code}`);
+  }
+
+  async run(by: Asker, operations: readonly Operation[]): Promise<readonly Outcome[]> {
+    const operation = drawHex(16) as OperationId;
+    const result = await this.state.command({ kind: 'batch', operation, user: this.actor(by).name, by, operations });
+    if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
+    return result.outcomes;
+  }
+
+  /** `ok`, or the code of the refusal. */
+  async code(by: Asker, operation: Operation): Promise<string> {
+    const [outcome] = await this.run(by, [operation]);
+    return outcome?.ok === false ? outcome.code : 'ok';
+  }
+
+  /** Each in an entry of its own. Returns the index of the last. */
+  async must(by: Asker, ...operations: readonly Operation[]): Promise<LogIndex> {
+    for (const operation of operations) {
+      const code = await this.code(by, operation);
+      if (code !== 'ok') throw new Error(`${JSON.stringify(operation)}: ${code}`);
+    }
+    return this.state.index;
+  }
+
+  /** `ok`, or the code of the refusal. */
+  read(by: Asker, path: string, at?: LogIndex): Promise<string> {
+    return this.queries(by)
+      .manifest({ kind: 'path', path }, { fromPage: 0, pages: 1 }, at)
+      .then(
+        () => 'ok',
+        (error: unknown) => (isOffshoreError(error) ? error.code : Promise.reject(error)),
+      );
+  }
+
+  async mode(path: string): Promise<string> {
+    return (await this.queries(root).stat(path, 'never')).mode.toString(8);
+  }
+
+  /** A key of the same user that is limited to a directory. */
+  async key(by: Asker, path: string, given: readonly Right[] = rights): Promise<Asker> {
+    const [key, user] = [keyNamed(), this.actor(by).name];
+    const scopes = [{ ino: await this.queries(by).directoryAt(path, user), rights: given }];
+    await this.mustChange(by, { kind: 'add-key', key, user, name: 'limited', use: 'files', scopes });
+    return { kind: 'key', id: key.id };
+  }
+
+  newLink(path: string, kind: Share['kind'] = 'read'): Extract<AccessChange, { kind: 'add-link' }> {
+    return { kind: 'add-link', id: drawHex(8), hash: drawHex(32), share: { kind, path }, ends: later(this.now, day) };
+  }
+
+  async link(by: Asker, path: string, kind: Share['kind'] = 'read'): Promise<Asker> {
+    const link = this.newLink(path, kind);
+    await this.mustChange(by, link);
+    return { kind: 'link', id: link.id };
+  }
+
+  /** Returns the hash of the invitation. */
+  async invite(by: Asker, name = this.actor(by).name): Promise<string> {
+    const hash = drawHex(32);
+    await this.mustChange(by, { kind: 'invite', invitation: { hash, role: 'user', name, ends: later(this.now, day) } });
+    return hash;
+  }
+
+  logIn(user: string, hash: string, key = keyNamed()): Promise<string> {
+    return this.change(undefined, {
+      kind: 'log-in',
+      admission: { kind: 'invitation', hash },
+      user,
+      key,
+      name: 'browser',
+      browser: 'in-use',
+    });
+  }
+
+  async browser(by: Asker): Promise<Asker> {
+    const key = keyNamed();
+    const code = await this.logIn(this.actor(by).name, await this.invite(by), key);
+    if (code !== 'ok') throw new Error(`log-in: ${code}`);
+    return { kind: 'key', id: key.id };
+  }
+
+  /** As the client does it. Returns the index of the `attach`. */
+  async restore(by: Asker, path: string, at: LogIndex, to = path): Promise<LogIndex> {
+    const queries = (): UserQueries => this.queries(by);
+    const files: Parameters<typeof buildTree>[1]['files'] = {
+      stat: (each) => queries().stat(each, 'never', at),
+      async *list(each) {
+        yield* (await queries().list(each, { limit: 100 }, at)).entries;
+      },
+    };
+    const { signal } = new AbortController();
+    const { ino } = await buildTree(
+      path,
+      { files, run: (operations) => this.run(by, operations) },
+      { signal, times: 'kept' },
+    );
+    return this.must(by, { kind: 'attach', ino, path: to, replace: 'allowed' });
+  }
+
+  undo(index: LogIndex): Operation {
+    return { kind: 'take-back', change: { index, position: 0 }, conflicts: 'refuse' };
+  }
+
+  /** As the leader's duty does it. */
+  async sweepLinks(): Promise<void> {
+    for (let after: string | undefined, isDone = false; !isDone; isDone = after === undefined) {
+      const { ids, next } = await this.state.machine.queries.pinned((view) => linksToSweep(view, after, this.now));
+      await this.mustChange(undefined, { kind: 'forget-links', ids });
+      after = next;
+    }
+  }
+
+  async raiseLevel(): Promise<void> {
+    await this.state.command({ kind: 'raise-level', level: supportedLevel });
+  }
+}

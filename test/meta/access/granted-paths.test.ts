@@ -1,0 +1,197 @@
+// Links and limited keys keep to what they were created for, and symbolic links that other users plant lead nowhere.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Operation } from '../../../src/model/operation.ts';
+import { forget } from '../forget.ts';
+import { AccessWorld, ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from './access-world.ts';
+
+const denied = 'permission-denied';
+
+/** ann has a private directory beside the one that she shares, where ben can rename both. */
+async function teamWorld(level?: number): Promise<AccessWorld> {
+  const world = await AccessWorld.make(level);
+  await world.must(ann, mkdir('/team/a/pub', 0o775), put('/team/a/pub/f'), set('/team/a', { mode: 0o2775 }));
+  await world.must(
+    ann,
+    mkdir('/team/a/own', 0o700),
+    put('/team/a/own/f'),
+    mkdir('/team/b/pub', 0o700),
+    put('/team/b/pub/f'),
+  );
+  return world;
+}
+
+const swaps: Readonly<Record<string, readonly Operation[]>> = {
+  'a symbolic link': [mv('/team/a/pub', '/team/a/old'), symlink('/team/a/pub', '/team/a/own')],
+  'a symbolic link higher up': [mv('/team/a', '/team/old'), symlink('/team/a', '/team/b')],
+  'another directory': [mv('/team/a/pub', '/team/a/old'), mv('/team/a/own', '/team/a/pub')],
+  'another directory higher up': [mv('/team/a', '/team/old'), mv('/team/b', '/team/a')],
+};
+
+for (const [name, steps] of Object.entries(swaps)) {
+  test(`links do not follow a swap for ${name}`, async () => {
+    const world = await teamWorld();
+    const [folder, file] = [await world.link(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub/f')];
+    const [add, write] = [await world.link(ann, '/team/a/pub', 'add'), await world.link(ann, '/team/a/pub/w', 'write')];
+    const uses = async (): Promise<readonly string[]> => [
+      await world.read(folder, '/team/a/pub/f'),
+      await world.read(file, '/team/a/pub/f'),
+      await world.code(add, put('/team/a/pub/new')),
+      await world.code(write, put('/team/a/pub/w')),
+    ];
+    assert.equal(await uses(), ['ok', 'ok', 'ok', 'ok']);
+    await world.must(ben, ...steps);
+    assert.equal(await uses(), [denied, denied, denied, denied]);
+  });
+
+  test(`a link of format level 4 does not follow a swap for ${name}, before or after the raise`, async () => {
+    const world = await teamWorld(4);
+    const link = await world.link(ann, '/team/a/pub');
+    await world.must(ben, ...steps);
+    assert.is(await world.read(link, '/team/a/pub/f'), denied);
+    await world.raiseLevel();
+    assert.is(await world.read(link, '/team/a/pub/f'), denied);
+    await world.sweepLinks();
+    assert.is(await world.read(link, '/team/a/pub/f'), 'link-over');
+  });
+}
+
+test('a link of format level 4 survives a restore, and is bound after the raise', async () => {
+  const world = await teamWorld(4);
+  const link = await world.link(ann, '/team/a/pub');
+  await world.restore(ann, '/team/a', world.state.index);
+  await world.raiseLevel();
+  await world.sweepLinks();
+  assert.is(await world.read(link, '/team/a/pub/f'), 'ok');
+  await world.must(ann, rm('/team/a/pub'), mkdir('/team/a/pub'), put('/team/a/pub/f'));
+  assert.is(await world.read(link, '/team/a/pub/f'), denied);
+});
+
+test('a link does not serve a directory that was created in place of its own, and works again when its own is back', async () => {
+  const world = await teamWorld();
+  const link = await world.link(ann, '/team/a/pub');
+  await world.must(ann, mv('/team/a/pub', '/team/a/old'), mkdir('/team/a/pub'), put('/team/a/pub/f'));
+  assert.equal([await world.read(link, '/team/a/pub/f'), await world.read(link, '/team/a/old/f')], [denied, denied]);
+  await world.must(ann, rm('/team/a/pub'), mv('/team/a/old', '/team/a/pub'));
+  assert.is(await world.read(link, '/team/a/pub/f'), 'ok');
+});
+
+test("a link to a file survives a colleague's save-by-rename", async () => {
+  const world = await teamWorld();
+  const link = await world.link(ann, '/team/a/pub/f');
+  await world.must(
+    ben,
+    put('/team/a/pub/tmp'),
+    mv('/team/a/pub/f', '/team/a/pub/f~'),
+    mv('/team/a/pub/tmp', '/team/a/pub/f'),
+  );
+  assert.is(await world.read(link, '/team/a/pub/f'), 'ok');
+});
+
+test('a link does not serve a file that was moved there by a user who cannot read it', async () => {
+  const world = await teamWorld();
+  const links = [await world.link(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub/f')];
+  await world.must(ann, put('/team/secret', { mode: 0o600 }));
+  await world.must(ben, mv('/team/secret', '/team/a/pub/f'));
+  for (const link of links) assert.is(await world.read(link, '/team/a/pub/f'), denied);
+  assert.is(await world.read(await world.link(ann, '/team/a/pub/f'), '/team/a/pub/f'), 'ok');
+});
+
+test("neither a link nor a key is created through another user's symbolic link", async () => {
+  const world = await teamWorld();
+  await world.must(ben, symlink('/team/theirs', '/home/ann'));
+  await world.must(ann, symlink('/team/mine', '/team/a/pub'));
+  assert.is(await world.change(root, world.newLink('/team/theirs')), denied);
+  assert.is(await world.change(ann, world.newLink('/team/theirs/x', 'write')), denied);
+  assert.match(await world.key(ann, '/team/theirs').then(String, String), 'Permission denied');
+  assert.is(await world.read(await world.link(ann, '/team/mine'), '/team/mine/f'), 'ok');
+  assert.is(await world.read(await world.key(ann, '/team/mine'), '/team/a/pub/f'), 'ok');
+});
+
+for (const level of [4, 5])
+  test(`a key of format level ${level} and links survive a restore of a directory above, a second one, and their undo`, async () => {
+    const world = await teamWorld(level);
+    const users = [
+      await world.key(ann, '/team/a/pub'),
+      await world.link(ann, '/team/a/pub'),
+      await world.link(ann, '/team/a/pub/f'),
+    ];
+    if (level === 4) await world.raiseLevel();
+    await world.sweepLinks();
+    const mustWork = async (): Promise<void> => {
+      for (const by of users) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
+    };
+    const at = world.state.index;
+    await world.restore(ann, '/team/a', at);
+    await mustWork();
+    const second = await world.restore(root, '/team', at);
+    await mustWork();
+    await world.must(root, world.undo(second));
+    await mustWork();
+  });
+
+test('a key follows its restored directory through a rename, and never covers a copy or a new directory', async () => {
+  const world = await teamWorld();
+  const key = await world.key(ann, '/team/a/pub');
+  const at = world.state.index;
+  await world.must(ann, rm('/team/a/pub'), mkdir('/team/a/pub'), put('/team/a/pub/f'));
+  await world.restore(ann, '/team/a/pub', at, '/team/copy');
+  assert.equal([await world.read(key, '/team/a/pub/f'), await world.read(key, '/team/copy/f')], [denied, denied]);
+  await world.restore(ann, '/team/a/pub', at);
+  await world.must(ann, mv('/team/a/pub', '/team/moved'));
+  assert.is(await world.read(key, '/team/moved/f'), 'ok');
+});
+
+test('a key that was created after a restore survives its undo', async () => {
+  const world = await teamWorld();
+  const restored = await world.restore(ann, '/team/a', world.state.index);
+  const key = await world.key(ann, '/team/a/pub');
+  await world.must(ann, world.undo(restored));
+  assert.is(await world.read(key, '/team/a/pub/f'), 'ok');
+});
+
+test('keys and links work again when a directory comes back from a snapshot after the trash was emptied', async () => {
+  const world = await teamWorld();
+  const users = [await world.key(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub')];
+  const at = await world.restore(ann, '/team/a', world.state.index);
+  await world.must(root, { kind: 'make-snapshot', name: 'kept', at }, rm('/team/a'));
+  await world.state.command({ kind: 'collect-now', what: 'history' });
+  await forget(world.state);
+  await world.restore(root, '/team/a', at);
+  for (const by of users) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
+});
+
+test("another user's symbolic link in a public sticky directory is not followed, by root either", async () => {
+  const world = await AccessWorld.make();
+  await world.must(ann, put('/team/f'));
+  const at = await world.must(cy, symlink('/tmp/file', '/team/f'), symlink('/tmp/dir', '/team'));
+  for (const by of [ann, root]) {
+    const writes = [
+      put('/tmp/file'),
+      put('/tmp/dir/new'),
+      mkdir('/tmp/dir/sub'),
+      set('/tmp/dir/f', { mode: 0o666 }),
+      rm('/tmp/dir/f'),
+    ];
+    for (const write of writes) assert.is(await world.code(by, write), denied);
+    assert.equal([await world.read(by, '/tmp/file'), await world.read(by, '/tmp/dir/f', at)], [denied, denied]);
+    assert.is((await world.queries(by).stat('/tmp/file', 'never')).target, '/team/f');
+  }
+  assert.is(await world.read(cy, '/tmp/file'), 'ok');
+});
+
+test("symbolic links of the directory's owner, and those in other directories, are followed", async () => {
+  const world = await AccessWorld.make();
+  await world.must(root, symlink('/tmp/roots', '/team/f'));
+  await world.must(ben, symlink('/team/bens', '/team/f'));
+  await world.must(ann, put('/tmp/roots'), put('/team/bens'));
+});
+
+test('at format level 4 apply follows a planted symbolic link, as older trackers do', async () => {
+  const world = await AccessWorld.make(4);
+  await world.must(cy, symlink('/tmp/file', '/team/f'));
+  assert.is(await world.code(ann, put('/tmp/file')), 'ok');
+});
+
+test.run();
