@@ -3,13 +3,21 @@
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import type { AttributeChange, Operation } from '../../../model/operation.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
+import { joinPath } from '../../../base/fs-path.ts';
 import { limits } from '../../../base/limits.ts';
 import { mustOk, Option, ShellCommand, type Operand } from '../../base-command.ts';
 import { parseOwner } from '../../core/accounts.ts';
 import { parseMode } from '../../core/mode.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
+import { realRemote } from '../../remote-real-path.ts';
 import { mustBeAsTyped } from '../../remote-typed.ts';
 import { walkRemote } from '../../remote-walk.ts';
+
+/** `shown`: the path below the operand as it was typed. */
+interface Planned {
+  readonly shown: string;
+  readonly operation: Operation;
+}
 
 /** What chmod and chown share: a change per node, -R, and batches. */
 abstract class AttributeCommand extends ShellCommand {
@@ -22,11 +30,15 @@ abstract class AttributeCommand extends ShellCommand {
     const remote = await this.remote();
     await this.each(operands, what, async (operand) => {
       await mustBeAsTyped(remote, operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);
-      if (!this.recursive) return this.#run(remote, [await this.#operation(remote, operand.path)]);
-      let batch: Operation[] = [];
+      if (!this.recursive) return this.#run(remote, [{ shown: operand.path, operation: await this.#operation(remote, operand.path) }]);
+      const top = await this.#realTop(remote, operand.path);
+      let batch: Planned[] = [];
       for await (const found of walkRemote(remote, operand.path, { signal: this.signal, onError: (path, error) => this.failWith(`cannot open directory ${quoteName(path)}`, path, error) })) {
         // A link has no attributes that anybody looks at (GNU chmod -R skips links too).
-        if (found.node.kind !== 'symlink') batch.push({ kind: 'set-attributes', path: found.path, change: this.change(found.node), follow: 'never' });
+        if (found.node.kind !== 'symlink') {
+          const place = top === undefined ? { path: found.path, follow: 'never' } as const : { path: found.below === '' ? top : joinPath(top, found.below), follow: 'none' } as const;
+          batch.push({ shown: found.path, operation: { kind: 'set-attributes', ...place, change: this.change(found.node) } });
+        }
         if (batch.length >= limits.entryCommandsMax) {
           await this.#run(remote, batch);
           batch = [];
@@ -36,20 +48,28 @@ abstract class AttributeCommand extends ShellCommand {
     });
   }
 
+  /**
+   * The tree's path without symbolic links, so that the changes can refuse all links: another user could swap a directory for one during the walk.
+   * Undefined without a key, where there are no other users and the cluster may be too old for that.
+   */
+  async #realTop(remote: RemoteFiles, path: string): Promise<string | undefined> {
+    return (await remote.access.me(this.signal)) === undefined ? undefined : realRemote(remote, path, this.signal);
+  }
+
   async #operation(remote: RemoteFiles, path: string): Promise<Operation> {
     const node = await remote.stat(path, 'final-symlink', this.signal);
     return { kind: 'set-attributes', path, change: this.change(node), follow: 'final-symlink' };
   }
 
-  async #run(remote: RemoteFiles, operations: readonly Operation[]): Promise<void> {
-    const outcomes = this.dryRun ? [] : await remote.run(operations, { signal: this.signal, operationId: this.run.operationId });
-    for (const [at, operation] of operations.entries()) {
+  async #run(remote: RemoteFiles, planned: readonly Planned[]): Promise<void> {
+    const outcomes = this.dryRun ? [] : await remote.run(planned.map(({ operation }) => operation), { signal: this.signal, operationId: this.run.operationId });
+    for (const [at, { shown, operation }] of planned.entries()) {
       if (operation.kind !== 'set-attributes') continue;
       if (!this.dryRun) mustOk(outcomes[at]);
       const { mode, uid, gid } = operation.change;
       const owner = uid === undefined && gid === undefined ? '' : ` owner ${uid ?? ''}:${gid ?? ''}`;
-      if (this.json) await this.jsonLine({ type: 'set-attributes', path: operation.path, ...operation.change, dryRun: this.dryRun });
-      else if (this.verbose > 0 || this.dryRun) await this.line(`${quoteName(operation.path)}${mode === undefined ? '' : ` mode ${mode.toString(8).padStart(4, '0')}`}${owner}`);
+      if (this.json) await this.jsonLine({ type: 'set-attributes', path: shown, ...operation.change, dryRun: this.dryRun });
+      else if (this.verbose > 0 || this.dryRun) await this.line(`${quoteName(shown)}${mode === undefined ? '' : ` mode ${mode.toString(8).padStart(4, '0')}`}${owner}`);
     }
   }
 }
