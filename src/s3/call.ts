@@ -53,7 +53,7 @@ export function xmlReply(element: Element, headers: HttpReply['headers'] = {}): 
 }
 
 export function clientFor(call: Call, acting: Omit<Acting, 'proof'>): S3Client {
-  const { client, release } = call.cluster.take({ ...acting, proof: call.ticket?.proof });
+  const { client, release } = call.cluster.take({ ...acting, proof: call.ticket?.proof, user: call.ticket?.user.name });
   call.atEnd(release);
   return client;
 }

@@ -17,7 +17,7 @@ import type { Shared } from './call.ts';
 import { ChunkCache } from './chunk-cache.ts';
 import type { S3Cluster } from './cluster.ts';
 import { corsHeaders } from './core/cors.ts';
-import { S3Error, toS3Error } from './core/errors.ts';
+import { errorElement, S3Error, toS3Error } from './core/errors.ts';
 import { readRequest, type S3Request } from './core/request.ts';
 import { claimOf, withQueryHeaders } from './core/signed-text.ts';
 import { toDocument } from './core/xml.ts';
@@ -95,19 +95,13 @@ export class S3Service implements HttpService {
   refuse(error: unknown, exchange: HttpExchange): HttpReply & { readonly body: string } {
     if (error instanceof AssertionError) throw error;
     const { method, path, signal } = exchange.request;
-    const { status, code, message, headers } = toS3Error(error);
+    const told = toS3Error(error);
+    const { status, code, headers } = told;
     if (status === 403)
       exchange.noteRefusal(new OffshoreError(code === 'AccessDenied' ? 'permission-denied' : 'key-refused'));
     if (!signal.aborted && (status === 500 || code === 'ServiceUnavailable'))
       this.#log.error('request.failed', { method, path, ...errorFields(error) });
-    const body = toDocument([
-      'Error',
-      [
-        ['Code', code],
-        ['Message', message],
-        ['RequestId', exchange.headers['x-amz-request-id']],
-      ],
-    ]);
+    const body = toDocument(errorElement(told, exchange.headers['x-amz-request-id'] ?? ''));
     const allow = status === 405 && headers['x-amz-delete-marker'] === 'true' ? 'DELETE' : undefined;
     return { status, headers: { allow, ...headers, 'content-type': 'application/xml' }, body };
   }

@@ -63,8 +63,8 @@ export class ClusterForS3 implements S3Cluster {
     return this.#users.names.get(uid) ?? String(uid);
   }
 
-  take({ as, bucket, proof }: Acting): { readonly client: S3Client; readonly release: () => void } {
-    return this.#clients.take(`${as} ${bucket ?? 0} ${proof ?? '-'}`, proof ?? '');
+  take({ as, bucket, proof, user = '' }: Acting): { readonly client: S3Client; readonly release: () => void } {
+    return this.#clients.take(`${as} ${bucket ?? 0} ${proof ?? '-'}`, user);
   }
 
   close(): Promise<void> {

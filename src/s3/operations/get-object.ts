@@ -8,7 +8,7 @@ import { mediaTypeOf } from '../../http/core/media-type.ts';
 import { selectParts } from '../../http/core/ranges.ts';
 import { formatHttpDate } from '../../http/http-date.ts';
 import type { HttpReply } from '../../http/reply.ts';
-import { lockOf } from '../../model/s3.ts';
+import { lockOf, storageClassOf } from '../../model/s3.ts';
 import { checksumHeaders } from '../body/checksums.ts';
 import { type Call, xmlReply } from '../call.ts';
 import { judgeRead } from '../core/conditions.ts';
@@ -127,7 +127,7 @@ export async function getObjectAttributes(call: Call): Promise<HttpReply> {
       ],
     ],
     ['ObjectParts', lengths.length === 0 ? undefined : [...page, ...parts]],
-    ['StorageClass', 'STANDARD'],
+    ['StorageClass', storageClassOf(version.record)],
     ['ObjectSize', bytesOf(version)],
   ];
   const wanted = (headers.get('x-amz-object-attributes') ?? '').split(',').map((each) => each.trim());
