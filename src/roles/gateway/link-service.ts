@@ -51,7 +51,8 @@ export class LinkService implements HttpService {
       // Opening a link changes nothing, so no outcome is in doubt.
       throw isOffshoreError(error, 'outcome-unknown') ? new OffshoreError('no-leader', {}, { cause: error }) : error;
     });
-    const owner = record.link ?? token;
+    // Trackers of an open cluster, or of an older release, do not name the link's maker.
+    const owner = share.user ?? record.link ?? token;
     exchange.admit(this.#requests, owner, record.link ?? token);
     // Signed links are from an open cluster, where the gateway may read everything.
     const taken = record.link === undefined ? undefined : this.#deps.links?.take(token, owner);

@@ -1,0 +1,55 @@
+// Certificates and keys in the forms that people have them in.
+
+import { generateKeyPairSync } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { savedForms } from '../../../test/support/saved-forms.ts';
+import { makeTempFolder, removeTempFolder } from '../../../test/support/temp-folder.ts';
+import { curve, issueCertificate, toPem } from '../../security/certificate.ts';
+import { readCertificateFiles } from './certificate-files.ts';
+
+const [own, authority] = [generateKeyPairSync('ec', { namedCurve: curve }), generateKeyPairSync('ec', { namedCurve: curve })];
+const issuer = { subject: { role: 'authority', name: 'authority' }, privateKey: authority.privateKey } as const;
+const der = issueCertificate({ role: 'gateway', name: 'gateway-1' }, own.publicKey, issuer);
+const [leaf, root] = [toPem(der), toPem(issueCertificate(issuer.subject, authority.publicKey, issuer))];
+const key = own.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+let folder = '';
+
+function read(chain: string | Buffer, privateKey: string | Buffer): ReturnType<typeof readCertificateFiles> {
+  const files = { chain: join(folder, 'chain'), key: join(folder, 'key') };
+  writeFileSync(files.chain, chain);
+  writeFileSync(files.key, privateKey);
+  return readCertificateFiles(files);
+}
+
+test.before(async () => {
+  folder = await makeTempFolder();
+});
+test.after(() => removeTempFolder(folder));
+
+test('PEM files give the same certificate however they were saved', () => {
+  for (const [name, save] of Object.entries(savedForms)) assert.equal(read(save(leaf + root), save(key)), { cert: leaf + root, key }, name);
+  createSecureContext(read(leaf + root, key));
+});
+
+test('DER files, one file for both, and a chain in the wrong order work', () => {
+  for (const type of ['pkcs8', 'sec1'] as const)
+    assert.equal(read(der, own.privateKey.export({ type, format: 'der' })), { cert: leaf, key }, type);
+  assert.equal(read(key + root + leaf, key + root + leaf), { cert: leaf + root, key });
+});
+
+test('files that cannot be used are refused with the cause', () => {
+  const locked = { cipher: 'aes-128-cbc', passphrase: 'secret' };
+  assert.throws(() => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'pem', ...locked })), /key is protected by a passphrase/);
+  assert.throws(() => read(leaf, own.privateKey.export({ type: 'sec1', format: 'pem', ...locked })), /passphrase/);
+  assert.throws(() => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'der', ...locked })), /passphrase/);
+  assert.throws(() => read(key, leaf), /swapped/);
+  assert.throws(() => read(root, key), /does not match/);
+  assert.throws(() => read(leaf, leaf), /no private key/);
+  assert.throws(() => read(Buffer.from([0x30, 0x82, 0xff, 0, 1]), key), /chain is not a certificate in PEM or DER/);
+});
+
+test.run();

@@ -1,0 +1,223 @@
+// The pools of the HTTP frame and of a node's server, each used up by one caller while another one is served.
+
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ByteRange } from '../../src/base/byte-range.ts';
+import { KiB, limits, MiB, second } from '../../src/base/limits.ts';
+import type { RemoteFile } from '../../src/client/remote-files.ts';
+import { FairCache } from '../../src/http/fair-cache.ts';
+import { accountsOf, FairPool } from '../../src/http/fair-pool.ts';
+import { HttpFrame } from '../../src/http/frame.ts';
+import type { HttpRequest } from '../../src/http/request.ts';
+import { type LogRecord, openLog } from '../../src/observe/log.ts';
+import { noMetrics } from '../../src/observe/metrics.ts';
+import { OffshoreError } from '../../src/base/errors.ts';
+import { type HttpServerOptions, startHttpServer } from '../../src/platform/http-server.ts';
+import { nodeClock } from '../../src/platform/node-clock.ts';
+import { connectionOf } from '../../src/platform/tls/both-protocols.ts';
+import { ClientPool } from '../../src/roles/access/client-pool.ts';
+import { BodyBudget, BodyPool } from '../../src/roles/http/body-budget.ts';
+import { RefusalLog } from '../../src/roles/http/refusal-log.ts';
+import { ManualClock } from '../support/manual-clock.ts';
+
+const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+/** A frame whose requests stay open until the test ends them. */
+function openFrame(): { readonly clock: ManualClock; open(user: string): { readonly request: HttpRequest; end(): void } } {
+  const clock = new ManualClock();
+  const frame = new HttpFrame({ clock, metrics: noMetrics, refusals: { note: () => undefined } });
+  const requests = new FairPool({ resource: 'requests', size: 10_000 });
+  const piece = new Uint8Array(limits.httpStepBytes);
+  async function* body(): AsyncGenerator<Uint8Array> {
+    for (;;) yield piece;
+  }
+  const open = (user: string): { request: HttpRequest; end(): void } => {
+    let opened: { request: HttpRequest; end(): void } | undefined;
+    const peer = { address: '192.0.2.1', protocol: 'http', httpVersion: '1.1', localPort: 1, prove: () => undefined } as const;
+    const { signal } = new AbortController();
+    void frame.serve(
+      { method: 'PUT', target: '/', headers: new Map(), body: body(), signal, peer, status: 200, bytesIn: 0, bytesOut: 0, send: async () => undefined },
+      {
+        methods: [],
+        bodyBytesHeld: limits.chunkBytesMax,
+        answer: (exchange) =>
+          new Promise((resolve) => {
+            exchange.admit(requests, user, 'key');
+            opened = { request: exchange.request, end: () => resolve({ status: 200 }) };
+          }),
+        refuse: () => ({ status: 500 }),
+      },
+    );
+    assert.ok(opened);
+    return opened;
+  };
+  return { clock, open };
+}
+
+test('an address gets half of a pool, a credential two thirds, and a user three quarters', () => {
+  const pool = new FairPool({ resource: 'slots', size: 1200 });
+  const takeAll = (...names: Parameters<typeof accountsOf>): number => {
+    let taken = 0;
+    while (pool.tryTake(accountsOf(...names)) !== undefined) taken += 1;
+    return taken;
+  };
+  assert.equal([takeAll('anna', 'k1', 'a1'), takeAll('anna', 'k1', 'a2'), takeAll('anna', 'k1', 'a3')], [600, 200, 0]);
+  assert.equal([takeAll('anna', 'k2', 'a1'), takeAll('anna', 'k3', 'a1')], [100, 0]);
+  assert.is(takeAll('bob', 'k4', 'a1'), 150);
+});
+
+test("memory: large bodies beyond a user's share wait for that user's uploads, and delay neither small ones nor other users", async () => {
+  const { open } = openFrame();
+  const share = limits.httpMemoryBytesMax / limits.chunkBytesMax / 2;
+  const upload = (user: string): { pieces: number; end(): void } => {
+    const { request, end } = open(user);
+    const state = { pieces: 0, end };
+    void (async () => {
+      for await (const _ of request.body) if (++state.pieces === 3) return;
+    })();
+    return state;
+  };
+  const own = Array.from({ length: share + 1 }, () => upload('anna'));
+  const other = upload('bob');
+  await settle();
+  assert.equal([own[share - 1]?.pieces, own[share]?.pieces, other.pieces], [3, 1, 3]);
+  assert.throws(() => open('anna').request.reserve(MiB), (error: OffshoreError) => error.code === 'overloaded');
+  open('bob').request.reserve(MiB);
+  own[0]?.end();
+  own[1]?.end();
+  await settle();
+  assert.is(own[share]?.pieces, 3);
+});
+
+test('read-ahead: one user gets half, a slow client gives it up, and gets it back when it is fast again', async () => {
+  const { open, clock } = openFrame();
+  const chunk = new Uint8Array(limits.chunkBytesMax);
+  const download = (user: string, range: ByteRange = { start: 0, end: 100 * MiB }): (() => Promise<number | undefined>) => {
+    const file: Pick<RemoteFile, 'read'> = {
+      async *read({ start, end }, { fetch }) {
+        assert.is(fetch, 'blocks');
+        for (let at = start; at < end; at += chunk.length) yield chunk.subarray(0, end - at);
+      },
+    };
+    const parts = open(user).request.read(file, range)[Symbol.asyncIterator]();
+    return async () => (await parts.next()).value?.length;
+  };
+  const share = limits.httpFastReadsMax / 2;
+  const own = Array.from({ length: share + 1 }, () => download('anna'));
+  assert.equal(await Promise.all(own.map((next) => next())), [...Array(share).fill(chunk.length), limits.httpStepBytes]);
+  assert.is(await download('bob')(), chunk.length);
+  assert.is(await download('anna', { start: 5, end: 15 })(), 10);
+  clock.advanceNow(10 * second);
+  for (const next of own) assert.is(await next(), limits.httpStepBytes);
+  const [first] = own;
+  for (let bytes = limits.httpStepBytes; bytes < 2 * chunk.length; bytes += limits.httpStepBytes) await first?.();
+  assert.is(await first?.(), chunk.length);
+});
+
+test("caches of keys and tickets: one user's entries evict only that user's", () => {
+  const cache = new FairCache<number>({ entriesMax: 10 });
+  cache.set('b', 0, 'bob');
+  for (let at = 0; at < 100; at += 1) cache.set(`a${at}`, at, 'anna');
+  assert.equal(['b', 'a90', 'a91', 'a99'].map((key) => cache.get(key)), [0, undefined, 91, 99]);
+});
+
+test("clients: one user's many links close neither another user's idle client nor a busy one", () => {
+  const closed: string[] = [];
+  const pool = new ClientPool({ make: (name) => ({ close: async () => void closed.push(name) }) });
+  pool.take('idle', 'bob').release();
+  pool.take('busy', 'anna');
+  for (let at = 0; at <= limits.idleClientsMax; at += 1) pool.take(`link ${at}`, 'anna').release();
+  assert.equal(closed, ['link 0', 'link 1']);
+});
+
+test("request bodies at a tracker or seeder: one user's stalled bodies leave room for another user's first try", () => {
+  const pool = new BodyPool({ clock: new ManualClock() });
+  const take = (user: string): void => {
+    const budget = new BodyBudget(pool);
+    budget.countFor(user);
+    budget.take(limits.chunkBytesMax);
+  };
+  assert.throws(() => {
+    for (let bytes = 0; bytes < limits.requestBodyBytesInFlightMax; bytes += limits.chunkBytesMax) take('anna');
+  }, /Overloaded/);
+  take('bob');
+});
+
+test('the log of refusals: a flood from one address does not hide another address', () => {
+  const [clock, lines] = [new ManualClock(), [] as LogRecord[]];
+  const log = openLog({ node: 'gateway-1', level: 'debug' }, { sink: (line) => void lines.push(line), clock });
+  const refusals = new RefusalLog({ log, clock });
+  for (const address of [...Array(100).fill('192.0.2.1'), '192.0.2.2'])
+    refusals.note(new OffshoreError('key-refused'), { route: 'dav', address });
+  assert.is(lines.length, limits.refusalsLoggedMax / 2 + 1);
+  assert.match(JSON.stringify(lines.at(-1)), '192.0.2.2');
+});
+
+/** A server of a closed cluster that answers every request, and takes `/login` for a credential. */
+async function withServer(options: Partial<HttpServerOptions>, run: (open: () => Promise<Socket>) => Promise<void>): Promise<void> {
+  const server = await startHttpServer(
+    {
+      host: '127.0.0.1',
+      port: 0,
+      app: { fetch: () => new Response() },
+      first: ({ url, socket }, outgoing) => {
+        if (url !== '/') connectionOf(socket).prove();
+        if (url === '/download') outgoing.write('x'.repeat(KiB));
+        else outgoing.end();
+        return true;
+      },
+      tls: { isClosed: () => true, options: () => ({}) },
+      ...options,
+    },
+    // Its time stands still, so that a slow machine closes no connection.
+    { clock: new ManualClock() },
+  );
+  const sockets: Socket[] = [];
+  try {
+    await run(async () => {
+      const socket = connect(server.port, '127.0.0.1').on('error', () => undefined);
+      sockets.push(socket);
+      await once(socket, 'connect');
+      return socket.resume();
+    });
+  } finally {
+    for (const socket of sockets) socket.destroy();
+    await server.close();
+  }
+}
+
+function isServed(socket: Socket, path = '/login'): Promise<boolean> {
+  if (socket.destroyed) return Promise.resolve(false);
+  return new Promise((resolve) => {
+    socket.once('data', () => resolve(true)).once('close', () => resolve(false));
+    socket.write(`GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n`);
+  });
+}
+
+test('400 connections that are opened first and used later are all served', () =>
+  withServer({}, async (open) => {
+    const sockets = await Promise.all(Array.from({ length: 400 }, open));
+    assert.ok(await isServed(await open()));
+    assert.equal(new Set(await Promise.all(sockets.map((socket) => isServed(socket)))), new Set([true]));
+  }));
+
+test('unauthenticated connections beyond their limit evict the oldest of them, and no user', () =>
+  withServer({}, async (open) => {
+    const user = await open();
+    assert.ok(await isServed(user));
+    const oldest = await open();
+    for (let count = 0; count < limits.unprovenConnectionsMax; count += 1) await open();
+    assert.equal([await isServed(await open()), await isServed(user), await isServed(oldest)], [true, true, false]);
+  }));
+
+test("one user's idle connections make room for new ones, and a running download is not cut", () =>
+  withServer({ connectionsMax: limits.connectionsSpare + 20 }, async (open) => {
+    const download = await open();
+    assert.ok(await isServed(download, '/download'));
+    for (let count = 0; count < 3 * limits.connectionsSpare; count += 1) assert.ok(await isServed(await open()), `connection ${count}`);
+    assert.not.ok(download.destroyed);
+  }));
+
+test.run();

@@ -1,0 +1,233 @@
+// Gateways and S3 roles under heavy use by one user: transfers end whole, and another user is still served.
+
+import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { type ClientRequest, type IncomingMessage, request } from 'node:http';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { KiB, limits, MiB } from '../../src/base/limits.ts';
+import { Person } from '../access/people.ts';
+import { LiveCluster, peakMemoryMiB } from '../cluster/live-cluster.ts';
+import { DavUser } from '../dav/dav-user.ts';
+import { addS3Key, S3User } from '../s3/s3-user.ts';
+
+type Headers = Readonly<Record<string, string>>;
+type Sent = readonly [method: string, url: string, headers?: Headers];
+
+interface User {
+  readonly person: Person;
+  readonly s3: S3User;
+  readonly basic: Headers;
+  readonly cookie: Headers;
+  /** Links to the home folder. */
+  readonly readLink: string;
+  readonly uploadLink: string;
+}
+
+let cluster: LiveCluster;
+let [gateway, s3] = ['', ''];
+let [anna, bob] = [] as unknown as [User, User];
+/** Larger than a chunk, and than the socket buffers of a paused client. */
+const film = randomBytes(5 * MiB);
+const unsignedPayload = { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' };
+
+async function addUser(name: string): Promise<User> {
+  const person = await Person.add(cluster, name);
+  const key = await addS3Key(cluster, '--user', name);
+  const output = await person.script(`share /home/${name}; share --method PUT /home/${name}; console`);
+  const [readLink = '', uploadLink = '', login = ''] = output.match(/http:\S+/g) ?? [];
+  const { headers } = await new DavUser(gateway).ask('POST', '/api/login', { origin: gateway }, new URL(login).hash.slice(1));
+  const user = {
+    person,
+    s3: new S3User(s3, key),
+    basic: { authorization: `Basic ${btoa(`${key.id}:${key.secret}`)}` },
+    cookie: { cookie: String(headers['set-cookie']).split(';')[0] ?? '', origin: gateway },
+    readLink,
+    uploadLink,
+  };
+  await user.s3.must('PUT', `/${name}-bucket`);
+  return user;
+}
+
+function signed({ s3: client }: User, method: string, path: string): Sent {
+  return [method, s3 + path, client.signed(method, path, { headers: unsignedPayload }).headers];
+}
+
+/** Opens a connection of its own and sends the head. The response is not read until the caller reads it. */
+function begin([method, url, headers]: Sent, bytes = 0): { readonly sending: ClientRequest; readonly response: Promise<IncomingMessage> } {
+  const sending = request(url, { method, agent: false, headers: { ...headers, 'content-length': bytes } });
+  const response = new Promise<IncomingMessage>((resolve, reject) => sending.on('response', resolve).on('error', reject));
+  response.catch(() => undefined);
+  sending.flushHeaders();
+  return { sending, response };
+}
+
+async function textOf(response: IncomingMessage): Promise<string> {
+  let text = '';
+  for await (const part of response) text += part;
+  return `${response.statusCode} ${text}`;
+}
+
+async function ask(sent: Sent, body: string | Buffer = ''): Promise<string> {
+  const { sending, response } = begin(sent, Buffer.byteLength(body));
+  sending.end(body);
+  return textOf(await response);
+}
+
+/** Bob lists his files in every interface. Returns the milliseconds that each took. */
+async function bobLists(): Promise<Record<string, number>> {
+  const listings: Record<string, () => Promise<string>> = {
+    S3: () => ask(signed(bob, 'GET', '/bob-bucket?list-type=2')),
+    WebDAV: () => ask(['PROPFIND', `${gateway}/dav/home/bob/`, { ...bob.basic, depth: '1' }]),
+    console: () => ask(['POST', `${gateway}/api/list`, bob.cookie], '{"path":"/home/bob"}'),
+    link: () => ask(['GET', bob.readLink]),
+  };
+  const times: Record<string, number> = {};
+  for (const [name, list] of Object.entries(listings)) {
+    const beganMs = performance.now();
+    assert.match(await list(), /^20[07] .*letter/s, name);
+    times[name] = Math.round(performance.now() - beganMs);
+  }
+  return times;
+}
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, s3: 1, capacity: '1G' });
+  [gateway, s3] = [cluster.url('gateway-1'), cluster.url('s3-1')];
+  [anna, bob] = await Promise.all([addUser('anna'), addUser('bob')]);
+  await writeFile(cluster.path('film'), film);
+  await anna.person.must(['put', 'film', '/home/anna/film']);
+  await anna.s3.must('PUT', '/anna-bucket/film', { body: film, headers: { 'x-amz-acl': 'public-read' } });
+  await bob.s3.must('PUT', '/bob-bucket/letter', { body: 'hello' });
+  await ask(['PUT', `${gateway}/dav/home/bob/letter`, bob.basic], 'hello');
+});
+
+test.after(() => cluster?.down());
+
+test('500 slow downloads and 100 slow uploads from one address end whole, while another user is served', async () => {
+  const sources: readonly Sent[] = [
+    ['GET', `${s3}/anna-bucket/film`],
+    signed(anna, 'GET', '/anna-bucket/film'),
+    ['GET', `${gateway}/dav/home/anna/film`, anna.basic],
+    ['GET', `${gateway}/files/home/anna/film`, anna.cookie],
+    ['GET', `${anna.readLink}film`],
+  ];
+  const content = film.subarray(0, 600 * KiB);
+  const uploadOf = (at: number): { readonly sent: Sent; readonly body: Buffer } => {
+    const name = `upload-${at}`;
+    if (at % 4 === 0) return { sent: signed(anna, 'PUT', `/anna-bucket/${name}`), body: content };
+    if (at % 4 === 1) return { sent: ['PUT', `${gateway}/dav/home/anna/${name}`, anna.basic], body: content };
+    if (at % 4 === 2) return { sent: ['PUT', anna.uploadLink + name], body: content };
+    const head = `${JSON.stringify({ path: `/home/anna/${name}`, bytes: content.length, mtimeMs: 0 })}\n`;
+    const url = `${gateway}/api/files?operation=${randomBytes(16).toString('hex')}`;
+    return { sent: ['POST', url, anna.cookie], body: Buffer.concat([Buffer.from(head), content]) };
+  };
+  const uploads = Array.from({ length: 100 }, (_, at) => {
+    const { sent, body } = uploadOf(at);
+    const { sending, response } = begin(sent, body.length);
+    sending.write(body.subarray(0, 400 * KiB));
+    return () => {
+      sending.end(body.subarray(400 * KiB));
+      return response.then(textOf);
+    };
+  });
+  const downloads = await Promise.all(
+    sources.flatMap((sent) => Array.from({ length: 100 }, () => begin(sent).response)),
+  );
+
+  const times = await bobLists();
+  assert.match(await ask(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'), /^200/, 'the same key stores a small object');
+  assert.match(await ask(['PUT', `${gateway}/dav/home/bob/film`, bob.basic], film), /^201/);
+
+  for (const text of await Promise.all(uploads.map((finish) => finish()))) assert.match(text, /^20[01] (?!.*problem)/s);
+  await Promise.all(
+    downloads.map(async (response) => {
+      let at = 0;
+      for await (const part of response as AsyncIterable<Buffer>) {
+        assert.ok(part.equals(film.subarray(at, at + part.length)));
+        at += part.length;
+      }
+      assert.equal([response.statusCode, at], [200, film.length]);
+    }),
+  );
+  for (let at = 0; at < 100; at += 1) {
+    const path = at % 4 === 0 ? `/s3/anna-bucket/upload-${at}` : `/home/anna/upload-${at}`;
+    assert.ok((await new DavUser(gateway).gets(200, 'GET', `/dav${path}`, anna.basic)).bytes.equals(content), path);
+  }
+  const peaks = ['gateway-1', 's3-1'].map((node) => Math.round(peakMemoryMiB(cluster.pid(node) ?? 0)));
+  console.log(`listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`);
+  // A chunk for each of the gateway's 300 downloads would take 1,200 MiB.
+  assert.ok(Math.max(...peaks) < 900, `peak memory: ${peaks} MiB`);
+});
+
+/** Starts more requests than the share allows, each waiting for its body, and runs `meanwhile` once the excess is refused. */
+async function overfill(sent: (at: number) => Sent, share: number, meanwhile: () => Promise<unknown>, bytes = 100): Promise<void> {
+  const excess = 20;
+  const all: ReturnType<typeof begin>[] = [];
+  let refused = 0;
+  const { promise: full, resolve } = deferred();
+  try {
+    for (let at = 0; at < share + excess; at += 1) {
+      const one = begin(sent(at), bytes);
+      all.push(one);
+      one.response.then(
+        ({ statusCode }) => {
+          if (statusCode === 503) refused += 1;
+          if (refused === excess) resolve();
+        },
+        () => undefined,
+      );
+      // Stays within the backlog of connections.
+      if (at % 200 === 199) await ask(['GET', `${new URL(sent(at)[1]).origin}/healthz`]);
+    }
+    await full;
+    await meanwhile();
+    assert.is(refused, excess);
+  } finally {
+    for (const { sending } of all) sending.destroy();
+  }
+}
+
+function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {
+  let resolve = (): void => undefined;
+  const promise = new Promise<void>((settle) => {
+    resolve = settle;
+  });
+  return { promise, resolve };
+}
+
+test('WebDAV requests: one user gets half, and another is served', () =>
+  overfill(() => ['PROPFIND', `${gateway}/dav/`, { ...anna.basic, depth: '0' }], limits.davRequestsMax / 2, bobLists));
+
+test('console requests: one user gets half, and another is served', () =>
+  overfill(() => ['POST', `${gateway}/api/stat`, anna.cookie], limits.consoleRequestsMax / 2, bobLists));
+
+test('open console pages: one user gets half, and another can follow changes', () =>
+  overfill(
+    () => ['POST', `${gateway}/api/live`, anna.cookie],
+    limits.consoleFollowersMax / 2,
+    async () => {
+      const { sending, response } = begin(['POST', `${gateway}/api/live`, bob.cookie]);
+      assert.is((await response).statusCode, 200);
+      sending.destroy();
+    },
+    0,
+  ));
+
+test("link requests: all links of one user get three quarters, and another user's link is served", async () => {
+  const links = (await anna.person.script('share --method PUT /home/anna;'.repeat(8))).match(/http:\S+/g) ?? [];
+  const form = { 'content-type': 'multipart/form-data; boundary=b' };
+  await overfill((at) => ['POST', links[at % 8] ?? '', form], 0.75 * limits.linkRequestsMax, bobLists);
+});
+
+test('S3 requests: stalled anonymous ones get half, and a large signed DeleteObjects is served', () => {
+  const keys = Array.from({ length: 1000 }, (_, at) => `<Object><Key>${'k'.repeat(250)}/${at}</Key></Object>`);
+  return overfill(
+    () => ['POST', `${s3}/anna-bucket?delete`],
+    limits.s3RequestsMax / 2,
+    async () => assert.match(await ask(signed(bob, 'POST', '/bob-bucket?delete='), `<Delete>${keys.join('')}</Delete>`), /^200 .*<Deleted>/s),
+    limits.s3XmlBytesMax,
+  );
+});
+
+test.run();
