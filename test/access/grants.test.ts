@@ -85,6 +85,12 @@ test('user add warns of a planted home, and leaves it and its target as they are
   assert.is(await root.script("stat -c '%U' /secret /home/gus"), 'root\nbob\n');
 });
 
+test('options of add are refused with other verbs, and change nothing', async () => {
+  for (const words of ['user groups bob --group family', 'key ls --expires 1d'])
+    assert.match((await root.run(words.split(' '))).stderr, 'apply only to');
+  assert.match(await root.script('user ls'), /^bob .* staff$/m);
+});
+
 test('the name Anna is anna, in the shell and in the API', async () => {
   assert.is(await (await Person.add(cluster, 'Anna', '--group', 'Staff')).script('whoami'), 'anna\n');
   const client = processClient(cluster.trackerUrls);

@@ -40,6 +40,8 @@ A key can only narrow what its user may. --rights takes read, list, write and re
   });
 
   execute(): Promise<number> {
+    if (this.words[0] !== 'add' && (this.pathOptions.length > 0 || (this.rights ?? this.expires) !== undefined))
+      throw new UsageProblem('--path, --rights and --expires apply only to key add');
     return this.runVerb([
       { form: 'ls', run: () => this.#list() },
       { form: 'add [NAME]', run: (name = 'program') => this.#add(name) },
@@ -108,7 +110,7 @@ A key can only narrow what its user may. --rights takes read, list, write and re
 }
 
 function rightsIn(text: string): readonly Right[] {
-  const words = text.split(',');
+  const words = text.split(',').map((word) => word.trim());
   const known = rights.filter((right) => words.includes(right));
   if (known.length !== new Set(words).size)
     throw new UsageProblem(`--rights takes ${rights.join(', ')} with commas between them, or metrics alone`);

@@ -29,6 +29,8 @@ Members of the group operators may restart and drain nodes, run jobs and change 
   uid = Option.String('--uid', { description: 'add: the number of the user (from 20000 on)' });
 
   execute(): Promise<number> {
+    if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined))
+      throw new UsageProblem('--group and --uid apply only to user add. To change groups: user groups NAME A,B');
     return this.runVerb([
       { form: 'ls', run: () => this.#list() },
       { form: 'add NAME', run: (name) => this.#add(mustName(name)) },
