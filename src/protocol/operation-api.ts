@@ -84,7 +84,7 @@ const content = kindsOf<WireFileContent>({
 });
 
 const singles: KindsOf<WireSingleOperation> = {
-  'make-directory': { path, mode, parents, ...links },
+  'make-directory': { path, mode, parents, inherit: v.exactOptional(v.literal('group')), ...links },
   publish: {
     path,
     content,
