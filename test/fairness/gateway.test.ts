@@ -79,7 +79,7 @@ async function bobLists(): Promise<Record<string, number>> {
   const listings: Record<string, () => Promise<string>> = {
     S3: () => ask(signed(bob, 'GET', '/bob-bucket?list-type=2')),
     WebDAV: () => ask(['PROPFIND', `${gateway}/dav/home/bob/`, { ...bob.basic, depth: '1' }]),
-    console: () => ask(['POST', `${gateway}/api/list`, bob.cookie], '{"path":"/home/bob"}'),
+    console: () => ask(['POST', `${gateway}/api/list`, bob.cookie], '{"path":"/home/bob","limit":100}'),
     link: () => ask(['GET', bob.readLink]),
   };
   const times: Record<string, number> = {};
