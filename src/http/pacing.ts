@@ -47,7 +47,8 @@ export async function* pacedRead(
         yield part;
         at += part.length;
         const isSlow =
-          clock.monotonicMs() - beganMs > (limits.httpSlowChunkMs * Math.max(part.length, stepBytes)) / limits.chunkBytesMax;
+          clock.monotonicMs() - beganMs >
+          (limits.httpSlowChunkMs * Math.max(part.length, stepBytes)) / limits.chunkBytesMax;
         quickBytes = isSlow ? 0 : quickBytes + part.length;
         if (isSlow) break;
       }

@@ -1,6 +1,7 @@
-// The certificate that a gateway shows to browsers: one of the owner's, read again when its files change. Our own programs ask for the host name `offshore`,
-// and get the certificate of the node.
+// The certificate that a gateway shows to browsers: one of the owner's, read again when its files change. Our own programs get the
+// certificate of the node, and so do other clients of the host name `offshore`, unless the owner's certificate has that name.
 
+import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
@@ -41,7 +42,9 @@ export class OwnerCertificate implements ServerTls {
     return this.#deps.identity?.isClosed === true;
   }
 
-  options(): TlsOptions {
+  options(client: 'own' | 'other' = 'other'): TlsOptions {
+    const ofNode: { options(client: 'own'): TlsOptions } | undefined = this.#deps.identity?.serverTls;
+    if (client === 'own' && ofNode !== undefined) return ofNode.options(client);
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - this.#lookedMs < limits.certificateLookMs) return this.#read.options;
     this.#lookedMs = nowMs;
@@ -69,6 +72,7 @@ export class OwnerCertificate implements ServerTls {
     };
     // Throws for what OpenSSL refuses to serve, such as a key that is too short.
     createSecureContext(own);
+    if (new X509Certificate(own.cert).checkHost(serverName) !== undefined) return { version, options: own };
     const SNICallback: TlsOptions['SNICallback'] = (name, done) =>
       done(null, name === serverName ? this.#deps.identity?.context() : undefined);
     return { version, options: { ...own, SNICallback } };
