@@ -18,7 +18,7 @@ import { type KeyState, keyStateOf } from '../../src/s3/core/key-state.ts';
 import { isMarker } from '../../src/s3/core/keys.ts';
 import { orderOf } from '../../src/s3/core/versions.ts';
 import type { PinnedView } from '../../src/storage/meta/pinned-view.ts';
-import { StateWorld } from './state-world.ts';
+import { operationId, StateWorld } from './state-world.ts';
 
 export const bucket = 'bucket';
 export const root: Actor = { name: 'root', uid: 0, gid: 0, groups: [0], scopes: [{ ino: 1 as Ino, rights }] };
@@ -26,8 +26,8 @@ export const root: Actor = { name: 'root', uid: 0, gid: 0, groups: [0], scopes: 
 export class BucketWorld {
   readonly world: StateWorld;
 
-  static async make(): Promise<BucketWorld> {
-    const world = await StateWorld.ready();
+  static async make(level?: number): Promise<BucketWorld> {
+    const world = await StateWorld.ready(undefined, level);
     await world.mkdir(`/s3/${bucket}`);
     return new BucketWorld(world);
   }
@@ -52,6 +52,20 @@ export class BucketWorld {
     return keyStateOf({ bucket, key, place, settings: bucketRecordOf(place.bucket) }, objectRecordOf);
   }
 
+  /** One transaction, as the S3 role sends it for root. */
+  async asS3(operations: Change['operations']): Promise<void> {
+    const by = { kind: 's3', id: '', as: 'upkeep' } as const;
+    const together = { kind: 'together', operations } as const;
+    const result = await this.world.command({
+      kind: 'batch',
+      operation: operationId,
+      user: 'ann',
+      operations: [together],
+      by,
+    });
+    if (result.kind !== 'batch' || result.outcomes[0]?.ok !== true) throw new Error(JSON.stringify(result));
+  }
+
   /** Answers the name of the version. */
   async change(
     key: string,
@@ -60,7 +74,7 @@ export class BucketWorld {
   ): Promise<string | undefined> {
     for (;;) {
       const change = plan(await this.state(key, version), randomBytes(4).toString('hex'));
-      if (change.operations.length > 0) await this.world.must({ kind: 'together', operations: change.operations });
+      if (change.operations.length > 0) await this.asS3(change.operations);
       if (change.isPartial !== true) return change.version;
     }
   }

@@ -3,8 +3,8 @@
 import { day, hour, second } from './measures.ts';
 
 export const bucketLimits = {
-  /** Open uploads of one bucket; one more is refused. */
-  s3UploadsMax: 10_000,
+  /** Open uploads of one bucket. A user who holds as many as remain free is refused, so one user gets half of them. */
+  s3UploadsMax: 20_000,
   /** An upload that got no part for so long is removed. */
   s3UploadIdleMs: 7 * day,
   /** Tries of a change whose key others change at the same time; then it is `OperationAborted`. */

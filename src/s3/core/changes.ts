@@ -4,7 +4,14 @@
 import { limits } from '../../base/limits.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { Expect, ExtendedChange, FileContent, GroupedOperation } from '../../model/operation.ts';
-import { hasAttribute, type ObjectRecord, reserved, s3Attributes, toAttribute } from '../../model/s3.ts';
+import {
+  hasAttribute,
+  type ObjectRecord,
+  reserved,
+  s3Attributes,
+  toAttribute,
+  toStoredRecord,
+} from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 import { type KeyState, type Version, versionWith } from './key-state.ts';
 import { isMarker, namesOf, olderNames, pathIn, spotOf } from './keys.ts';
@@ -138,7 +145,7 @@ export function relabel(
 }
 
 export function recordAttribute(record: ObjectRecord): ExtendedChange {
-  return toAttribute(s3Attributes.object, JSON.stringify(record));
+  return toAttribute(s3Attributes.object, JSON.stringify(toStoredRecord(record)));
 }
 
 export function label(path: string, change: ExtendedChange, seen?: NodeInfo): GroupedOperation {

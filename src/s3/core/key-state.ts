@@ -3,7 +3,7 @@
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { BucketRecord, ObjectRecord } from '../../model/s3.ts';
 import { olderNames, pathIn, spotOf } from './keys.ts';
-import { currentVersionName, versionIdOf } from './versions.ts';
+import { currentVersionName, indexAfter, versionIdOf } from './versions.ts';
 
 export interface Version {
   readonly name: string;
@@ -15,6 +15,8 @@ export interface Version {
 export interface SeenPlace {
   readonly index: number;
   readonly bucket: NodeInfo;
+  /** When the current object arrived in the bucket. */
+  readonly arrivedMs?: number;
   readonly way: readonly NodeInfo[];
   readonly olderWay: readonly NodeInfo[];
   readonly older: readonly { readonly name: string; readonly node: NodeInfo }[];
@@ -51,7 +53,10 @@ export function keyStateOf(
     path: pathIn(bucket, [...olderNames(key), each.name]),
     record: recordOf(each.node) ?? {},
   }));
-  return { ...seen, current, older };
+  // Versions that were restored from another cluster are named after a longer log, and a new version must still sort first.
+  const newest = current ?? older[0];
+  const index = Math.max(place.index, newest === undefined ? 0 : indexAfter(newest.name));
+  return { ...seen, place: { ...place, index }, current, older };
 }
 
 export function versionWith({ current, older }: KeyState, id: string): Version | undefined {
@@ -71,8 +76,12 @@ export function bytesOf({ node, record }: Pick<Version, 'node' | 'record'>): num
   return node.kind === 'file' ? node.bytes : Math.floor(((record.body ?? '').replace(/=+$/, '').length * 3) / 4);
 }
 
+/** Other interfaces store any time, and S3's clients parse only years of four digits. */
 export function modifiedMsOf({ node, record }: Pick<Version, 'node' | 'record'>): number {
-  return node.kind === 'file' ? node.mtimeMs : (record.writtenMs ?? node.mtimeMs);
+  const ms = node.kind === 'file' ? node.mtimeMs : (record.writtenMs ?? node.mtimeMs);
+  return Math.min(Math.max(ms, firstMs), lastMs);
 }
+
+const [firstMs, lastMs] = [Date.parse('0001-01-01T00:00:00Z'), Date.parse('9999-12-31T23:59:59Z')];
 
 const emptyEtag = 'd41d8cd98f00b204e9800998ecf8427e';

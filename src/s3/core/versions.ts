@@ -1,8 +1,9 @@
 // The names of versions. Older versions of a key are files in one directory, and their names sort from the newest to the oldest:
 // 12 hex digits that fall as the log grows, 8 that keep equal ones apart, then `.null` for the version with that id and `.deleted` for a delete marker.
 
+import { inodeDigits, versionAttribute, versionStamp } from '../../model/bucket-settings.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import type { BucketRecord, ObjectRecord } from '../../model/s3.ts';
+import { attributeText, type BucketRecord, type ObjectRecord } from '../../model/s3.ts';
 
 const nullMark = '.null';
 const deletedMark = '.deleted';
@@ -10,12 +11,17 @@ export const versionNameForm = /^[0-9a-f]{20}(?:\.null)?(?:\.deleted)?$/;
 
 /** `index`: of the read that the write builds on. Every version that the read saw was written no later, so no clock is needed. */
 export function newVersionName(index: number, random: string, status: 'Enabled' | 'Suspended'): string {
-  return stamp(2 * index + 1) + random.slice(0, 8) + (status === 'Suspended' ? nullMark : '');
+  return versionStamp(2 * index + 1) + random.slice(0, 8) + (status === 'Suspended' ? nullMark : '');
+}
+
+/** The smallest `index` whose new versions sort before this one. */
+export function indexAfter(name: string): number {
+  return Math.ceil(countOf(name) / 2);
 }
 
 /**
  * Of the file at the key itself. A file that the shell or a mount wrote has a name that follows from its entry in the log; so has a copy of an older version,
- * whose record names that one. `newestOlder`: the first name among the older versions.
+ * whose record names that one. In a bucket with object lock, `apply` has named it. `newestOlder`: the first name among the older versions.
  */
 export function currentVersionName(
   node: NodeInfo,
@@ -23,11 +29,15 @@ export function currentVersionName(
   bucket: BucketRecord,
   newestOlder: string | undefined,
 ): string {
+  const named = attributeText(node, versionAttribute);
+  if (named !== undefined && versionNameForm.test(named) && named.endsWith(inodeDigits(node.ino))) return named;
   if (record?.version !== undefined && (newestOlder === undefined || orderOf(record.version) < orderOf(newestOlder)))
     return record.version;
   const isNull =
     node.kind === 'directory' || bucket.versioning === undefined || node.version <= bucket.versioning.since;
-  return stamp(2 * node.version) + (node.ino % 2 ** 32).toString(16).padStart(8, '0') + (isNull ? nullMark : '');
+  // A file that was moved to its key can be older than the versions before it.
+  const stamp = versionStamp(Math.max(2 * node.version, newestOlder === undefined ? 0 : countOf(newestOlder) + 1));
+  return stamp + inodeDigits(node.ino) + (isNull ? nullMark : '');
 }
 
 export function versionIdOf(name: string): string {
@@ -46,6 +56,6 @@ export function asDeleteMarker(name: string): string {
   return name + deletedMark;
 }
 
-function stamp(count: number): string {
-  return (2 ** 48 - 1 - count).toString(16).padStart(12, '0');
+function countOf(name: string): number {
+  return 2 ** 48 - 1 - Number.parseInt(name.slice(0, 12), 16);
 }

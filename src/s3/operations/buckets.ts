@@ -1,23 +1,33 @@
-// Making, listing and deleting buckets, and their ACL. A bucket is a directory in `/s3`.
+// Making, listing and deleting buckets, their ACL, and each user's share of their open uploads. A bucket is a directory in `/s3`.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { partsOf } from '../../base/parts.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { HttpReply } from '../../http/reply.ts';
+import { nobody } from '../../model/access.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { GroupedOperation, Operation } from '../../model/operation.ts';
 import { owns } from '../../model/permission.ts';
-import { type BucketRecord, bucketsPath, hasAttribute, isBucketName, reserved, s3Attributes } from '../../model/s3.ts';
-import { bucketRecordOf, type S3KeysAnswer, type S3Ticket } from '../../protocol/s3-api.ts';
+import {
+  type BucketRecord,
+  bucketsPath,
+  cannedAcls,
+  hasAttribute,
+  isBucketName,
+  reserved,
+  s3Attributes,
+} from '../../model/s3.ts';
+import { bucketRecordOf, objectRecordOf, type S3KeysAnswer, type S3Ticket } from '../../protocol/s3-api.ts';
 import { type Call, clientFor, noContent, smallBody, xmlReply } from '../call.ts';
 import { aclInHeaders, aclInXml, aclOf, directoryMode, mustAllowAcl, person, toAclXml } from '../core/acl.ts';
-import { label } from '../core/changes.ts';
+import { label, same } from '../core/changes.ts';
+import { bucketConfigurationIn } from '../core/documents.ts';
 import { S3Error } from '../core/errors.ts';
 import { keyAllows } from '../core/key-rights.ts';
 import { pathIn } from '../core/keys.ts';
 import { countIn } from '../core/request.ts';
-import { type Element, textOf, timeText } from '../core/xml.ts';
+import { type Element, timeText } from '../core/xml.ts';
 import { type Entered, enter, inBucket } from '../entered.ts';
 import { readXml } from '../read-xml.ts';
 import { bucketLabel, lockLabel } from './bucket-settings.ts';
@@ -30,14 +40,18 @@ export async function listBuckets(call: Call): Promise<HttpReply> {
   const { query } = call.request;
   const [prefix = '', after = ''] = [query.get('prefix'), query.get('continuation-token')];
   const count = Math.max(1, countIn(query.get('max-buckets'), 'max-buckets') ?? Number.POSITIVE_INFINITY);
+  const region = query.get('bucket-region');
   const found: DirectoryEntry[] = [];
   for await (const { name, node } of candidates(call)) {
     const isMine =
       node.kind === 'directory' &&
       (owns(user, node) || user.groups.includes(node.gid)) &&
       keyAllows(scopes, 'any', `${pathIn(name)}/`);
-    if (isMine && isBucketName(name) && name.startsWith(prefix) && name > after && found.push({ name, node }) > count)
-      break;
+    const isWanted =
+      name.startsWith(prefix) &&
+      name > after &&
+      (region === undefined || region === (bucketRecordOf(node).region ?? usualRegion));
+    if (isMine && isBucketName(name) && isWanted && found.push({ name, node }) > count) break;
   }
   const buckets = found.slice(0, count).map(
     ({ name, node }): Element => [
@@ -72,16 +86,14 @@ export async function createBucket(call: Call): Promise<HttpReply> {
   if (!keyAllows(scopes, 'any', `${path}/`)) throw new S3Error('AccessDenied');
   const acl = aclInHeaders(headers);
   const body = await smallBody(call);
-  const region =
-    body.length === 0
-      ? undefined
-      : textOf(readXml(body, 'CreateBucketConfiguration'), 'LocationConstraint') || undefined;
-  if (!/^[\w.-]{0,64}$/.test(region ?? ''))
-    throw new S3Error('InvalidArgument', 'A region has letters, digits and dashes');
+  const { region, tags } = bucketConfigurationIn(
+    body.length === 0 ? undefined : readXml(body, 'CreateBucketConfiguration'),
+  );
   const isLocked = headers.get('x-amz-bucket-object-lock-enabled')?.toLowerCase() === 'true';
   const record: BucketRecord = {
     createdMs: Math.floor(nowMs),
     region,
+    tags,
     acl,
     versioning: isLocked ? { status: 'Enabled', since: 0 } : undefined,
   };
@@ -96,12 +108,16 @@ export async function createBucket(call: Call): Promise<HttpReply> {
     : [];
   if (outcome?.ok === false && outcome.code !== 'exists') throw new OffshoreError(outcome.code, outcome.details);
   if (outcome?.ok !== true) {
-    const there = await files.stat(path, 'none', signal);
+    const there = await statIfThere(files, path, 'none', signal);
+    if (there === undefined && outcome === undefined)
+      throw new S3Error('AccessDenied', `Creating a bucket requires a key with the right write on ${bucketsPath}`);
+    if (there === undefined) throw new S3Error('OperationAborted');
     const isSame =
       there.kind === 'directory' &&
       aclOf(there, bucketRecordOf(there).acl) === (acl ?? 'private') &&
       (!isLocked || hasAttribute(there, s3Attributes.lock));
     if (!isSame || !(owns(user, there) || user.groups.includes(there.gid))) throw new S3Error('BucketAlreadyExists');
+    if ((tags?.length ?? 0) > 0 || (region ?? usualRegion) !== usualRegion) throw new S3Error('BucketAlreadyOwnedByYou');
   }
   return { status: 200, headers: { location: `/${bucket}` } };
 }
@@ -118,7 +134,7 @@ export async function getLocation(call: Call): Promise<HttpReply> {
   return xmlReply(['LocationConstraint', region === usualRegion ? '' : region]);
 }
 
-/** Directories go one by one, each only if it is empty: an object that arrives meanwhile keeps its bucket. Open uploads go with the bucket. */
+/** Directories go one by one, each only if it is empty: an object that arrives meanwhile keeps its bucket. Open uploads and symbolic links go with the bucket. */
 export async function deleteBucket(call: Call): Promise<HttpReply> {
   const {
     request: { bucket },
@@ -132,15 +148,32 @@ export async function deleteBucket(call: Call): Promise<HttpReply> {
     if (page.rows.length > 0) throw new S3Error('BucketNotEmpty');
     from = page.next;
   }
-  const uploads = pathIn(bucket, [reserved.uploads]);
-  const removals: Operation[] = [];
-  for await (const { path } of directoriesIn(call, entered))
-    if (!path.startsWith(`${uploads}/`))
-      removals.push({ kind: 'remove', path, what: path === uploads ? 'tree' : 'empty-directory', follow: 'none' });
+  const removals = await removalsOf(call, entered);
   const last = await runAll(call, entered, removals.reverse());
   if (last?.ok === false)
     throw last.code === 'not-found' ? new S3Error('NoSuchBucket') : new OffshoreError(last.code, last.details);
   return noContent;
+}
+
+/** Parents first. Throws where one of them is sure to fail, so that a refused request removes nothing. */
+async function removalsOf(call: Call, entered: Entered): Promise<Operation[]> {
+  const uploads = pathIn(call.request.bucket, [reserved.uploads]);
+  const removals: Operation[] = [];
+  const entriesLeft = new Map<string, number>();
+  for await (const { path, node } of nodesIn(call, entered, ['directory', 'symlink'])) {
+    if (path.startsWith(`${uploads}/`)) continue;
+    if (node.quota !== undefined && entered.user.uid !== 0)
+      throw new S3Error('AccessDenied', `${path} has a quota, so only root can delete the bucket`);
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    entriesLeft.set(parent, (entriesLeft.get(parent) ?? 0) - 1);
+    if (path !== uploads) entriesLeft.set(path, node.children ?? 0);
+    const what = path === uploads ? 'tree' : node.kind === 'symlink' ? 'file' : 'empty-directory';
+    removals.push({ kind: 'remove', path, what, follow: 'none', ...(what === 'file' ? { expect: same(node) } : {}) });
+  }
+  const [kept] = [...entriesLeft].find(([, count]) => count > 0) ?? [];
+  if (kept !== undefined)
+    throw new S3Error('BucketNotEmpty', `${kept} holds files that S3 cannot list. Remove them with the shell`);
+  return removals;
 }
 
 export async function getBucketAcl(call: Call): Promise<HttpReply> {
@@ -152,7 +185,7 @@ export async function getBucketAcl(call: Call): Promise<HttpReply> {
   );
 }
 
-/** The directories that S3 has made in the bucket get its mode too. */
+/** The directories that S3 has made in the bucket get its mode too, unless a user gave them another one. */
 export async function putBucketAcl(call: Call): Promise<HttpReply> {
   const entered = await enter(call, { right: 'all', need: 'owner' });
   const owner = await call.cluster.userName(entered.state.place.bucket.uid, call.signal);
@@ -160,6 +193,7 @@ export async function putBucketAcl(call: Call): Promise<HttpReply> {
     aclInHeaders(call.request.headers) ?? aclInXml(readXml(await smallBody(call), 'AccessControlPolicy'), owner);
   mustAllowAcl(entered.settings, acl);
   const mode = directoryMode(acl);
+  const formerModes = [entered.state.place.bucket.mode, ...cannedAcls.map((each) => directoryMode(each))];
   const chmod = (path: string): GroupedOperation => ({
     kind: 'set-attributes',
     path,
@@ -170,10 +204,44 @@ export async function putBucketAcl(call: Call): Promise<HttpReply> {
     operations: [label(pathIn(bucket), bucketLabel({ ...settings, acl }), place.bucket), chmod(pathIn(bucket))],
   }));
   const changes: Operation[] = [];
-  for await (const { path, node } of directoriesIn(call, entered))
-    if (node.mode !== mode && hasAttribute(node, s3Attributes.implied)) changes.push(chmod(path));
+  for await (const { path, node } of nodesIn(call, entered, ['directory']))
+    if (node.mode !== mode && formerModes.includes(node.mode) && hasAttribute(node, s3Attributes.implied))
+      changes.push(chmod(path));
   await runAll(call, entered, changes);
   return { status: 200 };
+}
+
+/** Who starts an upload. Users that a policy lets in all act as the bucket's owner, so the uid does not tell them apart. */
+export function initiatorOf({ ticket }: Call): string {
+  return ticket?.user.name ?? nobody.name;
+}
+
+/** `all`: the bucket's directory of uploads. A user may open one more while holding fewer than remain free, so there is always room for the next user. */
+export async function checkUploadShare(call: Call, entered: Entered, all: NodeInfo | undefined): Promise<void> {
+  const open = all?.children ?? 0;
+  const free = limits.s3UploadsMax - open;
+  if (open < free) return;
+  let own = 0;
+  for await (const { node } of uploadsIn(call, entered)) {
+    const { writer } = objectRecordOf(node) ?? {};
+    if (writer === undefined ? node.uid === entered.user.uid : writer === initiatorOf(call)) own += 1;
+  }
+  if (own >= free)
+    throw new S3Error(
+      'QuotaExceeded',
+      `You have ${own} open uploads in this bucket and cannot start more. Complete or abort some`,
+    );
+}
+
+export async function* uploadsIn(
+  { request, signal }: Call,
+  { client }: Entered,
+): AsyncGenerator<DirectoryEntry, void, undefined> {
+  try {
+    yield* client.files.list(pathIn(request.bucket, [reserved.uploads]), signal, undefined, 'none');
+  } catch (error) {
+    if (!isOffshoreError(error, 'not-found')) throw error;
+  }
 }
 
 function mustSign({ ticket }: Call): S3Ticket {
@@ -197,17 +265,14 @@ async function* candidates(call: Call): AsyncGenerator<DirectoryEntry, void, und
 }
 
 /** Parents first, the bucket itself among them. */
-async function* directoriesIn(
+async function* nodesIn(
   { request, signal }: Call,
   { client }: Entered,
+  kinds: readonly NodeInfo['kind'][],
 ): AsyncGenerator<{ readonly path: string; readonly node: NodeInfo }, void, undefined> {
   const top = pathIn(request.bucket);
   try {
-    for await (const found of client.files.find(
-      top,
-      { test: { kind: 'type', kinds: ['directory'] }, shownAs: top },
-      signal,
-    ))
+    for await (const found of client.files.find(top, { test: { kind: 'type', kinds }, shownAs: top }, signal))
       yield { path: found.below === '' ? top : `${top}/${found.below}`, node: found.node };
   } catch (error) {
     throw isOffshoreError(error, 'not-found') ? new S3Error('NoSuchBucket') : error;

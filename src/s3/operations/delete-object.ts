@@ -8,7 +8,6 @@ import { type Call, patiently, xmlBody, xmlReply } from '../call.ts';
 import { deleteKey, deleteVersion } from '../core/changes.ts';
 import { type DeleteConditions, judgeDelete } from '../core/conditions.ts';
 import { S3Error, toS3Error } from '../core/errors.ts';
-import { keyAllows } from '../core/key-rights.ts';
 import { versionWith } from '../core/key-state.ts';
 import { isKey, isMarker, namesOf, pathIn } from '../core/keys.ts';
 import { mustVersionId } from '../core/request.ts';
@@ -115,7 +114,7 @@ async function removePlain(call: Call, deletions: readonly Deletion[]): Promise<
       (etag ?? bytes ?? modified) === undefined &&
       isKey(key) &&
       !isMarker(key) &&
-      keyAllows(ticket.scopes, 'remove', `${pathIn(request.bucket)}/${key}`),
+      entered.keyAllows('remove', key),
   );
   const outcomes = await entered.client.files.run(
     plain.map(({ key }) => ({

@@ -1,16 +1,16 @@
 // ListMultipartUploads and ListParts.
 
-import { isOffshoreError } from '../../base/errors.ts';
 import { compareUtf8 } from '../../base/utf8.ts';
 import type { HttpReply } from '../../http/reply.ts';
-import { reserved } from '../../model/s3.ts';
+import { owns, permits } from '../../model/permission.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
 import { type Call, xmlReply } from '../call.ts';
 import { person } from '../core/acl.ts';
-import { pathIn } from '../core/keys.ts';
+import { isKey } from '../core/keys.ts';
 import { countIn } from '../core/request.ts';
 import { type Element, timeText } from '../core/xml.ts';
-import { enter } from '../entered.ts';
+import { type Entered, enter } from '../entered.ts';
+import { uploadsIn } from './buckets.ts';
 import { checksumElements } from './copy-object.ts';
 import { listOptions, pageSize } from './list-objects.ts';
 import { mustUpload } from './uploads.ts';
@@ -31,32 +31,25 @@ export async function listUploads(call: Call): Promise<HttpReply> {
   } = call;
   const { prefix, delimiter, count, shown, common } = listOptions(query, 'max-uploads');
   const [afterKey = '', afterId = ''] = [query.get('key-marker'), query.get('upload-id-marker')];
-  const { client } = await enter(call, { prefix, right: 'list', need: 'list', action: 'ListBucketMultipartUploads' });
-  const found = new Map<string, Open>();
-  try {
-    for await (const { name, node } of client.files.list(
-      pathIn(bucket, [reserved.uploads]),
-      signal,
-      undefined,
-      'none',
-    )) {
-      const { key, writtenMs = 0 } = objectRecordOf(node) ?? {};
-      if (!key?.startsWith(prefix)) continue;
-      const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
-      const open = {
-        ...(at < 0 ? { key, id: name } : { key: key.slice(0, at + delimiter.length), id: '' }),
-        uid: node.uid,
-        beganMs: writtenMs,
-      };
-      if (compareUtf8(open.key, afterKey) > 0 || (open.key === afterKey && afterId !== '' && open.id > afterId))
-        found.set(`${open.id} ${open.key}`, open);
-    }
-  } catch (error) {
-    if (!isOffshoreError(error, 'not-found')) throw error;
+  const entered = await enter(call, { prefix, right: 'list', need: 'list', action: 'ListBucketMultipartUploads' });
+  const candidates: (Open & { readonly wholeKey: string })[] = [];
+  for await (const { name, node } of uploadsIn(call, entered)) {
+    const { key, writtenMs = 0 } = objectRecordOf(node) ?? {};
+    if (!key?.startsWith(prefix)) continue;
+    const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length);
+    const open = at < 0 ? { key, id: name } : { key: key.slice(0, at + delimiter.length), id: '' };
+    if (compareUtf8(open.key, afterKey) > 0 || (open.key === afterKey && afterId !== '' && open.id > afterId))
+      candidates.push({ ...open, wholeKey: key, uid: node.uid, beganMs: writtenMs });
   }
-  const page = [...found.values()]
-    .sort((left, right) => compareUtf8(left.key, right.key) || compareUtf8(left.id, right.id))
-    .slice(0, count);
+  candidates.sort((left, right) => compareUtf8(left.key, right.key) || compareUtf8(left.id, right.id));
+  const mayList = folderCheck(call, entered);
+  const found: Open[] = [];
+  for (const open of candidates) {
+    if (found.length > count) break;
+    const isRepeat = open.id === '' && found.at(-1)?.id === '' && found.at(-1)?.key === open.key;
+    if (!isRepeat && (owns(entered.user, open) || (await mayList(open.wholeKey)))) found.push(open);
+  }
+  const page = found.slice(0, count);
   const rows: Element[] = [];
   for (const { key, id, uid, beganMs } of page.filter((each) => each.id !== '')) {
     const name = await cluster.userName(uid, signal);
@@ -83,7 +76,7 @@ export async function listUploads(call: Call): Promise<HttpReply> {
       ['Prefix', shown(prefix)],
       ...common,
       ['MaxUploads', count],
-      ['IsTruncated', found.size > count],
+      ['IsTruncated', found.length > count],
       ...rows,
       ...page.filter(({ id }) => id === '').map(({ key }): Element => ['CommonPrefixes', [['Prefix', shown(key)]]]),
     ],
@@ -141,4 +134,24 @@ export async function listParts(call: Call): Promise<HttpReply> {
       ...parts,
     ],
   ]);
+}
+
+/** Whether the caller may list every folder above a key. Asks the trackers once for each folder. */
+function folderCheck(
+  { request: { bucket }, signal }: Call,
+  { client, user }: Entered,
+): (key: string) => Promise<boolean> {
+  const known = new Map([['', true]]);
+  const ask = async (folder: string): Promise<boolean> => {
+    const place = isKey(folder) ? await client.place({ bucket, key: folder, denials: 'obeyed' }, signal) : undefined;
+    return (
+      place?.user !== undefined && place.way.every((node) => node.kind !== 'directory' || permits(user, node, 'r'))
+    );
+  };
+  return async (key) => {
+    const folder = key.slice(0, key.lastIndexOf('/') + 1);
+    const isOpen = known.get(folder) ?? (await ask(folder));
+    known.set(folder, isOpen);
+    return isOpen;
+  };
 }

@@ -12,7 +12,7 @@ import { judgeWrite } from '../core/conditions.ts';
 import { S3Error } from '../core/errors.ts';
 import { fastEtag, type KeyState, type Version } from '../core/key-state.ts';
 import { isMarker, pathIn, spotOf } from '../core/keys.ts';
-import { expiryOf, readLifecycle } from '../core/lifecycle.ts';
+import { type Aging, expiryOf, readLifecycle } from '../core/lifecycle.ts';
 import { encode } from '../core/request.ts';
 import { versionIdOf } from '../core/versions.ts';
 import type { Entered } from '../entered.ts';
@@ -24,6 +24,10 @@ export interface Writing {
   /** Asked for when all bytes have been read. A request with the same `writer` as the object that is there changes nothing. */
   readonly record: () => ObjectRecord;
   readonly lock: string | undefined;
+  /** Keeps the version id that an early response has announced. */
+  readonly announced?:
+    | { plan(state: KeyState, random: string, write: (state: KeyState, random: string) => Change): Change }
+    | undefined;
   /** What happens first, in the same step. It may throw. */
   readonly before?: (state: KeyState) => Promise<readonly GroupedOperation[]>;
 }
@@ -65,10 +69,10 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
       }
       const first = (await writing.before?.(state)) ?? [];
       judgeWrite(request.headers, state.current);
-      const planned = write(state, random);
+      const planned = writing.announced?.plan(state, random, write) ?? write(state, random);
       return planned.isPartial ? planned : { ...planned, operations: [...first, ...planned.operations] };
     });
-    const expiry = expiryHeader(entered.state, { bytes, tags: record.tags ?? [], sinceMs: clock.wallMs() });
+    const expiry = expiryAfter(entered.state, { bytes, tags: record.tags ?? [], sinceMs: clock.wallMs() });
     stored = {
       record,
       headers: {
@@ -125,7 +129,7 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
 export async function sourceOf(payload: Payload): Promise<UploadSource> {
   return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.s3SmallBodyBytesMax
     ? inMemory(await payload.whole())
-    : { kind: 'stream', stream: payload.parts() };
+    : { kind: 'stream', stream: payload.parts(), bytes: payload.bytes };
 }
 
 /** Absent in a bucket that never had versions. */
@@ -137,10 +141,12 @@ export function versionHeader(
   return settings.versioning === undefined ? {} : { [header]: versionIdOf(name) };
 }
 
-export function expiryHeader(
-  { key, settings }: KeyState,
-  object: Omit<Parameters<typeof expiryOf>[1], 'key'>,
-): Readonly<Record<string, string>> {
+/** Of the current object. `sinceMs` is used only with trackers that do not report its arrival. */
+export function expiryHeader(state: KeyState, object: Omit<Aging, 'key'>): Readonly<Record<string, string>> {
+  return expiryAfter(state, { ...object, sinceMs: state.place.arrivedMs ?? object.sinceMs });
+}
+
+function expiryAfter({ key, settings }: KeyState, object: Omit<Aging, 'key'>): Readonly<Record<string, string>> {
   const expiry = expiryOf(readLifecycle(settings.lifecycle), { ...object, key });
   return expiry === undefined
     ? {}

@@ -3,12 +3,14 @@
 
 import type { Operation } from '../../../model/operation.ts';
 import { mayChange, modeGiven, owns, permits, type User } from '../../../model/permission.ts';
+import { reservedPrefix } from '../../../model/s3.ts';
 import { isSpot, placeOf } from './judge.ts';
 import type { KnownTree, Spot } from './known-tree.ts';
 
 /** True also where the tree cannot tell yet: the operation itself then says what has to be found out. */
 export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: User): boolean {
   const paths = 'from' in operation ? [operation.from, operation.to] : 'path' in operation ? [operation.path] : [];
+  if (paths.some((path) => path.includes(`/${reservedPrefix}`))) return false;
   const spots = paths.map((path) => placeOf(tree, path));
   if (!spots.every(isSpot)) return true;
   if (
@@ -17,6 +19,7 @@ export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: Us
     )
   )
     return false;
+  if (spots.some(({ node }) => node?.info.quota !== undefined)) return false;
   const [first] = spots;
   const node = first?.node?.info;
   const mayName = ({ directory }: Spot): boolean => permits(user, directory.info, 'wx');

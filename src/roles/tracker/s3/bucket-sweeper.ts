@@ -1,5 +1,5 @@
-// Duty of the leader: removes what has fallen due in buckets (`due.ts`), as the owner of each. It looks through a bucket a few times a day, and soon after its
-// settings have changed. What it removes can come back by `undo`, like everything else.
+// Duty of the leader: sweeps each bucket (`bucket-sweep.ts`) a few times a day, and soon after its settings have changed. What it removes can come back by
+// `undo`, like everything else.
 
 import { sleep } from '../../../async/sleep.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
@@ -7,30 +7,39 @@ import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { partsOf } from '../../../base/parts.ts';
 import type { Asker } from '../../../model/access.ts';
-import type { NodeInfo } from '../../../model/node-info.ts';
+import type { DirectoryEntry } from '../../../model/node-info.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { bucketsPath, isBucketName } from '../../../model/s3.ts';
-import { same } from '../../../s3/core/changes.ts';
 import { S3Error } from '../../../s3/core/errors.ts';
-import { pathIn } from '../../../s3/core/keys.ts';
+import { keysOfUser } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
-import { s3KeyFact } from '../../../storage/meta/core/access/records.ts';
+import { peopleFact, s3KeyFact } from '../../../storage/meta/core/access/records.ts';
 import { settingsFact } from '../../../storage/meta/core/records-facts.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
-import { list } from '../../../storage/meta/query-names.ts';
 import { nowOf } from '../access/desk.ts';
 import type { Duty } from '../duties/duty.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';
-import { dueKeys, dueUploads, isAbandoned, type Removals, type Sweep } from './due.ts';
+import { asOwnerOf, directoriesIn, type Pages, sweepBucket } from './bucket-sweep.ts';
+import type { Removals } from './due.ts';
 import type { S3ApiDeps } from './s3-api.ts';
+import { SweepTurns } from './sweep-turns.ts';
+
+interface Round {
+  readonly turns: SweepTurns;
+  /** Buckets that are being swept, or whose sweep failed. */
+  readonly begun: Set<Ino>;
+  /** The first one is thrown at the end, so that the other buckets go on. */
+  readonly failures: unknown[];
+  readonly signal: AbortSignal;
+}
 
 export class BucketSweeper implements Duty {
   readonly name = 'buckets';
   readonly restMs = limits.s3SweepRestMs;
   readonly wokenBy = ['any-entry'] as const;
   readonly #deps: Omit<S3ApiDeps, 's3Secrets'>;
-  #swept = new Map<Ino, { readonly version: number; readonly atMs: number }>();
+  readonly #swept = new Map<Ino, { readonly version: number; readonly atMs: number }>();
 
   constructor(deps: Omit<S3ApiDeps, 's3Secrets'>) {
     this.#deps = deps;
@@ -40,72 +49,62 @@ export class BucketSweeper implements Duty {
     const { raft, clock } = this.#deps;
     const { rows } = metaMachine(raft);
     if (rows.get(s3KeyFact, 'only') === undefined || bucketsIno(rows) === undefined) return undefined;
-    const swept = new Map<Ino, { readonly version: number; readonly atMs: number }>();
-    for await (const { name, node } of this.#directoriesIn(bucketsPath, signal)) {
-      const last = this.#swept.get(node.ino);
-      const isDue = last?.version !== node.version || clock.monotonicMs() - last.atMs >= limits.s3SweepMs;
-      swept.set(node.ino, isDue ? { version: node.version, atMs: clock.monotonicMs() } : last);
-      if (!isDue || !isBucketName(name)) continue;
-      await this.#sweep(name, node, signal).catch((error: unknown) => {
-        // The bucket went, or its owner is switched off: the other buckets go on.
-        if (!(error instanceof S3Error || (isOffshoreError(error) && error.row.status < 420))) throw error;
-      });
-    }
-    this.#swept = swept;
+    const round: Round = { turns: new SweepTurns(), begun: new Set(), failures: [], signal };
+    do {
+      // Also during a long sweep, buckets that have fallen due join in.
+      await this.#addDue(round);
+      const untilMs = clock.monotonicMs() + limits.s3SweepRestMs;
+      while (!round.turns.isEmpty && clock.monotonicMs() < untilMs) await round.turns.step();
+    } while (!round.turns.isEmpty);
+    if (round.failures.length > 0) throw round.failures[0];
     return undefined;
   }
 
-  async #sweep(bucket: string, { ino }: NodeInfo, signal: AbortSignal): Promise<void> {
-    const { raft, drawSecret } = this.#deps;
-    const by: Asker = { kind: 's3', id: '', as: 'upkeep', bucket: ino };
-    const now = nowOf(this.#deps);
-    const { rows } = metaMachine(raft);
-    const sweep: Sweep = { bucket, actor: mustActor(rows, by, now), nowMs: now.wallMs, random: drawSecret() };
-    const remove = (removals: Removals): Promise<number> => this.#remove(removals, by, signal);
-    await remove(await this.#read((view) => dueUploads(view, sweep), signal));
-    for (let from: string | undefined = ''; from !== undefined; ) {
-      const start: string = from;
-      const page = await this.#read((view) => dueKeys(view, sweep, start), signal);
-      // A key that has lost one version may have more that are due.
-      if ((await remove(page.removals)) === 0) from = page.next;
-    }
-    const keptMs = Math.max(limits.s3SweepMs, rows.get(settingsFact, 'only')?.historyAgeMs ?? 0);
-    await this.#removeAbandoned(pathIn(bucket), { beforeMs: now.wallMs - keptMs, remove }, signal);
-  }
-
-  async #removeAbandoned(
-    path: string,
-    how: { readonly beforeMs: number; readonly remove: (removals: Removals) => Promise<number> },
-    signal: AbortSignal,
-  ): Promise<void> {
-    const removals: Removals[number][] = [];
-    for await (const { name, node } of this.#directoriesIn(path, signal)) {
-      const below = `${path}/${name}`;
-      if (isAbandoned(node, how.beforeMs))
-        removals.push([{ kind: 'remove', path: below, what: 'empty-directory', follow: 'none', expect: same(node) }]);
-      else if (node.children !== 0 && below.length < limits.pathBytesMax / 4)
-        await this.#removeAbandoned(below, how, signal);
-      if (removals.length >= limits.s3RemovalsAtOnce) await how.remove(removals.splice(0));
-    }
-    await how.remove(removals);
-  }
-
-  async *#directoriesIn(
-    path: string,
-    signal: AbortSignal,
-  ): AsyncGenerator<{ readonly name: string; readonly node: NodeInfo }, void, undefined> {
+  async #addDue(round: Round): Promise<void> {
+    const nowMs = this.#deps.clock.monotonicMs();
+    for (const [ino, { atMs }] of this.#swept) if (nowMs - atMs >= limits.s3SweepMs) this.#swept.delete(ino);
+    let scoped: ReadonlySet<Ino> | undefined;
     let after: string | undefined;
     do {
-      const page = {
-        limit: limits.listPageDefault,
-        follow: 'none',
-        wants: (_: string, kind: string) => kind === 'directory',
-        ...(after === undefined ? {} : { after }),
-      } as const;
-      const { entries, next } = await this.#read((view) => list(view, path, page), signal);
-      yield* entries;
-      after = next;
+      const page = await this.#read((view) => directoriesIn(view, bucketsPath, after), round.signal);
+      for (const entry of page.entries) {
+        const { ino, uid, version } = entry.node;
+        if (!isBucketName(entry.name) || round.begun.has(ino) || this.#swept.get(ino)?.version === version) continue;
+        scoped ??= this.#scopedDirectories();
+        round.begun.add(ino);
+        round.turns.add(uid, this.#sweep(entry, scoped, round));
+      }
+      after = page.next;
     } while (after !== undefined);
+  }
+
+  async *#sweep({ name, node }: DirectoryEntry, scoped: ReadonlySet<Ino>, { begun, failures, signal }: Round): Pages {
+    const { raft, clock, drawSecret } = this.#deps;
+    const atMs = clock.monotonicMs();
+    try {
+      const now = nowOf(this.#deps);
+      const { rows } = metaMachine(raft);
+      const actor = mustActor(rows, asOwnerOf(node.ino), now);
+      const emptyBeforeMs = now.wallMs - Math.max(limits.s3SweepMs, rows.get(settingsFact, 'only')?.historyAgeMs ?? 0);
+      yield* sweepBucket(
+        { bucket: name, node, actor, nowMs: now.wallMs, random: drawSecret(), emptyBeforeMs, scoped },
+        { read: (read) => this.#read(read, signal), change: (changes, by) => this.#change(changes, by, signal) },
+      );
+    } catch (error) {
+      if (!(error instanceof S3Error || isOffshoreError(error))) throw error;
+      // Below 420 the bucket is gone, or its owner is switched off.
+      if (isOffshoreError(error) && error.row.status >= 420) return void failures.push(error);
+    }
+    begun.delete(node.ino);
+    this.#swept.set(node.ino, { version: node.version, atMs });
+  }
+
+  #scopedDirectories(): ReadonlySet<Ino> {
+    const { rows } = metaMachine(this.#deps.raft);
+    const keys = (rows.get(peopleFact, 'only')?.users ?? []).flatMap(({ name }) =>
+      keysOfUser(rows, name, nowOf(this.#deps)),
+    );
+    return new Set(keys.flatMap(([, { scopes }]) => scopes.map(({ ino }) => ino)));
   }
 
   /** It rests as long as the read took. */
@@ -117,11 +116,10 @@ export class BucketSweeper implements Duty {
     return value;
   }
 
-  /** Answers how many of them were done. */
-  async #remove(removals: Removals, by: Asker, signal: AbortSignal): Promise<number> {
+  async #change(changes: Removals, by: Asker, signal: AbortSignal): Promise<number> {
     const { recalls, drawSecret } = this.#deps;
     let done = 0;
-    for (const part of partsOf(removals, limits.s3RemovalsInEntry)) {
+    for (const part of partsOf(changes, limits.s3RemovalsInEntry)) {
       const operations = part.map((each) => ({ kind: 'together', operations: each }) as const);
       const { results } = await recalls.change(
         { kind: 'batch', operation: drawSecret().slice(0, 32) as OperationId, user: 'lifecycle', operations, by },

@@ -22,9 +22,9 @@ async function after(days: number, world: BucketWorld): Promise<string[]> {
   for (let count = 1; count > 0; ) {
     const removals = await world.read(async (view) => [
       ...(await dueKeys(view, sweep, '')).removals,
-      ...(await dueUploads(view, sweep)),
+      ...(await dueUploads(view, sweep, '')).removals,
     ]);
-    for (const operations of removals) await world.world.must({ kind: 'together', operations });
+    for (const operations of removals) await world.asS3(operations);
     count = removals.length;
   }
   return (await world.list({ versions: 'all' })).map(

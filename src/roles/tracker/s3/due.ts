@@ -5,12 +5,12 @@ import { limits } from '../../../base/limits.ts';
 import type { Actor } from '../../../model/access.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
-import { hasAttribute, isLocked, lockOf, reserved, s3Attributes } from '../../../model/s3.ts';
+import { attributeText, hasAttribute, isLocked, lockOf, reserved, s3Attributes } from '../../../model/s3.ts';
 import { bucketRecordOf, objectRecordOf } from '../../../protocol/s3-api.ts';
 import { deleteKey, deleteVersion, same } from '../../../s3/core/changes.ts';
 import { S3Error } from '../../../s3/core/errors.ts';
 import { keyStateOf } from '../../../s3/core/key-state.ts';
-import { isKey, isMarker, pathIn } from '../../../s3/core/keys.ts';
+import { isKey, isMarker, namesOf, olderNames, pathIn } from '../../../s3/core/keys.ts';
 import {
   type Aging,
   expiryOf,
@@ -26,6 +26,7 @@ import { readUtf8 } from '../../../storage/meta/core/key.ts';
 import { direntTable } from '../../../storage/meta/core/records-names.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';
+import { arrivalMs, recordedArrivalMs } from './arrival.ts';
 import { type FoundKey, findKeys, olderVersions } from './key-list.ts';
 import { mustBucket, placeOf } from './place.ts';
 
@@ -64,18 +65,24 @@ export async function dueKeys(
   return { removals };
 }
 
-export async function dueUploads(view: PinnedView, { bucket: name, nowMs }: Sweep): Promise<Removals> {
+/** One page of uploads, behind the name `after`. */
+export async function dueUploads(
+  view: PinnedView,
+  { bucket: name, nowMs }: Sweep,
+  after: string,
+): Promise<{ readonly removals: Removals; readonly next?: string | undefined }> {
   const bucket = mustBucket(view, name);
-  if (view.get(direntTable, { parent: bucket.ino, name: reserved.uploads })?.kind !== 'directory') return [];
+  if (view.get(direntTable, { parent: bucket.ino, name: reserved.uploads })?.kind !== 'directory')
+    return { removals: [] };
   const rules = rulesOf(bucket);
-  // Their names sort by age, and the oldest fall due first.
-  const { entries } = await list(view, pathIn(name, [reserved.uploads]), { limit: limits.listPageMax, follow: 'none' });
-  return entries
+  const page = { limit: limits.listPageDefault, follow: 'none', ...(after === '' ? {} : { after }) } as const;
+  const { entries, next } = await list(view, pathIn(name, [reserved.uploads]), page);
+  const removals = entries
     .filter(({ node }) => {
       const { key = '', writtenMs = node.mtimeMs } = objectRecordOf(node) ?? {};
       return node.mtimeMs + limits.s3UploadIdleMs <= nowMs || isUploadDue(rules, { key, sinceMs: writtenMs }, nowMs);
     })
-    .map((each) => [
+    .map((each): readonly GroupedOperation[] => [
       {
         kind: 'remove',
         path: pathIn(name, [reserved.uploads, each.name]),
@@ -84,16 +91,25 @@ export async function dueUploads(view: PinnedView, { bucket: name, nowMs }: Swee
         expect: same(each.node),
       },
     ]);
+  return { removals, next };
 }
 
-/** Of an implied directory that holds no file, and has not changed for so long. It may still have directories. */
-export function isAbandoned(node: NodeInfo, beforeMs: number): boolean {
+/**
+ * An implied directory that has been empty since `beforeMs`, and that the next key would create again exactly as it is. One with a mode, quota, retention,
+ * class or attribute of its own stays. `parent` is undefined among older versions, where no user chose the mode.
+ */
+export function isAbandoned(node: NodeInfo, parent: NodeInfo | undefined, beforeMs: number): boolean {
+  const { mode, uid, gid } = parent ?? node;
   return (
     node.kind === 'directory' &&
-    hasAttribute(node, s3Attributes.implied) &&
-    !hasAttribute(node, s3Attributes.object) &&
     node.children === 0 &&
-    node.mtimeMs < beforeMs
+    node.mtimeMs < beforeMs &&
+    attributeText(node, s3Attributes.implied) === '' &&
+    node.extended?.length === 1 &&
+    (node.quota ?? node.retention ?? node.storageClass) === undefined &&
+    node.mode === mode &&
+    node.uid === uid &&
+    node.gid === gid
   );
 }
 
@@ -118,18 +134,29 @@ async function dueAt(
   };
   // An empty directory that a user made is not S3's to take away.
   const isOurs = current !== undefined && (!isMarker(key) || hasAttribute(current, s3Attributes.object));
-  if (isOurs && (expiryOf(rules, aging(current, current.mtimeMs))?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs)
+  const expires = (node: NodeInfo, sinceMs: number): boolean =>
+    (expiryOf(rules, aging(node, sinceMs))?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs;
+  const currentSinceMs = (node: NodeInfo): number =>
+    node.kind === 'file'
+      ? arrivalMs(view, bucket, [...namesOf(key), reserved.self])
+      : Math.max(arrivalMs(view, bucket, namesOf(key)), objectRecordOf(node)?.writtenMs ?? 0);
+  // Most keys match no rule at any age, and their paths need not be read.
+  if (isOurs && expires(current, 0) && expires(current, currentSinceMs(current)))
     return deleteKey(await stateAt(), sweep.random).operations;
   const due: string[] = [];
-  let [sinceMs, newer] = [current?.mtimeMs, 0];
+  let [successor, newer] = [current, 0];
   for await (const { name, ino } of shelf === undefined ? [] : olderVersions(view, shelf.ino)) {
     const node = describe(view, ino);
+    // A version becomes noncurrent when S3 moves it here. A delete marker is written here, and becomes noncurrent by its successor.
+    const recordedMs = recordedArrivalMs(view, bucket, [...olderNames(key), name]);
+    const replacedMs = recordedMs === undefined || isDeleteMarker(name) ? successor?.ctimeMs : undefined;
+    const version = aging(node, Math.max(recordedMs ?? node.ctimeMs, replacedMs ?? 0));
     const isDue =
-      sinceMs === undefined
-        ? isDeleteMarker(name) && shelf?.children === 1 && isMarkerDue(rules, aging(node, node.mtimeMs), nowMs)
-        : isOlderDue(rules, { ...aging(node, sinceMs), newer }, nowMs) && !isLocked(lockOf(node), nowMs);
+      successor === undefined
+        ? isDeleteMarker(name) && shelf?.children === 1 && isMarkerDue(rules, version, nowMs)
+        : isOlderDue(rules, { ...version, newer }, nowMs) && !isLocked(lockOf(node), nowMs);
     if (isDue && due.push(name) >= limits.s3WayOperationsMax) break;
-    [sinceMs, newer] = [node.mtimeMs, newer + (sinceMs === undefined ? 0 : 1)];
+    [successor, newer] = [node, newer + (successor === undefined ? 0 : 1)];
   }
   const [first, ...more] = due;
   if (first === undefined) return [];

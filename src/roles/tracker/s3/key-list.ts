@@ -4,7 +4,7 @@ import { fromBase64Url, toBase64Url } from '../../../base/base64.ts';
 import type { WallMillis, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
-import { reserved } from '../../../model/s3.ts';
+import { reserved, storageClassOf } from '../../../model/s3.ts';
 import {
   bucketRecordOf,
   type KeyRow,
@@ -177,6 +177,7 @@ function toRow(key: string, node: NodeInfo): KeyRow {
       etag: etagOf(version),
       modifiedMs: modifiedMsOf(version) as WallMillis,
       uid: node.uid,
+      ...(storageClassOf(version.record) === 'STANDARD' ? {} : { reducedRedundancy: true }),
     },
   };
 }

@@ -35,8 +35,22 @@ interface Waiting {
   readonly ino: Ino;
 }
 
+/** The steps of one directory, and the walks of the directories in it. */
+type Walk = AsyncGenerator<Step | { readonly kind: 'descend'; readonly walk: Walk }, void, undefined>;
+
+/** Keeps its own stack: with nested generators every step would pass through each level above it. */
+export async function* walkKeys(plan: WalkPlan, top: Ino): AsyncGenerator<Step, void, undefined> {
+  const stack = [walkDirectory(plan, top, '')];
+  for (let walk = stack.at(-1); walk !== undefined; walk = stack.at(-1)) {
+    const next = await walk.next();
+    if (next.done === true) stack.pop();
+    else if (next.value.kind === 'descend') stack.push(next.value.walk);
+    else yield next.value;
+  }
+}
+
 /** `base`: what the keys in this directory begin with. */
-export async function* walkKeys(plan: WalkPlan, directory: Ino, base = ''): AsyncGenerator<Step, void, undefined> {
+async function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
   const { view, prefix, cursor } = plan;
   const head = u64(directory);
   const rest = (): string => (cursor.from.startsWith(base) ? cursor.from.slice(base.length) : '');
@@ -68,7 +82,7 @@ export async function* walkKeys(plan: WalkPlan, directory: Ino, base = ''): Asyn
   for (const each of waiting) yield* below(plan, each);
 }
 
-async function* below(plan: WalkPlan, { key, ino }: Waiting): AsyncGenerator<Step, void, undefined> {
+async function* below(plan: WalkPlan, { key, ino }: Waiting): Walk {
   const { view, tree, prefix, cursor } = plan;
   if (
     isPast(cursor.from, key) ||
@@ -87,7 +101,7 @@ async function* below(plan: WalkPlan, { key, ino }: Waiting): AsyncGenerator<Ste
     surelyHasKeys(plan, node)
   )
     yield { kind: 'folded', key };
-  if (node.children !== 0 && plan.mayList(node)) yield* walkKeys(plan, ino, key);
+  if (node.children !== 0 && plan.mayList(node)) yield { kind: 'descend', walk: walkDirectory(plan, ino, key) };
 }
 
 /** Bytes are in files, and files are keys. A directory that a user made is at least a prefix. */

@@ -1,18 +1,20 @@
 // Everything that the S3 role must know about one key before it reads or changes it, out of one pinned state.
 
 import { OffshoreError } from '../../../base/errors.ts';
+import type { WallMillis } from '../../../base/ids.ts';
 import type { Actor } from '../../../model/access.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import { reserved } from '../../../model/s3.ts';
 import { bucketRecordOf, type S3Place, type S3PlaceQuery } from '../../../protocol/s3-api.ts';
-import { isKey, isMarker, namesOf, olderNames, pathIn } from '../../../s3/core/keys.ts';
+import { isKey, isMarker, namesOf, olderNames, pathIn, spotOf } from '../../../s3/core/keys.ts';
 import { May } from '../../../storage/meta/core/access/may.ts';
 import { describe } from '../../../storage/meta/core/describe.ts';
-import { settingsFact } from '../../../storage/meta/core/records-facts.ts';
+import { foundedFact, settingsFact } from '../../../storage/meta/core/records-facts.ts';
 import { direntTable } from '../../../storage/meta/core/records-names.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { policy } from '../../../storage/meta/query-names.ts';
+import { arrivalMs } from './arrival.ts';
 import { olderWith, someOlder } from './key-list.ts';
 
 /** Throws `not-found`. */
@@ -36,13 +38,25 @@ export async function placeOf(
   const way = nodesOn(view, bucket, names);
   const directories = way.filter(({ kind }) => kind === 'directory');
   const storageClass = await policy(view, pathIn(name, names.slice(0, directories.length)));
-  const told = { index: view.index, bucket, allOpen: view.get(settingsFact, 'only')?.s3Public === 'on', storageClass };
+  const level = view.get(foundedFact, 'only')?.level ?? 0;
+  const told = {
+    index: view.index,
+    bucket,
+    allOpen: view.get(settingsFact, 'only')?.s3Public === 'on',
+    storageClass,
+    level,
+  };
   const may = actor && new May(view, actor);
   if (may === undefined || !may.canReach(bucket.ino) || ![bucket, ...directories].every((each) => may.has(each, 'x')))
     return { ...told, way: [], olderWay: [], older: [] };
-  const { versioning } = bucketRecordOf(bucket);
+  const { versioning, lifecycle } = bucketRecordOf(bucket);
+  const spot = key === undefined || lifecycle === undefined ? undefined : spotOf(key, way);
   const shelfNames = key === undefined || isMarker(key) || versioning === undefined ? [] : olderNames(key);
-  const olderWay = nodesOn(view, bucket, shelfNames);
+  const wholeOlderWay = nodesOn(view, bucket, shelfNames);
+  // Older versions stay closed when the folder of their key has been renamed or removed.
+  const closedAt = wholeOlderWay.findIndex((each) => each.kind === 'directory' && !may.has(each, 'x'));
+  if (closedAt >= 0 && version !== undefined) return { ...told, way: [], olderWay: [], older: [] };
+  const olderWay = closedAt < 0 ? wholeOlderWay : wholeOlderWay.slice(0, closedAt);
   const shelf = olderWay[shelfNames.length - 1];
   const ids = [version, versioning?.status === 'Suspended' ? 'null' : undefined].filter((id) => id !== undefined);
   const { name: user, uid, gid, groups } = may.actor;
@@ -50,6 +64,7 @@ export async function placeOf(
     ...told,
     user: { name: user, uid, gid, groups },
     way,
+    ...(spot?.node === undefined ? {} : { arrivedMs: arrivalMs(view, name, spot.names) as WallMillis }),
     olderWay,
     older: shelf?.kind === 'directory' ? await olderOf(view, shelf, ids) : [],
   };

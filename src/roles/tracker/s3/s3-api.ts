@@ -18,6 +18,7 @@ import { isSameSecret, signingKeyOf, signV2, signV4 } from '../../../security/s3
 import { shownScopes } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import { denied, May } from '../../../storage/meta/core/access/may.ts';
+import { mustUnderstandPolicy } from '../../../storage/meta/core/bucket-policy/denials.ts';
 import { direntTable } from '../../../storage/meta/core/records-names.ts';
 import { rootIno } from '../../../storage/meta/core/resolve.ts';
 import type { Look } from '../../../storage/meta/core/tree-reach.ts';
@@ -48,9 +49,15 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   mount(app, 's3Place', async (c, signal) => {
     const query = readQuery(c, s3PlaceQuery);
     const path = pathIn(query.bucket, query.key !== undefined && isKey(query.key) ? namesOf(query.key) : []);
+    const { by } = frameOf(c).caller;
     return answerJson(
       c,
-      await readAs(c, deps, { path, extent: 'itself' }, signal, (view, actor) => placeOf(view, query, actor)),
+      await readAs(c, deps, { path, extent: 'itself' }, signal, async (view, actor) => {
+        if (actor !== undefined) mustUnderstandPolicy(view, mustBucket(view, query.bucket), query);
+        const place = await placeOf(view, query, actor);
+        if (by?.kind !== 's3' || by.id === '') return place;
+        return { ...place, scopes: shownScopes(view, mustActor(view, { kind: 'key', id: by.id }, nowOf(deps)).scopes) };
+      }),
     );
   });
   mount(app, 's3Keys', async (c, signal) => {

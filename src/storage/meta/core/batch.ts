@@ -29,6 +29,8 @@ import { closeUpload, openUpload, stage } from './uploads.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import { judge } from './access/judge.ts';
 import { May } from './access/may.ts';
+import { applyBucketRules, startRunning } from './s3/rules.ts';
+import { markUnreadMoves } from './access/unread-moves.ts';
 import { editLock } from './edit-locks.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
@@ -90,6 +92,7 @@ function* run(context: Context, batch: BatchCommand, operation: Operation): Step
   const outcome = storable(context, yield* attempt(context, batch, operation));
   context.wallMs = context.enteredMs;
   context.given = undefined;
+  context.running = undefined;
   if (!outcome.ok) {
     context.draft.rollback();
     context.feedEvents = feedEvents;
@@ -161,7 +164,11 @@ function judged(context: Context, operation: SingleOperation, owners: 'by-mode' 
 function performNoted(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
   context.touched = new Map();
   context.moved = undefined;
+  const running = startRunning(context, operation);
+  context.running = running;
   const outcome = perform(context, batch, operation);
+  if (outcome.ok) markUnreadMoves(context, operation);
+  if (outcome.ok && running !== undefined) applyBucketRules(context, running, outcome);
   if (outcome.ok && context.touched.size > 0) noteChange(context, { batch, operation, outcome });
   return outcome;
 }

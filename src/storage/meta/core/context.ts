@@ -5,10 +5,11 @@ import { OffshoreError, type ErrorDetails } from '../../../base/errors.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import type { ClusterAge, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
+import type { SingleOperation } from '../../../model/operation.ts';
 import type { Draft } from './draft.ts';
 import type { Since } from './record-parts.ts';
 import type { ClassChunk } from './records-content.ts';
-import type { RecordName } from './records-names.ts';
+import type { DirentName, Inode, RecordName } from './records-names.ts';
 import type { Settings } from './settings.ts';
 import type { Actor } from '../../../model/access.ts';
 
@@ -44,12 +45,25 @@ export interface Context {
   moved?: { readonly ino: Ino; readonly from: Ino | Since }[] | undefined;
   /** The credential of the running batch, as `askerName` writes it; undefined without one. */
   credential?: string | undefined;
+  /** Undefined below level 5, and outside operations. */
+  running?: Running | undefined;
   /** Takes the chunks that lose their last reference, where a command asks for them. */
   readonly idle?: ClassChunk[];
   /** What the running command takes away was deleted for good: no bundle may keep its bytes. */
   readonly forGood?: boolean;
   /** Directories with a quota below which the running operation changed something, and what they held before. */
   weighed: Map<Ino, { readonly bytes: number; readonly inodes: number }>;
+}
+
+/** What the running operation replaced, for the rules that are checked after it (`s3/rules.ts`). */
+export interface Running {
+  readonly operation: SingleOperation;
+  /** Nodes that lost a name, as they were then. */
+  readonly departures: { readonly ino: Ino; readonly inode: Inode; readonly from: DirentName }[];
+  /** Inodes as they were before the operation rewrote them or changed their mode. */
+  readonly previous: Map<Ino, Inode>;
+  /** It attaches a tree that `copy-node` built. */
+  attachesCopy: boolean;
 }
 
 /** Work that may be set aside after each of its steps, and that nobody else's changes can touch meanwhile. Ends with T. */

@@ -33,7 +33,7 @@ export function publish(context: Context, operation: Extract<Operation, { kind: 
   const { mode, uid, gid } = old?.inode ?? newFile;
   const inode = fileInode(context, content, { attributes: attributesOf(attributes, { mode, uid, gid, mtimeMs: context.wallMs }), extended: extendedAfter(context, old?.inode.extended, operation) });
   const ino = old === undefined
-    ? createNode(context, mustExist(place, 'a file that is not there has a place'), { path, inode, content: 'fresh', ...(attributes.gid === undefined ? {} : { group: 'own' }) })
+    ? createNode(context, mustExist(place, 'a file that is not there has a place'), { path, inode, content: 'fresh', inherit: attributes.mode === undefined ? 'group' : undefined, ...(attributes.gid === undefined ? {} : { group: 'own' }) })
     : replaceContent(context, old, inode, 'fresh');
   return { ok: true, index: context.index, ino, version: context.index, contentId: content.contentId };
 }
@@ -100,6 +100,7 @@ function fileInode(
 /** The new version takes the place of the old one, also in the sums of the directories above. */
 export function replaceContent(context: Context, old: OldFile, inode: InodeDraft & { readonly kind: 'file' }, content: 'fresh' | 'shared'): Ino {
   checkReplacing(context, old.ino, old.inode);
+  context.running?.previous.set(old.ino, old.inode);
   putInode(context, old.ino, { ...inode, links: old.inode.links }, content);
   const grown = inode.bytes - old.inode.bytes;
   if (grown !== 0) growNames(context, old.ino, old.inode, grown);

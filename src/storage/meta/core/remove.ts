@@ -42,6 +42,7 @@ export function detachNode(context: Context, found: FoundEntry): number {
   const { ino } = found.dirent;
   checkLeaving(context, ino, found);
   const inode = mustInode(context, ino);
+  context.running?.departures.push({ ino, inode, from: found });
   const standing = standingOf(draft, ino);
   const bytes = inode.kind === 'file' ? inode.bytes : standing.tally?.treeBytes ?? 0;
   const inodes = 1 + (standing.tally?.treeInodes ?? 0);
@@ -66,6 +67,7 @@ export function attachNode(context: Context, ino: Ino, place: DirentName): void 
   const top = { since: mustExist(removed, 'only what is not in the namespace is attached'), ino };
   const { bytes, inodes, left } = mustExist(draft.get(detachedTable, top), 'a removed tree is listed');
   if (left === 'name') throw refusal('pruned', { ino, index: top.since.index });
+  if (context.running !== undefined) context.running.attachesCopy = standing.name === '';
   draft.remove(detachedTable, top);
   (context.moved ??= []).push({ ino, from: top.since });
   putDirent(context, place, { ino, kind: inode.kind });

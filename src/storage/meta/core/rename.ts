@@ -73,6 +73,7 @@ function takeFrom(context: Context, source: FoundEntry): Leaving {
   const { ino } = source.dirent;
   const { tally } = standingOf(draft, ino);
   const inode = mustInode(context, ino);
+  context.running?.departures.push({ ino, inode, from: source });
   const bytes = inode.kind === 'file' ? inode.bytes : tally?.treeBytes ?? 0;
   const inodes = 1 + (tally?.treeInodes ?? 0);
   const others = inode.links > 1 ? otherNames(draft, ino, source) : [];

@@ -13,7 +13,8 @@ import { type Dirent, type DirentName, direntTable, historyTable, inodeTable, is
 import { attachNode, childrenOf, detachNode } from './remove.ts';
 import { rootIno } from './resolve.ts';
 import { checkDepth, topOf, touchDirectory } from './tree.ts';
-import { hasAttribute, s3Attributes } from '../../../model/s3.ts';
+import { keptDirectory } from '../../../model/bucket-settings.ts';
+import { attributeText, hasAttribute, s3Attributes } from '../../../model/s3.ts';
 import { checkLabels } from './s3/object-lock.ts';
 
 /** The change to take back, and who does: what both of them did is nobody else's. */
@@ -53,6 +54,7 @@ function revert(context: Context, task: Task, ino: Ino): void {
   // How many names a node has is no matter of its versions.
   const version = { ...before, links: present.links, ctimeMs: context.wallMs };
   checkLabels(context, ino, { before: present, after: version });
+  context.running?.previous.set(ino, present);
   if (version.kind === 'file' && present.kind === 'file') replaceContent(context, { ino, inode: present }, version, 'shared');
   else putInode(context, ino, version, 'shared');
   if (version.kind === 'directory' && version.mtimeMs !== present.mtimeMs) touchDirectory(context, ino, version.mtimeMs);
@@ -75,12 +77,22 @@ function clear(context: Context, task: Task, { name, present }: Place): void {
   if (present === undefined || topOf(draft, name.parent) !== rootIno) return;
   const found = { kind: 'entry', ...name, dirent: present } as const;
   if (!isOurs(context, task, { kind: 'dirent', ...name }, present.since)) refuse(task, 'something else has its name now');
-  const isMade = task.row.records.some((record) => record.kind === 'inode' && record.ino === present.ino);
+  const isMade = task.row.records.some((record) => record.kind === 'inode' && record.ino === present.ino) && !wasOnlyChanged(context, task, present.ino);
   // Other keys of S3 have come to live in a directory that was made on the way to this one.
-  if (isMade && context.level >= 4 && childrenOf(context, found) > 0 && hasAttribute(mustInode(context, present.ino), s3Attributes.implied)) return;
+  if (isMade && context.level >= 4 && childrenOf(context, found) > 0 && isImplied(context, present.ino)) return;
   if (isMade && !isOurs(context, task, { kind: 'inode', ino: present.ino }, mustInode(context, present.ino).since)) refuse(task, 'it was changed since');
   if (isMade && childrenOf(context, found) > 0) refuse(task, 'something was put into it since');
   detachNode(context, found);
+}
+
+function isImplied(context: Context, directory: Ino): boolean {
+  const inode = mustInode(context, directory);
+  return hasAttribute(inode, s3Attributes.implied) && (context.level < 5 || attributeText(inode, s3Attributes.implied) !== keptDirectory);
+}
+
+/** From level 5 on, a move into a bucket may change the mode of what it moves. */
+function wasOnlyChanged({ draft, level }: Context, task: Task, ino: Ino): boolean {
+  return level >= 5 && draft.get(historyTable, { of: { kind: 'inode', ino }, until: task.change }) !== undefined;
 }
 
 function fill(context: Context, task: Task, { name, before }: Place): void {

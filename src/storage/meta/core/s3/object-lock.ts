@@ -2,8 +2,10 @@
 // hold one. Every way to do so comes through the functions here, so the shell and the mount obey it as S3 does.
 
 import type { Ino } from '../../../../base/ids.ts';
+import { recordField, versionAttribute } from '../../../../model/bucket-settings.ts';
 import { owns } from '../../../../model/permission.ts';
 import {
+  attributeText,
   hasAttribute,
   isLocked,
   isWeakened,
@@ -16,7 +18,7 @@ import { type Context, type Refusal, refusal } from '../context.ts';
 import { type DirentName, type Inode, inodeTable, namesTable, standingTable } from '../records-names.ts';
 import { rootIno } from '../resolve.ts';
 import type { Rows } from '../tables.ts';
-import { bucketsIno } from './actor.ts';
+import { bucketsIno, isS3 } from './actor.ts';
 
 /** Before a node loses this name. `to`: it gets that one instead. */
 export function checkLeaving(context: Context, ino: Ino, from: DirentName, to?: DirentName): void {
@@ -31,12 +33,14 @@ export function checkLeaving(context: Context, ino: Ino, from: DirentName, to?: 
     from.parent === bucketsIno(draft) && inode?.kind === 'directory' && hasLock(inode)
       ? ino
       : lockedBucketAt(draft, from);
-  if (bucket !== undefined && (to === undefined || lockedBucketAt(draft, to) !== bucket)) throw locked(from.name);
+  // S3 moves a version between its key and the older versions. Any other move would change the key.
+  const mayMove = to !== undefined && (context.level < 5 || (isS3(context.actor) && inode?.kind === 'file'));
+  if (bucket !== undefined && !(mayMove && lockedBucketAt(draft, to) === bucket)) throw locked(from.name);
 }
 
 /** Before a file gets other bytes, or an earlier version of itself. */
 export function checkReplacing(context: Context, ino: Ino, inode: Inode): void {
-  if (isHeld(context, inode) && lockedBucketOf(context, ino) !== undefined)
+  if (isHeld(context, inode) && lockedBucketsOf(context, ino).length > 0)
     throw locked(context.draft.get(standingTable, ino)?.name ?? '');
 }
 
@@ -46,22 +50,35 @@ export function checkLabels(
   ino: Ino,
   { before, after }: { readonly before: Inode; readonly after: Labelled },
 ): void {
-  const { draft, actor, enteredMs } = context;
+  const { draft, actor, enteredMs, level } = context;
   if (context.level < 4 || !hasLock(before)) return;
   const { parent, name = '' } = draft.get(standingTable, ino) ?? {};
   if (before.kind === 'directory') {
     if (!hasLock(after) && [ino, parent].includes(bucketsIno(draft))) throw locked(name);
+    if (level >= 5 && parent === bucketsIno(draft) && endsVersioning(before, after))
+      throw locked(name, `The versioning of ${name} cannot be changed, because it has object lock.`);
     return;
   }
-  const bucket = lockedBucketOf(context, ino);
+  const buckets = lockedBucketsOf(context, ino).slice(0, level < 5 ? 1 : undefined);
+  if (buckets.length === 0) return;
+  const changes = (attribute: string): boolean => attributeText(before, attribute) !== attributeText(after, attribute);
+  const changesId = changes(versionAttribute) || (changes(s3Attributes.object) && !isS3(actor));
+  if (level >= 5 && changesId && isHeld(context, before)) throw locked(name);
   const [old, next] = [lockOf(before), lockOf(after)];
   const weakens = isWeakened(old, next, enteredMs);
-  if (bucket === undefined || !(weakens || (old.hold === 'ON' && next.hold !== 'ON'))) return;
-  const owner = draft.get(inodeTable, bucket) ?? { uid: 0 };
+  if (!(weakens || (old.hold === 'ON' && next.hold !== 'ON'))) return;
   const mayLift =
     actor === undefined ||
-    (owns(actor, owner) && (actor.scopes.length === 0 || actor.scopes.some(({ rights }) => rights.includes('remove'))));
+    (buckets.every((bucket) => owns(actor, draft.get(inodeTable, bucket) ?? { uid: 0 })) &&
+      (actor.scopes.length === 0 || actor.scopes.some(({ rights }) => rights.includes('remove'))));
   if (!mayLift || (weakens && old.mode === 'COMPLIANCE')) throw locked(name);
+}
+
+function endsVersioning(before: Labelled, after: Labelled): boolean {
+  const [old, next] = [before, after].map(
+    (node) => Object(recordField(node, s3Attributes.bucket, 'versioning')) as Record<string, unknown>,
+  );
+  return old?.['status'] === 'Enabled' && (next?.['status'] !== 'Enabled' || next['since'] !== old['since']);
 }
 
 /** The holder of a lease answers programs before the trackers are asked, so it could promise what they refuse. */
@@ -72,21 +89,21 @@ export function isNearLocks({ draft, level }: Context, directory: Ino): boolean 
   return lockedBucketAt(draft, { parent: directory, name: '' }) !== undefined;
 }
 
-function isHeld({ enteredMs }: Context, inode: Inode | undefined): boolean {
+export function isHeld({ enteredMs }: Context, inode: Inode | undefined): boolean {
   return inode?.kind === 'file' && inode.extended !== undefined && isLocked(lockOf(inode), enteredMs);
 }
 
-function hasLock(node: Labelled | undefined): boolean {
+export function hasLock(node: Labelled | undefined): boolean {
   return node !== undefined && hasAttribute(node, s3Attributes.lock);
 }
 
-function lockedBucketOf({ draft, level }: Context, file: Ino): Ino | undefined {
+function lockedBucketsOf({ draft, level }: Context, file: Ino): readonly Ino[] {
   const standing = level < 4 ? undefined : draft.get(standingTable, file);
   const names =
     standing === undefined
       ? []
       : (draft.get(namesTable, file) ?? [{ parent: standing.parent as Ino, name: standing.name }]);
-  return names.map((name) => lockedBucketAt(draft, name)).find((bucket) => bucket !== undefined);
+  return names.flatMap((name) => lockedBucketAt(draft, name) ?? []);
 }
 
 /** Open uploads are outside: they are removed whole. */
@@ -101,10 +118,6 @@ function lockedBucketAt(rows: Rows, place: DirentName): Ino | undefined {
   }
 }
 
-function locked(name: string): Refusal {
-  return refusal('permission-denied', {
-    name,
-    reason: 'object lock',
-    hint: `${name} is kept by the object lock of its bucket.`,
-  });
+export function locked(name: string, hint = `${name} is kept by the object lock of its bucket.`): Refusal {
+  return refusal('permission-denied', { name, reason: 'object lock', hint });
 }

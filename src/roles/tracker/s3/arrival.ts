@@ -1,0 +1,49 @@
+// When a version arrived in its bucket, which is what lifecycle rules count from. Its modification time says nothing: any client can set it.
+
+import type { Ino } from '../../../base/ids.ts';
+import { bucketsName } from '../../../model/s3.ts';
+import { changeTable } from '../../../storage/meta/core/records-change.ts';
+import { type Dirent, direntTable, inodeTable, standingTable } from '../../../storage/meta/core/records-names.ts';
+import { rootIno } from '../../../storage/meta/core/resolve.ts';
+import type { Rows } from '../../../storage/meta/core/tables.ts';
+
+interface Entry {
+  readonly parent: Ino;
+  readonly dirent: Dirent;
+}
+
+/** Of the node at these names: the latest time that `apply` recorded on its path. Undefined if all of the path is older than format level 5. */
+export function recordedArrivalMs(rows: Rows, bucket: string, names: readonly string[]): number | undefined {
+  const times = entriesOn(rows, bucket, names).flatMap(({ dirent }) => dirent.arrivedMs ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+/**
+ * Without a record it errs on the late side: the last change of the node, or a later move of it or of a folder above it. A move that the log no longer
+ * has was no later than the last change of the directory that it moved into.
+ */
+export function arrivalMs(rows: Rows, bucket: string, names: readonly string[]): number {
+  const recorded = recordedArrivalMs(rows, bucket, names);
+  if (recorded !== undefined) return recorded;
+  const entries = entriesOn(rows, bucket, names);
+  const last = entries.at(-1);
+  const inode = last && rows.get(inodeTable, last.dirent.ino);
+  const moves = entries
+    .filter(({ dirent }) => dirent.since.index > (inode?.since.index ?? 0))
+    .map(
+      ({ parent, dirent }) =>
+        rows.get(changeTable, dirent.since)?.wallMs ?? rows.get(standingTable, parent)?.tally?.mtimeMs ?? 0,
+    );
+  return Math.max(inode?.ctimeMs ?? 0, ...moves);
+}
+
+function entriesOn(rows: Rows, bucket: string, names: readonly string[]): readonly Entry[] {
+  const entries: Entry[] = [];
+  for (const name of [bucketsName, bucket, ...names]) {
+    const parent = entries.at(-1)?.dirent.ino ?? rootIno;
+    const dirent = rows.get(direntTable, { parent, name });
+    if (dirent === undefined) break;
+    entries.push({ parent, dirent });
+  }
+  return entries;
+}

@@ -1,0 +1,30 @@
+// Shares the sweeper's time: owners take turns page by page, and so do the buckets of each owner. Neither one huge bucket nor many small ones delay the
+// lifecycle rules of other users.
+
+import type { Pages } from './bucket-sweep.ts';
+
+export class SweepTurns {
+  /** In the order of their turns. */
+  readonly #byOwner = new Map<number, Set<Pages>>();
+
+  get isEmpty(): boolean {
+    return this.#byOwner.size === 0;
+  }
+
+  add(owner: number, sweep: Pages): void {
+    this.#byOwner.set(owner, (this.#byOwner.get(owner) ?? new Set<Pages>()).add(sweep));
+  }
+
+  /** Runs one page of the sweep whose turn it is. */
+  async step(): Promise<void> {
+    const [turn] = this.#byOwner;
+    const [sweep] = turn?.[1] ?? [];
+    if (turn === undefined || sweep === undefined) return;
+    const [owner, sweeps] = turn;
+    const { done } = await sweep.next();
+    sweeps.delete(sweep);
+    if (done !== true) sweeps.add(sweep);
+    this.#byOwner.delete(owner);
+    if (sweeps.size > 0) this.#byOwner.set(owner, sweeps);
+  }
+}

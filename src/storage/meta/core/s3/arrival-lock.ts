@@ -1,0 +1,141 @@
+// Object lock for what other interfaces put into a bucket, from format level 5 on: the default retention, a version id that lasts, and the changes that
+// would hide a locked version without touching it. `object-lock.ts` guards the files that are locked.
+
+import type { Ino } from '../../../../base/ids.ts';
+import {
+  defaultLock,
+  inodeDigits,
+  recordField,
+  versionAttribute,
+  versionStamp,
+} from '../../../../model/bucket-settings.ts';
+import type { SingleOperation } from '../../../../model/operation.ts';
+import {
+  formatLock,
+  hasAttribute,
+  isRetained,
+  lockOf,
+  reserved,
+  s3Attributes,
+  toAttribute,
+} from '../../../../model/s3.ts';
+import type { Context } from '../context.ts';
+import { mustInode, putInode } from '../history.ts';
+import { linksOf } from '../names.ts';
+import { type DirentName, direntTable, type Inode, inodeTable } from '../records-names.ts';
+import { tallyOf } from '../tree.ts';
+import { TreesLeased } from '../tree-leases.ts';
+import { treesBelow } from '../tree-reach.ts';
+import { isS3 } from './actor.ts';
+import { isRoot } from './hidden-names.ts';
+import { withAttributes } from './labels.ts';
+import { namesBelow } from './location.ts';
+import { hasLock, isHeld, locked } from './object-lock.ts';
+import type { Arrival } from './rules.ts';
+
+export function lockArrival(context: Context, operation: SingleOperation, { ino, name, location }: Arrival): void {
+  const { draft, enteredMs } = context;
+  const [bucket, inode] = [mustInode(context, location.bucket), mustInode(context, ino)];
+  if (!hasLock(bucket)) {
+    if (hasAttribute(inode, versionAttribute))
+      putInode(context, ino, withAttributes(inode, [{ name: versionAttribute }]), 'shared');
+    return;
+  }
+  const usual = defaultLock(bucket, enteredMs);
+  const isWrite = operation.kind === 'publish' || operation.kind === 'copy';
+  // One entry of the log cannot visit every file of a tree.
+  if (usual !== undefined && operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode))
+    throw locked(
+      name.name,
+      'A folder cannot be moved into a bucket with a default retention. Copy its files with `sync` or `put -r`.',
+    );
+  if (inode.kind !== 'file') return;
+  if (!isWrite && linksOf(draft, ino, inode) > 1)
+    throw locked(
+      name.name,
+      'A file with several names cannot be linked or moved into a bucket with object lock. Copy it instead.',
+    );
+  const names = (attribute: string): boolean =>
+    operation.kind === 'publish' &&
+    operation.extended?.some((each) => each.name === attribute && each.value !== undefined) === true;
+  const keepsLock = names(s3Attributes.lock) && (isRoot(context) || isRetained(lockOf(inode), enteredMs));
+  // Mounts and WebDAV clients create a file empty and then write it.
+  const lock =
+    usual === undefined || inode.bytes === 0
+      ? { name: s3Attributes.lock }
+      : toAttribute(s3Attributes.lock, formatLock(usual));
+  const keepsVersion = names(s3Attributes.object) && isRoot(context) && recordedVersion(inode) !== undefined;
+  const version = keepsVersion ? { name: versionAttribute } : newVersion(context, ino);
+  putInode(context, ino, withAttributes(inode, keepsLock ? [version] : [lock, version]), 'shared');
+}
+
+/** After `attribute` of a node in a bucket was set or removed. */
+export function onLockLabel(
+  context: Context,
+  attribute: string,
+  { ino, name, location }: Pick<Arrival, 'ino' | 'name' | 'location'>,
+): void {
+  const inode = mustInode(context, ino);
+  if (ino === location.bucket && attribute === s3Attributes.lock) {
+    // A mount with a lease answers programs from memory, and would accept writes that the lock refuses.
+    const leased = treesBelow(context.draft, ino, context.leased);
+    if (leased.length > 0) throw new TreesLeased(new Set(leased));
+  }
+  if (inode.kind !== 'file' || isS3(context.actor)) return;
+  const namesVersion = attribute === s3Attributes.object || attribute === versionAttribute;
+  if (namesVersion && !isRoot(context) && hasLock(mustInode(context, location.bucket)))
+    throw locked(name.name, `In a bucket with object lock, ${attribute} can only be changed through S3.`);
+  const isUnnamed = !hasAttribute(inode, versionAttribute) && recordedVersion(inode) === undefined;
+  if (attribute === s3Attributes.lock && location.area === 'objects' && isUnnamed && isHeld(context, inode))
+    putInode(context, ino, withAttributes(inode, [newVersion(context, ino)]), 'shared');
+}
+
+/** The id in the record of a current object counts only while every older version is older, so root and undo must not add a newer one. */
+export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentName, bucket: Ino): void {
+  const { draft } = context;
+  const inode = mustInode(context, ino);
+  if (!hasLock(mustInode(context, bucket))) return;
+  if (
+    context.running?.operation.kind !== 'make-directory' &&
+    context.running?.operation.kind !== 'publish' &&
+    hasEntries(context, ino, inode)
+  )
+    throw locked(
+      name.name,
+      'A folder cannot be moved among the older versions of a bucket with object lock. Copy its files with `sync`.',
+    );
+  let current: Ino | undefined = bucket;
+  for (const segment of [...namesBelow(draft, bucket, name).slice(1, -2), reserved.self])
+    if (current !== undefined && mustInode(context, current).kind === 'directory')
+      current = draft.get(direntTable, { parent: current, name: segment })?.ino;
+  const held = inode.kind === 'file' && current !== undefined ? draft.get(inodeTable, current) : undefined;
+  const version = held !== undefined && isHeld(context, held) ? recordedVersion(held) : undefined;
+  if (version !== undefined && name.name.slice(0, 20) <= version.slice(0, 20))
+    throw locked(
+      name.name,
+      'This version cannot be added, because the current version of its key is locked and older.',
+    );
+}
+
+/** After a chmod: the owner must still be able to read what is locked. */
+export function checkStaysReadable(context: Context, ino: Ino, { name }: DirentName, bucket: Ino): void {
+  const inode = mustInode(context, ino);
+  const needed = isHeld(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
+  if ((inode.mode & needed) !== needed && hasLock(mustInode(context, bucket)))
+    throw locked(name, `${name} must stay readable for its owner, because its bucket has object lock.`);
+}
+
+function hasEntries({ draft }: Context, ino: Ino, inode: Inode): boolean {
+  return inode.kind === 'directory' && tallyOf(draft, ino).children > 0;
+}
+
+function newVersion({ index }: Context, ino: Ino) {
+  return toAttribute(versionAttribute, versionStamp(2 * index) + inodeDigits(ino));
+}
+
+/** The version name in S3's record, which counts only for the bytes that the record names. */
+function recordedVersion(inode: Inode): string | undefined {
+  const version = recordField(inode, s3Attributes.object, 'version');
+  const isValid = inode.kind === 'file' && recordField(inode, s3Attributes.object, 'content') === inode.contentId;
+  return isValid && typeof version === 'string' ? version : undefined;
+}

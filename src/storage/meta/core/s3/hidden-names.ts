@@ -1,0 +1,37 @@
+// Names that begin with `.s3~` belong to S3. Only S3, root (who restores backups) and undo change them.
+
+import { reservedPrefix } from '../../../../model/s3.ts';
+import { type Context, type Refusal, type Running, refusal } from '../context.ts';
+import { type DirentName, direntTable } from '../records-names.ts';
+import { isS3 } from './actor.ts';
+import type { Location } from './location.ts';
+
+/** After a name was given or taken. A `.s3~self` or `.s3~empty` that exists holds current objects, and may be removed like any of them. */
+export function checkHiddenName(context: Context, running: Running, name: DirentName, { area }: Location): void {
+  if (isExempt(context, running)) return;
+  const isNew = name.name.startsWith(reservedPrefix) && context.draft.get(direntTable, name) !== undefined;
+  if (area !== 'objects' || isNew) throw reservedName(name);
+}
+
+/** After a node changed. Modes and groups may change, so that `chgrp -R` gives a whole bucket to a team. */
+export function checkHiddenNode(context: Context, running: Running, name: DirentName, at: Location | undefined): void {
+  const { operation } = running;
+  if (at === undefined || at.area === 'objects' || isExempt(context, running)) return;
+  if (operation.kind !== 'set-attributes' || operation.change.mtimeMs !== undefined) throw reservedName(name);
+}
+
+export function isRoot({ actor }: Context): boolean {
+  return actor === undefined || actor.uid === 0;
+}
+
+function isExempt(context: Context, { operation }: Running): boolean {
+  return isRoot(context) || isS3(context.actor) || operation.kind === 'take-back';
+}
+
+function reservedName({ name }: DirentName): Refusal {
+  return refusal('permission-denied', {
+    name,
+    reason: 'reserved for S3',
+    hint: `In a bucket, names that begin with ${reservedPrefix} and their contents can only be changed through S3.`,
+  });
+}

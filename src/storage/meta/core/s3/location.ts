@@ -1,0 +1,55 @@
+// Where a name is in `/s3`: in which bucket, and in which part of it.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { reserved } from '../../../../model/s3.ts';
+import { type DirentName, standingTable } from '../records-names.ts';
+import { rootIno } from '../resolve.ts';
+import type { Rows } from '../tables.ts';
+import { bucketsIno } from './actor.ts';
+
+export interface Location {
+  readonly bucket: Ino;
+  /** `.s3~versions` and `.s3~uploads` belong to their own areas. */
+  readonly area: 'objects' | 'versions' | 'uploads';
+}
+
+/** Undefined outside buckets, in removed trees, and for the name of a bucket itself. */
+export type Locate = (name: DirentName) => Location | undefined;
+
+/** It remembers the directories that it was asked about, so use it only while none of them moves. */
+export function locator(rows: Rows): Locate {
+  const top = bucketsIno(rows);
+  const known = new Map<Ino, Location | undefined>();
+  const walkUp = (place: DirentName): Location | undefined => {
+    for (let { parent, name } = place; ; ) {
+      if (known.has(parent)) return known.get(parent);
+      const standing = rows.get(standingTable, parent);
+      if (standing === undefined || standing.parent === 0) return undefined;
+      if (standing.parent === top) return { bucket: parent, area: areaOf(name) };
+      [parent, name] = [standing.parent as Ino, standing.name];
+    }
+  };
+  return (place) => {
+    const location = top === undefined ? undefined : walkUp(place);
+    // From a bucket upwards, the answer depends on the name.
+    if (location?.bucket !== place.parent && place.parent !== top && place.parent !== rootIno)
+      known.set(place.parent, location);
+    return location;
+  };
+}
+
+/** The names from the bucket down to this one. */
+export function namesBelow(rows: Rows, bucket: Ino, place: DirentName): readonly string[] {
+  const names = [place.name];
+  for (let directory = place.parent; directory !== bucket; ) {
+    const standing = rows.get(standingTable, directory);
+    if (standing === undefined || standing.parent === 0) break;
+    names.push(standing.name);
+    directory = standing.parent as Ino;
+  }
+  return names.reverse();
+}
+
+function areaOf(name: string): Location['area'] {
+  return name === reserved.versions ? 'versions' : name === reserved.uploads ? 'uploads' : 'objects';
+}

@@ -1,0 +1,117 @@
+// The rules of buckets that bind every interface, from format level 5 on (docs/buckets.md). They run after each operation, on the names and inodes that it
+// wrote, so no kind of operation can miss them. A refusal rolls the operation back.
+
+import type { Ino } from '../../../../base/ids.ts';
+import type { Outcome, SingleOperation } from '../../../../model/operation.ts';
+import { bucketsName, hasAttribute, s3Attributes } from '../../../../model/s3.ts';
+import type { Context, Running } from '../context.ts';
+import { mustInode } from '../history.ts';
+import { namesOf } from '../names.ts';
+import { type DirentName, direntTable, type Inode } from '../records-names.ts';
+import { rootIno } from '../resolve.ts';
+import { lookUp } from '../tree-reach.ts';
+import { bucketsIno, isS3 } from './actor.ts';
+import { checkNewOlderVersion, checkStaysReadable, lockArrival, onLockLabel } from './arrival-lock.ts';
+import { checkHiddenName, checkHiddenNode } from './hidden-names.ts';
+import { keepEmptied, markTop } from './labels.ts';
+import { type Locate, type Location, locator } from './location.ts';
+import { closeArrival, maskChmod } from './private-modes.ts';
+import { checkQuotasStay } from './quota-stays.ts';
+import { followChange, followKeyDirectories } from './version-directories.ts';
+
+/** Undefined below level 5. */
+export function startRunning(context: Context, operation: SingleOperation): Running | undefined {
+  const { draft, level } = context;
+  if (level < 5) return undefined;
+  const previous = new Map<Ino, Inode>();
+  const found =
+    operation.kind === 'set-attributes' && bucketsIno(draft) !== undefined ? lookUp(draft, operation) : undefined;
+  if (found?.kind === 'entry') previous.set(found.dirent.ino, mustInode(context, found.dirent.ino));
+  return { operation, departures: [], previous, attachesCopy: false };
+}
+
+export function applyBucketRules(context: Context, running: Running, { ino }: Outcome & { readonly ok: true }): void {
+  checkQuotasStay(context, running);
+  if (context.touched.size === 0 || bucketsIno(context.draft) === undefined) return;
+  const locate = locator(context.draft);
+  for (const record of [...context.touched.values()]) {
+    if (record.kind === 'dirent') afterName(context, running, locate, { parent: record.parent, name: record.name });
+    else afterNode(context, running, locate, record.ino);
+  }
+  if (running.operation.kind !== 'link' || ino === undefined) return;
+  for (const name of namesOf(context.draft, ino)) checkHiddenNode(context, running, name, locate(name));
+}
+
+function afterName(context: Context, running: Running, locate: Locate, name: DirentName): void {
+  const { draft, actor } = context;
+  const location = locate(name);
+  const top = bucketsIno(draft);
+  if (location === undefined && name.parent !== top && !(name.parent === rootIno && name.name === bucketsName)) return;
+  const ino = draft.get(direntTable, name)?.ino;
+  if (location !== undefined) checkHiddenName(context, running, name, location);
+  if (ino === undefined) {
+    if (location?.area === 'objects' && isS3(actor) && name.parent !== location.bucket)
+      keepEmptied(context, name.parent);
+    return;
+  }
+  stampArrival(context, name);
+  if (name.parent === top && hasAttribute(mustInode(context, ino), s3Attributes.lock)) markTop(context, top);
+  if (location?.area === 'versions') {
+    if (!isS3(actor)) checkNewOlderVersion(context, ino, name, location.bucket);
+    if (mustInode(context, ino).kind === 'file') followKeyDirectories(context, location.bucket, name);
+  }
+  if (location?.area !== 'objects') return;
+  const source = running.departures.find((each) => each.ino === ino);
+  const replaced = running.departures.find(({ from }) => from.parent === name.parent && from.name === name.name);
+  arrive(context, running, {
+    ino,
+    name,
+    location,
+    replaced: replaced?.inode,
+    from: source && locate(source.from)?.bucket,
+  });
+}
+
+function afterNode(context: Context, running: Running, locate: Locate, ino: Ino): void {
+  const { operation, previous } = running;
+  const before = previous.get(ino);
+  for (const name of namesOf(context.draft, ino)) {
+    const isBucket = name.parent === bucketsIno(context.draft) && mustInode(context, ino).kind === 'directory';
+    const location = isBucket ? ({ bucket: ino, area: 'objects' } as const) : locate(name);
+    if (location === undefined) continue;
+    const { bucket, area } = location;
+    checkHiddenNode(context, running, name, location);
+    if (operation.kind === 'set-extended') onLockLabel(context, operation.name, { ino, name, location });
+    if (before === undefined) continue;
+    if (operation.kind === 'set-attributes') {
+      maskChmod(context, ino, { bucket, before });
+      if (operation.change.mode !== undefined) checkStaysReadable(context, ino, name, bucket);
+    } else if (before.kind === 'file') {
+      stampArrival(context, name);
+      if (area === 'objects') arrive(context, running, { ino, name, location, replaced: before, from: undefined });
+    }
+    if (before.kind === 'directory' && area === 'objects' && !isBucket) followChange(context, bucket, name, before);
+  }
+}
+
+/** A node that has got a name among the objects of a bucket, or a file there that has got new bytes. */
+export interface Arrival {
+  readonly ino: Ino;
+  readonly name: DirentName;
+  readonly location: Location;
+  /** The node that had the name, or the file before the write. */
+  readonly replaced: { readonly mode: number } | undefined;
+  /** The bucket that the node was moved from. */
+  readonly from: Ino | undefined;
+}
+
+/** S3 sets modes and locks itself, and undo restores them as they were. */
+function arrive(context: Context, running: Running, arrival: Arrival): void {
+  if (isS3(context.actor) || running.operation.kind === 'take-back') return;
+  lockArrival(context, running.operation, arrival);
+  closeArrival(context, running.operation, arrival);
+}
+
+function stampArrival({ draft, enteredMs }: Context, name: DirentName): void {
+  draft.update(direntTable, name, (dirent) => ({ ...dirent, arrivedMs: enteredMs }));
+}

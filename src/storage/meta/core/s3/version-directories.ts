@@ -1,0 +1,69 @@
+// The directory `.s3~versions/X` holds the older versions of the keys in `X`, and must be as closed as `X`. It gets the owner and mode of `X`, so that the
+// ordinary checks of every interface and of the past cover it, and so that it stays closed when `X` is renamed or removed. Format level 5.
+
+import type { Ino } from '../../../../base/ids.ts';
+import type { Owned } from '../../../../model/permission.ts';
+import { reserved } from '../../../../model/s3.ts';
+import type { Context } from '../context.ts';
+import { mustInode } from '../history.ts';
+import { type DirentName, direntTable, inodeTable } from '../records-names.ts';
+import type { Rows } from '../tables.ts';
+import { namesBelow } from './location.ts';
+
+type Permissions = Pick<Owned, 'uid' | 'gid' | 'mode'>;
+
+/** After an older version was stored under this name. */
+export function followKeyDirectories(context: Context, bucket: Ino, version: DirentName): void {
+  const names = namesBelow(context.draft, bucket, version).slice(1, -2);
+  for (const { live, older } of pairsOn(context.draft, bucket, names))
+    update(context, older, narrowed(mustInode(context, bucket), mustInode(context, older), mustInode(context, live)));
+}
+
+/** After the mode or owner of a directory changed. Versions that were closed by an earlier directory of that name stay closed. */
+export function followChange(context: Context, bucket: Ino, name: DirentName, before: Permissions): void {
+  const names = namesBelow(context.draft, bucket, name);
+  const pair = pairsOn(context.draft, bucket, names)[names.length - 1];
+  if (pair === undefined) return;
+  const [older, live, former] = [mustInode(context, pair.older), mustInode(context, pair.live), mirrored(before)];
+  const didFollow = older.uid === former.uid && older.gid === former.gid && ((older.mode ^ former.mode) & 0o070) === 0;
+  update(context, pair.older, didFollow ? mirrored(live) : narrowed(mustInode(context, bucket), older, live));
+}
+
+/** What `older` must become to let in no more users than `live`. Undefined if it needs no change, or was already closed to the bucket's group. */
+export function narrowed(bucket: Permissions, older: Permissions, live: Permissions): Permissions | undefined {
+  if (older.gid !== bucket.gid || (older.mode & 0o010) === 0) return undefined;
+  const group = live.gid === older.gid ? live.mode & 0o070 : (live.mode & 0o007) << 3;
+  if ((older.mode & 0o055 & ~(group | (live.mode & 0o007))) === 0) return undefined;
+  const { uid, gid, mode } = mirrored(live);
+  return { uid, gid, mode: mode & (older.mode | 0o2720) };
+}
+
+/** The group may write wherever it may search: only S3 writes here, and it checks the directory of the key first. */
+function mirrored({ uid, gid, mode }: Permissions): Permissions {
+  return { uid, gid, mode: 0o2700 | (mode & 0o077) | ((mode & 0o010) << 1) };
+}
+
+/** The directories on the path of `names`, as far as both trees have them. */
+export function pairsOn(
+  rows: Rows,
+  bucket: Ino,
+  names: readonly string[],
+): readonly { readonly live: Ino; readonly older: Ino }[] {
+  const directory = (parent: Ino | undefined, name: string): Ino | undefined => {
+    const found = parent === undefined ? undefined : rows.get(direntTable, { parent, name });
+    return found?.kind === 'directory' ? found.ino : undefined;
+  };
+  const pairs = [];
+  let [live, older]: (Ino | undefined)[] = [bucket, directory(bucket, reserved.versions)];
+  for (const name of names) {
+    [live, older] = [directory(live, name), directory(older, name)];
+    if (live === undefined || older === undefined) break;
+    pairs.push({ live, older });
+  }
+  return pairs;
+}
+
+/** Without a new version, so undo of the chmod does not need any right here: it is followed like the chmod itself. */
+function update({ draft }: Context, ino: Ino, permissions: Permissions | undefined): void {
+  if (permissions !== undefined) draft.update(inodeTable, ino, (inode) => ({ ...inode, ...permissions }));
+}
