@@ -1,0 +1,82 @@
+// Verifies an upload against the checksums in its headers: Content-MD5, ownCloud's OC-Checksum, Digest (RFC 3230), and Content-Digest and Repr-Digest
+// (RFC 9530). A checksum that cannot be verified is refused, never ignored.
+
+import { createHash } from 'node:crypto';
+import type { Header } from './conditions.ts';
+import { BodyRefusal } from './sent-body.ts';
+
+interface Hasher {
+  update(bytes: Uint8Array): unknown;
+  digest(): Buffer;
+}
+
+interface Claim {
+  readonly header: string;
+  readonly hasher: Hasher;
+  readonly digest: Buffer;
+}
+
+/** By their names in lower case and without hyphens: the name in Node, and the length of a digest. */
+const algorithms = new Map<string, readonly [string, number]>([
+  ['md5', ['md5', 16]],
+  ['sha', ['sha1', 20]],
+  ['sha1', ['sha1', 20]],
+  ['sha256', ['sha256', 32]],
+  ['sha512', ['sha512', 64]],
+  ['sha3256', ['sha3-256', 32]],
+  ['adler32', ['adler32', 4]],
+]);
+const headers = ['Content-MD5', 'OC-Checksum', 'Digest', 'Content-Digest', 'Repr-Digest'];
+
+/** Throws `bad-request` at once for a malformed or unsupported checksum. The returned body throws it after its last piece if a checksum does not match. */
+export function checkedBody(
+  header: Header,
+  body: AsyncIterable<Uint8Array>,
+): { readonly body: AsyncIterable<Uint8Array>; readonly hasChecksum: boolean } {
+  const claims = headers.flatMap((name) => claimsIn(name, header(name.toLowerCase())?.trim() ?? ''));
+  async function* checked(): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const part of body) {
+      for (const { hasher } of claims) hasher.update(part);
+      yield part;
+    }
+    const wrong = claims.find(({ hasher, digest }) => !hasher.digest().equals(digest));
+    if (wrong !== undefined) throw refusal(`${wrong.header} does not match the body`);
+  }
+  return claims.length === 0 ? { body, hasChecksum: false } : { body: checked(), hasChecksum: true };
+}
+
+/** A header may list several algorithms; one of them must be supported. */
+function claimsIn(header: string, text: string): readonly Claim[] {
+  if (text === '') return [];
+  const claims = new Map<string, Claim>();
+  for (const item of header === 'Content-MD5' ? [`md5=${text}`] : text.split(/[\s,]+/)) {
+    const [, given = '', value = ''] = /^([\w-]+)[:=]:?([^:;]*)/.exec(item) ?? [];
+    const [algorithm, bytes] = algorithms.get(given.toLowerCase().replaceAll('-', '')) ?? [];
+    if (algorithm === undefined || bytes === undefined) continue;
+    const hex = algorithm === 'adler32' && value !== '' ? value.padStart(8, '0') : value;
+    const digest = Buffer.from(hex, hex.length === 2 * bytes && /^[0-9a-f]+$/i.test(hex) ? 'hex' : 'base64');
+    if (digest.length !== bytes || claims.get(algorithm)?.digest.equals(digest) === false)
+      throw refusal(`${header} does not contain a valid ${algorithm.toUpperCase()} checksum`);
+    claims.set(algorithm, { header, digest, hasher: algorithm === 'adler32' ? adler32() : createHash(algorithm) });
+  }
+  if (claims.size === 0) throw refusal(`${header} must use MD5, SHA1, SHA256, SHA512, SHA3-256 or ADLER32`);
+  return [...claims.values()];
+}
+
+/** RFC 1950, section 8.2. */
+function adler32(): Hasher {
+  let [low, high] = [1, 0];
+  return {
+    update(bytes) {
+      for (const byte of bytes) {
+        low = (low + byte) % 65_521;
+        high = (high + low) % 65_521;
+      }
+    },
+    digest: () => Buffer.from([high >> 8, high & 0xff, low >> 8, low & 0xff]),
+  };
+}
+
+function refusal(message: string): BodyRefusal {
+  return new BodyRefusal('bad-request', {}, { message });
+}
