@@ -10,5 +10,6 @@ export const linkLimits = {
   gatewayFormFilesMax: 1000,
   /** What a form says of one file before its bytes, its name above all (refused with `bad-request`). */
   gatewayFormHeadBytesMax: 8 * KiB,
+  /** Files and folders in one zip; more is refused with `too-many` before the first byte. Their list counts against the caller's share of memory. */
   zipEntriesMax: 100_000,
 } as const;
