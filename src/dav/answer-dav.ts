@@ -1,18 +1,18 @@
 // One request to `/dav/` or `/past/MOMENT/`, of a user who is known: from its method to its answer.
 
 import type { ContentId } from '../base/ids.ts';
-import { joinPath } from '../base/fs-path.ts';
-import { download, inPieces } from '../gateway/shared-reads.ts';
+import { download, inPieces } from '../http/download.ts';
 import type { HttpRequest } from '../http/request.ts';
 import { readNames } from '../http/core/names-in-url.ts';
 import { isOffshoreError } from '../base/errors.ts';
 import { whenNamed } from '../gateway/when-named.ts';
 import type { HttpReply } from '../http/reply.ts';
-import { copy, mkcol, move, put, remove } from './changes.ts';
+import { copy, mkcol, move, remove } from './changes.ts';
 import { DavCall, type DavDeps, representationOf } from './dav-call.ts';
 import { DavError, xmlType } from './dav-error.ts';
+import { put } from './put.ts';
 import { lock, unlock } from './locks.ts';
-import { multistatusEnd, multistatusHead, propfind, proppatch, response } from './properties.ts';
+import { below, multistatusEnd, multistatusHead, propfind, proppatch, response } from './properties.ts';
 
 type Method = (call: DavCall) => Promise<HttpReply>;
 
@@ -51,7 +51,8 @@ export function davOptions({ path }: Pick<HttpRequest, 'path'>): HttpReply {
 }
 
 /** Folders that hold nothing but other trees: `/`, which Windows asks for first, and `/past/`. */
-export function folderOf({ header }: HttpRequest, href: string, names: readonly string[]): HttpReply {
+export function folderOf({ header, base }: HttpRequest, path: string, names: readonly string[]): HttpReply {
+  const href = base + path;
   const hrefs = [href, ...(header('depth') === '0' ? [] : names.map((name) => `${href}${encodeURIComponent(name)}/`))];
   return {
     status: 207,
@@ -63,12 +64,7 @@ export function folderOf({ header }: HttpRequest, href: string, names: readonly 
   };
 }
 
-/** `atEnd` runs when the answer has been sent. */
-export async function answerDav(
-  request: HttpRequest,
-  deps: Omit<DavDeps, 'base'>,
-  atEnd: (release: () => void) => void,
-): Promise<HttpReply> {
+export async function answerDav(request: HttpRequest, deps: Omit<DavDeps, 'root'>): Promise<HttpReply> {
   const { method, path, signal } = request;
   const isPast = path.startsWith('/past');
   const run = (isPast ? reading : all).get(method);
@@ -78,7 +74,7 @@ export async function answerDav(
       isPast ? 'The past cannot be changed' : 'WebDAV has no such method',
       { headers: { allow: davOptions(request).headers?.['allow'] } },
     );
-  if (!isPast) return run(new DavCall(request, { ...deps, base: '/dav' }));
+  if (!isPast) return answer(run, new DavCall(request, { ...deps, root: '/dav' }));
   const moment = path.split('/')[2] ?? '';
   if (moment === '')
     return folderOf(
@@ -91,8 +87,26 @@ export async function answerDav(
     .catch((error: unknown) => {
       throw isOffshoreError(error, 'bad-request') ? new DavError(404, 'There is no such moment') : error;
     });
-  atEnd(() => void files.close());
-  return run(new DavCall(request, { ...deps, files, base: `/past/${moment}` }));
+  request.atEnd(() => void files.close());
+  return answer(run, new DavCall(request, { ...deps, files, root: `/past/${moment}` }));
+}
+
+/** Adds what RFC 4918, section 16, and RFC 9110, 15.5.6, require of a refusal. */
+async function answer(run: Method, call: DavCall): Promise<HttpReply> {
+  const { method } = call.request;
+  try {
+    return await run(call);
+  } catch (error) {
+    if (isOffshoreError(error, 'locked'))
+      throw new DavError(423, error.message, {
+        condition: method === 'LOCK' ? 'no-conflicting-lock' : 'lock-token-submitted',
+        href: call.hrefOf(String(error.details['path'] ?? '/')),
+      });
+    if (!isOffshoreError(error, 'is-a-directory') && !(error instanceof DavError && error.status === 405)) throw error;
+    const isFolder = (await call.find()).node?.kind === 'directory';
+    const allowed = [...all.keys()].filter((each) => each !== 'MKCOL' && !(each === 'PUT' && isFolder));
+    throw new DavError(405, error.message, { headers: { allow: ['OPTIONS', ...allowed].join(', ') } });
+  }
 }
 
 /** A folder is a list of its URLs, one a line. */
@@ -102,21 +116,16 @@ async function get(call: DavCall): Promise<HttpReply> {
     deps: { files },
   } = call;
   const { path, node } = await call.mustFind();
+  await call.mustHoldIf({ path, node });
   async function* lines(): AsyncGenerator<string, void, undefined> {
-    for await (const entry of files.list(path, request.signal))
-      yield `${call.hrefOf(joinPath(path, entry.name), entry.node.kind)}\n`;
+    for await (const entry of below(call, path, 0)) yield `${call.hrefOf(entry.path, entry.node.kind)}\n`;
   }
   if (node.kind === 'directory')
     return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: inPieces(lines()) };
   const file = await files.open(path, request.signal);
   try {
     const contentId = file.node.contentId?.slice(0, 32) as ContentId;
-    return download(
-      request,
-      path,
-      { node: { ...file.node, contentId }, read: (...wanted) => file.read(...wanted) },
-      request.signal,
-    );
+    return download(request, path, { node: { ...file.node, contentId }, read: (...wanted) => file.read(...wanted) });
   } catch (error) {
     throw isOffshoreError(error, 'precondition-failed')
       ? new DavError(412, 'The file has changed', { headers: { etag: representationOf(file.node).tag } })

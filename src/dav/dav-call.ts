@@ -9,11 +9,12 @@ import { readNames } from '../http/core/names-in-url.ts';
 import { pathOfNames, type HttpRequest } from '../http/request.ts';
 import { type EditLock, isBelow } from '../model/edit-lock.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import type { GroupedOperation, Outcome } from '../model/operation.ts';
+import type { Follow, GroupedOperation, Outcome } from '../model/operation.ts';
+import type { User } from '../model/permission.ts';
 import { parseIf, tokensIn, tokenUri } from './core/if-header.ts';
-import { forExplorer, formsOf, fromExplorer, isExplorer } from './core/names.ts';
+import { forExplorer, formsOf, isExplorer, newName } from './core/names.ts';
 import { DavError } from './dav-error.ts';
-import type { RunKind } from './runs.ts';
+import type { ClientChanges } from './recent-changes.ts';
 
 export interface Resource {
   readonly path: string;
@@ -23,13 +24,15 @@ export interface Resource {
 
 export interface DavDeps {
   readonly files: RemoteFiles;
-  readonly user: string;
-  /** What the URLs of this tree begin with: `/dav`, or `/past/MOMENT`. */
-  readonly base: string;
-  readonly operationId: (kind: RunKind, path: string) => string;
+  readonly me: User & { readonly name: string };
+  /** What the paths of this tree begin with: `/dav`, or `/past/MOMENT`. */
+  readonly root: string;
+  readonly recent: ClientChanges;
   /** 32 hex digits that nobody can guess. */
   readonly drawToken: () => string;
 }
+
+const conditionHeaders = ['if', 'if-match', 'if-none-match', 'if-unmodified-since'];
 
 export class DavCall {
   readonly request: HttpRequest;
@@ -46,23 +49,26 @@ export class DavCall {
     );
   }
 
-  /** Of a URL only the path counts: proxies change the rest. New names are stored composed. */
-  async find(url: string = this.request.path): Promise<Resource> {
-    const [path = ''] = url.replace(/^https?:\/\/[^/]*/i, '').split('?');
-    const { base } = this.deps;
-    if (path !== base && !path.startsWith(`${base}/`))
-      throw new DavError(url === this.request.path ? 404 : 502, `This is not below ${base}/`);
-    const given = path.includes('#') ? undefined : readNames(path.slice(base.length).replace(/\/+/g, '/'))?.names;
-    if (given === undefined) throw new DavError(400, 'No file can have this name');
-    const names = given.map(fromExplorer);
-    const node = await this.#stat(pathOfNames(names));
-    if (node !== undefined || names.every((name) => formsOf(name).length === 1))
-      return { path: pathOfNames(names), node };
+  /** The resource of the request, or of a URL in one of its headers. Of a URL only the path counts: proxies change the rest. */
+  async find(url?: string): Promise<Resource> {
+    const { root } = this.deps;
+    const { base, header } = this.request;
+    const [sent = ''] = url?.replace(/^https?:\/\/[^/]*/i, '').split('?') ?? [base + this.request.path];
+    // Some proxies remove the base path from `Destination` too.
+    const top = [base + root, root].find((each) => `${sent}/`.startsWith(`${each}/`));
+    if (top === undefined) throw new DavError(url === undefined ? 404 : 502, `The URL must be below ${base}${root}/`);
+    const names = sent.includes('#') ? undefined : readNames(sent.slice(top.length).replace(/\/+/g, '/'))?.names;
+    if (names === undefined) throw new DavError(400, 'No file can have this name');
+    const userAgent = header('user-agent');
+    const forms = names.map((name) => formsOf(name, userAgent));
+    const first = pathOfNames(forms.map(([form = '']) => form));
+    const node = await this.#stat(first);
+    if (node !== undefined || forms.every(({ length }) => length === 1)) return { path: first, node };
     let found: Resource = { path: '/', node };
-    for (const name of names) {
+    for (const [at, name] of names.entries()) {
       const parent = found.path;
-      found = { path: joinPath(parent, name.normalize('NFC')), node: undefined };
-      for (const form of formsOf(name)) {
+      found = { path: joinPath(parent, newName(name, userAgent)), node: undefined };
+      for (const form of forms[at] ?? []) {
         const there = found.node === undefined ? await this.#stat(joinPath(parent, form)) : undefined;
         if (there !== undefined) found = { path: joinPath(parent, form), node: there };
       }
@@ -81,21 +87,30 @@ export class DavCall {
       .split('/')
       .slice(1)
       .map(isExplorer(this.request.header('user-agent')) ? forExplorer : (name) => name);
-    return `${this.deps.base}/${names.map(encodeURIComponent).join('/')}${kind === 'directory' && path !== '/' ? '/' : ''}`;
+    return `${this.request.base}${this.deps.root}/${names.map(encodeURIComponent).join('/')}${kind === 'directory' && path !== '/' ? '/' : ''}`;
   }
 
   locksAround(path: string): Promise<readonly EditLock[]> {
-    return this.deps.base === '/dav' ? this.deps.files.locks.editLocks(path, this.request.signal) : Promise.resolve([]);
+    return this.deps.root === '/dav' ? this.deps.files.locks.editLocks(path, this.request.signal) : Promise.resolve([]);
   }
 
-  /** Throws 412 unless `If`, `If-Match` and the like hold. */
-  async mustHold(resource: Resource): Promise<void> {
+  get isConditional(): boolean {
+    return conditionHeaders.some((name) => this.request.header(name) !== undefined);
+  }
+
+  /** Throws 412 unless `If`, `If-Match` and the like hold. Returns the other resources whose entity tags decided that. */
+  async mustHold(resource: Resource): Promise<readonly Resource[]> {
     const { header, atMs } = this.request;
-    const present = resource.node && representationOf(resource.node);
-    const failed = new DavError(412, 'The file is not as the request expects it', { headers: { etag: present?.tag } });
-    if (judge(header, 'write', present, atMs) !== 'go-on') throw failed;
-    const text = header('if');
-    const lists = text === undefined ? [] : parseIf(text);
+    if (judge(header, 'write', resource.node && representationOf(resource.node), atMs) !== 'go-on')
+      throw failedCondition(resource);
+    return this.mustHoldIf(resource);
+  }
+
+  /** The same for `If` alone, which applies to every method (RFC 4918, 10.4). */
+  async mustHoldIf(resource: Resource): Promise<readonly Resource[]> {
+    const text = this.request.header('if');
+    if (text === undefined) return [];
+    const lists = parseIf(text);
     if (lists === undefined || lists.length > limits.lockHoldersMax)
       throw new DavError(400, 'The header If is malformed');
     for (const list of lists) {
@@ -105,9 +120,34 @@ export class DavCall {
         kind === 'tag'
           ? node !== undefined && value.replace(/^W\//, '') === representationOf(node).tag
           : locks.some(({ token }) => tokenUri(token) === value);
-      if (list.conditions.every(({ isNot, kind, value }) => isNot !== holds(kind, value))) return;
+      if (list.conditions.every(({ isNot, kind, value }) => isNot !== holds(kind, value)))
+        return path !== resource.path && list.conditions.some(({ kind }) => kind === 'tag') ? [{ path, node }] : [];
     }
-    if (lists.length > 0) throw failed;
+    throw failedCondition(resource);
+  }
+
+  /** Like `mustHold`, for a change. Returns the first steps of its transaction, which fail if a file that the conditions read has changed since. */
+  async guards(resource: Resource): Promise<readonly GroupedOperation[]> {
+    if (!this.isConditional) return [];
+    return this.unchanged([resource, ...(await this.mustHold(resource))]);
+  }
+
+  /** Renaming a file to its own name changes nothing and needs no permission, but checks its version. */
+  async unchanged(resources: readonly Resource[]): Promise<readonly GroupedOperation[]> {
+    const guards: GroupedOperation[] = [];
+    for (const { path, node } of resources) {
+      if (node?.kind !== 'file') continue;
+      const own = await this.#stat(path, 'never');
+      const { version, ino } = own?.kind === 'symlink' ? own : node;
+      guards.push({
+        kind: 'rename',
+        from: path,
+        to: path,
+        replace: 'never',
+        expect: { kind: 'version', version, ino },
+      });
+    }
+    return guards;
   }
 
   heed(path: string, change: 'node' | 'name'): GroupedOperation {
@@ -129,7 +169,7 @@ export class DavCall {
   }
 
   owns({ user, token }: EditLock): boolean {
-    return user === this.deps.user && this.tokens.includes(token);
+    return user === this.deps.me.name && this.tokens.includes(token);
   }
 
   async run(operations: readonly GroupedOperation[], operationId?: string): Promise<Outcome> {
@@ -140,12 +180,23 @@ export class DavCall {
     return outcome as Outcome;
   }
 
-  async #stat(path: string): Promise<NodeInfo | undefined> {
-    return this.deps.files.stat(path, 'final-symlink', this.request.signal).catch((error: unknown) => {
+  async #stat(path: string, follow: Follow = 'final-symlink'): Promise<NodeInfo | undefined> {
+    return this.deps.files.stat(path, follow, this.request.signal).catch((error: unknown) => {
       if (isOffshoreError(error, 'not-found') || isOffshoreError(error, 'not-a-directory')) return undefined;
       throw error;
     });
   }
+}
+
+function failedCondition({ node }: Resource): DavError {
+  return new DavError(412, 'The file does not match the conditions of the request', {
+    headers: { etag: node && representationOf(node).tag },
+  });
+}
+
+/** Whether another client changed a resource after the request read it, so that the request must read it and check its conditions again. */
+export function mustRetry(outcome: Outcome, tries: number): boolean {
+  return !outcome.ok && ['exists', 'precondition-failed'].includes(outcome.code) && tries < limits.retriesDefault;
 }
 
 /** A refusal as WebDAV says it: a missing directory is a conflict. `exists`: the status for a name that is taken. */

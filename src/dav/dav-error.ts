@@ -1,7 +1,7 @@
 // The refusals of WebDAV, and the status that each of our own codes becomes.
 
 import type { ErrorCodeName } from '../base/error-codes.ts';
-import type { OffshoreError } from '../base/errors.ts';
+import { hintOf, type OffshoreError } from '../base/errors.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { escapeXml, xmlHead } from './core/xml.ts';
 
@@ -9,8 +9,8 @@ export const xmlType = { 'content-type': 'application/xml; charset=utf-8' };
 
 export class DavError extends Error {
   readonly status: number;
-  /** `condition`: the name of a precondition of RFC 4918, section 16. */
-  readonly more: { readonly condition?: string; readonly headers?: HttpReply['headers'] };
+  /** `condition`: the name of a precondition of RFC 4918, section 16. `href`: the resource that it names. */
+  readonly more: { readonly condition?: string; readonly href?: string; readonly headers?: HttpReply['headers'] };
 
   constructor(status: number, message: string, more: DavError['more'] = {}) {
     super(message);
@@ -23,7 +23,6 @@ const statuses: Partial<Record<ErrorCodeName, number>> = {
   'into-itself': 403,
   'same-file': 403,
   busy: 403,
-  'is-a-directory': 405,
   'path-too-long': 414,
   pruned: 404,
   'version-unsupported': 501,
@@ -31,17 +30,22 @@ const statuses: Partial<Record<ErrorCodeName, number>> = {
 
 export function davRefusal(error: DavError | OffshoreError): HttpReply {
   const { status, message, more } =
-    error instanceof DavError
-      ? error
-      : new DavError(
-          statuses[error.code] ?? error.row.status,
-          error.message,
-          error.code === 'locked' ? { condition: 'lock-token-submitted' } : {},
-        );
-  const condition = more.condition === undefined ? '' : `<D:${more.condition}/>`;
+    error instanceof DavError ? error : new DavError(statuses[error.code] ?? error.row.status, withHint(error));
+  const href = more.href === undefined ? '' : `<D:href>${escapeXml(more.href)}</D:href>`;
+  const condition =
+    more.condition === undefined
+      ? ''
+      : href === ''
+        ? `<D:${more.condition}/>`
+        : `<D:${more.condition}>${href}</D:${more.condition}>`;
   return {
     status,
     headers: { ...xmlType, ...more.headers },
     body: `${xmlHead}<D:error xmlns:D="DAV:">${condition}<message xmlns="urn:offshore">${escapeXml(message)}</message></D:error>\n`,
   };
+}
+
+function withHint(error: OffshoreError): string {
+  const hint = hintOf(error);
+  return hint === undefined ? error.message : `${error.message.replace(/\.$/, '')}. ${hint}`;
 }

@@ -36,7 +36,7 @@ export async function lock(call: DavCall): Promise<HttpReply> {
         )
       : undefined;
   if (rival !== undefined) throw new OffshoreError('locked', { path: rival.path });
-  const taken = { path: renewed?.path ?? path, token, mode, depth, note, lastsMs, leftMs: lastsMs, user: deps.user };
+  const taken = { path: renewed?.path ?? path, token, mode, depth, note, lastsMs, leftMs: lastsMs, user: deps.me.name };
   const take: GroupedOperation = {
     kind: 'edit-lock',
     path: taken.path,
@@ -52,23 +52,28 @@ export async function lock(call: DavCall): Promise<HttpReply> {
   };
   const isNew = node === undefined && renewed === undefined;
   mustSucceed(
-    await (isNew ? call.run([call.heed(path, 'name'), empty, take], deps.operationId('add', path)) : call.run([take])),
+    await (isNew
+      ? call.run([call.heed(path, 'name'), empty, take], deps.recent.operationId('add', path))
+      : call.run([take])),
     423,
   );
   const body = `${xmlHead}<D:prop xmlns:D="DAV:"><D:lockdiscovery>${lockDiscovery(call, [taken], path)}</D:lockdiscovery></D:prop>\n`;
-  return { status: isNew ? 201 : 200, headers: { ...xmlType, 'lock-token': `<${tokenUri(token)}>` }, body };
+  // A refresh does not return the header (RFC 4918, 9.10.2).
+  const headers = { ...xmlType, 'lock-token': renewed === undefined ? `<${tokenUri(token)}>` : undefined };
+  return { status: isNew ? 201 : 200, headers, body };
 }
 
 export async function unlock(call: DavCall): Promise<HttpReply> {
   const header = call.request.header('lock-token');
   if (header === undefined) throw new DavError(400, 'UNLOCK needs the header Lock-Token');
-  const [{ path }, [token]] = [await call.find(), tokensIn(header)];
+  const [{ path, node }, [token]] = [await call.find(), tokensIn(header)];
+  await call.mustHoldIf({ path, node });
   const locks = (await call.locksAround(path)).filter((each) => covers(each, path));
   const meant = locks.find((each) => each.token === token);
   // A lock that has ended is given back already.
   if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
     throw new DavError(409, 'This is not the lock of the file', { condition: 'lock-token-matches-request-uri' });
-  if (meant !== undefined && meant.user !== call.deps.user) throw new DavError(403, `This lock is ${meant.user}'s`);
+  if (meant !== undefined && meant.user !== call.deps.me.name) throw new DavError(403, `This lock is ${meant.user}'s`);
   if (meant !== undefined)
     mustSucceed(await call.run([{ kind: 'edit-lock', path: meant.path, step: { kind: 'drop', token: meant.token } }]));
   return { status: 204 };
@@ -94,7 +99,10 @@ function wishIn({ request, deps }: DavCall, info: DavElement | undefined): Omit<
   const [scope, owner] = [davChild(info, 'lockscope'), davChild(info, 'owner')];
   const note = owner === undefined ? '' : JSON.stringify([owner]);
   if (scope === undefined || (depth !== '0' && depth !== 'infinity'))
-    throw new DavError(400, 'A lock has a scope, and the depth 0 or infinity');
+    throw new DavError(400, 'A lock must have a lockscope, and Depth must be 0 or infinity');
+  const type = davChild(info, 'locktype');
+  if (type !== undefined && davChild(type, 'write') === undefined)
+    throw new DavError(400, 'Only write locks are supported');
   return {
     token: deps.drawToken(),
     mode: davChild(scope, 'shared') === undefined ? 'exclusive' : 'shared',

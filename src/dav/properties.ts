@@ -7,12 +7,14 @@ import { limits } from '../base/limits.ts';
 import { spaceAt } from '../client/admin/usable-space.ts';
 import { mediaTypeOf } from '../http/core/media-type.ts';
 import { formatHttpDate, parseHttpDate } from '../http/http-date.ts';
-import { inPieces } from '../gateway/shared-reads.ts';
+import { inPieces } from '../http/download.ts';
 import type { HttpReply } from '../http/reply.ts';
+import type { HttpRequest } from '../http/request.ts';
 import type { EditLock } from '../model/edit-lock.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { GroupedOperation } from '../model/operation.ts';
 import { attributeText, toAttribute } from '../model/s3.ts';
+import { checksumReader, ownCloudSpace } from './checksums.ts';
 import { forExplorer, isExplorer } from './core/names.ts';
 import {
   type DavElement,
@@ -22,10 +24,11 @@ import {
   escapeXml,
   parseElements,
   textIn,
+  withLanguage,
   writeXml,
   xmlHead,
 } from './core/xml.ts';
-import { type DavCall, mustSucceed, representationOf } from './dav-call.ts';
+import { type DavCall, mustRetry, mustSucceed, representationOf } from './dav-call.ts';
 import { DavError, xmlType } from './dav-error.ts';
 import { lockDiscovery, supportedLocks } from './locks.ts';
 import { readXml } from './read-xml.ts';
@@ -45,11 +48,14 @@ export const deadAttribute = 'offshore.dav';
 export const multistatusHead = `${xmlHead}<D:multistatus xmlns:D="DAV:">\n`;
 export const multistatusEnd = '</D:multistatus>\n';
 
+/** The years that a date of HTTP has digits for. Some clients drop an entry without a time. */
+const [earliestMs, latestMs] = [Date.parse('0001-01-01T00:00:00Z'), Date.parse('9999-12-31T23:59:59Z')];
+
 /** As XML; undefined where the node has none. */
 const live = new Map<string, (found: Found, asked: Asked) => string | undefined>([
   ['resourcetype', ({ node }) => (node.kind === 'directory' ? '<D:collection/>' : '')],
   ['getcontentlength', ({ node }) => (node.kind === 'directory' ? undefined : String(node.bytes))],
-  ['getlastmodified', ({ node }) => formatHttpDate(node.mtimeMs)],
+  ['getlastmodified', ({ node }) => formatHttpDate(Math.min(Math.max(node.mtimeMs, earliestMs), latestMs))],
   [
     'creationdate',
     ({ node }) => new Date(Math.max(0, Math.min(node.mtimeMs, node.ctimeMs))).toISOString().replace(/\.\d+/, ''),
@@ -70,6 +76,10 @@ const live = new Map<string, (found: Found, asked: Asked) => string | undefined>
 const isQuota = ({ name }: Pick<DavElement, 'name'>): boolean => name.startsWith('quota-');
 const named = (name: string): DavElement => ({ space: davSpace, name, children: [] });
 const isSame = (left: DavElement, right: DavElement): boolean => left.space === right.space && left.name === right.name;
+const nameOnly = ({ space, name }: DavElement): string => writeXml({ space, name, children: [] });
+const isChecksums = ({ space, name }: DavElement): boolean => space === ownCloudSpace && name === 'checksums';
+const isTime = ({ space, name }: DavElement): boolean =>
+  name === 'Win32LastModifiedTime' || (space === davSpace && name === 'lastmodified');
 const deadOf = (node: NodeInfo): readonly DavElement[] =>
   parseElements(attributeText(node, deadAttribute), limits.davXmlDepthMax);
 
@@ -79,12 +89,13 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
     deps: { files },
   } = call;
   const depth = request.header('depth')?.toLowerCase().split(',')[0] ?? 'infinity';
-  if (!['0', '1', 'infinity'].includes(depth)) throw new DavError(400, 'Depth is 0, 1 or infinity');
+  if (!['0', '1', 'infinity'].includes(depth)) throw new DavError(400, 'Depth must be 0, 1 or infinity');
   const wish = await readXml(request, 'propfind');
   const [listed, namesOnly] = [davChild(wish, 'prop'), davChild(wish, 'propname')];
   if (wish !== undefined && (listed ?? namesOnly ?? davChild(wish, 'allprop')) === undefined)
-    throw new DavError(400, 'A propfind has prop, allprop or propname');
+    throw new DavError(400, 'A propfind must have prop, allprop or propname');
   const top = await call.mustFind();
+  await call.mustHoldIf(top);
   if (depth === 'infinity' && (top.node.treeInodes ?? 0) > limits.davTreeNodesMax)
     throw new DavError(403, `This folder has more than ${limits.davTreeNodesMax} entries`, {
       condition: 'propfind-finite-depth',
@@ -95,34 +106,33 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
     .slice(0, isShort ? 4 : undefined)
     .map(named)
     .filter((each) => !isQuota(each));
-  const wanted = listed === undefined ? [...usual, ...elementsIn(davChild(wish, 'include'))] : elementsIn(listed);
-  if (wanted.length > limits.davPropertiesMax)
-    throw new DavError(400, `A request names at most ${limits.davPropertiesMax} properties`);
+  const given = listed === undefined ? [...usual, ...elementsIn(davChild(wish, 'include'))] : elementsIn(listed);
+  mustBeFew(given);
+  // By their names as XML, so that a property that is named twice is sent once.
+  const byName = new Map(given.map((each) => [nameOnly(each), each]));
+  const wanted = [...byName.values()];
+  const checksumsOf = wanted.some(isChecksums) ? checksumReader(call) : undefined;
   const asked: Asked = {
     call,
     locks: wanted.some(({ name }) => name === 'lockdiscovery') ? await call.locksAround(top.path) : [],
     space: wanted.some(isQuota) ? await spaceAt(files, top.path, request.signal) : undefined,
   };
-  const describe = (found: Found): string => {
-    const dead = deadOf(found.node);
-    const [there, missing]: [string[], string[]] = [[], []];
-    for (const property of listed !== undefined || isShort
-      ? wanted
-      : [...wanted.filter((each) => !dead.some((other) => isSame(each, other))), ...dead]) {
-      const [stored, empty] = [
-        dead.find((each) => isSame(each, property)),
-        writeXml({ space: property.space, name: property.name, children: [] }),
-      ];
+  const describe = async (found: Found): Promise<string> => {
+    const dead = new Map(deadOf(found.node).map((each) => [nameOnly(each), each]));
+    const checksums = await checksumsOf?.(found.path, found.node);
+    const asXml = (property: DavElement, stored: DavElement | undefined): string | undefined => {
+      if (isChecksums(property) && checksums !== undefined)
+        return `<oc:checksums xmlns:oc="${ownCloudSpace}"><oc:checksum>${checksums}</oc:checksum></oc:checksums>`;
+      if (stored !== undefined) return writeXml(stored);
       const value = property.space === davSpace ? live.get(property.name)?.(found, asked) : undefined;
-      if (stored === undefined && value === undefined) missing.push(empty);
-      else
-        there.push(
-          namesOnly !== undefined
-            ? empty
-            : stored === undefined
-              ? `<D:${property.name}>${value}</D:${property.name}>`
-              : writeXml(stored),
-        );
+      return value === undefined ? undefined : `<D:${property.name}>${value}</D:${property.name}>`;
+    };
+    const [there, missing]: [string[], string[]] = [[], []];
+    const all = listed !== undefined || isShort || dead.size === 0 ? byName : new Map([...byName, ...dead]);
+    for (const [empty, property] of all) {
+      const xml = asXml(property, dead.get(empty));
+      if (xml === undefined) missing.push(empty);
+      else there.push(namesOnly === undefined ? xml : empty);
     }
     return response(call.hrefOf(found.path, found.node.kind), [
       ['200 OK', there],
@@ -130,10 +140,10 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
     ]);
   };
   async function* texts(): AsyncGenerator<string, void, undefined> {
-    yield multistatusHead + describe(top);
+    yield multistatusHead + (await describe(top));
     if (depth !== '0' && top.node.kind === 'directory')
       for await (const found of below(call, top.path, depth === '1' ? 0 : limits.directoryDepthMax))
-        yield describe(found);
+        yield await describe(found);
     yield multistatusEnd;
   }
   return { status: 207, headers: xmlType, body: inPieces(texts()) };
@@ -141,14 +151,21 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
 
 export async function proppatch(call: DavCall): Promise<HttpReply> {
   const update = await readXml(call.request, 'propertyupdate');
-  if (update === undefined) throw new DavError(400, 'A PROPPATCH has a body');
+  if (update === undefined) throw new DavError(400, 'PROPPATCH requires a body');
   for (let tries = 1; ; tries += 1) {
     const { path, node } = await call.mustFind();
-    await call.mustHold({ path, node });
-    const { operations, told } = planProperties(call, update, path, node);
-    const outcome = await call.run([call.heed(path, 'node'), ...operations], call.deps.operationId('add', path));
-    if (!outcome.ok && outcome.code === 'precondition-failed' && tries < limits.retriesDefault) continue;
-    mustSucceed(outcome);
+    const guards = await call.guards({ path, node });
+    const plan = planProperties(call, update, path, node);
+    const operations = [...guards, call.heed(path, 'node'), ...plan.operations];
+    const outcome = await call.run(operations, call.deps.recent.operationId('add', path));
+    if (mustRetry(outcome, tries)) continue;
+    // Only the owner sets a time. Explorer tries after each save, and takes a 403 for the whole request as a failed save.
+    const isTimeRefused =
+      !outcome.ok &&
+      outcome.code === 'permission-denied' &&
+      operations[Number(outcome.details['refused'])]?.kind === 'set-attributes';
+    if (!isTimeRefused) mustSucceed(outcome);
+    const told = isTimeRefused ? refusing(plan.properties, isTime, '403 Forbidden') : plan.told;
     return {
       status: 207,
       headers: xmlType,
@@ -165,33 +182,39 @@ export function planProperties(
   update: DavElement,
   path: string,
   node: NodeInfo | undefined,
-): { readonly operations: readonly GroupedOperation[]; readonly told: Told } {
-  const changes = elementsIn(update).flatMap((each) =>
-    each.space === davSpace ? elementsIn(davChild(each, 'prop')).map((property) => ({ how: each.name, property })) : [],
-  );
-  if (changes.length > limits.davPropertiesMax)
-    throw new DavError(400, `A request names at most ${limits.davPropertiesMax} properties`);
+): {
+  readonly operations: readonly GroupedOperation[];
+  readonly properties: readonly DavElement[];
+  readonly told: Told;
+} {
+  const changes = elementsIn(update)
+    .filter(({ space, name }) => space === davSpace && (name === 'set' || name === 'remove'))
+    .flatMap((each) => {
+      const prop = davChild(each, 'prop');
+      return elementsIn(prop).map((own) => ({ how: each.name, property: withLanguage(own, [prop, each, update]) }));
+    });
+  const properties = changes.map(({ property }) => property);
+  mustBeFew(properties);
+  const isLive = ({ space, name }: DavElement): boolean =>
+    space === davSpace && live.has(name) && name !== 'displayname';
+  const isPlainFolder = (property: DavElement): boolean =>
+    node === undefined &&
+    property.name === 'resourcetype' &&
+    elementsIn(property).every(({ name }) => name === 'collection');
+  const isProtected = (property: DavElement): boolean =>
+    isChecksums(property) || (isLive(property) && !isPlainFolder(property));
+  if (properties.some(isProtected))
+    return { operations: [], properties, told: refusing(properties, isProtected, '403 Forbidden') };
   const before = node === undefined ? [] : deadOf(node);
   let [dead, mtimeMs]: [readonly DavElement[], number | undefined] = [before, undefined];
-  const [taken, refused]: [string[], string[]] = [[], []];
   for (const { how, property } of changes) {
-    const { space, name } = property;
-    const isLive = space === davSpace && live.has(name) && name !== 'displayname';
-    (isLive && !(node === undefined && name === 'resourcetype') ? refused : taken).push(
-      writeXml({ space, name, children: [] }),
-    );
-    if (name === 'Win32LastModifiedTime' || (space === davSpace && name === 'lastmodified'))
+    if (isTime(property) && how === 'set') {
       mtimeMs = timeIn(textIn(property), request.atMs);
-    else if (!isLive) dead = [...dead.filter((each) => !isSame(each, property)), ...(how === 'set' ? [property] : [])];
+      if (mtimeMs === undefined)
+        return { operations: [], properties, told: refusing(properties, isTime, '409 Conflict') };
+    } else if (!isLive(property))
+      dead = [...dead.filter((each) => !isSame(each, property)), ...(how === 'set' ? [property] : [])];
   }
-  if (refused.length > 0)
-    return {
-      operations: [],
-      told: [
-        ['403 Forbidden', refused],
-        ['424 Failed Dependency', taken],
-      ],
-    };
   const follow = 'final-symlink';
   const expect = node === undefined ? {} : ({ expect: { kind: 'version', version: node.version } } as const);
   const operations: GroupedOperation[] =
@@ -200,14 +223,39 @@ export function planProperties(
       : [{ kind: 'set-extended', path, ...toAttribute(deadAttribute, JSON.stringify(dead)), follow, ...expect }];
   if (mtimeMs !== undefined)
     operations.push({ kind: 'set-attributes', path, change: { mtimeMs: mtimeMs as WallMillis }, follow });
-  return { operations, told: [['200 OK', taken]] };
+  return { operations, properties, told: [['200 OK', properties.map(nameOnly)]] };
 }
 
-/** Seconds since 1970, or a date of HTTP. */
-export function timeIn(text: string | undefined, nowMs: number): WallMillis | undefined {
-  return (
-    /^\d{1,11}(?:\.\d+)?$/.test(text ?? '') ? Math.round(1000 * Number(text)) : parseHttpDate(text ?? '', nowMs)
-  ) as WallMillis | undefined;
+function refusing(properties: readonly DavElement[], isRefused: (each: DavElement) => boolean, status: string): Told {
+  return [
+    [status, properties.filter(isRefused).map(nameOnly)],
+    ['424 Failed Dependency', properties.filter((each) => !isRefused(each)).map(nameOnly)],
+  ];
+}
+
+function mustBeFew(properties: readonly DavElement[]): void {
+  if (properties.length > limits.davPropertiesMax)
+    throw new DavError(400, `A request cannot name more than ${limits.davPropertiesMax} properties`);
+  if (properties.reduce((sum, each) => sum + nameOnly(each).length, 0) > limits.davPropertyNamesCharsMax)
+    throw new DavError(
+      400,
+      `The names and namespaces of the properties must not exceed ${limits.davPropertyNamesCharsMax} characters`,
+    );
+}
+
+/** The time in `X-OC-Mtime`, if the request has one. */
+export function sentTime({ header, atMs }: HttpRequest): WallMillis | undefined {
+  const text = header('x-oc-mtime');
+  const mtimeMs = text === undefined ? undefined : timeIn(text, atMs);
+  if (text !== undefined && mtimeMs === undefined) throw new DavError(400, 'X-OC-Mtime must be seconds since 1970');
+  return mtimeMs;
+}
+
+/** Seconds since 1970, also negative ones, or a date of HTTP. */
+function timeIn(text: string, nowMs: number): WallMillis | undefined {
+  return (/^-?\d{1,12}(?:\.\d+)?$/.test(text) ? Math.round(1000 * Number(text)) : parseHttpDate(text, nowMs)) as
+    | WallMillis
+    | undefined;
 }
 
 export function response(href: string, told: Told): string {
@@ -221,23 +269,31 @@ export function response(href: string, told: Told): string {
   return `<D:response><D:href>${escapeXml(href)}</D:href>${stats.join('')}</D:response>\n`;
 }
 
-/** A symbolic link appears as what it leads to, and is not walked into. */
-async function* below(call: DavCall, directory: string, levels: number): AsyncGenerator<Found, void, undefined> {
+/** Lists only what a request for its URL would find. A symbolic link appears as what it leads to, and is not walked into. */
+export async function* below(call: DavCall, directory: string, levels: number): AsyncGenerator<Found, void, undefined> {
   const {
     deps: { files },
-    request: { signal },
+    request: { signal, header },
   } = call;
+  const maybeStat = (path: string): Promise<NodeInfo | undefined> =>
+    files.stat(path, 'final-symlink', signal).catch(unlessRefusal);
   for await (const entry of files.list(directory, signal)) {
     const path = joinPath(directory, entry.name);
-    const node =
-      entry.node.kind !== 'symlink'
-        ? entry.node
-        : await files
-            .stat(path, 'final-symlink', signal)
-            .catch((error: unknown) =>
-              isOffshoreError(error) && error.row.status < 499 ? undefined : Promise.reject(error),
-            );
+    const shown = isExplorer(header('user-agent')) ? forExplorer(entry.name) : entry.name;
+    // Another file really has the name that Explorer would get for this one.
+    if (shown !== entry.name && (await maybeStat(joinPath(directory, shown))) !== undefined) continue;
+    const node = entry.node.kind === 'symlink' ? await maybeStat(path) : entry.node;
     if (node !== undefined) yield { path, node };
-    if (levels > 0 && (entry.node.children ?? 0) > 0) yield* below(call, path, levels - 1);
+    try {
+      if (levels > 0 && (entry.node.children ?? 0) > 0) yield* below(call, path, levels - 1);
+    } catch (error) {
+      // A subfolder that is closed to the user, or was just removed, must not cut the response short.
+      unlessRefusal(error);
+    }
   }
+}
+
+function unlessRefusal(error: unknown): undefined {
+  if (!isOffshoreError(error) || error.row.status === 401 || error.row.status >= 429) throw error;
+  return undefined;
 }

@@ -2,9 +2,12 @@
 
 import { SaxesParser } from 'saxes';
 import { limits } from '../base/limits.ts';
+import { decodeTextFile } from '../base/text-file.ts';
 import { type HttpRequest, wholeBody } from '../http/request.ts';
 import { type DavElement, davSpace } from './core/xml.ts';
 import { DavError } from './dav-error.ts';
+
+const elementMemoryBytes = 200;
 
 /** Undefined for an empty body. Throws 400, also when the outermost element has another name. */
 export async function readXml(request: HttpRequest, outermost: string): Promise<DavElement | undefined> {
@@ -12,7 +15,7 @@ export async function readXml(request: HttpRequest, outermost: string): Promise<
   if (bytes.length === 0) return undefined;
   const parser = new SaxesParser({ xmlns: true });
   const open: (DavElement | string)[][] = [[]];
-  let elements = 0;
+  let [elements, nameChars] = [0, 0];
   const refuse = (reason: string): never => {
     throw new DavError(400, `The XML is refused: ${reason}`);
   };
@@ -27,12 +30,16 @@ export async function readXml(request: HttpRequest, outermost: string): Promise<
     const attributes = Object.values(all)
       .filter((each) => each.prefix !== 'xmlns' && each.name !== 'xmlns')
       .map(({ uri, local, value }) => [uri, local, value] as const);
+    // A namespace is declared once, but stored and written with each name.
+    for (const [uri, local] of [[space, name], ...attributes]) nameChars += uri.length + local.length;
+    if (nameChars > limits.davXmlBytesMax) refuse('its names and namespaces are too long');
     const children: (DavElement | string)[] = [];
     open.at(-1)?.push({ space, name, children, ...(attributes.length === 0 ? {} : { attributes }) });
     open.push(children);
   });
   parser.on('closetag', () => void open.pop());
-  parser.write(new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)).close();
+  parser.write(decodeTextFile(bytes) ?? Buffer.from(bytes).toString('latin1')).close();
+  if (elements > limits.davPropertiesMax) request.reserve(elements * elementMemoryBytes);
   const top = open[0]?.find((each) => typeof each !== 'string');
   return top?.space === davSpace && top.name === outermost ? top : refuse(`its outermost element is not ${outermost}`);
 }

@@ -1,22 +1,39 @@
-// Names between URLs and the tree. Explorer cannot open some characters: it gets U+F000 plus each of them instead, as from Cygwin, and they are turned back
-// for every client, because Explorer hands names on to Word.
+// Names between URLs and the tree. Explorer cannot open some characters: it gets U+F000 plus each of them instead, as from Cygwin. They are turned back for
+// Office too, because Explorer hands names on to it. For all other clients these are ordinary characters.
+
+import { limits } from '../../base/limits.ts';
+import { encodeUtf8 } from '../../base/utf8.ts';
 
 export function isExplorer(userAgent: string | undefined): boolean {
   return userAgent?.startsWith('Microsoft-WebDAV-MiniRedir') === true;
+}
+
+function isWindowsClient(userAgent: string | undefined): boolean {
+  return /Microsoft|ms-office|DavClnt/i.test(userAgent ?? '');
 }
 
 export function forExplorer(name: string): string {
   return name.replace(/[:*?"<>|\\]|[. ]$/g, (sign) => String.fromCharCode(0xf000 + sign.charCodeAt(0)));
 }
 
-export function fromExplorer(name: string): string {
+function fromExplorer(name: string): string {
   const plain = name.replace(/[\uf03a\uf02a\uf03f\uf022\uf03c\uf03e\uf07c\uf05c]|[\uf02e\uf020]$/g, (sign) =>
     String.fromCharCode(sign.charCodeAt(0) - 0xf000),
   );
   return plain === '.' || plain === '..' ? name : plain;
 }
 
-/** macOS sends names decomposed, while other systems store them composed. The name as it came is first. */
-export function formsOf(name: string): readonly string[] {
-  return [...new Set([name, name.normalize('NFC'), name.normalize('NFD')])];
+/** The stored names that a name in a URL can mean, best first. macOS sends names decomposed, while other systems store them composed. */
+export function formsOf(name: string, userAgent: string | undefined): readonly string[] {
+  const names = isWindowsClient(userAgent) ? [name, fromExplorer(name)] : [name];
+  const forms = [...new Set(names.flatMap((each) => [each, each.normalize('NFC'), each.normalize('NFD')]))];
+  // Decomposing makes a name longer.
+  const storable = forms.filter((form) => encodeUtf8(form).length <= limits.nameBytesMax);
+  return storable.length === 0 ? [name] : storable;
+}
+
+/** The form in which a new name is stored. */
+export function newName(name: string, userAgent: string | undefined): string {
+  const composed = (isWindowsClient(userAgent) ? fromExplorer(name) : name).normalize('NFC');
+  return encodeUtf8(composed).length <= limits.nameBytesMax ? composed : name;
 }

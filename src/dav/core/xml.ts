@@ -70,6 +70,14 @@ export function davChild(parent: DavElement | undefined, name: string): DavEleme
   return elementsIn(parent).find((each) => each.space === davSpace && each.name === name);
 }
 
+/** The element with the `xml:lang` that it inherits from these ancestors, nearest first (RFC 4918, 4.3). */
+export function withLanguage(element: DavElement, ancestors: readonly (DavElement | undefined)[]): DavElement {
+  const languageOf = (each: DavElement | undefined) =>
+    each?.attributes?.find(([space, name]) => space === xmlSpace && name === 'lang');
+  const inherited = languageOf(element) === undefined ? ancestors.map(languageOf).find(Boolean) : undefined;
+  return inherited === undefined ? element : { ...element, attributes: [...(element.attributes ?? []), inherited] };
+}
+
 export function textIn({ children }: DavElement): string {
   return children
     .filter((each) => typeof each === 'string')

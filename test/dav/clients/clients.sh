@@ -38,6 +38,12 @@ try_rclone() {
     rclone check -q --download "$vendor" "$vendor:$vendor"
   done
   [ "$(stat -c %Y "$TREE/large")" = "$(stat -c %Y owncloud/large)" ]
+  # The same size and time: only the checksum differs.
+  cp -p 'owncloud/a b.txt' before
+  echo NEW > 'owncloud/a b.txt'
+  touch -r before 'owncloud/a b.txt'
+  rclone sync --checksum owncloud owncloud:owncloud
+  [ "$(rclone cat 'owncloud:owncloud/a b.txt')" = NEW ]
 }
 
 try_gvfs() {

@@ -1,0 +1,95 @@
+// PUT. The bytes are stored first; then one transaction checks locks and conditions and publishes them.
+
+import { isOffshoreError, OffshoreError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { inMemory } from '../client/write/joined-source.ts';
+import { checkedBody } from '../http/body-checksums.ts';
+import type { HttpReply } from '../http/reply.ts';
+import { wholeBody } from '../http/request.ts';
+import { mustSendFile } from '../http/sent-body.ts';
+import type { Expect, FileContent, GroupedOperation, Outcome } from '../model/operation.ts';
+import { Checksums, hasChecksums } from './checksums.ts';
+import { type DavCall, mustRetry, mustSucceed } from './dav-call.ts';
+import { DavError } from './dav-error.ts';
+import { sentTime } from './properties.ts';
+
+export async function put(call: DavCall): Promise<HttpReply> {
+  const {
+    request,
+    deps: { files, recent },
+  } = call;
+  const { header, signal } = request;
+  if (header('content-range') !== undefined) throw new DavError(400, 'Partial PUT (Content-Range) is not supported');
+  mustSendFile(header);
+  const [mtimeMs, checked] = [sentTime(request), checkedBody(header, request.body)];
+  let target = await call.find();
+  const { path } = target;
+  if (target.node?.kind === 'directory') throw new DavError(405, 'This is a folder');
+  let consulted = await call.mustHold(target);
+  const length = Number(header('content-length') ?? Number.NaN);
+  const isSmall = length <= limits.s3SmallBodyBytesMax;
+  if (!isSmall) await mustBeUnlocked(call, path);
+  const checksums = checked.hasChecksum || hasChecksums(target.node) ? new Checksums() : undefined;
+  // Finder announces the length of its chunked bodies, and behind some proxies they arrive empty.
+  const announced = header('x-expected-entity-length');
+  async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
+    let bytes = 0;
+    for await (const part of checked.body) {
+      bytes += part.length;
+      checksums?.add(part);
+      yield part;
+    }
+    if (Number(announced ?? bytes) !== bytes)
+      throw new DavError(400, 'The length of the body does not match X-Expected-Entity-Length');
+  }
+  const publish = async (content: FileContent): Promise<Outcome> => {
+    const sums = checksums?.toAttribute(
+      content.kind === 'inline' ? await files.contents.idOf(content.bytes) : content.contentId,
+    );
+    for (let tries = 1; ; tries += 1) {
+      const { node } = target;
+      const expect: Expect =
+        node === undefined ? { kind: 'absent' } : { kind: 'version', version: node.version, ino: node.ino };
+      const file: GroupedOperation = {
+        kind: 'publish',
+        path,
+        content,
+        attributes: mtimeMs === undefined ? {} : { mtimeMs },
+        parents: 'must-exist',
+        ...(call.isConditional ? { expect } : {}),
+        ...(sums === undefined ? {} : { extended: [sums] }),
+      };
+      // Explorer and Finder write an empty file first.
+      const outcome = await call.run(
+        [...(await call.unchanged(consulted)), call.heed(path, node === undefined ? 'name' : 'node'), file],
+        recent.operationId((node?.bytes ?? 0) === 0 ? 'add' : 'alone', path),
+      );
+      if (outcome.ok || outcome.code === 'reupload') return outcome;
+      // New properties make a version too, but no new tag.
+      if (!mustRetry(outcome, tries)) mustSucceed(outcome);
+      target = await call.find();
+      consulted = await call.mustHold(target);
+    }
+  };
+  const bytes = [length, Number(announced)].find((each) => Number.isSafeInteger(each) && each >= 0);
+  const source = isSmall
+    ? inMemory(await wholeBody({ header, body: body() }, length))
+    : ({ kind: 'stream', stream: body(), bytes } as const);
+  const { contentId } = await files
+    .upload(source, path, { signal, publish, precheck: 'all' })
+    .catch((error: unknown) => {
+      const isMissing = isOffshoreError(error, 'not-a-directory') || isOffshoreError(error, 'not-found');
+      throw isMissing ? new DavError(409, 'The folder does not exist') : error;
+    });
+  recent.noteWritten(path);
+  return {
+    status: target.node === undefined ? 201 : 204,
+    headers: { etag: `"${contentId.slice(0, 32)}"`, 'x-oc-mtime': mtimeMs === undefined ? undefined : 'accepted' },
+  };
+}
+
+/** So that a client does not send gigabytes for a locked file. */
+async function mustBeUnlocked(call: DavCall, path: string): Promise<void> {
+  const locks = (await call.locksAround(path)).filter((lock) => lock.path === path && lock.leftMs > 0);
+  if (locks.length > 0 && !locks.some((lock) => call.owns(lock))) throw new OffshoreError('locked', { path });
+}

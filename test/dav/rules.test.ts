@@ -1,0 +1,265 @@
+// What WebDAV keeps and checks, on a real cluster: permissions of saved files, checksums, names, times, and the details of RFC 4918.
+
+import { createHash, randomBytes } from 'node:crypto';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { RemoteFiles } from '../../src/client/remote-files.ts';
+import { inMemory } from '../../src/client/write/joined-source.ts';
+import { answerDav } from '../../src/dav/answer-dav.ts';
+import type { DavError } from '../../src/dav/dav-error.ts';
+import type { HttpRequest } from '../../src/http/request.ts';
+import type { AttributeChange } from '../../src/model/operation.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { type ProcessClient, processClient } from '../support/process-client.ts';
+import { DavUser, type Headers, lockInfo } from './dav-user.ts';
+
+let cluster: LiveCluster;
+let client: ProcessClient;
+let root: RemoteFiles;
+let [ann, ben, guest] = [] as unknown as [DavUser, DavUser, DavUser];
+
+const { signal } = new AbortController();
+const home = '/dav/home/anna';
+const explorer = { 'user-agent': 'Microsoft-WebDAV-MiniRedir/10.0.22000' };
+const propfind = (names: string): string => `<propfind xmlns="DAV:"><prop>${names}</prop></propfind>`;
+const proppatch = (names: string, attributes = ''): string =>
+  `<propertyupdate xmlns="DAV:" ${attributes}><set><prop>${names}</prop></set></propertyupdate>`;
+const store = (path: string, text: string, attributes: AttributeChange = {}): Promise<unknown> =>
+  root.upload(inMemory(Buffer.from(text)), path, { signal, attributes, parents: 'make' });
+const change = (path: string, wanted: AttributeChange): Promise<unknown> =>
+  root.run([{ kind: 'set-attributes', path, change: wanted, follow: 'never' }], { signal });
+const modeOf = async (path: string): Promise<string> => (await root.stat(path, 'never', signal)).mode.toString(8);
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
+  await cluster.must(['shell', '--fail-fast'], {
+    stdin:
+      'user add anna --group staff; user add ben --group staff; user add guest; mkdir /team; chgrp staff /team; chmod 2775 /team; mkdir -m 777 /open',
+  });
+  const keyOf = (user: string): Promise<DavUser> => DavUser.withKey(cluster, '--user', user);
+  [ann, ben, guest] = await Promise.all([keyOf('anna'), keyOf('ben'), keyOf('guest')]);
+  client = processClient(cluster.trackerUrls);
+  root = client.files;
+});
+
+test.after(async () => {
+  await client?.close();
+  await cluster?.down();
+});
+
+test('a save keeps mode and group of the file, however the program replaces it', async () => {
+  const { gid } = await root.stat('/team', 'never', signal);
+  const [file, temporary] = ['/dav/open/safe', '/dav/open/safe.tmp'];
+  const moveIn = (status: number) => ann.gets(status, 'MOVE', temporary, { destination: file });
+  const saves = {
+    'MOVE over it': () => moveIn(204),
+    'COPY over it': () => ann.gets(204, 'COPY', temporary, { destination: file }),
+    'DELETE, then MOVE': () => ann.gets(204, 'DELETE', file).then(() => moveIn(201)),
+    'MOVE away, then MOVE': () => ann.gets(201, 'MOVE', file, { destination: `${file}.old` }).then(() => moveIn(201)),
+  };
+  await ann.gets(201, 'PUT', file, {}, 'first');
+  await change('/open/safe', { mode: 0o660, gid });
+  for (const [name, save] of Object.entries(saves)) {
+    await ann.ask('PUT', temporary, {}, name);
+    await save();
+    assert.is(await modeOf('/open/safe'), '660', name);
+    assert.is((await ben.gets(200, 'GET', file)).text, name);
+    await guest.gets(403, 'GET', file);
+  }
+});
+
+test("a group that the saving user cannot keep does not pass its rights to that user's group", async () => {
+  await store('/open/foreign', 'x', { mode: 0o664, gid: 4242 });
+  await ann.gets(201, 'PUT', '/dav/open/foreign.tmp');
+  await change('/open/foreign.tmp', { mode: 0o600 });
+  await ann.gets(204, 'MOVE', '/dav/open/foreign.tmp', { destination: '/dav/open/foreign' });
+  assert.is(await modeOf('/open/foreign'), '644');
+});
+
+test('two old files that swap their names keep their own modes', async () => {
+  const { uid } = await root.stat('/home/anna', 'never', signal);
+  await store('/home/anna/x', 'x', { uid, mode: 0o600 });
+  await store('/home/anna/y', 'y', { uid, mode: 0o644 });
+  for (const [from, to] of ['xt', 'yx', 'ty'])
+    await ann.gets(201, 'MOVE', `${home}/${from}`, { destination: `${home}/${to}` });
+  assert.equal([await modeOf('/home/anna/x'), await modeOf('/home/anna/y')], ['644', '600']);
+});
+
+test("colleagues add to, save and lock what another has created in the team's folder", async () => {
+  await ann.gets(201, 'MKCOL', '/dav/team/plans');
+  await ann.gets(201, 'PUT', '/dav/team/plans/a.docx');
+  await ben.gets(201, 'PUT', '/dav/team/plans/b.docx');
+  const token = await ben.lock(200, '/dav/team/plans/a.docx');
+  await ben.gets(204, 'PUT', '/dav/team/plans/a.docx', { if: `(${token})` }, 'saved');
+  const time = proppatch('<Win32LastModifiedTime xmlns="z">Fri, 15 Jun 2018 08:00:00 GMT</Win32LastModifiedTime>');
+  const { text } = await ben.gets(207, 'PROPPATCH', '/dav/team/plans/a.docx', { if: `(${token})` }, time);
+  assert.match(text, '403 Forbidden', 'only the owner sets a time');
+  await guest.gets(403, 'PUT', '/dav/team/plans/c.docx');
+});
+
+test('a PROPFIND cannot multiply its names', async () => {
+  const names = Array.from({ length: 200 }, (_, at) => `<z:p${at}/>`).join('');
+  for (const length of [100_000, 1000]) {
+    const body = `<propfind xmlns="DAV:" xmlns:z="${'u'.repeat(length)}"><prop>${names}</prop></propfind>`;
+    await ann.gets(400, 'PROPFIND', home, { depth: '0' }, body);
+  }
+  await ann.gets(207, 'PROPPATCH', home, {}, proppatch(`<big xmlns="z">${'x'.repeat(10_000)}</big>`));
+  const { bytes } = await ann.gets(207, 'PROPFIND', home, { depth: '0' }, propfind('<big xmlns="z"/>'.repeat(200)));
+  assert.ok(bytes.length > 10_000 && bytes.length < 11_000, `${bytes.length} bytes`);
+});
+
+test('checksums are verified, and reported for the bytes that the file has now', async () => {
+  const sum = (algorithm: string, bytes: string | Buffer): string => createHash(algorithm).update(bytes).digest('hex');
+  const file = `${home}/summed`;
+  const mustReport = async (bytes: string | Buffer): Promise<void> => {
+    const asked = propfind('<checksums xmlns="http://owncloud.org/ns"/>');
+    const { text } = await ann.gets(207, 'PROPFIND', home, { depth: '1' }, asked);
+    assert.equal(text.match(/SHA1:[^<]*/g), [`SHA1:${sum('sha1', bytes)} MD5:${sum('md5', bytes)}`]);
+  };
+  for (const bytes of [Buffer.from('small'), randomBytes(2000), randomBytes(4 * 2 ** 20)]) {
+    const headers = { 'oc-checksum': `SHA1:${sum('sha1', bytes)}` };
+    assert.ok((await ann.ask('PUT', file, headers, bytes)).status < 300);
+    await ann.gets(400, 'PUT', file, headers, Buffer.from(bytes).fill('!', 0, 4));
+    await ann.gets(400, 'PUT', file, { 'content-md5': `${'A'.repeat(22)}==` }, bytes);
+    assert.ok((await ann.gets(200, 'GET', file)).bytes.equals(bytes));
+    await mustReport(bytes);
+  }
+  await ann.gets(204, 'PUT', file, {}, 'without a header');
+  await mustReport('without a header');
+  await store('/home/anna/summed', 'from the shell');
+  await mustReport('from the shell');
+});
+
+test('every listed name leads to its own file', async () => {
+  const names = ['10:30', '10\uf03a30', 'only\uf03f', 'what?', 'end.', 'ü'.repeat(120), 'u\u0308', 'ü', '#%41 +\\\n'];
+  for (const name of names) await store(`/open/names/${name}`, name);
+  const contents = async (headers: Headers): Promise<readonly string[]> => {
+    const { text } = await ann.gets(207, 'PROPFIND', '/dav/open/names', { depth: '1', ...headers });
+    const hrefs = [...text.matchAll(/<D:href>([^<]*[^/])</g)].map(([, href = '']) => href);
+    return (await Promise.all(hrefs.map(async (href) => (await ann.gets(200, 'GET', href, headers)).text))).sort();
+  };
+  assert.equal(await contents({}), names.toSorted());
+  assert.equal(await contents(explorer), names.slice(1).sort());
+  await ann.gets(200, 'GET', encodeURI(`/dav/open/names/${'u\u0308'.repeat(120)}`));
+  for (const name of ['a\uf03ab', 'ä'.repeat(120)]) {
+    await ann.gets(201, 'PUT', encodeURI(`${home}/${name}`));
+    await root.stat(`/home/anna/${name}`, 'never', signal);
+  }
+});
+
+test('a time is stored, also before 1970, or refused', async () => {
+  const file = `${home}/dated`;
+  await ann.gets(201, 'PUT', file, { 'x-oc-mtime': '-86400' });
+  assert.match((await ann.gets(207, 'PROPFIND', file, { depth: '0' })).text, 'Wed, 31 Dec 1969 00:00:00 GMT');
+  await ann.gets(400, 'PUT', file, { 'x-oc-mtime': 'yesterday' });
+  const { text } = await ann.gets(207, 'PROPPATCH', file, {}, proppatch('<lastmodified>yesterday</lastmodified>'));
+  assert.match(text, '409 Conflict');
+  assert.is((await root.stat('/home/anna/dated', 'never', signal)).mtimeMs, -86_400_000);
+});
+
+test('a folder that cannot be entered does not cut a deep listing', async () => {
+  await store('/open/deep/a/hidden', '');
+  await store('/open/deep/b', '');
+  await change('/open/deep/a', { mode: 0o744 });
+  assert.equal(await ann.list('/dav/open/deep', { depth: 'infinity' }), [
+    '/dav/open/deep/',
+    '/dav/open/deep/a/',
+    '/dav/open/deep/b',
+  ]);
+});
+
+test('XML may be UTF-16, and a property keeps the language of its scope', async () => {
+  const file = `${home}/dated`;
+  const body = Buffer.from(`\ufeff${proppatch('<a xmlns="x">Tür</a>', 'xml:lang="de"')}`, 'utf16le');
+  await ann.gets(207, 'PROPPATCH', file, {}, body.swap16());
+  assert.match((await ann.gets(207, 'PROPFIND', file, { depth: '0' })).text, '<a xmlns="x" xml:lang="de">Tür</a>');
+});
+
+test('If applies to reading methods too', async () => {
+  const tag = String((await ann.gets(201, 'PUT', `${home}/tagged`)).headers.etag);
+  for (const [method, status] of Object.entries({ GET: 200, HEAD: 200, PROPFIND: 207 })) {
+    await ann.gets(412, method, `${home}/tagged`, { if: '(["other"])' });
+    await ann.gets(status, method, `${home}/tagged`, { if: `([${tag}])` });
+  }
+});
+
+test('405 lists the methods that the resource allows', async () => {
+  const allowed = async (method: string, path: string): Promise<readonly boolean[]> => {
+    const { allow = '' } = (await ann.gets(405, method, path)).headers;
+    return ['PROPFIND', 'PUT', 'MKCOL'].map((each) => allow.includes(each));
+  };
+  assert.equal(await allowed('MKCOL', `${home}/tagged`), [true, true, false]);
+  assert.equal(await allowed('PUT', home), [true, false, false]);
+});
+
+test('a refusal names the lock, and a refresh returns no Lock-Token', async () => {
+  const file = `${home}/locked`;
+  const token = await ann.lock(201, file);
+  for (const body of ['', randomBytes(300_000)])
+    assert.match((await ann.gets(423, 'PUT', file, {}, body)).text, `<D:lock-token-submitted><D:href>${file}<`);
+  assert.match((await ann.gets(423, 'LOCK', file, {}, lockInfo)).text, `<D:no-conflicting-lock><D:href>${file}<`);
+  assert.is((await ann.gets(200, 'LOCK', file, { if: `(${token})` })).headers['lock-token'], undefined);
+});
+
+test('a Depth or Overwrite that the method does not have is refused, and changes nothing', async () => {
+  const [folder, destination] = [`${home}/folder`, `${home}/other`];
+  await ann.gets(201, 'MKCOL', folder);
+  await ann.gets(400, 'COPY', folder, { destination, depth: '1' });
+  await ann.gets(400, 'MOVE', folder, { destination, depth: '0' });
+  await ann.gets(400, 'MOVE', folder, { destination, overwrite: 'no' });
+  await ann.gets(400, 'DELETE', folder, { depth: '0' });
+  const calendar = '<resourcetype><collection/><calendar xmlns="c"/></resourcetype>';
+  await ann.gets(403, 'MKCOL', destination, {}, `<mkcol xmlns="DAV:"><set><prop>${calendar}</prop></set></mkcol>`);
+  await ann.gets(404, 'GET', destination);
+  await ann.gets(200, 'GET', folder);
+});
+
+/** The status of a request, when `meanwhile` happens after it has checked its conditions and before its transaction. */
+async function raced(method: string, headers: Headers, meanwhile: () => Promise<unknown>): Promise<number> {
+  let pending: typeof meanwhile | undefined = meanwhile;
+  const run: RemoteFiles['run'] = async (operations, options) => {
+    if (operations[0]?.kind === 'together') {
+      await pending?.();
+      pending = undefined;
+    }
+    return root.run(operations, options);
+  };
+  const files = new Proxy(root, {
+    get: (target, name: keyof RemoteFiles) => {
+      const value = name === 'run' ? run : target[name];
+      return typeof value === 'function' ? value.bind(target) : value;
+    },
+  });
+  const request = { method, path: '/dav/race/from', base: '', signal, header: (name: string) => headers[name] };
+  const drawToken = (): string => randomBytes(16).toString('hex');
+  const recent = { operationId: drawToken, noteWritten() {}, noteVacated() {}, savedOver: () => undefined };
+  const me = { name: 'root', uid: 0, gid: 0, groups: [] };
+  return answerDav(request as HttpRequest, { files, me, recent, drawToken }).then(
+    ({ status }) => status,
+    (error: DavError) => error.status ?? Promise.reject(error),
+  );
+}
+
+test('the conditions of MOVE, COPY and DELETE hold at the moment of the change', async () => {
+  const destination = '/dav/race/to';
+  const reset = async (): Promise<string> => {
+    await Promise.all([store('/race/from', 'seen'), store('/race/to', 'seen')]);
+    return String((await ann.gets(200, 'HEAD', destination)).headers.etag);
+  };
+  for (const method of ['MOVE', 'COPY', 'DELETE']) {
+    const tag = await reset();
+    assert.is(await raced(method, { destination, 'if-match': tag }, () => store('/race/from', 'new')), 412, method);
+    await reset();
+    assert.is(
+      await raced(method, { destination, if: `<${destination}> ([${tag}])` }, () => store('/race/to', 'new')),
+      412,
+      method,
+    );
+    assert.is((await ann.gets(200, 'GET', destination)).text, 'new');
+    await reset();
+    const touch = () => change('/race/from', { mode: 0o644 });
+    assert.is(await raced(method, { destination, 'if-match': tag }, touch), 204, `${method} with the same bytes`);
+  }
+});
+
+test.run();
