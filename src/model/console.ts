@@ -3,7 +3,7 @@
 export const systemPath = '/.offshore';
 /** Like `/tmp`. An upload is a directory in it, and its pieces are files. */
 export const piecesPath = `${systemPath}/uploads`;
-/** `UID/CONTENT-ID` in it. No other user can list `UID`, and only a reader of the picture knows its content id. */
+/** `UID/CONTENT-ID` in it. `UID` is closed to other users; trackers let a reader of the picture open its thumbnail. */
 export const thumbnailsPath = `${systemPath}/thumbnails`;
 
 /** What stands behind `#`: a user's invitation, without the addresses that a browser has no use for. */

@@ -3,6 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { calls } from '../../src/console/api/answer-call.ts';
+import type { Changed } from '../../src/console/api/file-calls.ts';
 import { byteCalls } from '../../src/console/api/uploads.ts';
 import { Person } from '../access/people.ts';
 import { LiveCluster, withCluster } from '../cluster/live-cluster.ts';
@@ -11,6 +12,7 @@ import { DavUser, type Headers } from '../dav/dav-user.ts';
 let cluster: LiveCluster;
 let gateway: DavUser;
 let anna: Person;
+let bob: Person;
 const cookies = { anna: '', bob: '' };
 const id = 'ab'.repeat(16);
 
@@ -37,11 +39,7 @@ const logIn = async (code: string): Promise<string> =>
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
   gateway = new DavUser(cluster.url('gateway-1'));
-  const [first, bob] = await Promise.all([
-    Person.add(cluster, 'anna'),
-    Person.add(cluster, 'bob', '--group', 'operators'),
-  ]);
-  anna = first;
+  [anna, bob] = await Promise.all([Person.add(cluster, 'anna'), Person.add(cluster, 'bob', '--group', 'operators')]);
   [cookies.anna, cookies.bob] = await Promise.all([codeOf(anna).then(logIn), codeOf(bob).then(logIn)]);
   await anna.script('cd /home/anna; echo a picture | put - a.jpg; echo "<script>" | put - a.html');
 });
@@ -106,6 +104,105 @@ test("an operator gets nothing of another user's files, thumbnails and pieces", 
     ]),
     'a.jpg',
   );
+});
+
+const stat = async (cookie: string, path: string) =>
+  ((await post(cookie, 'stat', { path })) as [{ content: string; bytes: number }])[0];
+
+test('a thumbnail is open to the readers of its picture, and closes with it', async () => {
+  await cluster.must(['mkdir', '-m', '777', '/pub']);
+  await anna.script('echo a shared picture | put - /pub/p.jpg');
+  const { content } = await stat(cookies.anna, '/pub/p.jpg');
+  const jpeg = Buffer.from([0xff, 0xd8, 0xff, 2]);
+  await post(cookies.anna, `thumbnail?path=/pub/p.jpg&content=${content}`, jpeg);
+  const stored = `/.offshore/thumbnails/${(await anna.script('stat -c %u /pub/p.jpg')).trim()}/${content}`;
+  assert.equal((await gateway.gets(200, 'GET', '/files/pub/p.jpg?thumbnail', { cookie: cookies.bob })).bytes, jpeg);
+  assert.is(await post(cookies.bob, 'copy', { pairs: [[stored, '/home/bob/kept']] }), 'permission-denied');
+  await anna.must(['chmod', '600', '/pub/p.jpg']);
+  for (const path of ['/pub/p.jpg?thumbnail', stored])
+    await gateway.gets(403, 'GET', `/files${path}`, { cookie: cookies.bob });
+  await gateway.gets(200, 'GET', `/files${stored}`, { cookie: cookies.anna });
+});
+
+test('an upload neither writes into nor publishes from a folder that another user has created under its name', async () => {
+  const upload = 'cd'.repeat(16);
+  const folder = `/.offshore/uploads/~${upload}`;
+  await bob.script(`mkdir -m 777 '${folder}'; echo planted | put - '${folder}/0'`);
+  assert.is(await post(cookies.anna, `piece?upload=${upload}&number=1`, 'secret'), 'permission-denied');
+  const file = { path: '/home/anna/planted', bytes: 8, mtimeMs: 0 };
+  assert.is(await post(cookies.anna, 'publish', { upload, operation: upload, pieces: 1, ...file }), 'not-found');
+});
+
+test('a large upload that cannot be published is refused before its first piece', async () => {
+  await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /small; quota set --space 1M /small' });
+  const begin = (path: string) => post(cookies.anna, 'pieces', { upload: 'ef'.repeat(16), path, bytes: 20e6 });
+  assert.is(await begin('/small/film'), 'quota-exceeded');
+  assert.is(await begin('/home/bob/film'), 'permission-denied');
+  assert.equal(await begin('/home/anna/film'), [[]]);
+});
+
+test("a zip of the console or of a link leaves out the user's own unreadable files, and is whole", async () => {
+  const link = await anna.script(
+    'mkdir /home/anna/z; cd /home/anna/z; echo open | put - a; echo closed | put - b; chmod 200 b; mkdir c; cp a c/d; chmod 600 c; echo last | put - e; share .',
+  );
+  for (const path of ['/files/home/anna/z', new URL(link.trim()).pathname]) {
+    const { text } = await gateway.gets(200, 'GET', `${path}?zip`, { cookie: cookies.anna });
+    assert.equal(text.match(/open|closed|last/g), ['open', 'last'], path);
+  }
+});
+
+test('search finds composed and decomposed names, and takes patterns', async () => {
+  const names = ['Mu\u0308ller.pdf', 'müller.pdf.txt', 'what?.txt'];
+  await anna.script(`mkdir /home/anna/s; cd /home/anna/s; touch ${names.map((name) => `'${name}'`).join(' ')}`);
+  const found = async (words: string): Promise<readonly number[]> => {
+    const entries = await post(cookies.anna, 'search', {
+      path: '/home/anna/s',
+      words,
+      endings: [],
+      bytesMin: 0,
+      sinceMs: 0,
+    });
+    return (entries as { name: string }[]).map(({ name }) => names.indexOf(name));
+  };
+  assert.equal(await found('müller'), [0, 1]);
+  assert.equal(await found('mu\u0308ller'), [0, 1]);
+  assert.equal(await found('*.pdf'), [0]);
+  assert.equal(await found('mü*.txt'), [1]);
+  assert.equal(await found('at?'), [2]);
+});
+
+test('a refused change is never reported as done, and a partial one says how far it got', async () => {
+  await anna.script('echo gone | put - /home/anna/gone; rm /home/anna/gone');
+  const trash = (await post(cookies.anna, 'trash', {})) as { ino: number; path: string }[];
+  const ino = trash.find(({ path }) => path === '/home/anna/gone')?.ino;
+  await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /full; quota set --space 1 /full' });
+  for (const to of ['/full/gone', '/full/new/gone'])
+    assert.is(await post(cookies.anna, 'putBack', { ino, to }), 'quota-exceeded');
+  assert.is(await post(cookies.anna, 'stat', { path: '/full/new' }), 'not-found');
+  const outcomeOf = async (name: string, body: unknown): Promise<readonly unknown[]> => {
+    const [{ done, problem }] = (await post(cookies.anna, name, body)) as [Changed];
+    return [done, problem !== undefined];
+  };
+  assert.equal(await outcomeOf('undo', { operation: '12'.repeat(16) }), [0, true]);
+  const pairs = ['/home/anna/copy.jpg', '/full/copy.jpg'].map((to) => ['/home/anna/a.jpg', to]);
+  assert.equal(await outcomeOf('copy', { pairs }), [1, true]);
+});
+
+test("a new folder and an uploaded file in a team's folder are open to the team", async () => {
+  await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir /ops; chgrp operators /ops; chmod 2775 /ops' });
+  const operation = '34'.repeat(16);
+  await post(cookies.bob, 'makeFolder', { folder: '/ops', name: 'a' });
+  await post(cookies.bob, 'makeFolders', { paths: ['/ops/b'], operation });
+  await post(cookies.bob, `files?operation=${operation}`, '{"path":"/ops/c/d","bytes":1,"mtimeMs":0}\nx');
+  await post(cookies.bob, 'pieces', { upload: operation });
+  await post(cookies.bob, `piece?upload=${operation}&number=0`, 'x');
+  await post(cookies.bob, 'publish', { upload: operation, operation, pieces: 1, path: '/ops/e', bytes: 1, mtimeMs: 0 });
+  assert.is(await bob.script('cd /ops; stat -c %a a b c c/d e'), '2775\n2775\n2775\n664\n664\n');
+});
+
+test("the load of the last day includes the gateway's own requests", async () => {
+  const [nodes] = (await post(cookies.bob, 'load', {})) as [{ role: string; minutes: { requests: number }[] }[]];
+  assert.ok(nodes.some(({ role, minutes }) => role === 'gateway' && minutes.some(({ requests }) => requests > 0)));
 });
 
 test('a page among the files is downloaded, and never shown', async () => {

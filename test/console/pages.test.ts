@@ -133,10 +133,10 @@ function pages(): void {
     const inDialog = (name: string): Promise<void> => window.button(name, page.getByRole('dialog')).click();
     await page.goto('/cluster/people');
     await window.button('Add a person').click();
-    await page.getByLabel('Name, in small letters').fill('Ben');
+    await page.getByLabel('Name', { exact: true }).fill('Ben Smith');
     await inDialog('Add the person');
-    await page.getByRole('alert').getByText('a-z').waitFor();
-    await page.getByLabel('Name, in small letters').fill('ben');
+    await page.getByRole('alert').getByText('The name must be 1 to 32 characters').waitFor();
+    await page.getByLabel('Name', { exact: true }).fill('Ben');
     await inDialog('Add the person');
     const ben = await open();
     await ben.page.goto(await page.locator('dialog pre').first().innerText());

@@ -1,4 +1,4 @@
-// The page and its scripts, which the build has packed into the program. The page is always the same HTML; the other files have their hash in their names.
+// The page and its scripts, which the build has packed into the program. Every page has the same HTML; the other files have their hash in their names.
 
 import { brotliDecompressSync, gzipSync } from 'node:zlib';
 import type { HttpRequest } from '../../http/request.ts';
@@ -38,7 +38,7 @@ export function isPagePath(path: string): boolean {
 }
 
 /** Undefined for a path that is no file of the console. */
-export function assetReply({ path, header }: HttpRequest): HttpReply | undefined {
+export function assetReply({ path, header, base }: HttpRequest): HttpReply | undefined {
   packed ??= new Map(
     Object.entries(
       JSON.parse(typeof OFFSHORE_CONSOLE === 'string' ? OFFSHORE_CONSOLE : '{}') as Record<string, string>,
@@ -49,8 +49,11 @@ export function assetReply({ path, header }: HttpRequest): HttpReply | undefined
   if (base64 === undefined) return undefined;
   // Browsers take brotli only over TLS, and on their own machine.
   const coding = ['br', 'gzip'].find((each) => header('accept-encoding')?.includes(each));
-  const bytes = encoded.get(`${coding} ${name}`) ?? inCoding(Buffer.from(base64, 'base64'), coding);
-  encoded.set(`${coding} ${name}`, bytes);
+  const isMoved = name === '/page.html' && base !== '';
+  const bytes = isMoved
+    ? pageBelow(base, base64)
+    : (encoded.get(`${coding} ${name}`) ?? inCoding(Buffer.from(base64, 'base64'), coding));
+  if (!isMoved) encoded.set(`${coding} ${name}`, bytes);
   const keeping =
     name === '/page.html'
       ? { 'content-security-policy': policy }
@@ -59,13 +62,20 @@ export function assetReply({ path, header }: HttpRequest): HttpReply | undefined
     status: 200,
     headers: {
       'content-type': types[name.replace(/^.*\./, '')],
-      'content-encoding': coding,
+      'content-encoding': isMoved ? undefined : coding,
       'content-length': String(bytes.length),
       vary: 'accept-encoding',
       ...keeping,
     },
     body: [bytes],
   };
+}
+
+/** The scripts find the base path in their own URL, so only the HTML needs it. */
+function pageBelow(base: string, base64: string): Buffer {
+  const escaped = base.replace(/[&"<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  const page = brotliDecompressSync(Buffer.from(base64, 'base64')).toString();
+  return Buffer.from(page.replaceAll('"/assets/', () => `"${escaped}/assets/`));
 }
 
 function inCoding(brotli: Buffer, coding: string | undefined): Buffer {

@@ -8,6 +8,7 @@ import { isWellFormed } from '../../base/utf8.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { isName } from '../../http/core/names-in-url.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
+import type { Minute } from '../../observe/last-day.ts';
 
 export interface Me {
   readonly name: string;
@@ -23,6 +24,10 @@ export interface Caller {
   readonly files: RemoteFiles;
   readonly me: Me;
   readonly signal: AbortSignal;
+  /** Charges memory to the user until the call ends. Throws `overloaded`. */
+  readonly reserve: (bytes: number) => void;
+  /** The name of this gateway, and its requests of the last day. */
+  readonly ownLoad: () => { readonly name: string; readonly minutes: readonly Minute[] };
   /** Names the changes of this call in the log. */
   readonly operationId: string;
   readonly drawKey: () => KeyPair & { readonly hash: string };
@@ -59,11 +64,9 @@ export function one<const Entries extends v.ObjectEntries, Line>(
 export function mustFit<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
   const read = v.safeParse(schema, value, { abortEarly: true });
   if (read.success) return read.output;
-  throw new OffshoreError(
-    'bad-request',
-    {},
-    { message: `The ${v.getDotPath(read.issues[0]) ?? 'request'} ${read.issues[0].message}` },
-  );
+  const [{ path: steps = [], message }] = read.issues;
+  const field = steps.map(({ key }) => key).findLast((key) => typeof key === 'string') ?? 'request';
+  throw new OffshoreError('bad-request', {}, { message: `The ${field} ${message}` });
 }
 
 export const text = v.pipe(
@@ -74,16 +77,25 @@ export const text = v.pipe(
 export const name = v.pipe(text, v.check(isName, 'cannot be empty, "." or "..", or have a slash'));
 export const path = v.pipe(
   text,
-  v.check((given) => given === '/' || (given.startsWith('/') && given.split('/').slice(1).every(isName)), 'is no path'),
+  v.check(
+    (given) => given === '/' || (given.startsWith('/') && given.split('/').slice(1).every(isName)),
+    'must be an absolute path',
+  ),
 );
 export const names = v.pipe(v.array(name), v.maxLength(limits.consoleNamesMax));
 export const moment = v.optional(text);
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 export const drawnId = v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/));
 
-export async function* firstOf<Item>(items: AsyncIterable<Item>, most: number): AsyncGenerator<Item, void, undefined> {
+/** Items that fail the test do not count. */
+export async function* firstOf<Item>(
+  items: AsyncIterable<Item>,
+  most: number,
+  test: (item: Item) => boolean = () => true,
+): AsyncGenerator<Item, void, undefined> {
   let left = most;
   for await (const item of items) {
+    if (!test(item)) continue;
     yield item;
     left -= 1;
     if (left <= 0) return;

@@ -114,7 +114,11 @@ export const clusterCalls = {
       fields,
     }));
   }),
-  load: one('operator', {}, (_, { files, signal }) => files.nodes.day(signal)),
+  /** Trackers do not know the addresses of gateways, so only this one is among the nodes. */
+  load: one('operator', {}, async (_, { files, signal, ownLoad }) => [
+    ...(await files.nodes.day(signal)),
+    { ...ownLoad(), role: 'gateway' },
+  ]),
 
   settings: one('user', {}, (_, { files, signal }) => files.settings.list(signal)),
   changeSetting: one('operator', { request: settingChangeRequest }, ({ request }, { files, signal }) =>

@@ -6,7 +6,7 @@ import { baseName } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
 import { readNames } from '../../http/core/names-in-url.ts';
-import { download } from '../../gateway/shared-reads.ts';
+import { download } from '../../http/download.ts';
 import { pathOfNames, type HttpRequest } from '../../http/request.ts';
 import { zipOf } from '../../gateway/zip.ts';
 import type { HttpReply } from '../../http/reply.ts';
@@ -20,7 +20,7 @@ export async function fileBytes(request: HttpRequest, caller: Caller): Promise<H
   if (names === undefined) throw new OffshoreError('not-found');
   const [path, files] = [pathOfNames(names), await caller.filesAt(query.get('at') ?? undefined)];
   if (query.has('zip'))
-    return zipOf(files, { folder: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, signal);
+    return zipOf(files, { folder: path, names: query.getAll('name'), title: names.at(-1) ?? 'files' }, request);
   const file = await files.open(path, signal);
   if (query.has('thumbnail')) {
     const bytes = await thumbnailOf(file, baseName(path), caller);
@@ -35,8 +35,8 @@ export async function fileBytes(request: HttpRequest, caller: Caller): Promise<H
           body: [bytes],
         };
   }
-  const reply = download(request, path, file, signal);
-  const disposition = reply.headers['content-disposition'];
+  const reply = download(request, path, file);
+  const disposition = reply.headers?.['content-disposition'];
   return query.has('save')
     ? { ...reply, headers: { ...reply.headers, 'content-disposition': disposition?.replace(/^inline/, 'attachment') } }
     : reply;
@@ -49,10 +49,12 @@ async function thumbnailOf(
   { files, signal }: Caller,
 ): Promise<Uint8Array | undefined> {
   const { uid, contentId } = picture.node;
-  const stored = await files.open(`${thumbnailsPath}/${uid}/${contentId}`, signal, 'none').catch((error: unknown) => {
+  const folder = `${thumbnailsPath}/${uid}`;
+  const stored = await files.open(`${folder}/${contentId}`, signal, 'none').catch((error: unknown) => {
     if (!isOffshoreError(error) || error.row.status >= 499) throw error;
   });
-  if (stored !== undefined && stored.node.uid === uid) return headOf(stored, signal);
+  // Another user may have created the folder, and linked a file of the owner into it.
+  if (stored?.node.uid === uid && (await files.stat(folder, 'none', signal)).uid === uid) return headOf(stored, signal);
   return /\.jpe?g$/i.test(name) ? cameraThumbnail(await headOf(picture, signal)) : undefined;
 }
 

@@ -2,7 +2,7 @@
 
 import * as v from 'valibot';
 import { mapLimit } from '../../async/for-each-limit.ts';
-import { OffshoreError } from '../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -13,8 +13,9 @@ import { whenNamed } from '../../gateway/when-named.ts';
 import { isExtraFile, systemPath } from '../../model/console.ts';
 import type { FindTest } from '../../model/find-test.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import type { Operation, OperationId } from '../../model/operation.ts';
+import type { GroupedOperation, Operation, OperationId } from '../../model/operation.ts';
 import { permits } from '../../model/permission.ts';
+import { nameTests } from '../core/search-words.ts';
 import { type Caller, count, drawnId, firstOf, lines, type Me, moment, name, names, one, path, text } from './call.ts';
 
 export interface Entry {
@@ -85,30 +86,29 @@ export const fileCalls = {
     'user',
     { path, words: text, endings: v.pipe(v.array(name), v.maxLength(30)), bytesMin: count, sinceMs: count },
     async function* search(ask, { files, me, signal }) {
-      const like = (pattern: string): FindTest => ({ kind: 'name', pattern, letters: 'any-case' });
-      const tests: FindTest[] = [
-        { kind: 'always' },
-        ...ask.words
-          .split(/\s+/)
-          .slice(0, 8)
-          .map((word) => like(`*${word.replace(/[*?[\\]/g, '\\$&')}*`)),
-      ];
-      if (ask.endings.length > 0) tests.push({ kind: 'or', tests: ask.endings.map((ending) => like(`*.${ending}`)) });
+      const tests: FindTest[] = [{ kind: 'always' }, ...nameTests(ask.words, ask.endings)];
       if (ask.bytesMin > 0) tests.push({ kind: 'size', compare: 'more', units: ask.bytesMin, unitBytes: 1 });
       if (ask.sinceMs > 0) tests.push({ kind: 'newer', mtimeMs: ask.sinceMs });
       for await (const { below, node } of firstOf(
         files.find(ask.path, { test: { kind: 'and', tests }, shownAs: ask.path, minDepth: 1 }, signal),
         limits.consoleRowsMax,
+        (each) => isShown(joinPath(ask.path, each.below)),
       )) {
         const found = joinPath(ask.path, below);
-        if (isShown(found)) yield { ...toEntry(baseName(found), node, me), path: found };
+        yield { ...toEntry(baseName(found), node, me), path: found };
       }
     },
   ),
 
   makeFolder: one('user', { folder: path, name }, (ask, caller) =>
     change(caller, [
-      { kind: 'make-directory', path: joinPath(ask.folder, ask.name), mode: 0o755, parents: 'must-exist' },
+      {
+        kind: 'make-directory',
+        path: joinPath(ask.folder, ask.name),
+        mode: 0o755,
+        inherit: 'group',
+        parents: 'must-exist',
+      },
     ]),
   ),
   rename: one('user', { folder: path, from: name, name }, (ask, caller) =>
@@ -140,14 +140,19 @@ export const fileCalls = {
     { pairs: v.pipe(v.array(v.tuple([path, path])), v.maxLength(limits.consoleNamesMax)), at: moment },
     async ({ pairs, at }, { files, signal, operationId }): Promise<Changed> => {
       const when = at === undefined ? ({ kind: 'now' } as const) : whenNamed(at);
-      for (const [from, to] of pairs)
-        await files.history.copy({ path: from, when }, to, {
-          signal,
-          operationId,
-          times: 'kept',
-          replace: at === undefined ? 'never' : 'allowed',
-        });
-      return { operation: operationId, done: pairs.length };
+      const options = { signal, operationId, times: 'kept', replace: at === undefined ? 'never' : 'allowed' } as const;
+      let done = 0;
+      for (const [from, to] of pairs) {
+        try {
+          await files.history.copy({ path: from, when }, to, options);
+        } catch (error) {
+          // The copies before it stay, so the page must say that, and offer Undo.
+          if (done === 0 || !isOffshoreError(error)) throw error;
+          return { operation: operationId, done, problem: `${baseName(to)}: ${error.message}` };
+        }
+        done += 1;
+      }
+      return { operation: operationId, done };
     },
   ),
 
@@ -160,19 +165,22 @@ export const fileCalls = {
       operation: operationId,
       done: taken,
       problem:
-        first &&
-        `${baseName(first.path)}: ${first.reason === 'permission-denied' ? 'you may not take this back' : first.reason}`,
+        first === undefined
+          ? taken === 0
+            ? 'It changed nothing, or is no longer in the history'
+            : undefined
+          : `${baseName(first.path)}: ${first.reason === 'permission-denied' ? 'you may not undo this' : first.reason}`,
     };
   }),
 
   /** Newest first, one line for each operation. */
-  log: lines('user', { path }, async function* log(ask, { files, signal }) {
-    for await (const each of firstOf(
+  log: lines('user', { path }, (ask, { files, signal }) =>
+    firstOf(
       files.history.log({ path: ask.path, each: 'operation' }, signal),
       limits.consoleRowsMax,
-    ))
-      if (each.paths.length === 0 || each.paths.some(isShown)) yield each;
-  }),
+      ({ paths }) => paths.length === 0 || paths.some(isShown),
+    ),
+  ),
 
   moment: one('user', { at: text }, (ask, { files, signal }) => files.history.indexOf(whenNamed(ask.at), signal)),
   past: one('user', { path }, async (ask, { files, signal }) => {
@@ -198,7 +206,7 @@ export const fileCalls = {
     }
   }),
 
-  /** The seeders that have the first chunks of a file; none for one that lives at the trackers. */
+  /** The seeders that have the first chunks of a file; none where the user's reads of a small file go through the trackers. */
   disks: one('user', { path }, async (ask, { files, signal }) => {
     const seeders = new Set<string>();
     for await (const place of firstOf(files.places(ask.path, signal), 64))
@@ -206,10 +214,9 @@ export const fileCalls = {
     return [...seeders].sort();
   }),
 
-  trash: lines('user', {}, async function* trash(_, { files, signal }) {
-    for await (const node of firstOf(removedTrees(files.history.removed(signal)), limits.consoleRowsMax))
-      if (isShown(node.path)) yield node;
-  }),
+  trash: lines('user', {}, (_, { files, signal }) =>
+    firstOf(removedTrees(files.history.removed(signal)), limits.consoleRowsMax, (node) => isShown(node.path)),
+  ),
 
   putBack: one('user', { ino: count, to: path }, async (ask, caller) => {
     const {
@@ -221,14 +228,20 @@ export const fileCalls = {
       const parts = (await partsOf(node, history, signal)).map(
         ({ ino, below }) => ({ kind: 'attach', ino, path: ask.to + below, replace: 'never' }) as const,
       );
-      const folder: Operation = {
+      const folder: GroupedOperation = {
         kind: 'make-directory',
         path: ask.to.slice(0, Math.max(1, ask.to.lastIndexOf('/'))),
         mode: 0o755,
+        inherit: 'group',
         parents: 'make',
       };
       if ((await statIfThere(caller.files, ask.to, 'never', signal)) !== undefined) throw new OffshoreError('exists');
-      return change(caller, [folder, ...parts]);
+      // The folder is created only together with what returns into it.
+      const size = limits.togetherOperationsMax - 1;
+      const first = await change(caller, [{ kind: 'together', operations: [folder, ...parts.slice(0, size)] }]);
+      if (parts.length <= size) return first;
+      const [failure] = await failuresOf(caller, parts.slice(size));
+      return { ...first, problem: failure && problemText(failure) };
     }
     throw new OffshoreError('pruned');
   }),
@@ -252,16 +265,25 @@ function isShown(shown: string): boolean {
   return !`${shown}/`.startsWith(`${systemPath}/`) && !isExtraFile(baseName(shown));
 }
 
-async function change({ files, signal, operationId }: Caller, operations: readonly Operation[]): Promise<Changed> {
-  const outcomes = await files.run(operations, { signal, operationId });
-  const failures = outcomes.flatMap((outcome) =>
-    outcome.ok ? [] : [new OffshoreError(outcome.code, outcome.details)],
-  );
+async function change(caller: Caller, operations: readonly Operation[]): Promise<Changed> {
+  const failures = await failuresOf(caller, operations);
   const [first] = failures;
-  if (first !== undefined && failures.length === outcomes.length) throw first;
+  if (first !== undefined && failures.length === operations.length) throw first;
   return {
-    operation: operationId,
-    done: outcomes.length - failures.length,
-    problem: first && `${baseName(String(first.details['path'] ?? ''))}: ${first.message}`,
+    operation: caller.operationId,
+    done: operations.length - failures.length,
+    problem: first && problemText(first),
   };
+}
+
+async function failuresOf(
+  { files, signal, operationId }: Caller,
+  operations: readonly Operation[],
+): Promise<readonly OffshoreError[]> {
+  const outcomes = await files.run(operations, { signal, operationId });
+  return outcomes.flatMap((outcome) => (outcome.ok ? [] : [new OffshoreError(outcome.code, outcome.details)]));
+}
+
+function problemText({ details, message }: OffshoreError): string {
+  return `${baseName(String(details['path'] ?? ''))}: ${message}`;
 }

@@ -91,8 +91,11 @@ export class Newsroom {
     if (this.#last !== undefined && clock.monotonicMs() < this.#last.untilMs) return this.#last.news;
     const news = files.status(new AbortController().signal).then(
       (status): News => ({ status, sentence: sentenceOf(status, verdictOf(status)) }),
-      // The login of the page that has asked may have ended: that is no news for the others.
-      (error: unknown): News => (isOffshoreError(error) && error.row.status < 500 ? {} : { sentence: unreachable }),
+      // The login of the page that has asked may have ended, or its user may be over a limit: that is no news for the others.
+      (error: unknown): News =>
+        isOffshoreError(error) && (error.row.status < 500 || error.code === 'overloaded')
+          ? {}
+          : { sentence: unreachable },
     );
     const last = { news, untilMs: Number.POSITIVE_INFINITY };
     this.#last = last;

@@ -12,20 +12,33 @@ export interface Verdict {
 
 export type Sentence = Pick<Verdict, 'alarm' | 'text'>;
 
-export function sentenceOf(status: ClusterStatus, { alarm, word, text }: Verdict): Sentence {
+export function sentenceOf(status: ClusterStatus, verdict: Verdict): Sentence {
+  const { alarm, text } = mainSentence(status, verdict);
+  // The verdict adds this to a worse or a lesser one.
+  if (!verdict.text.includes('cannot be stored') || text.includes('cannot be stored')) return { alarm, text };
+  const which = verdict.text.includes('New files cannot be stored') ? 'New files' : 'In some folders, new files';
+  return { alarm, text: `${text} ${which} cannot be stored.` };
+}
+
+function mainSentence(status: ClusterStatus, { alarm, word, text }: Verdict): Sentence {
   const rows = status.classes.flatMap(({ survival }) => survival).filter(({ bytes }) => bytes > 0);
   const sizeOf = (some: typeof rows): string => sizeText(some.reduce((sum, { bytes }) => sum + bytes, 0));
   const readable = rows.filter(({ state }) => state === 'readable');
   const losses = Math.min(...readable.map((row) => row.losses));
   const seeders = status.seeders
-    .filter(({ state, condition }) => ['suspect', 'down', 'maintenance'].includes(state) || condition === 'closed')
+    .filter(({ state, wiped }) => ['suspect', 'down', 'maintenance'].includes(state) && wiped !== true)
     .map(({ name }) => name);
   const trackers = status.trackers.filter(({ role }) => role === 'unreachable').map(({ name }) => name);
-  const away = [...seeders, ...trackers];
+  const emptied = status.seeders.filter(({ wiped }) => wiped === true).map(({ name }) => name);
+  const failing = status.seeders
+    .filter(({ name, condition, wiped }) => condition === 'closed' && wiped !== true && !seeders.includes(name))
+    .map(({ name }) => name);
+  const advise = (names: readonly string[], one: string, many: string): string =>
+    names.length === 0 ? '' : ` ${listText(names)} ${names.length === 1 ? one : many}.`;
   const start =
-    away.length === 0
-      ? ''
-      : ` ${listText(away)} ${away.length === 1 ? 'does not answer. Start it' : 'do not answer. Start them'}.`;
+    advise([...seeders, ...trackers], 'does not answer. Start it', 'do not answer. Start them') +
+    advise(emptied, 'has an empty disk. Replace it under Cluster', 'have empty disks. Replace them under Cluster') +
+    advise(failing, 'cannot write. Check its disk', 'cannot write. Check their disks');
   const { remainingMs } = status.repair;
   const repair = remainingMs === undefined ? '' : ` New copies are being made, about ${durationText(remainingMs)}.`;
   const say = (said: string, level = alarm): Sentence => ({ alarm: level, text: said });
@@ -70,7 +83,7 @@ export function sentenceOf(status: ClusterStatus, { alarm, word, text }: Verdict
         `${sizeOf(rows.filter(({ state }) => state === 'lost'))} have no copy left. A disk that was put away may still have them.`,
       );
     case 'FULL':
-      return say('All disks are full. Delete files, or add a disk.');
+      return say('The disks are full, so new files cannot be stored. Delete files, or add a disk.');
     default:
       return say(`New files cannot be stored.${start === '' ? ' Add a disk.' : start}`);
   }

@@ -18,6 +18,8 @@ import { isJpeg } from '../core/camera-thumbnail.ts';
 import { type Call, type Caller, count, drawnId, mustFit, one, path } from './call.ts';
 
 const fileLine = v.object({ path, bytes: count, mtimeMs: v.pipe(v.number(), v.safeInteger()) });
+/** Memory of one opened piece; all are open while they are joined. */
+const openPieceBytes = 768;
 const folderOf = (upload: string): string => `${piecesPath}/~${upload}`;
 
 export const uploadCalls = {
@@ -26,18 +28,27 @@ export const uploadCalls = {
     { paths: v.pipe(v.array(path), v.maxLength(limits.consoleNamesMax)), operation: drawnId },
     async (ask, { files, signal }) => {
       const outcomes = await files.run(
-        ask.paths.map((each) => ({ kind: 'make-directory', path: each, mode: 0o755, parents: 'make' })),
+        ask.paths.map((each) => ({
+          kind: 'make-directory',
+          path: each,
+          mode: 0o755,
+          inherit: 'group',
+          parents: 'make',
+        })),
         { signal, operationId: ask.operation },
       );
       for (const outcome of outcomes) mustBeDone(outcome, { path: '' });
     },
   ),
 
-  /** Begins an upload, or goes on with it: answers the numbers of the pieces that are there. */
-  pieces: one('user', { upload: drawnId }, async ({ upload }, caller) => {
+  /** Begins or resumes an upload: returns the numbers of the stored pieces. Refuses a file that could not be published, before any piece is sent. */
+  pieces: one('user', { upload: drawnId, path: v.optional(path), bytes: v.optional(count) }, async (ask, caller) => {
+    const { files, signal } = caller;
     const numbers: number[] = [];
-    await ownFolder(caller, folderOf(upload), 0o700);
-    for await (const { name } of caller.files.list(folderOf(upload), caller.signal)) numbers.push(Number(name));
+    await ownFolder(caller, folderOf(ask.upload));
+    for await (const { name } of files.list(folderOf(ask.upload), signal)) numbers.push(Number(name));
+    if (ask.path !== undefined && ask.bytes !== undefined && numbers.length === 0)
+      await files.checkUpload(ask.path, ask.bytes, { signal, parents: 'make' });
     return numbers;
   }),
 
@@ -50,10 +61,13 @@ export const uploadCalls = {
       pieces: v.pipe(count, v.maxValue(limits.consolePiecesMax)),
       ...fileLine.entries,
     },
-    async (ask, { files, signal }) => {
+    async (ask, { files, me, signal, reserve }) => {
+      reserve(ask.pieces * openPieceBytes);
       const [folder, mtimeMs] = [folderOf(ask.upload), ask.mtimeMs as WallMillis];
       const open = async (number: number, inner: AbortSignal) => {
         const file = await files.open(`${folder}/${number}`, inner, 'none');
+        // Every user sees the name of the folder, and can create it again once it is removed.
+        if (file.node.uid !== me.uid) throw new OffshoreError('not-found', { path: folder });
         return { file, start: 0, end: file.node.bytes };
       };
       const publish = async (content: FileContent): Promise<Outcome> => {
@@ -106,8 +120,13 @@ export const byteCalls = {
 
   piece: withBytes(
     { upload: drawnId, number: v.pipe(v.string(), v.regex(/^\d{1,7}$/)) },
-    async ({ upload, number }, body, { files, signal }) => {
-      await files.upload(inMemory(body), `${folderOf(upload)}/${Number(number)}`, { signal, follow: 'none' });
+    async ({ upload, number }, body, caller) => {
+      await mustOwn(caller, folderOf(upload));
+      await caller.files.upload(inMemory(body), `${folderOf(upload)}/${Number(number)}`, {
+        signal: caller.signal,
+        follow: 'none',
+        attributes: { mode: 0o600 },
+      });
     },
   ),
 
@@ -126,11 +145,12 @@ export const byteCalls = {
       body.length > Math.min(limits.thumbnailBytesMax, node.bytes)
     )
       return;
-    await ownFolder(caller, `${thumbnailsPath}/${me.uid}`, 0o711);
+    await ownFolder(caller, `${thumbnailsPath}/${me.uid}`);
     await files
       .upload(inMemory(body), `${thumbnailsPath}/${me.uid}/${node.contentId}`, {
         signal,
         follow: 'none',
+        attributes: { mode: 0o600 },
         expect: { kind: 'absent' },
       })
       .catch((error: unknown) => {
@@ -160,14 +180,20 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
   };
 }
 
-/** Another user may have taken the name first. */
-async function ownFolder({ files, me, signal }: Caller, folder: string, mode: number): Promise<void> {
+/** Creates a folder that is closed to other users, unless it exists. */
+async function ownFolder(caller: Caller, folder: string): Promise<void> {
+  const { files, signal } = caller;
   if ((await statIfThere(files, folder, 'never', signal)) === undefined) {
     await files.access.makeConsoleFolders(signal);
-    await files.run([{ kind: 'make-directory', path: folder, mode, parents: 'must-exist', follow: 'none' }], {
+    await files.run([{ kind: 'make-directory', path: folder, mode: 0o700, parents: 'must-exist', follow: 'none' }], {
       signal,
     });
   }
+  await mustOwn(caller, folder);
+}
+
+/** Another user may have taken the name first. */
+async function mustOwn({ files, me, signal }: Caller, folder: string): Promise<void> {
   const { kind, uid } = await files.stat(folder, 'never', signal);
   if (kind !== 'directory' || uid !== me.uid) throw new OffshoreError('permission-denied');
 }

@@ -1,7 +1,7 @@
 // `/cluster/…`: the pages for those who run the cluster.
 
 import { Page } from '../parts/page.tsx';
-import { place } from '../state/place.ts';
+import { href, place } from '../state/place.ts';
 import { me } from '../state/session.ts';
 import { AddMachine } from './add-machine.tsx';
 import { Audit, Events } from './events.tsx';
@@ -34,7 +34,7 @@ export function Cluster() {
     <>
       <nav class="tabs" aria-label="Cluster">
         {pages.map(({ path, text }) => (
-          <a key={path} href={`/cluster${path}`} aria-current={path === page.path ? 'page' : undefined}>
+          <a key={path} href={href('cluster', path)} aria-current={path === page.path ? 'page' : undefined}>
             {text}
           </a>
         ))}

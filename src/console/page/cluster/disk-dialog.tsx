@@ -16,6 +16,7 @@ interface Option {
 
 export function askDiskChange({ id: seeder, name, state, zone, partitions }: Seeder): Promise<void> {
   const options: readonly Option[] = [
+    ...(state === 'wiped' ? [replacement({ id: seeder, name })] : []),
     state === 'cordoned' || state === 'draining'
       ? {
           text: 'Let it take part again',
@@ -60,14 +61,29 @@ export function askDiskChange({ id: seeder, name, state, zone, partitions }: See
   );
 }
 
+export async function askReplace(name: string): Promise<void> {
+  const seeder = (await call('seeders', {})).find((row) => row.name === name && row.state === 'wiped');
+  if (seeder !== undefined) await plan(replacement(seeder));
+}
+
+/** As `seeder replace`: once the old seeder is removed, the empty one that waits under its name joins. */
+function replacement({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): Option {
+  return {
+    text: 'Replace it: its disk was exchanged',
+    verb: `Replace ${name}`,
+    change: { kind: 'remove', seeder, data: 'lost' },
+  };
+}
+
 /** A change that would make data unreadable is refused here; the shell can force it. */
 async function plan({ verb, change }: Option): Promise<void> {
   const { bytes, ms, risk, pillars } = await call('changeSeeder', {
     request: { change, mode: 'plan', danger: 'refuse' },
   });
   const run = async (): Promise<void> => {
-    const { job } = await call('changeSeeder', { request: { change, mode: 'run', danger: 'refuse' } });
-    notice.value = { text: job === undefined ? 'Done.' : 'The job has begun. The overview shows how far it is.' };
+    const { job, state } = await call('changeSeeder', { request: { change, mode: 'run', danger: 'refuse' } });
+    const done = job === undefined ? 'Done.' : 'The job has begun. The overview shows how far it is.';
+    notice.value = { text: state === 'nothing-to-do' ? 'There was nothing to change.' : done };
     closeDialog();
   };
   void showDialog(

@@ -1,4 +1,4 @@
-// The last day in five charts. Each has its numbers as a table too, for those who cannot see it.
+// The last day in six charts. Each has its numbers as a table too, for those who cannot see it.
 
 import { numberText, sizeText } from '../../../base/words.ts';
 import { Loading, Page, Table, Trouble } from '../parts/page.tsx';
@@ -18,13 +18,20 @@ interface Measure {
 
 const sum = (nodes: readonly (readonly Minute[])[], field: Exclude<keyof Minute, 'freeBytes'>): number =>
   nodes.flat().reduce((total, each) => total + each[field], 0);
+const meanMs: Measure['value'] = (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests'));
 const measures: readonly Measure[] = [
   { title: 'Written to the disks', role: 'seeder', value: (nodes) => sum(nodes, 'bytesIn'), text: sizeText },
   { title: 'Read from the disks', role: 'seeder', value: (nodes) => sum(nodes, 'bytesOut'), text: sizeText },
   {
     title: 'Time of a request to a tracker',
     role: 'tracker',
-    value: (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests')),
+    value: meanMs,
+    text: (ms) => `${ms.toFixed(1)} ms`,
+  },
+  {
+    title: 'Time of a request to this gateway',
+    role: 'gateway',
+    value: meanMs,
     text: (ms) => `${ms.toFixed(1)} ms`,
   },
   {

@@ -5,6 +5,7 @@ import { durationText, sizeText } from '../../../base/words.ts';
 import { Button, Loading, Page } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
 import { status } from '../state/news.ts';
+import { href } from '../state/place.ts';
 import { useAnswer } from '../state/use-answer.ts';
 import { askDiskChange } from './disk-dialog.tsx';
 import { WhatIf } from './what-if.tsx';
@@ -41,7 +42,7 @@ export function Machines() {
           zone,
           seeder,
           words: seeder === undefined ? state : diskWords(seeder),
-          isWell: state === 'up' && condition !== 'full' && condition !== 'closed',
+          isWell: state === 'up' && seeder?.state !== 'wiped' && condition !== 'full' && condition !== 'closed',
         };
       }),
     ...now.trackers.map(({ name, url, role }) => ({
@@ -67,7 +68,7 @@ export function Machines() {
       title="Machines"
       about="Tick a machine or a disk to see what its loss would mean. That changes nothing."
       actions={
-        <a class="button" href="/cluster/add">
+        <a class="button" href={href('cluster', '/add')}>
           Add a machine
         </a>
       }
@@ -120,7 +121,7 @@ function diskWords({ state, condition, usedBytes = 0, capacityBytes, wantedBytes
   if (state === 'suspect' || state === 'down')
     return silentMs === undefined ? 'does not answer' : `silent for ${durationText(silentMs)}`;
   if (state === 'maintenance') return 'stopped';
-  if (state === 'wiped') return 'came back empty';
+  if (state === 'wiped') return 'running with an empty disk';
   const notes = [
     state === 'up' ? '' : state === 'cordoned' ? 'in maintenance' : state,
     condition === 'full' ? 'full' : condition === 'closed' ? 'cannot write' : '',

@@ -7,7 +7,9 @@ import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
 import { status } from '../state/news.ts';
 import { attempt } from '../state/notice.ts';
+import { href } from '../state/place.ts';
 import { useAnswer } from '../state/use-answer.ts';
+import { askReplace } from './disk-dialog.tsx';
 import { showFilesAtRisk } from './what-if.tsx';
 
 type Status = NonNullable<typeof status.value>;
@@ -101,12 +103,12 @@ function needsOf({
   access,
 }: Status): readonly (readonly [string, ComponentChildren?])[] {
   const toMachines = (
-    <a class="button" href="/cluster/machines">
+    <a class="button" href={href('cluster', '/machines')}>
       Show the machines
     </a>
   );
   const toAdd = (
-    <a class="button" href="/cluster/add">
+    <a class="button" href={href('cluster', '/add')}>
       Add a disk
     </a>
   );
@@ -118,8 +120,15 @@ function needsOf({
         Which files?
       </Button>,
     ]);
-  for (const { name, state, condition } of seeders) {
-    if (state === 'suspect' || state === 'down')
+  for (const { name, state, condition, wiped } of seeders) {
+    if (wiped === true)
+      needs.push([
+        `${name} is running with an empty disk. If the disk was exchanged, replace the seeder. If it is only not mounted, mount it and restart the seeder.`,
+        <Button key="replace" does={() => attempt(`${name} was not replaced`, () => askReplace(name))}>
+          Replace {name}
+        </Button>,
+      ]);
+    else if (state === 'suspect' || state === 'down')
       needs.push([`${name} does not answer. Start it, or give it up if its disk is dead.`, toMachines]);
     else if (state === 'maintenance') needs.push([`${name} was stopped. Start it again.`, toMachines]);
     else if (state === 'cordoned') needs.push([`${name} is in maintenance. End that when it is back.`, toMachines]);

@@ -8,7 +8,8 @@ import { KeyTable } from '../parts/key-table.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { timeText } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
-import { attempt } from '../state/notice.ts';
+import { attempt, notice } from '../state/notice.ts';
+import { loginUrl } from '../state/place.ts';
 import { me } from '../state/session.ts';
 import { useAnswer } from '../state/use-answer.ts';
 
@@ -98,13 +99,19 @@ function Actions({ user: { name, state, groups } }: { readonly user: User }) {
 
 function askNewUser(): Promise<void> {
   const add = async (field: (name: string) => string): Promise<void> => {
-    await call('changeUser', { change: { kind: 'add', name: field('name'), groups: words(field('groups')) } });
-    await invite(field('name'));
+    const name = field('name').toLowerCase();
+    const { note, warning } = await call('changeUser', {
+      change: { kind: 'add', name, groups: words(field('groups')) },
+    });
+    closeDialog();
+    const said = warning ?? note;
+    if (said !== undefined) notice.value = { text: said, isTrouble: warning !== undefined };
+    await attempt(`${name} was added, but has no login link yet`, () => invite(name));
   };
   return showDialog(
     'Add a person',
     <Form verb="Add the person" does={add}>
-      <Field label="Name, in small letters" name="name" />
+      <Field label="Name" name="name" />
       <Field label={groupsLabel} name="groups" isOptional />
     </Form>,
   );
@@ -118,7 +125,7 @@ async function invite(name: string): Promise<void> {
       <p>
         Send it to {name} alone. It works once, until {timeText(endsMs)}.
       </p>
-      <CopyLink url={`${location.origin}/#${code}`} />
+      <CopyLink url={loginUrl(code)} />
       <details>
         <summary>For a terminal instead</summary>
         <CopyText label="Paste this into “offshore login”" text={invitation} />

@@ -19,7 +19,7 @@ export function Activity() {
         path !== '/' && (
           <>
             In <bdi>{nameOf(path)}</bdi>.{' '}
-            <a class="inline" href="/activity">
+            <a class="inline" href={href('activity')}>
               Show all activity
             </a>
           </>

@@ -46,7 +46,7 @@ export function Browse() {
           {isMissing && at === undefined ? (
             <p class="empty">
               Nothing has this name. Look in the{' '}
-              <a class="inline" href="/trash">
+              <a class="inline" href={href('trash')}>
                 trash
               </a>
               .

@@ -11,7 +11,7 @@ export function markdown(text: string, folder: string): ComponentChildren {
   const inside = (page: string, target: string): string | undefined => {
     const base = `${location.origin}${href(page, folder).replace(/\/?$/, '/')}`;
     const url = URL.canParse(target, base) ? new URL(target, base) : undefined;
-    return url?.origin === location.origin && url.pathname.startsWith(`/${page}/`) ? url.pathname : undefined;
+    return url?.origin === location.origin && url.pathname.startsWith(href(page)) ? url.pathname : undefined;
   };
   const all = (tokens: readonly Token[] = []): ComponentChildren => tokens.map((token) => one(token as MarkedToken));
   const one = (token: MarkedToken): ComponentChildren => {

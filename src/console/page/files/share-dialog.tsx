@@ -5,6 +5,7 @@ import { CopyLink } from '../parts/copy-text.tsx';
 import { Choice, Close, Form, showDialog } from '../parts/dialog.tsx';
 import { exactText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
+import { base } from '../state/base.ts';
 import { below } from '../state/place.ts';
 
 const dayMs = 86_400_000;
@@ -14,8 +15,10 @@ export function askShare(folder: string, { name, kind, mayWrite }: Entry): Promi
     const use = field('kind') === 'add' ? 'add' : 'read';
     const link = await call('share', { path: below(folder, name), kind: use, lastsMs: Number(field('lasts')) });
     // A gateway on the loopback address is of no use to other people.
-    const base =
-      link.gateway === undefined || /\/\/(?:127\.|localhost)/.test(link.gateway) ? location.origin : link.gateway;
+    const gateway =
+      link.gateway === undefined || /\/\/(?:127\.|localhost)/.test(link.gateway)
+        ? location.origin + base
+        : link.gateway;
     void showDialog(
       `Link to “${name}”`,
       <>
@@ -23,7 +26,7 @@ export function askShare(folder: string, { name, kind, mayWrite }: Entry): Promi
           People with this link can {use === 'add' ? 'send files into the folder' : 'see and download it'} until{' '}
           {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy it now: it is not shown again.
         </p>
-        <CopyLink url={base + link.path} />
+        <CopyLink url={gateway + link.path} />
         <Close />
       </>,
     );

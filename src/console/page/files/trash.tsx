@@ -62,5 +62,9 @@ function putBack({ ino, path }: Item<'trash'>): Promise<boolean> {
     name = (await freeNames(folder, [name])).get(name) ?? name;
     return call('putBack', { ino, to: below(folder, name) });
   };
-  return change(`Could not put back “${name}”`, work, () => `Put “${name}” back into “${nameOf(folder)}”.`);
+  return change(
+    `Could not put back “${name}”`,
+    work,
+    (_, extent) => `Put ${extent === 'all' ? '' : 'a part of '}“${name}” back into “${nameOf(folder)}”.`,
+  );
 }

@@ -21,6 +21,8 @@ interface Viewed {
 }
 
 const textBytesMax = 500_000;
+/** As in `base/limits.ts`, which is too large for the page. Both are part of the format. */
+const [inlineBytesMax, bundledBytesMax] = [1024, 65_536];
 /** Of the file that was viewed last: leafing through a folder reads it once. */
 let neighbours: Listing | undefined;
 
@@ -176,13 +178,17 @@ function Details({ path, at, entry }: Viewed) {
           },
         ]}
       />
-      {disks !== undefined && (
-        <p class="soft">
-          {disks.length === 0 ? 'This file is so small that each tracker keeps it.' : `Stored on ${listText(disks)}.`}
-        </p>
-      )}
+      {disks !== undefined && <p class="soft">{placeText(entry, disks)}</p>}
     </>
   );
+}
+
+function placeText({ bytes }: Entry, disks: readonly string[]): string {
+  if (disks.length > 0) return `Stored on ${listText(disks)}.`;
+  if (bytes <= inlineBytesMax) return 'This file is so small that each tracker keeps it.';
+  return bytes <= bundledBytesMax
+    ? 'Stored on the disks, together with other small files.'
+    : 'No disk reports a part of this file: it contains only zeros, or its disks are offline.';
 }
 
 /** The addresses of the files before and after this one; the arrow keys lead there. */

@@ -3,9 +3,10 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { call, hasLoginEnded } from '../state/api.ts';
+import { base } from '../state/base.ts';
 import { lostMs, sentence } from '../state/news.ts';
 import { attempt, notice, undo } from '../state/notice.ts';
-import { go, href, place } from '../state/place.ts';
+import { go, href, loginUrl, place } from '../state/place.ts';
 import { logIn, logOut, me } from '../state/session.ts';
 import { UploadLine } from '../upload/upload-line.tsx';
 import { CopyLink } from './copy-text.tsx';
@@ -59,7 +60,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
     <>
       <header>
         <div class="bar">
-          <a class="brand" href="/">
+          <a class="brand" href={`${base}/`}>
             OFFSHORE
           </a>
           <nav aria-label="Pages">
@@ -68,7 +69,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
               .map(([name, text]) => (
                 <a
                   key={name}
-                  href={name === 'browse' ? '/' : href(name, name === 'activity' ? folder : '/')}
+                  href={name === 'browse' ? `${base}/` : href(name, name === 'activity' ? folder : '/')}
                   aria-current={name === page ? 'page' : undefined}
                 >
                   {text}
@@ -159,7 +160,7 @@ function showAccount(): void {
     <>
       <div class="stack">
         {hasKey && <Button does={addDevice}>Add a device</Button>}
-        <a class="button" href="/connect" onClick={closeDialog}>
+        <a class="button" href={href('connect')} onClick={closeDialog}>
           Connect a program
         </a>
         <Button does={showKeys}>Show keyboard shortcuts</Button>
@@ -177,7 +178,7 @@ async function addDevice(): Promise<void> {
     'Add a device',
     <>
       <p>Scan the code with your phone, or open the link there. It works once, until {clockText(invited.endsMs)}.</p>
-      <CopyLink url={`${location.origin}/#${invited.code}`} />
+      <CopyLink url={loginUrl(invited.code)} />
       <Close />
     </>,
   );

@@ -1,5 +1,6 @@
 // The keys of one user: what each opens, when it was used, and the button that ends it.
 
+import { listText } from '../../../base/words.ts';
 import { call, type Item } from '../state/api.ts';
 import { notice } from '../state/notice.ts';
 import { me } from '../state/session.ts';
@@ -53,8 +54,10 @@ function opens({ use, scopes }: Key): string {
 
 function askEnd({ id, name }: Key): Promise<void> {
   const end = async (): Promise<void> => {
-    await call('endKey', { id });
-    notice.value = { text: `Ended the key “${name}”.` };
+    const { made = [] } = await call('endKey', { id });
+    const others = listText(made.map((key) => `“${key.name}”`));
+    const rest = made.length === 0 ? '' : ` The keys that it has created still work: ${others}.`;
+    notice.value = { text: `Ended the key “${name}”.${rest}`, isTrouble: rest !== '' };
     closeDialog();
   };
   return showDialog(

@@ -5,15 +5,18 @@ import { parseLoginCode } from '../../../model/console.ts';
 import { type Failure, toFailure } from '../state/api.ts';
 import { backOff } from '../state/news.ts';
 import { go, place } from '../state/place.ts';
-import { learnMe, logIn } from '../state/session.ts';
+import { learnMe, logIn, me } from '../state/session.ts';
 import { Field, Form } from './dialog.tsx';
-import { Title, Trouble } from './page.tsx';
+import { Button, Title, Trouble } from './page.tsx';
 
 export function Login() {
   const { code } = place.value;
   const [failure, setFailure] = useState<Failure | undefined>(undefined);
+  const user = me.value?.name;
   useEffect(() => {
     let isOver = code !== undefined;
+    // The link may be opened again in a browser that it has logged in already.
+    if (isOver) learnMe().catch(() => undefined);
     void (async () => {
       for (let failures = 0; !isOver; await backOff(failures++))
         await learnMe().catch((error: unknown) => setFailure(toFailure(error)));
@@ -23,9 +26,10 @@ export function Login() {
     };
   }, [code]);
   if (code === undefined && failure === undefined) return null;
+  const leave = (): void => go(location.pathname + location.search, 'replace');
   const enter = async (given: string): Promise<void> => {
     await logIn(given);
-    go(location.pathname + location.search, 'replace');
+    leave();
   };
   return (
     <main class="door">
@@ -39,6 +43,12 @@ export function Login() {
         <LoginForm enter={enter} isInPage />
       ) : (
         <Trouble failure={failure} />
+      )}
+      {code !== undefined && (
+        <p>
+          {user !== undefined && `This browser is already logged in as ${user}. `}
+          <Button does={leave}>{user === undefined ? 'Use another link' : `Continue as ${user}`}</Button>
+        </p>
       )}
     </main>
   );

@@ -4,6 +4,7 @@ import { signal } from '@preact/signals';
 import type { calls, Line, Problem } from '../../api/answer-call.ts';
 import type { Call } from '../../api/call.ts';
 import type { byteCalls } from '../../api/uploads.ts';
+import { base } from './base.ts';
 
 type Calls = typeof calls;
 type ByteCalls = typeof byteCalls;
@@ -42,7 +43,7 @@ export function toFailure(error: unknown): Failure {
 export function askEarly<Name extends CallName>(name: Name, ask: Ask<Name>): void {
   const body = JSON.stringify(ask);
   const unused = new AbortController();
-  const asked = fetch(`/api/${name}`, { method: 'POST', body, signal: unused.signal });
+  const asked = fetch(`${base}/api/${name}`, { method: 'POST', body, signal: unused.signal });
   early.set(`${name} ${body}`, asked);
   const forget = (): void => void (early.delete(`${name} ${body}`) && unused.abort());
   asked.then(({ ok }) => ok || forget(), forget);
@@ -55,7 +56,8 @@ export async function* request<Each>(
   body: BodyInit,
   abort?: AbortSignal,
 ): AsyncGenerator<Each[], void, undefined> {
-  const asked = early.get(`${path} ${body}`) ?? fetch(`/api/${path}`, { method: 'POST', body, signal: abort ?? null });
+  const asked =
+    early.get(`${path} ${body}`) ?? fetch(`${base}/api/${path}`, { method: 'POST', body, signal: abort ?? null });
   early.delete(`${path} ${body}`);
   const response = await asked;
   abort?.throwIfAborted();

@@ -34,14 +34,15 @@ export async function attempt<Result>(failed: string, work: () => Promise<Result
 export async function change(
   failed: string,
   work: () => Promise<Changed>,
-  done: (count: number) => string,
+  done: (count: number, extent: 'all' | 'part') => string,
 ): Promise<boolean> {
   const changed = await attempt(failed, work);
   if (changed === undefined) return false;
   const { operation, done: count, problem } = changed;
-  const said = count === 0 && problem !== undefined ? `${failed}.` : done(count);
+  const said =
+    count === 0 && problem !== undefined ? `${failed}.` : done(count, problem === undefined ? 'all' : 'part');
   notice.value = {
-    text: problem === undefined ? said : `${said} ${problem}.`,
+    text: problem === undefined ? said : `${said} ${problem.replace(/\.$/, '')}.`,
     isTrouble: problem !== undefined,
     operation: count > 0 ? operation : undefined,
   };
@@ -52,6 +53,6 @@ export function undo(operation: string): Promise<boolean> {
   return change(
     'Nothing was undone',
     () => call('undo', { operation }),
-    () => 'Undone.',
+    (_, extent) => (extent === 'all' ? 'Undone.' : 'Only a part was undone.'),
   );
 }

@@ -2,6 +2,7 @@
 
 import { signal } from '@preact/signals';
 import { parseLoginCode } from '../../../model/console.ts';
+import { base } from './base.ts';
 
 export interface Place {
   readonly page: string;
@@ -22,7 +23,11 @@ export function href(page: string, path = '/', query: Query = {}): string {
   const asked = new URLSearchParams(
     Object.entries(query).filter((pair): pair is [string, string] => pair[1] !== undefined),
   ).toString();
-  return `/${page}${path.split('/').map(encodeURIComponent).join('/')}${asked === '' ? '' : `?${asked}`}`;
+  return `${base}/${page}${path.split('/').map(encodeURIComponent).join('/')}${asked === '' ? '' : `?${asked}`}`;
+}
+
+export function loginUrl(code: string): string {
+  return `${location.origin}${base}/#${code}`;
 }
 
 export function go(url: string, how: 'push' | 'replace' = 'push'): void {
@@ -44,7 +49,8 @@ export function followLinks(): void {
   addEventListener('click', (event) => {
     const link = (event.target as Element).closest('a');
     const isPlain = !(event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey);
-    if (link === null || !isPlain || !/^\/(?!files\/|\/)/.test(link.getAttribute('href') ?? '')) return;
+    const url = link?.getAttribute('href') ?? '';
+    if (link === null || !isPlain || !url.startsWith(base) || !/^\/(?!files\/|\/)/.test(url.slice(base.length))) return;
     event.preventDefault();
     go(link.href);
   });
@@ -63,7 +69,10 @@ export function below(folder: string, name: string): string {
 }
 
 function readPlace(): Place {
-  const [page = 'home', ...names] = location.pathname.split('/').filter((name) => name !== '');
+  const [page = 'home', ...names] = location.pathname
+    .slice(base.length)
+    .split('/')
+    .filter((name) => name !== '');
   const query = new URLSearchParams(location.search);
   const code = location.hash.slice(1);
   return {

@@ -3,6 +3,7 @@
 import { signal } from '@preact/signals';
 import type { Me } from '../../api/call.ts';
 import { call, gathered, hasLoginEnded, request } from './api.ts';
+import { base } from './base.ts';
 
 export const me = signal<Me | undefined>(undefined);
 export const otherTabs = new BroadcastChannel('offshore-login');
@@ -20,7 +21,7 @@ export async function logIn(code: string): Promise<void> {
 
 export async function logOut(): Promise<void> {
   await gathered(request('logout', ''));
-  location.assign('/');
+  location.assign(`${base}/`);
 }
 
 /** Browsers may refuse storage; then nothing is remembered. */

@@ -90,10 +90,19 @@ async function sendBatch(batch: readonly Sending[], progress: Progress): Promise
 
 async function sendLarge({ path, file }: Sending, progress: Progress): Promise<void> {
   const { abort, operation } = progress;
-  const key = `upload ${file.size} ${file.lastModified} ${path}`;
-  const upload = remembered(key) ?? drawId();
-  remember(key, upload);
-  const there = new Set(await patiently(progress, () => call('pieces', { upload }, abort)));
+  const key = uploadKey({ path, file });
+  const begin = async (id: string): Promise<readonly [string, ReadonlySet<number>]> => {
+    remember(key, id);
+    return [
+      id,
+      new Set(await patiently(progress, () => call('pieces', { upload: id, path, bytes: file.size }, abort))),
+    ];
+  };
+  const earlier = remembered(key);
+  // The folder of an earlier try may have expired, and another user may have its name now.
+  const [upload, there] = await begin(earlier ?? drawId()).catch((error: unknown) =>
+    earlier !== undefined && toFailure(error).problem.status === 403 ? begin(drawId()) : Promise.reject(error),
+  );
   const pieces = Math.ceil(file.size / pieceBytes);
   await atOnce([...new Array(pieces).keys()], async (number) => {
     const piece = file.slice(number * pieceBytes, (number + 1) * pieceBytes);
@@ -107,6 +116,15 @@ async function sendLarge({ path, file }: Sending, progress: Progress): Promise<v
   );
   remember(key, undefined);
   progress.sent(1, 0);
+}
+
+/** Whether some of its pieces may be stored already. */
+export function isResumed(sending: Sending): boolean {
+  return remembered(uploadKey(sending)) !== undefined;
+}
+
+function uploadKey({ path, file }: Sending): string {
+  return `upload ${file.size} ${file.lastModified} ${path}`;
 }
 
 /** Browsers refuse to read a file that has changed since it was chosen. */

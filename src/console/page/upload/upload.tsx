@@ -12,7 +12,7 @@ import { failureText, notice, ownChanges } from '../state/notice.ts';
 import { below, nameOf, parentOf } from '../state/place.ts';
 import { remember } from '../state/session.ts';
 import type { Found } from './found-files.ts';
-import { type Progress, patiently, type Sending, sendAll } from './send.ts';
+import { isResumed, type Progress, patiently, type Sending, sendAll } from './send.ts';
 
 export interface Running {
   readonly files: number;
@@ -24,6 +24,8 @@ export interface Running {
   readonly waits?: Failure | undefined;
   readonly stop: () => void;
 }
+
+type Planned = Sending & { readonly replacedBytes?: number };
 
 export const running = signal<Running | undefined>(undefined);
 let last = Promise.resolve();
@@ -61,7 +63,7 @@ async function run(folder: string, found: AsyncIterable<Found>): Promise<void> {
     const files = await withoutClashes(all, progress);
     const bytes = files.reduce((sum, { file }) => sum + file.size, 0);
     skipped = all.length - files.length;
-    await mustFit(folder, bytes, progress);
+    await mustFit(folder, files, progress);
     update({ files: files.length, bytes, beganMs: Date.now() });
     for (let at = 0; at < folders.length; at += 200)
       await patiently(progress, () =>
@@ -109,15 +111,15 @@ function byFolder(files: readonly Sending[]): ReadonlyMap<string, readonly Sendi
 const namesOf = (files: readonly Sending[]): string[] => files.map(({ path }) => nameOf(path));
 
 /** A file of equal name, size and time is passed over. The user says what happens to other names that exist. */
-async function withoutClashes(all: readonly Sending[], progress: Progress): Promise<readonly Sending[]> {
-  const [fresh, clashing, editors] = [[] as Sending[], [] as Sending[], new Set<string>()];
+async function withoutClashes(all: readonly Sending[], progress: Progress): Promise<readonly Planned[]> {
+  const [fresh, clashing, editors] = [[] as Planned[], [] as Planned[], new Set<string>()];
   const folders = byFolder(all);
   for (const [folder, files] of folders) {
     const found = await patiently(progress, () => existing(folder, namesOf(files)));
     for (const each of files) {
       const [there, editor] = [found.entries.get(nameOf(each.path)), found.editors.get(each.path)];
       if (there?.bytes === each.file.size && there.mtimeMs === each.file.lastModified) continue;
-      (there === undefined ? fresh : clashing).push(each);
+      (there === undefined ? fresh : clashing).push({ ...each, replacedBytes: there?.bytes ?? 0 });
       if (editor !== undefined) editors.add(editor);
     }
   }
@@ -163,8 +165,12 @@ async function askAboutClashes(
   return choice;
 }
 
-async function mustFit(folder: string, bytes: number, progress: Progress): Promise<void> {
+/** The pieces of a resumed upload already take their space, and a replaced file frees its part of a quota. */
+async function mustFit(folder: string, files: readonly Planned[], progress: Progress): Promise<void> {
   const { freeBytes, usedBytes, quota } = await patiently(progress, () => call('room', { path: folder }));
+  const bytes = files
+    .filter((each) => !isResumed(each))
+    .reduce((sum, { file, replacedBytes = 0 }) => sum + file.size - (quota === undefined ? 0 : replacedBytes), 0);
   if (bytes <= freeBytes) return;
   const room =
     quota === undefined

@@ -41,6 +41,24 @@ test('the sweep removes uploads that rested for a week and thumbnails of no file
   assert.equal([await namesIn(piecesPath), await namesIn(`${thumbnailsPath}/0`)], [['~new'], [contentId]]);
 });
 
+test("the sweep closes the thumbnails of older releases, and removes a folder under another user's number", async () => {
+  const world = await TrackerWorld.ready();
+  const { state } = world;
+  const duty = dutyOn(world);
+  await duty.make(signal);
+  for (const name of ['1000', '1001']) {
+    const path = `${thumbnailsPath}/${name}`;
+    await state.mkdir(path);
+    await state.must({ kind: 'set-attributes', path, change: { mode: 0o711, uid: 1000 }, follow: 'never' });
+  }
+  await duty.round(undefined, signal);
+  const { entries } = await state.machine.queries.list(thumbnailsPath, { limit: 9 });
+  assert.equal(
+    entries.map(({ name, node }) => [name, node.mode]),
+    [['1000', 0o700]],
+  );
+});
+
 test('a follower rests, though this duty pauses longer than the safety period', async () => {
   const world = await TrackerWorld.ready();
   const stopping = new AbortController();

@@ -1,4 +1,5 @@
-// Duty of the leader: removes the pieces of uploads that were given up, and the thumbnails of contents that no file has any more. It also makes their folders.
+// Duty of the leader: removes the pieces of uploads that were given up, and the thumbnails of contents that no file has any more. It also makes their folders,
+// and closes the folders of thumbnails that older releases left open.
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
@@ -47,10 +48,16 @@ export class ConsoleFolders implements Duty {
     if (paths.length > 0) await this.#deps.proposer.one({ kind: 'expire-locks', paths }, signal, 'frees');
     if (!this.#isThere()) return undefined;
     await this.#sweep(piecesPath, async (_view, { node }) => node.mtimeMs + limits.s3UploadIdleMs < now.wallMs, signal);
-    const owners = await this.#read((view) =>
-      list(view, thumbnailsPath, { limit: limits.listPageMax, follow: 'none' }),
-    );
-    for (const { name } of owners.entries) await this.#sweep(`${thumbnailsPath}/${name}`, isUnused, signal);
+    const owners: string[] = [];
+    await this.#visit(thumbnailsPath, signal, async (_view, { name, node }, path) => {
+      // Under another user's number it would keep that user from storing any.
+      if (node.kind !== 'directory' || name !== String(node.uid)) return removal(path);
+      owners.push(path);
+      return (node.mode & 0o077) === 0
+        ? undefined
+        : { kind: 'set-attributes', path, change: { mode: 0o700 }, follow: 'none' };
+    });
+    for (const path of owners) await this.#sweep(path, isUnused, signal);
     return undefined;
   }
 
@@ -59,14 +66,26 @@ export class ConsoleFolders implements Duty {
     isDue: (view: PinnedView, entry: DirectoryEntry) => Promise<boolean>,
     signal: AbortSignal,
   ): Promise<void> {
+    await this.#visit(path, signal, async (view, entry, own) =>
+      (await isDue(view, entry)) ? removal(own) : undefined,
+    );
+  }
+
+  /** Runs the operation that `plan` returns for each entry of a folder. */
+  async #visit(
+    path: string,
+    signal: AbortSignal,
+    plan: (view: PinnedView, entry: DirectoryEntry, path: string) => Promise<Operation | undefined>,
+  ): Promise<void> {
     for (let after: string | undefined = ''; after !== undefined; ) {
       const page = { limit: limits.listPageDefault, follow: 'none', ...(after === '' ? {} : { after }) } as const;
       const due: Operation[] = [];
       after = await this.#read(async (view): Promise<string | undefined> => {
         const { entries, next } = await list(view, path, page);
-        for (const entry of entries)
-          if (await isDue(view, entry))
-            due.push({ kind: 'remove', path: `${path}/${entry.name}`, what: 'tree', follow: 'none' });
+        for (const entry of entries) {
+          const operation = await plan(view, entry, `${path}/${entry.name}`);
+          if (operation !== undefined) due.push(operation);
+        }
         return next;
       }).catch((error: unknown) => {
         // A user has put something else there.
@@ -98,6 +117,10 @@ export class ConsoleFolders implements Duty {
       'frees',
     );
   }
+}
+
+function removal(path: string): Operation {
+  return { kind: 'remove', path, what: 'tree', follow: 'none' };
 }
 
 async function isUnused(view: PinnedView, { name }: DirectoryEntry): Promise<boolean> {
