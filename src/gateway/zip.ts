@@ -31,7 +31,11 @@ type ZipRequest = Pick<HttpRequest, 'signal' | 'reserve' | 'read'>;
 const entryMemoryBytes = 200;
 const reserveStepBytes = 256 * KiB;
 
-export async function zipOf(files: Files, wanted: Wanted, request: ZipRequest): Promise<HttpReply> {
+export async function zipOf(files: Files, wanted: Wanted, given: ZipRequest | AbortSignal): Promise<HttpReply> {
+  const request: ZipRequest =
+    given instanceof AbortSignal
+      ? { signal: given, reserve() {}, read: (file, range) => file.read(range, { signal: given }) }
+      : given;
   const { entries, offset } = await listEntries(files, wanted, request);
   const listBytes = entries.reduce((sum, entry) => sum + centralHead(entry).length, 0);
   const end = endOf(entries.length, listBytes, offset);
