@@ -8,7 +8,7 @@ const otherNames = {
   closeSession: ['closeSessionRequest', 'empty'],
   sessions: ['empty', 'sessionAnswer'],
   snapshots: ['', 'snapshotsAnswer'],
-  retentions: ['maybePathQuery', 'retentionsAnswer'],
+  retentions: ['retentionsQuery', 'retentionsAnswer'],
   quotas: ['maybePathQuery', 'quotasAnswer'],
   locks: ['maybePathQuery', 'locksAnswer'],
   openClass: ['openClassRequest', 'empty'],

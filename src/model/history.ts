@@ -1,8 +1,9 @@
 // What is remembered about changes of the namespace, as readers see it.
 
+import { OffshoreError } from '../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../base/ids.ts';
 import type { ChangeName, NodeInfo, NodeKind } from './node-info.ts';
-import type { OperationId, OperationKind } from './operation.ts';
+import type { OperationId, OperationKind, Outcome } from './operation.ts';
 
 /** One row of the changes table. */
 export interface Change {
@@ -56,6 +57,16 @@ export interface UndoConflict {
   readonly index: LogIndex;
   readonly path: string;
   readonly reason: string;
+  /** The error code, unless later changes are in the way: only those can be overruled. */
+  readonly code?: string;
+}
+
+/** Why a change cannot be taken back. */
+export function undoConflict({ index, paths }: Pick<Change, 'index' | 'paths'>, { code, details }: Outcome & { readonly ok: false }): UndoConflict {
+  const place = { index, path: paths.at(-1) ?? '' };
+  if (code === 'precondition-failed') return { ...place, reason: String(details['reason'] ?? code) };
+  const { message } = new OffshoreError(code);
+  return { ...place, code, reason: typeof details['hint'] === 'string' ? `${message}. ${details['hint']}` : message };
 }
 
 /** What taking an operation back would do, tried on the state as it is. Lists hold the first of them. */

@@ -22,3 +22,18 @@ export interface Retentions {
   readonly usual: Required<Retention>;
   readonly rules: readonly RetentionRule[];
 }
+
+/** What would expire soon if retention were shortened. */
+export interface HistoryLoss {
+  readonly versions: number;
+  /** Removed files and directories. */
+  readonly files: number;
+  /** Counting stopped before the end of history. */
+  readonly more: boolean;
+}
+
+/** `12 earlier versions and 3 removed files`. */
+export function lossText({ versions, files, more }: HistoryLoss): string {
+  const counted = (count: number, noun: string): string => `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  return `${more ? 'at least ' : ''}${counted(versions, 'earlier version')} and ${counted(files, 'removed file')}`;
+}

@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import type { LoggedChange, PathVersion, RemovedNode, Snapshot, UndoConflict, UndoPlan } from '../model/history.ts';
 import type { OperationId, OperationKind } from '../model/operation.ts';
+import type { HistoryLoss } from '../model/retention.ts';
 import { changeName, nodeInfo, nodeKind } from './schema/node-info.ts';
 import { queryChange, queryHex, queryId, queryIndex, queryLimit, queryNumber, queryPath } from './schema/query.ts';
 import { meaning, objectOf, type TypeOf } from './schema/typed.ts';
@@ -25,6 +26,8 @@ export const changeFields = {
 };
 
 const loggedChange = objectOf<LoggedChange>({ ...changeFields, operation: operationId, changes: v.exactOptional(whole) });
+
+export const historyLoss = objectOf<HistoryLoss>({ versions: whole, files: whole, more: flag });
 
 /** Without any of them it is now. */
 export const momentQuery = v.object({ index: v.optional(queryIndex), time: v.optional(queryNumber), snapshot: v.optional(v.string()) });
@@ -96,7 +99,7 @@ export const undoAnswer = v.object({
     changes: v.array(loggedChange),
     checked: whole,
     conflicting: whole,
-    conflicts: v.array(objectOf<UndoConflict>({ index: logIndex, path: v.string(), reason: v.string() })),
+    conflicts: v.array(objectOf<UndoConflict>({ index: logIndex, path: v.string(), reason: v.string(), code: v.exactOptional(v.string()) })),
   }),
 });
 export type UndoAnswer = TypeOf<typeof undoAnswer>;

@@ -6,6 +6,7 @@ import type { LockHolder } from '../model/lock.ts';
 import type { DirectoryEntry } from '../model/node-info.ts';
 import type { RetentionRule, Retentions } from '../model/retention.ts';
 import type { QuotaUse } from '../model/tree-quota.ts';
+import { historyLoss } from './history-api.ts';
 import { bundleChunk, manifestEntry, nodeInfo, retention, treeQuota } from './schema/node-info.ts';
 import { queryHex, queryIndex, queryNumber, queryPath } from './schema/query.ts';
 import { objectOf, type TypeOf } from './schema/typed.ts';
@@ -139,8 +140,18 @@ export const quotasAnswer = v.object({
 });
 export type QuotasAnswer = TypeOf<typeof quotasAnswer>;
 
+/** With `plan`, the answer says what would expire if `path` had this rule, or none. */
+export const retentionsQuery = v.object({
+  path: v.optional(queryPath),
+  plan: v.optional(v.picklist(['yes'])),
+  ageMs: v.optional(queryNumber),
+  versions: v.optional(queryNumber),
+});
+
 export const retentionsAnswer = v.object({
   index: logIndex,
+  /** Of a plan that keeps less than before; only root is told. */
+  expires: v.exactOptional(historyLoss),
   retentions: objectOf<Retentions>({
     usual: v.object({ ageMs: whole, versions: whole }),
     rules: v.array(objectOf<RetentionRule>({ path: v.string(), version: logIndex, retention })),

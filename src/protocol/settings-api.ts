@@ -1,6 +1,7 @@
 // The routes about the settings of the cluster. Values travel as people write them: `7d`, `on`, `copies=3`.
 
 import * as v from 'valibot';
+import { historyLoss } from './history-api.ts';
 import type { TypeOf } from './schema/typed.ts';
 import { logIndex, text } from './schema/values.ts';
 
@@ -22,5 +23,10 @@ export type SettingsAnswer = TypeOf<typeof settingsAnswer>;
 export const settingChangeRequest = v.object({ name: text, value: text, mode: v.picklist(['run', 'plan']) });
 export type SettingChangeRequest = TypeOf<typeof settingChangeRequest>;
 
-export const settingChangeAnswer = v.object({ before: setting, after: setting });
+export const settingChangeAnswer = v.object({
+  before: setting,
+  after: setting,
+  /** Of a plan that keeps less than before. */
+  expires: v.exactOptional(historyLoss),
+});
 export type SettingChangeAnswer = TypeOf<typeof settingChangeAnswer>;

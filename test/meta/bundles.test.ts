@@ -245,7 +245,7 @@ test('what gave way because disks were full was not deleted for good', async () 
   const { queries } = world.machine;
   await world.must(bundledFile('/0', bundled('other', 0, world.index)));
   const { changes } = await queries.yieldable(undefined, 100);
-  await world.command({ kind: 'prune', changes, age: 'skipped' });
+  await world.command({ kind: 'prune', changes: changes.map(({ change }) => change), age: 'skipped' });
   assert.equal(await queries.bundlesDue(10, (world.age + 100 * day) as never), []);
   await world.command({ kind: 'collect-now', what: 'chunks' });
   assert.is((await queries.bundlesDue(10)).length, 1, 'and the gap is known');

@@ -201,8 +201,8 @@ test('a directory that keeps more is kept for its own time when it is removed it
   assert.equal(await free(world), named('a'));
 });
 
-test('each part is said by the nearest directory that says it, and moving a file changes what holds for it', async () => {
-  const world = await StateWorld.ready(1);
+test('each part is said by the nearest directory that says it, and below format level 5 moving a file changes what holds for it', async () => {
+  const world = await StateWorld.ready(1, 4);
   await world.mkdir('/a/b/c');
   await keep(world, '/a', { ageMs: hour, versions: 5 });
   await keep(world, '/a/b', { versions: 2 });

@@ -29,6 +29,14 @@ export class ForgetfulHistory implements FileHistory {
     return operations;
   }
 
+  async runWhole(operations: readonly Operation[], { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    for (const outcome of await this.#files.run(operations, { signal })) if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
+  }
+
+  async lossOf(): Promise<undefined> {
+    return undefined;
+  }
+
   async *log(): AsyncGenerator<LoggedChange> {}
 
   async *versions(): AsyncGenerator<PathVersion> {}

@@ -5,15 +5,18 @@ import { OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { LoggedChange, PathVersion, RemovedNode, Snapshot, UndoConflict, UndoPlan, UndoTarget } from '../../model/history.ts';
+import { systemPath } from '../../model/console.ts';
+import { type LoggedChange, type PathVersion, type RemovedNode, type Snapshot, type UndoConflict, undoConflict, type UndoPlan, type UndoTarget } from '../../model/history.ts';
 import type { ChangeName } from '../../model/node-info.ts';
-import type { Operation, Outcome } from '../../model/operation.ts';
+import type { GroupedOperation, Operation, Outcome } from '../../model/operation.ts';
+import type { HistoryLoss, Retention } from '../../model/retention.ts';
 import type { When } from '../../model/when.ts';
 import { logAnswer, momentAnswer, removedAnswer, snapshotsAnswer, undoAnswer, versionsAnswer } from '../../protocol/history-api.ts';
+import { retentionsAnswer } from '../../protocol/namespace-api.ts';
 import type { RemoteFiles } from '../remote-files.ts';
-import { mustBeDone } from '../wire/session.ts';
 import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { Query, TrackerClient } from '../../rpc/tracker-client.ts';
+import { runWhole } from './run-whole.ts';
 import { buildTree, type TreeCopyOptions } from './tree-copy.ts';
 
 export interface LogFilter {
@@ -61,6 +64,10 @@ export interface FileHistory {
    * once. Missing directories above are made.
    */
   copy(source: { readonly path: string; readonly when: When }, target: string, options: CopyOptions): Promise<{ readonly nodes: number }>;
+  /** Makes all changes or none (`run-whole.ts`), and throws the first refusal. */
+  runWhole(operations: readonly GroupedOperation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<void>;
+  /** What would expire if the directory had this rule, or none. Undefined if it would keep no less, and for users, who cannot shorten it. */
+  lossOf(path: string, retention: Retention | undefined, signal: AbortSignal): Promise<HistoryLoss | undefined>;
   plan(target: UndoTarget, signal: AbortSignal): Promise<UndoPlan>;
   undo(plan: Pick<UndoPlan, 'operation'>, options: UndoOptions): Promise<UndoResult>;
 }
@@ -123,7 +130,7 @@ export class ClusterHistory implements FileHistory {
     const { signal, operationId, replace } = options;
     const run = (operations: readonly Operation[]): Promise<readonly Outcome[]> => this.#files.run(operations, { signal, ...(operationId === undefined ? {} : { operationId }) });
     const parent = target.slice(0, target.lastIndexOf('/'));
-    const operations: Operation[] = parent === '' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' }];
+    const operations: GroupedOperation[] = parent === '' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' }];
     let nodes = 0;
     const place = async (path: string, to: string): Promise<void> => {
       const built = await buildTree(path, { files, run }, options);
@@ -132,8 +139,10 @@ export class ClusterHistory implements FileHistory {
     };
     if (target === '/') {
       // The root itself stays: what is in it is exchanged.
-      const names = new Set<string>();
+      // Unfinished uploads and thumbnails have no past.
+      const names = new Set([systemPath.slice(1)]);
       for await (const { name } of files.list(source.path, signal)) {
+        if (names.has(name)) continue;
         names.add(name);
         await place(joinPath(source.path, name), `/${name}`);
       }
@@ -141,8 +150,18 @@ export class ClusterHistory implements FileHistory {
     } else {
       await place(source.path, target);
     }
-    for (const outcome of await run(operations)) mustBeDone(outcome, { path: target });
+    await this.runWhole(operations, options);
     return { nodes };
+  }
+
+  async runWhole(operations: readonly GroupedOperation[], { signal, operationId }: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<void> {
+    const options = { signal, ...(operationId === undefined ? {} : { operationId }) };
+    const groupMax = operations.length > 1 && await this.#level.reaches(2, signal) ? limits.togetherOperationsMax : 1;
+    await runWhole(operations, groupMax, (group) => this.#files.run(group, options));
+  }
+
+  async lossOf(path: string, retention: Retention | undefined, signal: AbortSignal): Promise<HistoryLoss | undefined> {
+    return (await this.#trackers.read('retentions', { path, plan: 'yes', ...retention }, retentionsAnswer, signal)).expires;
   }
 
   async plan(target: UndoTarget, signal: AbortSignal): Promise<UndoPlan> {
@@ -197,6 +216,5 @@ function momentQuery(when: When): Query {
 
 function toConflict(change: LoggedChange, outcome: Outcome | undefined): readonly UndoConflict[] {
   if (outcome === undefined) throw new OffshoreError('bad-answer', {});
-  if (outcome.ok) return [];
-  return [{ index: change.index, path: change.paths.at(-1) ?? '', reason: String(outcome.details['reason'] ?? outcome.code) }];
+  return outcome.ok ? [] : [undoConflict(change, outcome)];
 }

@@ -16,8 +16,8 @@ import {
   type Dirent, type DirentName, direntTable, historyPrefix, historyTable, type Inode, inodeTable, isGivenUp, type RecordName, standingTable,
 } from './core/records-names.ts';
 import { snapshotsFact } from './core/records-snapshots.ts';
-import { rootIno } from './core/resolve.ts';
-import { hasRules } from './core/retention.ts';
+import { mustFollow, rootIno } from './core/resolve.ts';
+import { isPrunedUnevenly } from './core/retention.ts';
 import type { Table } from './core/tables.ts';
 import { bodyAfter, mustBeFounded, type PinnedView, type ScanRange } from './pinned-view.ts';
 
@@ -35,7 +35,7 @@ export function pastView(view: PinnedView, at: LogIndex): PastView {
   if (at > view.index) throw new OffshoreError('bad-request', { index: at, newest: view.index }, { message: `The newest entry of the log is ${view.index}` });
   if ((view.get(snapshotsFact, 'only') ?? []).some((snapshot) => snapshot.index === at)) return { view, at, memory: 'snapshot' };
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
-  if (at < prunedThrough && !hasRules(view)) throw pruned(at, prunedThrough);
+  if (at < prunedThrough && !isPrunedUnevenly(view)) throw pruned(at, prunedThrough);
   return { view, at, memory: at < prunedThrough ? 'parts' : 'all' };
 }
 
@@ -146,6 +146,7 @@ export async function resolveAt(past: PastView, path: string, follow: Follow, lo
     const link = (await mustInodeAt(past, dirent.ino)).row;
     if (link.kind !== 'symlink') throw new OffshoreError('not-a-directory', { path });
     if (follow === 'none') throw new OffshoreError('symlink-in-path', { path });
+    mustFollow(past.view, { directory: (await mustInodeAt(past, current)).row, link, path });
     hops += 1;
     if (hops > limits.symlinkHopsMax) throw new OffshoreError('too-many-links', { path });
     pending.push(...link.target.split('/').reverse());

@@ -3,11 +3,14 @@
 import { limits } from '../../base/limits.ts';
 import { hasEnded, type Moment } from '../../model/access.ts';
 import { type EditLock, pathsAbove } from '../../model/edit-lock.ts';
-import { editLockTable, isForgotten, isRevivable } from './core/edit-locks.ts';
+import { editLockTable, heldAt, isForgotten, isRevivable } from './core/edit-locks.ts';
+import { binds } from './core/held/binding.ts';
 import { readUtf8, utf8 } from './core/key.ts';
+import { rowsOf } from './held/rows-of.ts';
 import type { PinnedView } from './pinned-view.ts';
+import { once } from './read-once.ts';
 
-/** Those above the path, on it and below it. */
+/** Those above the path, on it and below it, as far as they bind there. */
 export async function editLocks(view: PinnedView, path: string, now: Moment): Promise<readonly EditLock[]> {
   const top = utf8(path === '/' ? '' : path);
   // `0` is the character behind the slash.
@@ -16,17 +19,20 @@ export async function editLocks(view: PinnedView, path: string, now: Moment): Pr
     ...[...pathsAbove(path), path].map((at) => [at, view.get(editLockTable, at) ?? []] as const),
     ...below.map(({ body, row }) => [readUtf8(body, 0), row] as const),
   ];
+  const known = once(view);
   return rows.flatMap(([at, holds]) =>
     holds
       .filter((hold) => !hasEnded(hold.ends, now) || isRevivable(view, at, hold, now))
+      .filter((hold) => binds(known, heldAt(at, hold), at.length > path.length ? at : path, now))
       .map(({ ends, ...hold }) => ({ ...hold, path: at, leftMs: hasEnded(ends, now) ? 0 : ends.wallMs - now.wallMs })),
   );
 }
 
 export async function editLocksDue(view: PinnedView, now: Moment): Promise<readonly string[]> {
-  const rows = await view.scan(editLockTable, {}, limits.editLocksShownMax);
-  return rows
-    .filter(({ row }) => row.some(({ ends }) => isForgotten(ends, now)))
-    .slice(0, limits.locksMax)
-    .map(({ body }) => readUtf8(body, 0));
+  const paths: string[] = [];
+  for await (const { body, row } of rowsOf(view, editLockTable)) {
+    if (row.some(({ ends }) => isForgotten(ends, now))) paths.push(readUtf8(body, 0));
+    if (paths.length === limits.expirePathsMax) break;
+  }
+  return paths;
 }

@@ -9,7 +9,7 @@ import { changeTable } from './core/records-change.ts';
 import { chunkTable, unreferencedTable } from './core/records-content.ts';
 import { collectionFact, noCollection, settingsFact } from './core/records-facts.ts';
 import { detachedTable, type DirentName, direntTable, standingTable } from './core/records-names.ts';
-import { hasRules, isPruned, removedIn, type Removed } from './core/retention.ts';
+import { isPrunedUnevenly, isPruned, removedIn, type Removed } from './core/retention.ts';
 import { defaultSettings } from './core/settings.ts';
 import { clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 import { bundlesDue } from './query-bundles.ts';
@@ -24,7 +24,7 @@ export async function prunable(view: PinnedView, limit: number, now: ClusterAge 
   const { historyAgeMs } = view.get(settingsFact, 'only') ?? defaultSettings;
   const { dropHistoryThrough, prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   // Behind the last one that was pruned are only those that some directory keeps longer: `outOfTurn` looks at them.
-  const from = hasRules(view) && prunedThrough > dropHistoryThrough ? u64(prunedThrough + 1) : '';
+  const from = isPrunedUnevenly(view) && prunedThrough > dropHistoryThrough ? u64(prunedThrough + 1) : '';
   const oldest = async (rows: number): Promise<readonly { readonly since: Since; readonly age: ClusterAge }[]> =>
     (await view.scan(changeTable, { from }, rows)).map(({ body, row }) => ({ since: sinceIn(body), age: row.age }));
   const [first] = await oldest(1);

@@ -13,7 +13,7 @@ import { dayMarkTable, dayOf } from './core/records-cluster.ts';
 import { collectionFact, noCollection } from './core/records-facts.ts';
 import { historyPrefix, historyTable, type Inode, inodeTable } from './core/records-names.ts';
 import { rootIno } from './core/resolve.ts';
-import { hasRules } from './core/retention.ts';
+import { isPrunedUnevenly } from './core/retention.ts';
 import { direntsAt } from './past-listing.ts';
 import { below, describeAt, describeOld, inodeAt, mustInodeAt, type PastView, pruned, resolveAt, type Version } from './past-view.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
@@ -62,7 +62,7 @@ export async function indexOf(view: PinnedView, when: When): Promise<LogIndex> {
   if (when.kind === 'now') return view.index;
   if (when.kind === 'snapshot') return mustSnapshot(view, when.name).index;
   const isBehind = when.wallMs < prunedWallMs;
-  if (isBehind && !hasRules(view)) throw pruned(0 as LogIndex, prunedThrough);
+  if (isBehind && !isPrunedUnevenly(view)) throw pruned(0 as LogIndex, prunedThrough);
   // Changes lie in the order of the log, and with it of time as far as leaders agree about it: the first one that came later ends what counts.
   let [low, high] = [isBehind ? 1 : prunedThrough + 1, view.index + 1];
   while (low < high) {

@@ -3,7 +3,7 @@
 import { OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { LoggedChange, UndoPlan, UndoTarget } from '../../model/history.ts';
+import { type LoggedChange, undoConflict, type UndoPlan, type UndoTarget } from '../../model/history.ts';
 import type { ChangeName } from '../../model/node-info.ts';
 import type { Operation, OperationId, Outcome } from '../../model/operation.ts';
 import { u64 } from './core/key.ts';
@@ -31,8 +31,10 @@ export async function planUndo(view: PinnedView, request: UndoRequest, rehearse:
   if (row.pruned > 0) throw new OffshoreError('pruned', { index: row.first.index, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} can still be taken back.` });
   const changes = await newestOf(view, operation);
   const outcomes = await rehearse(changes.map(({ index, position }) => ({ kind: 'take-back', change: { index, position }, conflicts: 'refuse' })));
-  const conflicts = outcomes.flatMap((outcome, i) => (outcome.ok ? [] : [{ change: changes[i], outcome }])).flatMap(({ change, outcome }) =>
-    (change === undefined ? [] : [{ path: change.paths.at(-1) ?? '', index: change.index, reason: String(outcome.details['reason'] ?? outcome.code) }]));
+  const conflicts = changes.flatMap((change, i) => {
+    const outcome = outcomes[i];
+    return outcome?.ok === false ? [undoConflict(change, outcome)] : [];
+  });
   const [last] = changes;
   if (last === undefined) throw new OffshoreError('not-found', { operation });
   return {

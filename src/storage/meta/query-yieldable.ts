@@ -5,12 +5,22 @@ import { u64 } from './core/key.ts';
 import { type Since, sinceIn } from './core/record-parts.ts';
 import { changeTable } from './core/records-change.ts';
 import { collectionFact, noCollection, settingsFact } from './core/records-facts.ts';
-import { hasRules, isAskedFor } from './core/retention.ts';
+import { hasRules, isAskedFor, sharesHistory } from './core/retention.ts';
+import { displacedBy } from './core/retention/displaced.ts';
 import { defaultSettings } from './core/settings.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 
+/** `bytes`: of the versions and files that its history holds. */
+export interface YieldableChange {
+  readonly change: Since;
+  readonly user: string;
+  readonly bytes: number;
+}
+
 export interface Yieldable {
-  readonly changes: readonly Since[];
+  readonly changes: readonly YieldableChange[];
+  /** The last change that was looked at. */
+  readonly last?: string;
   /** Pass as `after` for the next look; absent at the end of history. */
   readonly next?: string;
 }
@@ -23,14 +33,19 @@ export async function yieldable(
   mustBeFounded(view);
   const judgement = { settings: view.get(settingsFact, 'only') ?? defaultSettings, age: now };
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
-  // What is left of the time before is what some directory asks for.
-  const first = hasRules(view) ? u64(prunedThrough + 1) : '';
+  // Unless users have shares, what is left of the time before is what some directory asks for.
+  const first = hasRules(view) && !sharesHistory(view) ? u64(prunedThrough + 1) : '';
   const from = after === undefined || after < first ? first : bodyBehind(after);
   const rows = await view.scan(changeTable, { from }, limit);
-  const changes = rows.map(({ body, row }) => ({ change: sinceIn(body), row }));
+  const changes = rows
+    .map(({ body, row }) => ({ change: sinceIn(body), row }))
+    .filter(({ change, row }) => !isAskedFor(view, change, row, judgement))
+    .map(({ change, row }) => ({
+      change,
+      user: row.user,
+      bytes: displacedBy(view, change, row).reduce((sum, { bytes }) => sum + bytes, 0),
+    }));
   const last = rows.at(-1)?.body;
-  return {
-    changes: changes.filter(({ change, row }) => !isAskedFor(view, change, row, judgement)).map(({ change }) => change),
-    ...(last === undefined || rows.length < limit ? {} : { next: last }),
-  };
+  if (last === undefined) return { changes };
+  return rows.length < limit ? { changes, last } : { changes, last, next: last };
 }

@@ -82,7 +82,7 @@ test('clients that never closed their sessions lock nobody out once these are id
   const world = await StateWorld.ready(1);
   const { register } = await routesOver(world);
   for (let left = limits.sessionsMax; left > 0; left -= 1000) {
-    await world.entry(Array.from({ length: 1000 }, () => ({ kind: 'register-session', user: 'u' }) as const));
+    await world.entry(Array.from({ length: 1000 }, () => ({ kind: 'register-session', user: 'anyone' }) as const));
   }
   await register().then(() => assert.unreachable(), (error: unknown) => assert.ok(error instanceof OffshoreError && error.code === 'sessions-full'));
   world.age = limits.sessionIdleMsMin;

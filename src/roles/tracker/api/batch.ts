@@ -5,17 +5,19 @@ import { assert, mustExist } from '../../../base/assert.ts';
 import { fromBase64 } from '../../../base/base64.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { isGrouped, type GroupedOperation, type Operation, type SingleOperation, singlesOf } from '../../../model/operation.ts';
+import { forLevel, isGrouped, type GroupedOperation, type Operation, type SingleOperation, singlesOf } from '../../../model/operation.ts';
 import { type BatchAnswer, type BatchRequest, batchRequest, closeSessionRequest, type SessionAnswer } from '../../../protocol/batch-api.ts';
 import type { WireOperation, WireSingleOperation } from '../../../protocol/operation-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
-import type { BatchCommand, CommandResult } from '../../../storage/meta/core/command.ts';
+import type { BatchCommand, Command, CommandResult } from '../../../storage/meta/core/command.ts';
+import { crowdingSessions } from '../../../storage/meta/held/crowding-sessions.ts';
+import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import { answerJson, frameOf, inRaft, knockOf, mount, readJson } from '../../http/exchange.ts';
 import { drawSecret } from '../../../platform/node-crypto.ts';
 import { recallBounded, refuseBounded } from '../bounded-leases.ts';
 import type { Proposer } from '../proposer.ts';
-import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import { metaMachine, readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { anyone, sessionOwner } from '../../../storage/meta/core/access/batch-user.ts';
@@ -55,20 +57,27 @@ function firstSequence(secret: string): number {
   return 2 ** 51 + Number.parseInt(secret.slice(0, 13), 16) % 2 ** 51;
 }
 
-/** When there are too many sessions, the longest unused ones make room in the same entry; `apply` looks again at each. */
+/** When there are too many sessions, idle ones are evicted in the same entry, or else those of the user who has the most. */
 async function register(user: string, deps: BatchApiDeps, signal: AbortSignal): Promise<CommandResult> {
   const registration = { kind: 'register-session', user } as const;
   try {
     return (await deps.proposer.one(registration, signal)).results;
   } catch (error) {
     if (!isOffshoreError(error, 'sessions-full')) throw error;
-    const idle = await readLocal(deps.raft, (queries) => queries.sessionsIdle(limits.sessionsEvictedAtOnce));
-    if (idle.length === 0) throw error;
-    const { results } = await deps.proposer.propose([{ kind: 'expire-sessions', sessions: idle.map((each) => each.session) }, registration], signal);
-    const result = mustExist(results[1], 'one result a command');
+    const evictions = await readLocal(deps.raft, (queries) => evictionsFor(user, queries));
+    if (evictions.length === 0) throw error;
+    const { results } = await deps.proposer.propose([...evictions, registration], signal);
+    const result = mustExist(results.at(-1), 'one result a command');
     if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
     return result;
   }
+}
+
+async function evictionsFor(user: string, queries: MetaQueries): Promise<readonly Command[]> {
+  const idle = await queries.sessionsIdle(limits.sessionsEvictedAtOnce);
+  if (idle.length > 0) return [{ kind: 'expire-sessions', sessions: idle.map((each) => each.session) }];
+  const crowding = await queries.pinned((view) => crowdingSessions(view, user, limits.sessionsEvictedAtOnce));
+  return crowding.map((session) => ({ kind: 'close-session', session }));
 }
 
 async function closeSession(c: Context, { raft, proposer }: BatchApiDeps, signal: AbortSignal): Promise<Response> {
@@ -89,7 +98,7 @@ async function runBatch(c: Context, deps: BatchApiDeps, signal: AbortSignal): Pr
   const request = await readJson(c, batchRequest, limits.jsonBodyBytesMax, signal);
   const { caller } = frameOf(c);
   if (caller.by === undefined) deps.onKeyless?.(knockOf(c).connection.address);
-  const command = toCommand(request, holderOf(c), caller);
+  const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level() }, caller);
   checkBatch(command);
   for (const operation of caller.by === undefined ? [] : command.operations) {
     if (operation.kind !== 'copy-node' || operation.source.until === undefined) continue;
@@ -103,9 +112,9 @@ async function runBatch(c: Context, deps: BatchApiDeps, signal: AbortSignal): Pr
   return answerJson(c, { index, outcomes } satisfies BatchAnswer);
 }
 
-function toCommand(request: BatchRequest, holder: string | undefined, { by, user = anyone }: Caller): BatchCommand {
+function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: Caller): BatchCommand {
   const { session } = request;
-  return { kind: 'batch', operation: request.operationId, user, operations: request.operations.map(toOperation), ...(by === undefined ? {} : { by }), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
+  return { kind: 'batch', operation: request.operationId, user, operations: request.operations.map((operation) => forLevel(toOperation(operation), level)), ...(by === undefined ? {} : { by }), ...(session === undefined ? {} : { session }), ...(holder === undefined ? {} : { holder }) };
 }
 
 function toOperation(operation: WireOperation): Operation {

@@ -9,8 +9,9 @@ import type { LeaseState } from '../../../model/tree-lease.ts';
 import { headerNames } from '../../../protocol/headers.ts';
 import { type LeaseAnswer, leaseQuery } from '../../../protocol/lease-api.ts';
 import { treeLeasesFact } from '../../../storage/meta/core/records-leases.ts';
-import { answerJson, mount, readQuery } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import type { WakeUps } from '../duties/wake-ups.ts';
+import { RequestSlots } from '../shares/request-slots.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
 import { holderOf } from './holder.ts';
 
@@ -21,19 +22,14 @@ export interface LeaseApiDeps {
 }
 
 export function mountLeaseApi(app: Hono, deps: LeaseApiDeps): void {
-  let waiting = 0;
+  const waiting = new RequestSlots('watches of leases', limits.watchersMax);
   mount(app, 'lease', async (c: Context, signal): Promise<Response> => {
     const { top } = readQuery(c, leaseQuery);
     const holder = holderOf(c);
     if (holder === undefined)
       throw new OffshoreError('bad-request', { field: headerNames.holder, problem: 'is missing' });
-    if (waiting >= limits.watchersMax) throw new OffshoreError('overloaded', { waiting });
-    waiting += 1;
-    try {
-      return await answerJson(c, { state: await news({ top, holder }, deps, signal) } satisfies LeaseAnswer);
-    } finally {
-      waiting -= 1;
-    }
+    const state = await waiting.hold(frameOf(c).caller, () => news({ top, holder }, deps, signal));
+    return answerJson(c, { state } satisfies LeaseAnswer);
   });
 }
 

@@ -7,12 +7,14 @@ import { toBase64 } from '../../../base/base64.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import {
-  type ContentsAnswer, contentsQuery, type ListAnswer, listQuery, type LocksAnswer, type ManifestAnswer, manifestQuery, type ManifestsAnswer, manifestsQuery, maybePathQuery, type NodeAnswer, nodeQuery, type QuotasAnswer, type RetentionsAnswer, type UsageAnswer, usageQuery,
+  type ContentsAnswer, contentsQuery, type ListAnswer, listQuery, type LocksAnswer, type ManifestAnswer, manifestQuery, type ManifestsAnswer, manifestsQuery, maybePathQuery, type NodeAnswer, nodeQuery, type QuotasAnswer, type RetentionsAnswer, retentionsQuery, type UsageAnswer, usageQuery,
 } from '../../../protocol/namespace-api.ts';
+import { isAlmighty } from '../../../model/permission.ts';
+import { lossByRule } from '../../../storage/meta/history/loss.ts';
 import type { Look } from '../../../storage/meta/core/tree-reach.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
-import { answerJson, mount, readQuery } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import type { BundledBytes } from '../bundled-bytes.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
@@ -157,9 +159,16 @@ async function quotas(c: Context, raft: TrackerRaft, signal: AbortSignal): Promi
 }
 
 async function retentions(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {
-  const { path } = readQuery(c, maybePathQuery);
-  const { index, value } = await readState(raft, signal, (queries) => seenBy(c, queries).retentions(path));
-  return answerJson(c, { index, retentions: value } satisfies RetentionsAnswer);
+  const { path, plan, ageMs, versions } = readQuery(c, retentionsQuery);
+  const { actor } = frameOf(c).caller;
+  const isPlanned = plan !== undefined && path !== undefined && (actor === undefined || isAlmighty(actor));
+  const rule = ageMs === undefined && versions === undefined ? undefined : { ...(ageMs === undefined ? {} : { ageMs }), ...(versions === undefined ? {} : { versions }) };
+  const { index, value } = await readState(raft, signal, async (queries) => {
+    const found = await seenBy(c, queries).retentions(path);
+    const expires = isPlanned ? await queries.pinned((view) => lossByRule(view, path, rule)) : undefined;
+    return { retentions: found, ...(expires === undefined ? {} : { expires }) };
+  });
+  return answerJson(c, { index, ...value } satisfies RetentionsAnswer);
 }
 
 async function locks(c: Context, raft: TrackerRaft, signal: AbortSignal): Promise<Response> {

@@ -14,7 +14,8 @@ import { accessFact } from '../../../storage/meta/core/access/records.ts';
 import { mustBe } from '../../http/gate.ts';
 import { describeTransport, parseTransport, transportName } from '../access/chunk-transport.ts';
 import { change as changeAccess, noteDeed } from '../access/desk.ts';
-import { metaMachine } from '../tracker-raft.ts';
+import { lossBySettings } from '../../../storage/meta/history/loss.ts';
+import { metaMachine, readLocal } from '../tracker-raft.ts';
 
 /** They shorten the past, lead links elsewhere, or take encryption away. */
 const rootsSettings: ReadonlySet<string> = new Set(['history-age', 'history-versions', 'history-thinning', 'collect-grace', 'quarantine', 'gateway', 's3-public', 'console-http', levelName, transportName]);
@@ -44,7 +45,8 @@ async function change(c: Context, deps: LevelDeps, signal: AbortSignal): Promise
   if (mode === 'run') await noteDeed(c, deps, `config set ${name} ${value}`, signal);
   if (mode === 'run') await deps.proposer.one({ kind: 'set-config', setting }, signal, 'frees');
   const after = withSetting(settings, setting.name, setting.value);
-  return answerJson(c, { before, after: describeSetting(after, setting.name) } satisfies SettingChangeAnswer);
+  const expires = mode === 'plan' ? await readLocal(deps.raft, (queries) => queries.pinned((view) => lossBySettings(view, after))) : undefined;
+  return answerJson(c, { before, after: describeSetting(after, setting.name), ...(expires === undefined ? {} : { expires }) } satisfies SettingChangeAnswer);
 }
 
 async function changeTransport(c: Context, { value, mode }: { readonly value: string; readonly mode: 'run' | 'plan' }, deps: LevelDeps, signal: AbortSignal): Promise<SettingChangeAnswer> {

@@ -5,13 +5,13 @@ import type { Context, Hono } from 'hono';
 import type { InferOutput } from 'valibot';
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { type WatchAnswer, watchQuery } from '../../../protocol/watch-api.ts';
 import type { ChangesPage } from '../../../storage/meta/query-types.ts';
-import { answerJson, mount, readQuery } from '../../http/exchange.ts';
+import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import { isAppliedBefore } from '../applied-before.ts';
+import { RequestSlots } from '../shares/request-slots.ts';
 import { metaMachine, readLocal, readState, type TrackerRaft } from '../tracker-raft.ts';
 import { holderOf } from './holder.ts';
 import { seenBy } from '../access/desk.ts';
@@ -25,17 +25,11 @@ export interface WatchApiDeps {
 type Watch = InferOutput<typeof watchQuery> & { readonly leftOut: string | undefined };
 
 export function mountWatchApi(app: Hono, deps: WatchApiDeps): void {
-  let watchers = 0;
+  const watchers = new RequestSlots('watches', limits.watchersMax);
   mount(app, 'watch', async (c: Context, signal): Promise<Response> => {
     const query = readQuery(c, watchQuery);
     const asked = { ...query, leftOut: query.whose === 'others' ? holderOf(c) : undefined };
-    if (watchers >= limits.watchersMax) throw new OffshoreError('overloaded', { watchers });
-    watchers += 1;
-    try {
-      return await answerJson(c, await news(c, asked, deps, signal));
-    } finally {
-      watchers -= 1;
-    }
+    return watchers.hold(frameOf(c).caller, async () => answerJson(c, await news(c, asked, deps, signal)));
   });
 }
 

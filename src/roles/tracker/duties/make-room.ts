@@ -1,18 +1,22 @@
 // Duty of the leader: when seeders run short of space, history gives way before a write is refused. The oldest goes first and no longer than there is need;
-// what snapshots show and what directories ask for (`retention`) stays.
+// what snapshots show and what directories ask for (`retention`) stays, and so does each user's share (`history-shares.ts`).
 
 import type { Clock } from '../../../base/clock.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { partsOf } from '../../../base/parts.ts';
-import { fromClassCode, widthOf } from '../../../model/storage-class.ts';
+import { classCode, defaultClass, fromClassCode, parseStorageClass, widthOf } from '../../../model/storage-class.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import type { Command, CommandResult } from '../../../storage/meta/core/command.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
+import type { Since } from '../../../storage/meta/core/record-parts.ts';
+import { changeTable } from '../../../storage/meta/core/records-change.ts';
+import { sharesHistory } from '../../../storage/meta/core/retention.ts';
 import { roomNeeded, type SeederRoom } from '../core/room.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
+import { HistoryShares } from '../shares/history-shares.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 
@@ -41,17 +45,25 @@ interface Turn {
   readonly bytes: number;
 }
 
+interface Need {
+  readonly portion: number;
+  readonly missingBytes: number;
+  readonly shares: HistoryShares | undefined;
+}
+
 export class RoomMaker implements Duty {
   readonly name = 'make-room';
   readonly restMs = limits.collectRestMs;
   readonly wokenBy = ['space', 'presence'] as const;
   readonly #deps: RoomMakerDeps;
+  readonly #shares: HistoryShares;
   #wave: Wave | undefined;
   #place: string | undefined;
   #standing: RoomStanding = 'ample';
 
   constructor(deps: RoomMakerDeps) {
     this.#deps = deps;
+    this.#shares = new HistoryShares(deps.clock);
   }
 
   get standing(): RoomStanding {
@@ -72,6 +84,7 @@ export class RoomMaker implements Duty {
     const freeBytes = seeders.reduce((sum, { room }) => sum + room.freeBytes, 0);
     const comingBytes = this.#coming(seeders, freeBytes);
     if (comingBytes >= needed) return this.restMs;
+    const shares = await readLocal(raft, (queries) => this.#countShares(queries, seeders));
     let freedBytes = comingBytes;
     let index: LogIndex | undefined;
     // Changes at once: one large file is enough, and of small ones many are needed.
@@ -80,7 +93,9 @@ export class RoomMaker implements Duty {
     let standing: RoomStanding = 'short';
     for (let turn = 0; turn < limits.yieldTurnsMax && freedBytes < needed; turn += 1) {
       const missingBytes = needed - freedBytes;
-      const { commands, bytes } = await readLocal(raft, (queries) => this.#next(queries, { portion, missingBytes }));
+      const { commands, bytes } = await readLocal(raft, (queries) =>
+        this.#next(queries, { portion, missingBytes, shares }),
+      );
       if (commands.length === 0) {
         if (last !== 'prune') standing = 'history-gone';
         break;
@@ -106,11 +121,17 @@ export class RoomMaker implements Duty {
     return this.restMs;
   }
 
+  /** Undefined in a cluster without users. */
+  async #countShares(queries: MetaQueries, seeders: readonly HeardSeeder[]): Promise<HistoryShares | undefined> {
+    if (!(await queries.pinned(async (view) => sharesHistory(view)))) return undefined;
+    const usual = parseStorageClass((await queries.facts())?.settings.defaultClass ?? '') ?? defaultClass;
+    const diskBytes = seeders.reduce((sum, { room }) => sum + room.totalBytes, 0);
+    await this.#shares.count(queries, diskBytes / Math.min(seeders.length, costOf(classCode(usual))));
+    return this.#shares;
+  }
+
   /** Chunks that wait for their grace come first, then removed trees that nobody can see any more, then the oldest changes. */
-  async #next(
-    queries: MetaQueries,
-    { portion, missingBytes }: { readonly portion: number; readonly missingBytes: number },
-  ): Promise<Turn> {
+  async #next(queries: MetaQueries, { portion, missingBytes, shares }: Need): Promise<Turn> {
     const each = limits.collectCommandItemsMax;
     const idle = await queries.condemnable(limits.collectItemsMax, 'skipped', this.#deps.proposer.clusterAge());
     if (idle.length > 0) {
@@ -127,10 +148,15 @@ export class RoomMaker implements Duty {
     }
     const trees = await queries.reapable(each);
     if (trees.length > 0) return { commands: [{ kind: 'reap', trees }], bytes: 0 };
-    for (;;) {
-      const { changes, next } = await queries.yieldable(this.#place, portion);
-      this.#place = next;
-      if (changes.length > 0)
+    // Changes that stay are skipped in whole pages.
+    for (let limit = portion; ; limit = limits.listPageMax) {
+      const { changes: oldest, next } = await queries.yieldable(this.#place, limit);
+      const changes: Since[] = [];
+      for (const found of oldest)
+        if (changes.length < portion && (shares?.take(found) ?? true)) changes.push(found.change);
+      const last = changes.at(-1);
+      this.#place = last === undefined ? next : changeTable.key(last);
+      if (last !== undefined)
         return {
           commands: partsOf(changes, each).map((part) => ({ kind: 'prune', changes: part, age: 'skipped' })),
           bytes: 0,

@@ -6,6 +6,7 @@ import type { Setting } from '../../../protocol/settings-api.ts';
 import { Option } from '../../base-command.ts';
 import { isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
+import { mayShorten, secondsWould } from '../history/shortening.ts';
 import { OwnConfigCommand } from './own-config-command.ts';
 
 export class Config extends OwnConfigCommand {
@@ -17,6 +18,7 @@ export class Config extends OwnConfigCommand {
     details: `config [show]           every setting, with its default where it was changed
 config get NAME         only its value
 config set NAME VALUE   for the whole cluster, at once; times are written as 90s, 12h or 7d
+Before history is shortened, a terminal asks and a script gets a warning; both say how much would be deleted.
 The trackers keep these settings; \`config cluster …\` does the same. Options of this machine are in a file, by profile:
 config local [show]     options of the profile in use (--profile NAME: of another one)
 config local get OPTION          only its value
@@ -35,6 +37,7 @@ config edit             opens it in your editor`,
 
   words = Option.Rest({ name: 'show|get|set|local|path|edit|profiles …' });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before history is shortened' });
 
   async execute(): Promise<number> {
     const words = this.words.map((word) => this.literal(word));
@@ -69,13 +72,18 @@ config edit             opens it in your editor`,
 
   async #set(name: string, value: string): Promise<number> {
     const { settings } = await this.remote();
-    if (this.run.stderr.isTerminal && isBareNumber(value) && Number(value) !== 0) {
-      // A person who types `history-age 30` means days, and would give up all history after 30 seconds. Programs have always told seconds so.
-      const { before, after } = await settings.change({ name, value, mode: 'plan' }, this.signal);
-      if (/^\d+(?:ms|s|m)$/.test(after.value) && /[hd]$/.test(before.value)) throw new UsageProblem(`${name} ${value}: add a unit, such as ${value}h or ${value}d`);
+    const plan = await settings.change({ name, value, mode: 'plan' }, this.signal);
+    const { expires: loss } = plan;
+    // A person who types `history-age 30` means days, and would give up all history after 30 seconds. Programs have always told seconds so.
+    const lacksUnit = isBareNumber(value) && Number(value) !== 0 && /^\d+(?:ms|s|m)$/.test(plan.after.value) && /[hd]$/.test(plan.before.value);
+    if (this.run.stderr.isTerminal && lacksUnit) throw new UsageProblem(`${name} ${value}: add a unit, such as ${value}h or ${value}d${secondsWould(value, loss)}`);
+    if (loss !== undefined) {
+      const what = `${plan.after.name} from ${plan.before.value} to ${plan.after.value}`;
+      const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
+      if (!(await mayShorten({ what, loss, mode }, { confirm: (question) => this.confirm(question), warn: (text) => this.sayTrouble(text) }))) return exitStatus.failed;
     }
-    const { before, after } = await settings.change({ name, value, mode: this.dryRun ? 'plan' : 'run' }, this.signal);
-    if (this.json) await this.jsonLine({ type: 'setting', ...after, before: before.value, dryRun: this.dryRun });
+    const { before, after } = this.dryRun ? plan : await settings.change({ name, value, mode: 'run' }, this.signal);
+    if (this.json) await this.jsonLine({ type: 'setting', ...after, before: before.value, dryRun: this.dryRun, expires: loss });
     else if (before.value === after.value) await this.note(`${after.name} is ${after.value} already`);
     else await this.note(`${after.name} ${this.dryRun ? 'would be' : 'is'} ${after.value}; it ${this.dryRun ? 'is' : 'was'} ${before.value}`);
     return exitStatus.ok;

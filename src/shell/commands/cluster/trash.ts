@@ -1,13 +1,13 @@
 // trash: removed files and replaced versions, which are kept for a while. `ls` shows what was removed, `restore` brings it back, `empty` gives all of it
 // up; what it says before it asks is what goes.
 
-import { OffshoreError } from '../../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 import type { FileHistory } from '../../../client/history/file-history.ts';
 import { partsOf, removedTrees } from '../../../client/history/removed-trees.ts';
 import type { RemovedNode } from '../../../model/history.ts';
-import type { Operation } from '../../../model/operation.ts';
-import { mustOk, Option } from '../../base-command.ts';
+import type { GroupedOperation } from '../../../model/operation.ts';
+import { Option } from '../../base-command.ts';
 import { historyText } from '../../collection-text.ts';
 import { formatSize, formatSpan } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
@@ -69,12 +69,13 @@ The space of an emptied trash is free after collect-grace, or at once with \`gc 
     if (!this.dryRun) {
       const parent = parentOf(path);
       const parts = await partsOf(node, remote.history, this.signal);
-      const outcomes = await remote.run([
+      await remote.history.runWhole([
         ...(parent === '/' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' } as const]),
-        ...parts.map((part): Operation => ({ kind: 'attach', ino: part.ino, path: `${path}${part.below}`, replace: 'never' })),
-      ], { signal: this.signal, operationId: this.run.operationId });
-      if (outcomes.some((outcome) => !outcome.ok && outcome.code === 'exists')) throw isTaken(path, what);
-      for (const outcome of outcomes) mustOk(outcome);
+        ...parts.map((part): GroupedOperation => ({ kind: 'attach', ino: part.ino, path: `${path}${part.below}`, replace: 'never' })),
+      ], { signal: this.signal, operationId: this.run.operationId }).catch((error: unknown) => {
+        // With a hint it says that a part was restored.
+        throw isOffshoreError(error, 'exists') && error.details['hint'] === undefined ? isTaken(path, what) : error;
+      });
     }
     if (this.json) await this.jsonLine({ type: 'restore', dryRun: this.dryRun, path, ino: node.ino, nodes: node.inodes });
     else await this.note(`${this.dryRun ? 'Would restore' : 'Restored'} ${path}`);

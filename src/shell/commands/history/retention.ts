@@ -6,6 +6,7 @@ import { mustOk, Option, ShellCommand } from '../../base-command.ts';
 import { counted, isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { retentionText } from '../../retention-text.ts';
+import { mayShorten } from './shortening.ts';
 
 /** Parts as they were named; absent ones stay as they are. */
 type Wish = { readonly [Part in keyof Kept]?: number | 'none' };
@@ -20,7 +21,8 @@ retention PATH  what applies to PATH, and where it was set
 retention set PATH --age TIME --versions N  sets both, or one of the two
 retention rm PATH  removes the setting
 A setting applies to everything below the directory, until another directory has its own. The settings history-age and history-versions apply to all others.
-Versions beyond it cannot be brought back; their space is free after collect-grace. Versions in a snapshot stay.`,
+Versions beyond it cannot be brought back; their space is free after collect-grace. Versions in a snapshot stay.
+Only root can shorten a setting. A terminal asks first, and a script gets a warning. Files that are moved elsewhere keep the longer retention.`,
     examples: [
       ['a month, at most a hundred versions', 'retention set /projects --age 30d --versions 100'],
       ['hardly any history', 'retention set /scratch --age 1h --dry-run'],
@@ -33,6 +35,7 @@ Versions beyond it cannot be brought back; their space is free after collect-gra
   age = Option.String('--age', { description: 'set: how long versions are kept, such as 12h or 30d; none: as the directory above' });
   versions = Option.String('--versions', { description: 'set: how many versions of a file are kept, with the present one; none: as the directory above' });
   dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before history is shortened' });
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words;
@@ -62,11 +65,18 @@ Versions beyond it cannot be brought back; their space is free after collect-gra
     return this.each(await this.remoteOperands(given), 'cannot set retention of', async ({ path }) => {
       const { retention: old, version, ino } = await remote.stat(path, 'final-symlink', this.signal);
       const retention = verb === 'rm' ? undefined : merged(old, wish);
+      const loss = await remote.history.lossOf(path, retention, this.signal);
+      if (loss !== undefined) {
+        const what = `the retention of ${quoteName(path)} to ${retention === undefined ? 'that of the directory above' : retentionText(retention)}`;
+        const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
+        const dialogue = { confirm: (question: string) => this.confirm(question), warn: (text: string) => this.sayTrouble(text) };
+        if (!(await mayShorten({ what, loss, mode }, dialogue))) return this.fail(`the retention of ${quoteName(path)} was not changed`, { path });
+      }
       if (!this.dryRun) {
         const operation = { kind: 'set-retention', path, expect: { kind: 'version', version, ino }, ...(retention === undefined ? {} : { retention }) } as const;
         mustOk((await remote.run([operation], { signal: this.signal, operationId: this.run.operationId }))[0]);
       }
-      if (this.json) await this.jsonLine({ type: 'set-retention', path, retention, dryRun: this.dryRun });
+      if (this.json) await this.jsonLine({ type: 'set-retention', path, retention, dryRun: this.dryRun, expires: loss });
       else if (this.verbose > 0 || this.dryRun) await this.line(`${quoteName(path)}: ${retention === undefined ? 'as above it' : retentionText(retention)}`);
     });
   }

@@ -1,8 +1,10 @@
 // undo: takes back what a command did, as a whole. It tells what that is before it asks, and what is in the way before anything happens.
 
+import { isErrorCode } from '../../../base/error-codes.ts';
+import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { planLast } from '../../../client/history/last-operation.ts';
-import type { UndoPlan, UndoTarget } from '../../../model/history.ts';
+import type { UndoConflict, UndoPlan, UndoTarget } from '../../../model/history.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
 import { changeText } from '../../change-text.ts';
@@ -38,9 +40,16 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
     const { history } = await this.remote();
     const target = this.#target();
     const plan = target === undefined ? await planLast(history, { ...this.session.origin, user: (await (await this.remote()).access.me(this.signal))?.name }, this.signal) : await history.plan(target, this.signal);
+    const [first] = plan.conflicts;
+    // A later refusal may only follow from the first, which --force would overrule.
+    const obstacle = first?.code === undefined ? undefined : first;
     const isBlocked = plan.conflicting > 0 && !this.force;
     if (this.json && (this.dryRun || isBlocked)) await this.jsonLine({ type: 'undo', dryRun: true, ...plan });
     else if (!this.json) await this.#tell(plan);
+    if (isBlocked && obstacle !== undefined) {
+      await this.#refuse(obstacle);
+      return this.statusFor(1);
+    }
     if (isBlocked) {
       await this.fail(`${plan.conflicting} of ${plan.checked} changes cannot be taken back, because the same files were changed again later`, { code: 'precondition-failed', exit: exitStatus.exists, hint: 'To take it back all the same: undo --force. The later changes can be brought back too.' });
       return this.statusFor(1);
@@ -66,7 +75,12 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
     const shown = this.verbose > 0 ? plan.changes : plan.changes.slice(0, shownMax);
     for (const change of shown) await this.line(`  take back: ${changeText(change, (name) => this.safe(name))}`);
     if (plan.total > shown.length) await this.line(`  and ${(plan.total - shown.length).toLocaleString('en')} more`);
-    for (const { path, reason } of plan.conflicts.slice(0, this.verbose > 0 ? undefined : shownMax)) await this.note(`${this.force ? 'overruled' : 'in the way'}: ${escapeControls(path)}: ${reason}`);
+    for (const { path, reason, code } of plan.conflicts.slice(0, this.verbose > 0 ? undefined : shownMax)) await this.note(`${this.force && code === undefined ? 'overruled' : 'in the way'}: ${escapeControls(path)}: ${reason}`);
+  }
+
+  #refuse({ path, reason, code = 'precondition-failed' }: UndoConflict): Promise<void> {
+    const exit = code !== 'precondition-failed' && isErrorCode(code) ? new OffshoreError(code).row.exit : exitStatus.exists;
+    return this.fail(`cannot take back '${escapeControls(path)}': ${reason}`, { path, code, exit });
   }
 
   async #run(plan: UndoPlan): Promise<number> {
@@ -76,7 +90,7 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
       signal: this.signal, conflicts: this.force ? 'overrule' : 'refuse', operationId: this.run.operationId,
       onProgress: async (done) => { if (!this.quiet) await line.show(`taken back ${done} of ${plan.total}`); },
     }).finally(() => line.clear());
-    for (const { path, reason } of result.refused) await this.fail(`cannot take back '${escapeControls(path)}': ${reason}`, { path, code: 'precondition-failed', exit: exitStatus.exists });
+    for (const conflict of result.refused) await this.#refuse(conflict);
     if (this.json) await this.jsonLine({ type: 'undo', dryRun: false, operation: plan.operation, ...result });
     else await this.note(`Took back ${result.taken.toLocaleString('en')} ${result.taken === 1 ? 'change' : 'changes'}`);
     return this.statusFor(1);

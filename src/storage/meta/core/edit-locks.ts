@@ -2,16 +2,20 @@
 // the gateway looks for those below a tree before it moves or locks one.
 
 import { limits } from '../../../base/limits.ts';
-import { count, hexOf, kinds, listOf, oneOf, struct, text } from '../../../base/shape.ts';
+import { count, listOf, struct, text } from '../../../base/shape.ts';
 import { hasEnded, later, type Moment } from '../../../model/access.ts';
 import { type EditLockStep, type EditLockWish, pathsAbove } from '../../../model/edit-lock.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { momentOf } from './access/fact.ts';
 import { momentShape, table } from './access/records.ts';
 import { type Context, refusal } from './context.ts';
+import { binds } from './held/binding.ts';
+import { claim, type Held, isAbandoned, release } from './held/claims.ts';
+import { wishFields } from './held/edit-lock-shapes.ts';
+import { isCrowded } from './held/shares.ts';
 import { utf8 } from './key.ts';
 import { parsePath } from './path.ts';
-import { lockModes, lockTable } from './records-locks.ts';
+import { lockTable } from './records-locks.ts';
 import { inodeTable } from './records-names.ts';
 import { type Rows, tableNumbers } from './tables.ts';
 import { lookUp } from './tree-reach.ts';
@@ -21,26 +25,13 @@ export interface EditHold extends EditLockWish {
   readonly ends: Moment;
 }
 
-const wish = {
-  token: hexOf(16),
-  mode: oneOf(lockModes),
-  depth: oneOf(['itself', 'tree']),
-  lastsMs: count(),
-  note: text,
-};
-
-export const editLockStepShape = kinds<EditLockStep>({
-  take: wish,
-  drop: { token: hexOf(16) },
-  break: {},
-  heed: { change: oneOf(['node', 'name']), tokens: listOf(hexOf(16)) },
-});
+export { editLockStepShape } from './held/edit-lock-shapes.ts';
 
 /** By path. A row has at least one holder. */
 export const editLockTable = table<string, readonly EditHold[]>(
   tableNumbers.editLock,
   utf8,
-  listOf(struct<EditHold>({ ...wish, user: text, ends: momentShape })),
+  listOf(struct<EditHold>({ ...wishFields, user: text, ends: momentShape })),
 );
 
 /** How many each user holds. */
@@ -61,15 +52,21 @@ export function editLock(
   else {
     const { kind: _kind, ...wanted } = step;
     const staying = live(context, others(step.token));
-    const rival = [...pathsAbove(path).flatMap((above) => holdsOver(context, above, 'tree')), ...staying].find(
-      ({ mode }) => mode === 'exclusive' || step.mode === 'exclusive',
-    );
+    const rival = [
+      ...pathsAbove(path).flatMap((above) => holdsOver(context, { at: above, path }, 'tree')),
+      ...holdsOver(context, { at: path, path }, 'itself').filter((hold) => staying.includes(hold)),
+    ].find(({ mode }) => mode === 'exclusive' || step.mode === 'exclusive');
     if (rival !== undefined) throw refusal('locked', { path, user: rival.user });
     checkShellLock(context, path);
-    if (staying.length >= limits.lockHoldersMax) throw refusal('too-many', { path });
+    if (isCrowded(context, staying, user)) throw refusal('too-many', { path });
     keep(context, path, [...staying, { ...wanted, user, ends: later(momentOf(context), step.lastsMs) }]);
   }
   return { ok: true, index: context.index };
+}
+
+/** Tokens are shown to other users, so the name of the claim has the user too. */
+export function heldAt(path: string, { token, user }: EditHold): Held & { readonly user: string } {
+  return { resource: 'edit', id: `${token}/${user}`, path, user };
 }
 
 /** Whether a lock that has ended still counts for its holder. */
@@ -87,7 +84,11 @@ export function expireEditLocks(context: Context, path: string): void {
   keep(
     context,
     path,
-    (context.draft.get(editLockTable, path) ?? []).filter(({ ends }) => !isForgotten(ends, momentOf(context))),
+    (context.draft.get(editLockTable, path) ?? []).filter(
+      (hold) =>
+        !isForgotten(hold.ends, momentOf(context)) &&
+        !(context.level >= 5 && isAbandoned(context.draft, heldAt(path, hold), momentOf(context))),
+    ),
   );
 }
 
@@ -99,7 +100,11 @@ function heed(
 ): void {
   const above = pathsAbove(path);
   for (const at of [...above, path]) {
-    const holds = holdsOver(context, at, at === path || (change === 'name' && at === above.at(-1)) ? 'itself' : 'tree');
+    const holds = holdsOver(
+      context,
+      { at, path },
+      at === path || (change === 'name' && at === above.at(-1)) ? 'itself' : 'tree',
+    );
     const [first] = holds;
     if (first !== undefined && !holds.some((hold) => hold.user === user && tokens.includes(hold.token)))
       throw refusal('locked', { path: at, user: first.user });
@@ -107,15 +112,27 @@ function heed(
   checkShellLock(context, path);
 }
 
-/** Those on the path that reach at least so far. */
-function holdsOver(context: Context, path: string, reach: EditHold['depth']): readonly EditHold[] {
-  return live(context, context.draft.get(editLockTable, path) ?? []).filter(
-    ({ depth }) => reach === 'itself' || depth === 'tree',
+/** The locks on `at` that reach at least so far, and bind a change of `path`. */
+function holdsOver(
+  context: Context,
+  { at, path }: { readonly at: string; readonly path: string },
+  reach: EditHold['depth'],
+): readonly EditHold[] {
+  return live(context, context.draft.get(editLockTable, at) ?? []).filter(
+    (hold) =>
+      (reach === 'itself' || hold.depth === 'tree') && binds(context.draft, heldAt(at, hold), path, momentOf(context)),
   );
 }
 
-function checkShellLock({ draft, age }: Context, path: string): void {
-  const hold = draft.get(lockTable, path)?.find(({ renewed }) => renewed + limits.lockLeaseMs > age);
+function checkShellLock(context: Context, path: string): void {
+  const { draft, age } = context;
+  const hold = draft
+    .get(lockTable, path)
+    ?.find(
+      ({ renewed, owner, user }) =>
+        renewed + limits.lockLeaseMs > age &&
+        binds(draft, { resource: 'lock', id: owner, path, user }, path, momentOf(context)),
+    );
   if (hold !== undefined) throw refusal('locked', { path, user: hold.user });
 }
 
@@ -123,15 +140,19 @@ function live(context: Context, holds: readonly EditHold[]): readonly EditHold[]
   return holds.filter(({ ends }) => !hasEnded(ends, momentOf(context)));
 }
 
-function keep({ draft }: Context, path: string, holds: readonly EditHold[]): void {
+function keep(context: Context, path: string, holds: readonly EditHold[]): void {
+  const { draft } = context;
   const before = draft.get(editLockTable, path) ?? [];
+  // A refresh makes a new hold, which then belongs to the key that sent it.
+  for (const hold of before) if (!holds.includes(hold)) release(context, heldAt(path, hold));
+  for (const hold of holds) if (!before.includes(hold)) claim(context, heldAt(path, hold), hold.user);
   for (const user of new Set([...before, ...holds].map((hold) => hold.user))) {
     const [had, has] = [before, holds].map((each) => each.filter((hold) => hold.user === user).length) as [
       number,
       number,
     ];
     const total = (draft.get(editLockCountTable, user) ?? 0) + has - had;
-    if (has > had && total > limits.editLocksPerUserMax) throw refusal('too-many', { path });
+    if (context.level < 5 && has > had && total > limits.editLocksPerUserMax) throw refusal('too-many', { path });
     if (total > 0) draft.put(editLockCountTable, user, total);
     else draft.remove(editLockCountTable, user);
   }

@@ -25,7 +25,8 @@ export function putDirent(context: Context, name: DirentName, row: { readonly in
 }
 
 export function dropDirent(context: Context, name: DirentName): void {
-  archiveDirent(context, name);
+  const old = archiveDirent(context, name);
+  if (old !== undefined) (context.moved ??= []).push({ ino: old.ino, from: name.parent });
   context.draft.remove(direntTable, name);
 }
 

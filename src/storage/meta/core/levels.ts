@@ -28,7 +28,7 @@ export function levelOf(command: Command): number {
     case 'expire-leases':
       return 3;
     case 'access':
-      return 4;
+      return command.change.kind === 'reserve-ids' ? 5 : 4;
     default:
       return firstLevel;
   }

@@ -6,6 +6,7 @@ import type { BatchCommand } from './command.ts';
 import { type Context, now } from './context.ts';
 import type { Draft } from './draft.ts';
 import { type ChangeRow, changeTable, type OperationRow, operationTable } from './records-change.ts';
+import { carryRetention, spreadRetention } from './retention/carry.ts';
 import { askerName } from '../../../model/access.ts';
 
 export function noteChange(context: Context, done: { readonly batch: BatchCommand; readonly operation: SingleOperation; readonly outcome: Outcome & { readonly ok: true } }): void {
@@ -20,6 +21,8 @@ export function noteChange(context: Context, done: { readonly batch: BatchComman
     ...(operation.kind === 'rename' && operation.replace === 'exchange' ? { exchanged: true } : {}),
   };
   draft.insert(changeTable, place, operation.kind === 'take-back' ? { ...change, undoes: operation.change } : change);
+  carryRetention(context);
+  if (operation.kind === 'set-retention' || operation.kind === 'take-back') spreadRetention(context, change.ino);
   const known = draft.get(operationTable, batch.operation);
   const row: OperationRow = { first: known?.first ?? place, last: place, changes: (known?.changes ?? 0) + 1, pruned: known?.pruned ?? 0 };
   draft.put(operationTable, batch.operation, known?.undoes === undefined && known?.undoneBy === undefined ? row : { ...known, ...row });

@@ -11,6 +11,7 @@ import { isHeldByEarlier, otherNames, saveNames } from './names.ts';
 import type { Since } from './record-parts.ts';
 import { collectionFact, noCollection } from './records-facts.ts';
 import { contentIndexTable, type Detached, detachedTable, type DirentName, direntTable, inodeTable, namesTable, standingTable } from './records-names.ts';
+import { holdsTable } from './retention/holds.ts';
 import { isEmptiable, isPruned, isShortLived } from './retention.ts';
 import { retireDirent, retireInode } from './snapshots.ts';
 import { forgetNames, growTree, standingOf, topOf } from './tree.ts';
@@ -95,6 +96,7 @@ function dropNode(context: Context, ino: Ino, removed: Since): number {
   const inode = mustExist(draft.get(inodeTable, ino), 'a node has an inode');
   draft.remove(inodeTable, ino);
   draft.remove(standingTable, ino);
+  if (context.level >= 5) draft.remove(holdsTable, ino);
   if (inode.kind === 'directory') indexRules(context, ino, { before: inode, after: {} });
   if (inode.kind === 'file') draft.remove(contentIndexTable, { contentId: inode.contentId, ino });
   return 1 + retireInode(context, { kind: 'inode', ino }, { row: inode, until: removed });

@@ -4,11 +4,14 @@
 import type { ClusterAge, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Retention } from '../../../model/retention.ts';
+import { peopleFact } from './access/records.ts';
 import { readU64 } from './key.ts';
 import { sinceIn, type Since } from './record-parts.ts';
 import { type ChangeRow, changeTable } from './records-change.ts';
-import { collectionFact, countsFact, noCollection } from './records-facts.ts';
+import { collectionFact, countsFact, foundedFact, noCollection } from './records-facts.ts';
 import { type Dirent, type DirentName, direntTable, type FileInode, historyTable, type Inode, inodeTable, isGivenUp, namesTable, type RecordName, standingTable } from './records-names.ts';
+import { holdsTable, inForce, type Kept, longer } from './retention/holds.ts';
+import { existedAtMark } from './retention/marks.ts';
 import type { Settings } from './settings.ts';
 import { shownBy } from './snapshots.ts';
 import type { Rows } from './tables.ts';
@@ -24,35 +27,68 @@ export function hasRules(rows: Rows): boolean {
   return (rows.get(countsFact, 'only')?.retentions ?? 0) > 0;
 }
 
-/** What holds for the versions of a record: each part is said by the nearest directory above that says anything about it. */
-export function retentionOf(rows: Rows, settings: Settings, of: RecordName): Required<Retention> {
-  let found: Retention = {};
-  if (hasRules(rows)) {
-    for (const directory of above(rows, of)) {
-      const inode = rows.get(inodeTable, directory);
-      if (inode?.kind === 'directory' && inode.retention !== undefined) found = { ...inode.retention, ...found };
-      if (found.ageMs !== undefined && found.versions !== undefined) break;
-    }
+/** Whether changes older than `prunedThrough` may be left: a directory keeps them longer, or they are within their user's share of full disks. */
+export function isPrunedUnevenly(rows: Rows): boolean {
+  return hasRules(rows) || sharesHistory(rows);
+}
+
+/** Whether each user has a share of history that does not give way to new files. */
+export function sharesHistory(rows: Rows): boolean {
+  return isGuarded(rows) && (rows.get(peopleFact, 'only')?.users.length ?? 0) > 1;
+}
+
+/** From format level 5 on, nothing that a user does shortens the past. */
+export function isGuarded(rows: Rows): boolean {
+  return (rows.get(foundedFact, 'only')?.level ?? 0) >= 5;
+}
+
+/** What applies to the versions of a record: the rules of the directories above it, or more where a hold requires it. */
+export function retentionOf(rows: Rows, { settings, age }: Judgement, of: RecordName): Kept {
+  if (!hasRules(rows)) return ruledBy(rows, settings, []);
+  const ways = waysTo(rows, of);
+  const holds = !isGuarded(rows) ? [] : [
+    of.kind === 'inode' ? rows.get(holdsTable, of.ino)?.inside : undefined,
+    ...[...new Set(ways.flat())].map((ino) => rows.get(holdsTable, ino)?.carried),
+  ];
+  return [...ways.map((way) => ruledBy(rows, settings, way)), ...holds.flatMap((hold) => inForce(hold, settings, age) ?? [])].reduce(longer);
+}
+
+/** Each part comes from the nearest directory on the way that sets it. */
+export function ruledBy(rows: Rows, settings: Settings, way: readonly Ino[]): Kept {
+  let found: Retention | undefined;
+  for (const directory of way) {
+    const inode = rows.get(inodeTable, directory);
+    if (inode?.kind === 'directory' && inode.retention !== undefined) found = { ...inode.retention, ...found };
   }
-  return { ageMs: settings.historyAgeMs, versions: settings.historyVersions, ...found };
+  return { ageMs: settings.historyAgeMs, versions: settings.historyVersions, ...found, source: found === undefined ? 'cluster' : 'rule' };
 }
 
 /** Whether some directory above says for itself what is kept. */
-export function hasOwnRule(rows: Rows, of: RecordName): boolean {
-  return hasRules(rows) && [...above(rows, of)].some((directory) => {
-    const inode = rows.get(inodeTable, directory);
-    return inode?.kind === 'directory' && inode.retention !== undefined;
-  });
+export function hasOwnRule(rows: Rows, judgement: Judgement, of: RecordName): boolean {
+  return retentionOf(rows, judgement, of).source === 'rule';
 }
 
-/** The nearest first. Above a removed tree is the directory that it was removed from. */
-function* above(rows: Rows, of: RecordName): Generator<Ino> {
-  let ino: number = of.kind === 'dirent' ? of.parent : of.ino;
-  for (let step = 0; ino !== 0 && step <= limits.directoryDepthMax; step += 1) {
-    yield ino as Ino;
-    const standing = rows.get(standingTable, ino as Ino);
-    ino = standing === undefined || standing.removed === undefined ? standing?.parent ?? 0 : lastNameOf(rows, { since: standing.removed, ino: ino as Ino })?.parent ?? 0;
+/** From the record up to the root, once for each directory that has a name of it. */
+export function waysTo(rows: Rows, of: RecordName): readonly (readonly Ino[])[] {
+  if (of.kind === 'dirent') return [[...above(rows, of.parent)]];
+  const names = isGuarded(rows) ? rows.get(namesTable, of.ino) ?? [] : [];
+  return [[...above(rows, of.ino)], ...[...new Set(names.map(({ parent }) => parent))].map((parent) => [...above(rows, parent)])];
+}
+
+/** The node, then the directories above it, nearest first. */
+export function* above(rows: Rows, node: Ino): Generator<Ino> {
+  let ino: Ino | undefined = node;
+  for (let step = 0; ino !== undefined && step <= limits.directoryDepthMax; step += 1) {
+    yield ino;
+    ino = directoryOf(rows, ino);
   }
+}
+
+/** Of a removed tree, the directory that it was removed from. */
+export function directoryOf(rows: Rows, ino: Ino): Ino | undefined {
+  const standing = rows.get(standingTable, ino);
+  if (standing?.removed !== undefined) return lastNameOf(rows, { since: standing.removed, ino })?.parent;
+  return standing === undefined || standing.parent === 0 ? undefined : standing.parent as Ino;
 }
 
 /** The name that a node had until it was removed; undefined when nobody knows any more. */
@@ -71,13 +107,13 @@ export function leftAt(rows: Rows, { parent, name }: DirentName, until: Since): 
  * Whether a change keeps its history though the cluster's time for it is over: some directory keeps what it replaced there for longer, or is itself what was
  * removed.
  */
-export function isKeptLonger(rows: Rows, change: Since, row: ChangeRow, { settings, age }: Judgement): boolean {
-  return concerns(rows, change, row, (of) => row.age + retentionOf(rows, settings, of).ageMs > age);
+export function isKeptLonger(rows: Rows, change: Since, row: ChangeRow, judgement: Judgement): boolean {
+  return concerns(rows, change, row, (of) => row.age + retentionOf(rows, judgement, of).ageMs > judgement.age);
 }
 
 /** Whether a directory asks for what a change replaced or removed there: then it does not give way to new files. */
 export function isAskedFor(rows: Rows, change: Since, row: ChangeRow, judgement: Judgement): boolean {
-  return isKeptLonger(rows, change, row, judgement) && concerns(rows, change, row, (of) => hasOwnRule(rows, of));
+  return isKeptLonger(rows, change, row, judgement) && concerns(rows, change, row, (of) => hasOwnRule(rows, judgement, of));
 }
 
 function concerns(rows: Rows, change: Since, row: ChangeRow, lasts: (of: RecordName) => boolean): boolean {
@@ -96,9 +132,11 @@ export interface ReplacedFile {
 /** Whether a replaced version may lose its bytes now: there are enough newer ones, its directory keeps less than the cluster, or the file itself is forgotten. */
 export function isSurplus(rows: Rows, { ino, until, inode }: ReplacedFile & { readonly inode: FileInode }, judgement: Judgement): boolean {
   if (isGivenUp(inode)) return false;
-  const { ageMs, versions } = retentionOf(rows, judgement.settings, { kind: 'inode', ino });
+  const { ageMs, versions } = retentionOf(rows, judgement, { kind: 'inode', ino });
   const present = rows.get(inodeTable, ino);
-  const isOver = present === undefined || present.ordinal - inode.ordinal >= versions || isOverEarly(rows, until, { ...judgement, ageMs });
+  const isPushedOut = (newest: Inode): boolean =>
+    newest.ordinal - inode.ordinal >= versions && !(sparesMarks(rows, versions) && existedAtMark(rows, { since: inode.since, until }, judgement));
+  const isOver = present === undefined || isPushedOut(present) || isOverEarly(rows, until, { ...judgement, ageMs });
   return isOver && shownBy(rows, inode.since, until) === undefined;
 }
 
@@ -126,8 +164,17 @@ export function isEmptiable(rows: Rows, { since, ino }: Removed, inode: Inode): 
 
 /** Whether a removed file or tree may go before its removal is pruned: its name stood for enough others since, or its directory keeps less than the cluster. */
 export function isShortLived(rows: Rows, removed: Removed, judgement: Judgement): boolean {
-  const { ageMs, versions } = retentionOf(rows, judgement.settings, { kind: 'inode', ino: removed.ino });
-  return isOutnumbered(rows, removed, versions) || isOverEarly(rows, removed.since, { ...judgement, ageMs });
+  const { ageMs, versions } = retentionOf(rows, judgement, { kind: 'inode', ino: removed.ino });
+  if (isOverEarly(rows, removed.since, { ...judgement, ageMs })) return true;
+  if (!isOutnumbered(rows, removed, versions)) return false;
+  if (!sparesMarks(rows, versions)) return true;
+  const inode = rows.get(inodeTable, removed.ino);
+  return inode?.kind === 'file' && !existedAtMark(rows, { since: inode.since, until: removed.since }, judgement);
+}
+
+/** Anybody who can write a file can make a thousand versions of it. They push out older ones only where root has asked for fewer. */
+function sparesMarks(rows: Rows, versions: number): boolean {
+  return versions >= limits.historyVersionsDefault && isGuarded(rows);
 }
 
 /** Many programs save a file by giving its name to another one. */

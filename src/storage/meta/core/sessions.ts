@@ -5,8 +5,10 @@ import { mustExist } from '../../../base/assert.ts';
 import type { SessionId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Outcome } from '../../../model/operation.ts';
+import { momentOf } from './access/fact.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
+import { isRevoked } from './held/claims.ts';
 import { outcomesTable, type SequenceRange, type SessionRow, sessionTable } from './records-cluster.ts';
 import { countsFact } from './records-facts.ts';
 
@@ -30,14 +32,15 @@ export function closeSession(context: Context, session: SessionId): CommandResul
   return { kind: 'done' };
 }
 
-/** Too old ones, or, while no further one can be registered, those unused for a while: their clients are mostly gone. */
+/** Too old ones, those of revoked keys, or, while no further one can be registered, those unused for a while: their clients are mostly gone. */
 export function expireSessions(context: Context, sessions: readonly SessionId[]): CommandResult {
   const counts = mustExist(context.draft.get(countsFact, 'only'), 'a founded state has counts');
   const unusedMs = counts.sessions >= limits.sessionsMax ? limits.sessionIdleMsMin : limits.sessionAgeMsMax;
   let accepted = 0;
   for (const session of sessions) {
     const row = context.draft.get(sessionTable, session);
-    if (row === undefined || row.used + unusedMs > context.age) continue;
+    if (row === undefined) continue;
+    if (row.used + unusedMs > context.age && !(context.level >= 5 && isRevoked(context.draft, row.user, momentOf(context)))) continue;
     dropSession(context, session, row);
     accepted += 1;
   }

@@ -9,6 +9,7 @@ import type { Operation, Outcome } from '../../../model/operation.ts';
 import type { CommandResult, KeptVersion } from './command.ts';
 import { releaseContent } from './contents.ts';
 import { type Context, refusal } from './context.ts';
+import { isOverShare } from './held/shares.ts';
 import type { Since } from './record-parts.ts';
 import { collectionFact, noCollection } from './records-facts.ts';
 import { type Dirent, type DirentName, direntTable, type HistoryName, historyTable, type Inode, inodeTable } from './records-names.ts';
@@ -29,6 +30,8 @@ export function makeSnapshot(context: Context, operation: Extract<Operation, { k
   if (at > index) throw refusal('bad-request', { reason: 'still to come', index: at });
   if (at < oldest && !rows.some((row) => row.index === at)) throw refusal('pruned', { index: at, oldest, hint: `The oldest moment that every directory remembers is index ${oldest}.` });
   if (rows.length >= limits.snapshotsMax) throw refusal('overloaded', { snapshots: rows.length });
+  // Only root can drop snapshots, so operators must leave room.
+  if (context.actor?.uid !== 0 && isOverShare(context, rows, limits.snapshotsMax)) throw refusal('too-many', { snapshots: rows.length, hint: 'This user has too many snapshots. Root can remove some: snapshot rm NAME' });
   draft.put(snapshotsFact, 'only', [...rows, { name, index: at, wallMs, user }].sort((left, right) => left.index - right.index));
   return { ok: true, index, version: at };
 }

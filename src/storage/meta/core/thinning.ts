@@ -5,9 +5,17 @@ import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { parseThinning, type ThinningStep } from '../../../model/thinning.ts';
 import { isEarlierChange, type Since } from './record-parts.ts';
-import { changeTable } from './records-change.ts';
 import { direntTable, type FileInode, hasContent, type Inode, inodeTable } from './records-names.ts';
-import { hasOwnRule, isEmptiable, type Judgement, lastNameOf, leftAt, type ReplacedFile } from './retention.ts';
+import { ageOf, isBetweenMarks, stepFor } from './retention/marks.ts';
+import {
+  hasOwnRule,
+  isEmptiable,
+  isGuarded,
+  type Judgement,
+  lastNameOf,
+  leftAt,
+  type ReplacedFile,
+} from './retention.ts';
 import { shownBy } from './snapshots.ts';
 import type { Rows } from './tables.ts';
 
@@ -27,14 +35,17 @@ export function isPassing(
 ): inode is FileInode {
   if (inode.kind !== 'file' || !hasContent(inode.body)) return false;
   const step = stepFor(rows, until, judgement);
-  if (step === undefined || hasOwnRule(rows, { kind: 'inode', ino })) return false;
+  if (step === undefined || hasOwnRule(rows, judgement, { kind: 'inode', ino })) return false;
   return isBetweenMarks(rows, { since: inode.since, until }, step) && shownBy(rows, inode.since, until) === undefined;
 }
 
 /** Whether marks decide what stays of a file. Who asks for fewer versions than is usual, or for a directory of its own, gets that instead. */
-export function isThinned(rows: Rows, ino: Ino, { level, settings }: Judgement & { readonly level: number }): boolean {
+export function isThinned(rows: Rows, ino: Ino, judgement: Judgement & { readonly level: number }): boolean {
+  const { level, settings } = judgement;
   const isUsual = settings.historyVersions >= limits.historyVersionsDefault;
-  return level >= 2 && isUsual && firstStep(settings) !== undefined && !hasOwnRule(rows, { kind: 'inode', ino });
+  return (
+    level >= 2 && isUsual && firstStep(settings) !== undefined && !hasOwnRule(rows, judgement, { kind: 'inode', ino })
+  );
 }
 
 /**
@@ -60,7 +71,13 @@ export function isBrief(rows: Rows, file: BriefFile, inode: Inode, judgement: Ju
   const { since, ino, again } = file;
   const step = stepFor(rows, since, judgement);
   const name = step === undefined ? undefined : lastNameOf(rows, { since, ino });
-  if (step === undefined || name === undefined || hasOwnRule(rows, { kind: 'dirent', ...name })) return false;
+  if (step === undefined || name === undefined || hasOwnRule(rows, judgement, { kind: 'dirent', ...name }))
+    return false;
+  // The name may be new while the file is old, or comes from a directory with a rule.
+  const isOlder = (): boolean =>
+    !isBetweenMarks(rows, { since: inode.since, until: since }, step) ||
+    hasOwnRule(rows, judgement, { kind: 'inode', ino });
+  if (isGuarded(rows) && isOlder()) return false;
   const next = again === undefined ? rows.get(direntTable, name) : leftAt(rows, name, again);
   const first = leftAt(rows, name, since);
   if (first === undefined || next === undefined || isEarlierChange(next.since, since)) return false;
@@ -74,25 +91,4 @@ export function isBrief(rows: Rows, file: BriefFile, inode: Inode, judgement: Ju
 
 function firstStep({ historyThinning }: Judgement['settings']): ThinningStep | undefined {
   return parseThinning(historyThinning)?.[0];
-}
-
-/** The step that holds for what ended with a change; undefined while everything is kept. */
-function stepFor(rows: Rows, ended: Since, { settings, age }: Judgement): ThinningStep | undefined {
-  const endedAge = ageOf(rows, ended);
-  if (endedAge === undefined) return undefined;
-  return parseThinning(settings.historyThinning)?.findLast(({ afterMs }) => endedAge + afterMs <= age);
-}
-
-/** What began before the changes that are remembered was there for long. */
-function isBetweenMarks(
-  rows: Rows,
-  { since, until }: { readonly since: Since; readonly until: Since },
-  { everyMs }: ThinningStep,
-): boolean {
-  const [began, ended] = [ageOf(rows, since), ageOf(rows, until)];
-  return began !== undefined && ended !== undefined && Math.floor(began / everyMs) === Math.floor(ended / everyMs);
-}
-
-function ageOf(rows: Rows, change: Since): number | undefined {
-  return rows.get(changeTable, change)?.age;
 }

@@ -6,17 +6,21 @@ import { mustExist } from '../../../base/assert.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Operation, Outcome, SingleOperation } from '../../../model/operation.ts';
+import { owns } from '../../../model/permission.ts';
 import { leasedInos } from '../../../model/tree-lease.ts';
 import { allocate } from './allocate.ts';
 import type { BatchCommand, CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import type { Draft } from './draft.ts';
+import { isOverShare } from './held/shares.ts';
 import { allocatorsFact } from './records-facts.ts';
 import { endOf, type NumberRange, type TreeLease, treeLeasesFact } from './records-leases.ts';
-import { quotaTable } from './records-names.ts';
+import { inodeTable, quotaTable } from './records-names.ts';
 import { inoOf, mustResolve } from './resolve.ts';
 import { above, treesBelow, treesChanged } from './tree-reach.ts';
 import { isNearLocks } from './s3/object-lock.ts';
+
+const stickyBit = 0o1000;
 
 /** Ends a batch that comes into trees of other clients. No refusal: nobody is told, because it is tried again. */
 export class TreesLeased extends Error {
@@ -48,7 +52,17 @@ export function takeLease(
   if ([...above(draft, top)].some((ino) => draft.get(quotaTable, ino) !== undefined))
     throw refusal('locked', { path, reason: 'a quota counts there' });
   if (isNearLocks(context, top)) throw refusal('locked', { path, reason: 'a bucket has object lock' });
+  if (isSharedWithOthers(context, top))
+    throw refusal('locked', { path, reason: 'other users have private files there' });
   const left = makeRoom(context, { top, holder, path });
+  if (
+    isOverShare(
+      context,
+      left.filter((lease) => endOf(lease) > age),
+      limits.treeLeasesMax,
+    )
+  )
+    throw refusal('locked', { path, reason: 'this user has too many leases' });
   if (!hasNumbers(draft)) throw refusal('locked', { path, reason: 'too many numbers were reserved' });
   const numbers = reserveNumbers(draft);
   const times = { granted: index, grantedMs: context.wallMs, renewed: age };
@@ -145,6 +159,12 @@ function makeRoom(
   const first = left.reduce((least, lease) => (endOf(lease) < endOf(least) ? lease : least));
   if (endOf(first) > age) throw refusal('locked', { path, leases: left.length });
   return left.filter((lease) => lease !== first);
+}
+
+/** A lease makes others wait, so a user gets none on a directory like `/tmp` or `/s3`. */
+function isSharedWithOthers({ draft, level, actor }: Context, top: Ino): boolean {
+  const inode = level < 5 || actor === undefined ? undefined : draft.get(inodeTable, top);
+  return inode !== undefined && actor !== undefined && (inode.mode & stickyBit) !== 0 && !owns(actor, inode);
 }
 
 function hasNumbers(draft: Draft): boolean {

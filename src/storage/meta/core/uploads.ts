@@ -4,8 +4,11 @@ import { mustExist } from '../../../base/assert.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { classCode, parseStorageClass } from '../../../model/storage-class.ts';
+import { anyone } from './access/batch-user.ts';
+import { momentOf } from './access/fact.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
+import { claim, type Held, isAbandoned, release } from './held/claims.ts';
 import { holdPage, releasePage } from './pages.ts';
 import { countsFact } from './records-facts.ts';
 import { type StagedPage, stagedTable, type UploadRow, uploadTable } from './records-data.ts';
@@ -16,7 +19,8 @@ export function openUpload(context: Context, operation: Extract<Operation, { kin
   if (old?.state === 'closed') throw refusal('exists', { upload: operation.upload });
   if (old === undefined) {
     const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
-    if (counts.uploads >= limits.uploadSessionsMax) throw refusal('overloaded', { uploads: counts.uploads });
+    if (context.level < 5 && counts.uploads >= limits.uploadSessionsMax) throw refusal('overloaded', { uploads: counts.uploads });
+    claim(context, heldUpload(operation.upload), context.actor?.name ?? anyone);
     draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads + 1 });
   }
   draft.put(uploadTable, operation.upload, { state: 'open', pages: old?.pages ?? 0, renewed: context.age });
@@ -44,13 +48,15 @@ export function closeUpload(context: Context, operation: Extract<Operation, { ki
   return { ok: true, index: context.index };
 }
 
-/** Skips uploads that were renewed within the lease. Ends early when the command has released as much as one may. */
+/** Skips uploads that were renewed within the lease, unless their key was revoked. Ends early when the command has released as much as one may. */
 export function expireUploads(context: Context, uploads: readonly string[]): CommandResult {
   let accepted = 0;
   let chunks: number = limits.uploadReleaseChunksMax;
   for (const upload of uploads) {
     const row = context.draft.get(uploadTable, upload);
-    if (row === undefined || (row.state === 'open' && row.renewed + limits.uploadLeaseMs > context.age) || chunks <= 0) continue;
+    if (row === undefined || chunks <= 0) continue;
+    const isLeased = row.state === 'open' && row.renewed + limits.uploadLeaseMs > context.age;
+    if (isLeased && !(context.level >= 5 && isAbandoned(context.draft, heldUpload(upload), momentOf(context)))) continue;
     chunks -= emptyUpload(context, { upload, row, chunks });
     accepted += 1;
   }
@@ -78,6 +84,7 @@ function freeUpload(context: Context, holder: number): string {
 /** Answers how much work it was, in chunk references (a page counts as one at least). */
 function emptyUpload(context: Context, job: { readonly upload: string; readonly row: UploadRow; readonly chunks: number }): number {
   const { draft } = context;
+  release(context, heldUpload(job.upload));
   let { pages } = job.row;
   let released = 0;
   while (pages > 0 && released < job.chunks) {
@@ -95,6 +102,10 @@ function emptyUpload(context: Context, job: { readonly upload: string; readonly 
   const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
   draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads - 1 });
   return released;
+}
+
+function heldUpload(id: string): Held {
+  return { resource: 'upload', id, path: '' };
 }
 
 function mustOpen(context: Context, upload: string): UploadRow {

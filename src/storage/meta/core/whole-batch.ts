@@ -2,6 +2,7 @@
 // the leader proposes it again once the lease is given back.
 
 import type { Ino } from '../../../base/ids.ts';
+import { askerName } from '../../../model/access.ts';
 import { singlesOf } from '../../../model/operation.ts';
 import { runBatch } from './batch.ts';
 import type { BatchCommand, CommandResult } from './command.ts';
@@ -9,6 +10,7 @@ import { type Context, Refusal, type Steps } from './context.ts';
 import { leasesOf, TreesLeased } from './tree-leases.ts';
 import { treesChanged } from './tree-reach.ts';
 import { actorOfBatch } from './access/batch-user.ts';
+import { rebindKeys } from './access/restored-keys.ts';
 
 const noTrees: ReadonlySet<Ino> = new Set();
 
@@ -19,7 +21,12 @@ export function* applyBatch(context: Context, batch: BatchCommand): Steps<Comman
     if (!(error instanceof Refusal)) throw error;
     return { kind: 'refused', code: error.code, details: error.details };
   }
+  context.credential = batch.by === undefined ? undefined : askerName(batch.by);
+  context.draft.follower = context.level < 5 ? undefined : context.actor?.uid;
   const result = yield* applyWhole(context, batch);
+  context.draft.follower = undefined;
+  if (result.kind === 'batch') yield* rebindKeys(context, batch);
+  context.credential = undefined;
   context.actor = undefined;
   return result;
 }

@@ -1,0 +1,29 @@
+// Changes that belong together. As many as one transaction takes happen atomically. More take several transactions, and if a later one is refused the
+// error says how far they got.
+
+import { OffshoreError } from '../../base/errors.ts';
+import { partsOf } from '../../base/parts.ts';
+import type { GroupedOperation, Operation, Outcome } from '../../model/operation.ts';
+
+export async function runWhole(
+  operations: readonly GroupedOperation[],
+  groupMax: number,
+  run: (operations: readonly Operation[]) => Promise<readonly Outcome[]>,
+): Promise<void> {
+  let done = 0;
+  for (const group of partsOf(operations, groupMax)) {
+    const [outcome] = await run(group.length === 1 ? group : [{ kind: 'together', operations: group }]);
+    if (outcome === undefined) throw new OffshoreError('bad-answer', {});
+    if (!outcome.ok) {
+      const { refused = 0, ...details } = outcome.details;
+      const stuck = group[Number(refused)];
+      const partial = `${done} of ${operations.length} changes were made before this one. To take them back: undo`;
+      throw new OffshoreError(outcome.code, {
+        ...(stuck !== undefined && 'path' in stuck ? { path: stuck.path } : {}),
+        ...details,
+        ...(done === 0 ? {} : { hint: [details['hint'], partial].filter(Boolean).join(' ') }),
+      });
+    }
+    done += group.length;
+  }
+}

@@ -1,0 +1,32 @@
+// What `config set` and `retention` do before they make the cluster keep less: on a terminal they ask, and in a script they warn and go on.
+
+import { type HistoryLoss, lossText } from '../../../model/retention.ts';
+
+export interface Shortening {
+  /** `history-age from 7d to 30s`. */
+  readonly what: string;
+  readonly loss: HistoryLoss;
+  /** `ask`: a person can answer, and has not passed --yes or --dry-run. */
+  readonly mode: 'ask' | 'warn';
+}
+
+export interface Dialogue {
+  confirm(question: string): Promise<boolean>;
+  warn(text: string): Promise<void>;
+}
+
+export async function mayShorten({ what, loss, mode }: Shortening, dialogue: Dialogue): Promise<boolean> {
+  const deletes = loss.versions + loss.files > 0 || loss.more;
+  const text = deletes
+    ? `changing ${what} permanently deletes ${lossText(loss)} within the hour`
+    : `changing ${what} shortens the time in which removed and replaced data can be recovered`;
+  if (mode === 'ask') return dialogue.confirm(`${text}. Continue? (y/N)`);
+  await dialogue.warn(`warning: ${text}`);
+  return true;
+}
+
+/** For the message that refuses a time without a unit. */
+export function secondsWould(value: string, loss: HistoryLoss | undefined): string {
+  if (loss === undefined || loss.versions + loss.files === 0) return '';
+  return `. ${value} seconds would permanently delete ${lossText(loss)}`;
+}

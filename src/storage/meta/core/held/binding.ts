@@ -1,0 +1,40 @@
+// Where a lock keeps WebDAV clients out: only where its holder may write (format level 5). Otherwise a lock on a directory that all users share would
+// reach into their private directories, and a reader's lock would stop writers. Apply and queries ask the same function.
+
+import type { Actor, Moment } from '../../../../model/access.ts';
+import { owns } from '../../../../model/permission.ts';
+import { liveKey } from '../access/actor.ts';
+import { May, placeOf } from '../access/may.ts';
+import { userTable } from '../access/records.ts';
+import { Refusal } from '../context.ts';
+import { foundedFact } from '../records-facts.ts';
+import type { Rows } from '../tables.ts';
+import { claimTable, type Held, isRevoked } from './claims.ts';
+
+export function binds(rows: Rows, lock: Held & { readonly user: string }, path: string, now: Moment): boolean {
+  if ((rows.get(foundedFact, 'only')?.level ?? 0) < 5) return true;
+  const credential = rows.get(claimTable, lock)?.credential;
+  if (credential !== undefined && isRevoked(rows, credential, now)) return false;
+  const user = rows.get(userTable, lock.user);
+  // A client without a key may write everywhere.
+  if (user === undefined) return true;
+  const { uid, groups, state } = user;
+  const scopes = (credential === undefined ? undefined : liveKey(rows, credential, now)?.scopes) ?? [];
+  return state === 'on' && mayWrite(rows, { name: lock.user, uid, gid: uid, groups: [uid, ...groups], scopes }, path);
+}
+
+function mayWrite(rows: Rows, actor: Actor, path: string): boolean {
+  const may = new May(rows, actor);
+  try {
+    const found = may.reach(path, 'final-symlink');
+    if (found.kind === 'vacant') return may.canMake(found);
+    const place = placeOf(found);
+    const node = place.ino === undefined ? undefined : may.inode(place.ino);
+    if (node === undefined || !may.grants(place, 'write')) return false;
+    if (owns(actor, node) || may.has(node, 'w')) return true;
+    return found.kind === 'entry' && may.canUnlink(found, found.dirent.ino, 'write');
+  } catch (error) {
+    if (error instanceof Refusal) return false;
+    throw error;
+  }
+}

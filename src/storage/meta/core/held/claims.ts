@@ -1,0 +1,98 @@
+// Who holds each lock and upload session (format level 5), so that every user and credential has a share, and revoking a credential frees what it held.
+// What was taken at a lower level has no claim: it counts for nobody, and expires by itself.
+
+import { limits } from '../../../../base/limits.ts';
+import { count, maybe, struct, text } from '../../../../base/shape.ts';
+import type { Moment } from '../../../../model/access.ts';
+import { liveKey, liveLink } from '../access/actor.ts';
+import { table } from '../access/records.ts';
+import { type Context, refusal } from '../context.ts';
+import { utf8 } from '../key.ts';
+import { type Rows, tableNumbers } from '../tables.ts';
+
+const resources = {
+  lock: { perUser: limits.locksPerUserMax, code: 'overloaded', noun: 'locks' },
+  edit: { perUser: limits.editLockClaimsPerUserMax, code: 'too-many', noun: 'WebDAV locks' },
+  upload: { perUser: limits.uploadSessionsMax, code: 'overloaded', noun: 'unfinished uploads' },
+} as const;
+
+/** `id` has no space, and tells the holders of one path apart. `path` is empty for an upload. */
+export interface Held {
+  readonly resource: keyof typeof resources;
+  readonly id: string;
+  readonly path: string;
+}
+
+export interface Claim {
+  readonly user: string;
+  /** As `askerName` writes it. */
+  readonly credential?: string;
+}
+
+export const claimTable = table<Held, Claim>(
+  tableNumbers.claim,
+  ({ resource, id, path }) => utf8(`${resource} ${id} ${path}`),
+  struct<Claim>({ user: text, credential: maybe(text) }),
+);
+
+/** By `key CREDENTIAL RESOURCE`, `links USER RESOURCE` and `user USER RESOURCE`. */
+export const claimCountTable = table<string, number>(tableNumbers.claimCount, utf8, count());
+
+/** Throws when the running batch's user or credential has used up its share. */
+export function claim(context: Context, held: Held, user: string): void {
+  const { draft, credential } = context;
+  if (context.level < 5) return;
+  const row = credential === undefined ? { user } : { user, credential };
+  const { code, noun } = resources[held.resource];
+  for (const { name, max, who } of countersOf(held.resource, row)) {
+    const used = draft.get(claimCountTable, name) ?? 0;
+    if (used >= max) throw refusal(code, { hint: `${who} cannot hold more than ${max} ${noun} at a time.` });
+    draft.put(claimCountTable, name, used + 1);
+  }
+  draft.put(claimTable, held, row);
+}
+
+export function release({ draft, level }: Context, held: Held): void {
+  const row = level < 5 ? undefined : draft.get(claimTable, held);
+  if (row === undefined) return;
+  draft.remove(claimTable, held);
+  for (const { name } of countersOf(held.resource, row)) {
+    const left = (draft.get(claimCountTable, name) ?? 0) - 1;
+    if (left > 0) draft.put(claimCountTable, name, left);
+    else draft.remove(claimCountTable, name);
+  }
+}
+
+/** Whether the key or link that took it has been revoked or has expired. */
+export function isAbandoned(rows: Rows, held: Held, now: Moment): boolean {
+  const credential = rows.get(claimTable, held)?.credential;
+  return credential !== undefined && isRevoked(rows, credential, now);
+}
+
+/** False for names that stand for no key or link, such as that of clients without a key. */
+export function isRevoked(rows: Rows, credential: string, now: Moment): boolean {
+  const link = linkIdOf(credential);
+  if (link !== undefined) return liveLink(rows, link, now) === undefined;
+  return isKeyId(credential) && liveKey(rows, credential, now) === undefined;
+}
+
+export function isKeyId(credential: string): boolean {
+  return /^[A-Z2-7]{20}$/.test(credential);
+}
+
+export function linkIdOf(credential: string): string | undefined {
+  return credential.startsWith('link-') ? credential.slice('link-'.length) : undefined;
+}
+
+/** One credential gets a quarter of its user's share, and all links together half, so that guests cannot lock out the user. */
+export function countersOf(
+  resource: Held['resource'],
+  { user, credential }: Claim,
+): readonly { readonly name: string; readonly max: number; readonly who: string }[] {
+  const { perUser } = resources[resource];
+  const all = { name: `user ${user} ${resource}`, max: perUser, who: 'One user' };
+  if (credential === undefined) return [all];
+  const own = { name: `key ${credential} ${resource}`, max: perUser / 4, who: 'One key or link' };
+  if (linkIdOf(credential) === undefined) return [own, all];
+  return [own, { name: `links ${user} ${resource}`, max: perUser / 2, who: 'The links of one user' }, all];
+}

@@ -1,0 +1,20 @@
+// The bytes of the steps of the edit-lock operation.
+
+import { count, hexOf, kinds, listOf, oneOf, text } from '../../../../base/shape.ts';
+import type { EditLockStep } from '../../../../model/edit-lock.ts';
+import { lockModes } from '../records-locks.ts';
+
+export const wishFields = {
+  token: hexOf(16),
+  mode: oneOf(lockModes),
+  depth: oneOf(['itself', 'tree']),
+  lastsMs: count(),
+  note: text,
+};
+
+export const editLockStepShape = kinds<EditLockStep>({
+  take: wishFields,
+  drop: { token: hexOf(16) },
+  break: {},
+  heed: { change: oneOf(['node', 'name']), tokens: listOf(hexOf(16)) },
+});

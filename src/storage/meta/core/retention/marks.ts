@@ -1,0 +1,43 @@
+// Marks are the full minutes, hours and days of cluster age by which versions are thinned. A version that existed at a mark is part of the past that
+// people come back to; one that lived between two marks is not.
+
+import { limits } from '../../../../base/limits.ts';
+import { parseThinning, type ThinningStep } from '../../../../model/thinning.ts';
+import type { Since } from '../record-parts.ts';
+import { changeTable } from '../records-change.ts';
+import type { Settings } from '../settings.ts';
+import type { Rows } from '../tables.ts';
+
+interface Life {
+  readonly since: Since;
+  readonly until: Since;
+}
+
+interface Now {
+  readonly settings: Settings;
+  readonly age: number;
+}
+
+/** The step that applies to what ended with a change; undefined while everything is kept. */
+export function stepFor(rows: Rows, ended: Since, { settings, age }: Now): ThinningStep | undefined {
+  const endedAge = ageOf(rows, ended);
+  if (endedAge === undefined) return undefined;
+  return parseThinning(settings.historyThinning)?.findLast(({ afterMs }) => endedAge + afterMs <= age);
+}
+
+/** What began before the oldest remembered change has existed for long. */
+export function isBetweenMarks(rows: Rows, { since, until }: Life, { everyMs }: ThinningStep): boolean {
+  const [began, ended] = [ageOf(rows, since), ageOf(rows, until)];
+  return began !== undefined && ended !== undefined && Math.floor(began / everyMs) === Math.floor(ended / everyMs);
+}
+
+/** With thinning off, the default marks count. */
+export function existedAtMark(rows: Rows, life: Life, { settings, age }: Now): boolean {
+  const [first] = parseThinning(settings.historyThinning) ?? [];
+  if (first !== undefined) return !isBetweenMarks(rows, life, stepFor(rows, life.until, { settings, age }) ?? first);
+  return existedAtMark(rows, life, { settings: { ...settings, historyThinning: limits.historyThinningDefault }, age });
+}
+
+export function ageOf(rows: Rows, change: Since): number | undefined {
+  return rows.get(changeTable, change)?.age;
+}

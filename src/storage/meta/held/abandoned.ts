@@ -1,0 +1,42 @@
+// What revoked keys and links still hold. The leader names it for expiry, and apply checks each item again.
+
+import type { SessionId } from '../../../base/ids.ts';
+import type { Moment } from '../../../model/access.ts';
+import { claimCountTable, claimTable, isRevoked } from '../core/held/claims.ts';
+import { readU64, readUtf8 } from '../core/key.ts';
+import { sessionTable } from '../core/records-cluster.ts';
+import { foundedFact } from '../core/records-facts.ts';
+import { below } from '../past-view.ts';
+import type { PinnedView } from '../pinned-view.ts';
+import { once } from '../read-once.ts';
+import { rowsOf } from './rows-of.ts';
+
+export interface Abandoned {
+  readonly sessions: SessionId[];
+  /** Of advisory locks and WebDAV locks. */
+  readonly paths: string[];
+  readonly uploads: string[];
+}
+
+/** At most `limit` of each kind. */
+export async function abandoned(view: PinnedView, now: Moment, limit: number): Promise<Abandoned> {
+  const found: Abandoned = { sessions: [], paths: [], uploads: [] };
+  if ((view.get(foundedFact, 'only')?.level ?? 0) < 5) return found;
+  const rows = once(view);
+  for await (const { body, row } of rowsOf(view, sessionTable))
+    if (found.sessions.length < limit && isRevoked(rows, row.user, now))
+      found.sessions.push(readU64(body, 0) as SessionId);
+  const revoked = new Set<string | undefined>();
+  for await (const { body } of rowsOf(view, claimCountTable, below('key '))) {
+    const [, credential = ''] = readUtf8(body, 0).split(' ');
+    if (isRevoked(rows, credential, now)) revoked.add(credential);
+  }
+  if (revoked.size === 0) return found;
+  for await (const { body, row } of rowsOf(view, claimTable)) {
+    if (!revoked.has(row.credential)) continue;
+    const [resource, id = '', ...words] = readUtf8(body, 0).split(' ');
+    const list = resource === 'upload' ? found.uploads : found.paths;
+    if (list.length < limit) list.push(resource === 'upload' ? id : words.join(' '));
+  }
+  return found;
+}

@@ -1,0 +1,52 @@
+// Which sessions are evicted when the table is full: the least recently used ones of the heaviest credential of the heaviest user. Their clients
+// register again by themselves. So one key can use all sessions while nobody else needs any, and locks out nobody.
+
+import type { SessionId } from '../../../base/ids.ts';
+import { keyTable, linkTable } from '../core/access/records.ts';
+import { isKeyId, linkIdOf } from '../core/held/claims.ts';
+import { readU64 } from '../core/key.ts';
+import { sessionTable } from '../core/records-cluster.ts';
+import type { Rows } from '../core/tables.ts';
+import type { PinnedView } from '../pinned-view.ts';
+import { once } from '../read-once.ts';
+import { rowsOf } from './rows-of.ts';
+
+interface Session {
+  readonly id: SessionId;
+  readonly credential: string;
+  readonly usedAge: number;
+}
+
+/** None when the credential that asks is itself the heaviest. */
+export async function crowdingSessions(view: PinnedView, asking: string, limit: number): Promise<readonly SessionId[]> {
+  const all: Session[] = [];
+  for await (const { body, row } of rowsOf(view, sessionTable))
+    all.push({ id: readU64(body, 0) as SessionId, credential: row.user, usedAge: row.used });
+  const rows = once(view);
+  const ofUser = largestGroup(all, ({ credential }) => userOf(rows, credential));
+  const heaviest = largestGroup(ofUser, ({ credential }) => credential);
+  if (heaviest[0]?.credential === asking) return [];
+  return heaviest
+    .sort((left, right) => left.usedAge - right.usedAge)
+    .slice(0, Math.min(limit, Math.ceil(heaviest.length / 2)))
+    .map(({ id }) => id);
+}
+
+function userOf(rows: Rows, credential: string): string {
+  const link = linkIdOf(credential);
+  if (link !== undefined) return rows.get(linkTable, link)?.user ?? '';
+  return isKeyId(credential) ? (rows.get(keyTable, credential)?.user ?? '') : credential;
+}
+
+function largestGroup(sessions: readonly Session[], nameOf: (session: Session) => string): Session[] {
+  const groups = new Map<string, Session[]>();
+  let largest: Session[] = [];
+  for (const session of sessions) {
+    const name = nameOf(session);
+    const group = groups.get(name) ?? [];
+    groups.set(name, group);
+    group.push(session);
+    if (group.length > largest.length) largest = group;
+  }
+  return largest;
+}

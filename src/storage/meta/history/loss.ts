@@ -1,0 +1,110 @@
+// What a shorter retention would cost, so that root can be asked first. It evaluates the rules that expire history twice: as they are, and as they would be.
+
+import type { ClusterAge, Ino } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { HistoryLoss, Retention } from '../../../model/retention.ts';
+import { type Since, sinceIn } from '../core/record-parts.ts';
+import { type ChangeRow, changeTable } from '../core/records-change.ts';
+import { countsFact, foundedFact, settingsFact } from '../core/records-facts.ts';
+import { inodeTable } from '../core/records-names.ts';
+import { inoOf, mustResolve } from '../core/resolve.ts';
+import { type Displaced, displacedBy } from '../core/retention/displaced.ts';
+import { holdsTable } from '../core/retention/holds.ts';
+import { isKeptLonger, isShortLived, isSurplus, type Judgement, retentionOf } from '../core/retention.ts';
+import { defaultSettings, type Settings } from '../core/settings.ts';
+import { shownBy } from '../core/snapshots.ts';
+import type { Rows, Table } from '../core/tables.ts';
+import { isMarked, isPassing } from '../core/thinning.ts';
+import { bodyBehind, clockOf, type PinnedView } from '../pinned-view.ts';
+import { once } from '../read-once.ts';
+
+interface Policy {
+  readonly rows: Rows;
+  readonly settings: Settings;
+}
+
+/** Undefined when the settings keep no less than the present ones. */
+export async function lossBySettings(view: PinnedView, wanted: Settings): Promise<HistoryLoss | undefined> {
+  const settings = settingsOf(view);
+  const isLower = (['historyAgeMs', 'historyVersions'] as const).some((field) => wanted[field] < settings[field]);
+  const thins = wanted.historyThinning !== settings.historyThinning && wanted.historyThinning !== 'off';
+  if (isLower || thins) return countLoss(view, { rows: view, settings: wanted });
+  // These delete no version, but end the time in which deleted data can still be recovered.
+  const isSooner = (['collectGraceMs', 'quarantineMs'] as const).some((field) => wanted[field] < settings[field]);
+  return isSooner ? { versions: 0, files: 0, more: false } : undefined;
+}
+
+/** Undefined when the directory would keep no less with this rule, or without one. */
+export async function lossByRule(
+  view: PinnedView,
+  path: string,
+  retention: Retention | undefined,
+): Promise<HistoryLoss | undefined> {
+  const ino = inoOf(mustResolve(view, path, 'final-symlink'));
+  const rows = withRule(view, ino, retention);
+  const judgement = { settings: settingsOf(view), age: clockOf(view) };
+  const before = retentionOf(view, judgement, { kind: 'dirent', parent: ino, name: '' });
+  const after = retentionOf(rows, judgement, { kind: 'dirent', parent: ino, name: '' });
+  if (after.ageMs >= before.ageMs && after.versions >= before.versions) return undefined;
+  return countLoss(view, { rows, settings: judgement.settings });
+}
+
+async function countLoss(view: PinnedView, wanted: Policy): Promise<HistoryLoss> {
+  const age = (clockOf(view) + limits.lossWithinMs) as ClusterAge;
+  const level = view.get(foundedFact, 'only')?.level ?? 1;
+  const loss = { versions: 0, files: 0 };
+  let from = '';
+  for (let seen = 0; seen < limits.lossChangesMax; seen += limits.outOfTurnPageMax) {
+    const page = await view.scan(changeTable, { from }, limits.outOfTurnPageMax);
+    const [present, future] = [once(view), once(wanted.rows)];
+    const [before, after] = [
+      { settings: settingsOf(view), age, level },
+      { settings: wanted.settings, age, level },
+    ];
+    for (const { body, row } of page) {
+      const change = sinceIn(body);
+      for (const item of displacedBy(present, change, row)) {
+        if (expires(future, { change, row, item }, after) && !expires(present, { change, row, item }, before))
+          loss[item.kind === 'version' ? 'versions' : 'files'] += item.nodes;
+      }
+    }
+    const last = page.at(-1);
+    if (last === undefined || page.length < limits.outOfTurnPageMax) return { ...loss, more: false };
+    from = bodyBehind(last.body);
+  }
+  return { ...loss, more: true };
+}
+
+function expires(
+  rows: Rows,
+  { change, row, item }: { readonly change: Since; readonly row: ChangeRow; readonly item: Displaced },
+  judgement: Judgement & { readonly level: number },
+): boolean {
+  const { kind, ino, inode } = item;
+  if (inode.kind === 'file' && shownBy(rows, inode.since, change) !== undefined) return false;
+  if (row.age + judgement.settings.historyAgeMs <= judgement.age && !isKeptLonger(rows, change, row, judgement))
+    return true;
+  if (kind === 'removed' || inode.kind !== 'file') return isShortLived(rows, { since: change, ino }, judgement);
+  const version = { ino, until: change };
+  if (isSurplus(rows, { ...version, inode }, judgement) && !isMarked(rows, version, inode, judgement)) return true;
+  return isPassing(rows, version, inode, judgement);
+}
+
+/** The rows as they would be after root set the rule. */
+function withRule(rows: Rows, ino: Ino, retention: Retention | undefined): Rows {
+  const counts = rows.get(countsFact, 'only');
+  const inode = rows.get(inodeTable, ino);
+  return {
+    get: <K, V>(table: Table<K, V>, name: K): V | undefined => {
+      const asked: unknown = table;
+      if (asked === countsFact) return { ...counts, retentions: 1 } as V;
+      if (asked === inodeTable && name === ino) return { ...inode, retention } as V;
+      if (asked === holdsTable && name === ino) return { inside: rows.get(holdsTable, ino)?.inside } as V;
+      return rows.get(table, name);
+    },
+  };
+}
+
+function settingsOf(rows: Rows): Settings {
+  return rows.get(settingsFact, 'only') ?? defaultSettings;
+}

@@ -1,0 +1,279 @@
+// What users hold in the state and at a tracker: one user takes as much as it can, and another user's ordinary request is still served.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Ino } from '../../src/base/ids.ts';
+import { limits } from '../../src/base/limits.ts';
+import { partsOf } from '../../src/base/parts.ts';
+import type { Operation } from '../../src/model/operation.ts';
+import { silentLog } from '../../src/observe/log.ts';
+import { noMetrics } from '../../src/observe/metrics.ts';
+import { mountBatchApi } from '../../src/roles/tracker/api/batch.ts';
+import { mountWatchApi } from '../../src/roles/tracker/api/watch.ts';
+import { Expiry } from '../../src/roles/tracker/duties/expire.ts';
+import { createApi } from '../../src/roles/http/api.ts';
+import type { Gate } from '../../src/roles/http/gate.ts';
+import { claimCountTable, claimTable } from '../../src/storage/meta/core/held/claims.ts';
+import { sessionTable } from '../../src/storage/meta/core/records-cluster.ts';
+import { editLocks } from '../../src/storage/meta/query-edit-locks.ts';
+import { chmod, type Client, KeyedWorld, mkdir, put } from '../meta/keyed-world.ts';
+import { clusterId } from '../meta/state-world.ts';
+import { InProcessNetwork } from '../support/in-process-send.ts';
+import { settle } from '../support/manual-clock.ts';
+import { never } from '../support/seeder-world.ts';
+
+const idOf = (number: number): string => number.toString(16).padStart(32, '0');
+const range = (length: number, from = 0): number[] => Array.from({ length }, (_, at) => from + at);
+
+function lock(path: string, owner: number, mode: 'exclusive' | 'shared' = 'exclusive'): Operation {
+  return { kind: 'take-lock', path, owner: idOf(owner), mode };
+}
+
+function davLock(path: string, token: number, mode: 'exclusive' | 'shared' = 'exclusive'): Operation {
+  const step = { kind: 'take', token: idOf(token), mode, depth: 'tree', lastsMs: 60_000, note: '' } as const;
+  return { kind: 'edit-lock', path, step };
+}
+
+function davWrite(path: string): Operation {
+  return { kind: 'edit-lock', path, step: { kind: 'heed', change: 'node', tokens: [] } };
+}
+
+/** How many of the operations were accepted. */
+async function take(client: Client, operations: readonly Operation[]): Promise<number> {
+  let taken = 0;
+  for (const part of partsOf(operations, limits.entryCommandsMax))
+    taken += (await client.run(part)).filter(({ ok }) => ok).length;
+  return taken;
+}
+
+async function expire({ state, tracker }: KeyedWorld): Promise<void> {
+  const proposer = { one: async (command: never) => ({ index: state.index, results: await state.command(command) }) };
+  await new Expiry({ raft: tracker.raft, proposer }).round(tracker.mustLead(), never);
+}
+
+/** The routes of a tracker that takes a client's word for who it is. */
+function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
+  const gate: Gate = {
+    isClosed: () => true,
+    identify: ({ header }) => {
+      const { user, by } = clients[Number(header('x-client'))] as Client;
+      return { parties: ['user'], user, by };
+    },
+  };
+  const onBug = (error: Error): void => assert.unreachable(error.message);
+  const app = createApi({
+    log: silentLog,
+    clock: tracker.clock,
+    metrics: noMetrics,
+    cluster: () => clusterId,
+    gate,
+    onBug,
+  });
+  mountBatchApi(app, tracker);
+  mountWatchApi(app, tracker);
+  const network = new InProcessNetwork();
+  network.connect('http://t1', app);
+  return async (client: Client, method: 'GET' | 'POST', path: string): Promise<number> => {
+    const headers = { 'x-client': String(clients.indexOf(client)), 'content-type': 'application/json' };
+    const body = method === 'POST' ? [Buffer.from('{}')] : [];
+    return (await network.send({ to: 'http://t1', method, path, headers, body }, never)).status;
+  };
+}
+
+test('sessions: a key that holds all makes room for other users and keys, and loses them when it is revoked', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  const { state } = world;
+  const reader = await world.key('bob', ['read', 'list']);
+  const first = await state.command({ kind: 'register-session', user: ann.by.id });
+  const registration = { kind: 'register-session', user: reader.by.id } as const;
+  for (const part of partsOf(range(limits.sessionsMax), 1000)) await state.entry(part.map(() => registration));
+  const ask = routesOf(world, [ann, bob, reader]);
+  const register = (client: Client): Promise<number> => ask(client, 'POST', '/v1/sessions');
+  assert.equal([await register(reader), await register(bob), await register(ann)], [503, 200, 200]);
+  assert.ok(
+    first.kind === 'session' && state.machine.rows.get(sessionTable, first.session),
+    'the oldest is not evicted',
+  );
+  await world.revoke(reader);
+  await expire(world);
+  assert.is((await state.machine.queries.totals()).sessions, 3);
+});
+
+const resources = {
+  locks: { perUser: limits.locksPerUserMax, one: (user: string, at: number) => lock(`/home/${user}/${at}`, 1) },
+  'WebDAV locks': {
+    perUser: limits.editLockClaimsPerUserMax,
+    one: (user: string, at: number) => davLock(`/home/${user}/${at % 400}`, at, 'shared'),
+  },
+  'upload sessions': {
+    perUser: limits.uploadSessionsMax,
+    one: (_user: string, at: number): Operation => ({ kind: 'open-upload', upload: idOf(at) }),
+  },
+};
+
+for (const [name, { perUser, one }] of Object.entries(resources)) {
+  test(`${name}: a key has a share, and revoking it frees what it held`, async () => {
+    const { world, ann, bob } = await KeyedWorld.ready();
+    await take(bob, range(400).map((at) => put(`/home/bob/${at}`, '')));
+    await ann.must(put('/home/ann/0', ''));
+    assert.is(await take(bob, range(perUser / 4 + 1).map((at) => one('bob', at))), perUser / 4);
+    assert.is(await ann.code(one('ann', 400_000)), 'ok');
+    assert.is(await (await world.key('bob')).code(one('bob', 100_000)), 'ok');
+    await world.revoke(bob);
+    await expire(world);
+    assert.is(await world.state.machine.queries.pinned((view) => view.count(claimTable, perUser)), 2);
+  });
+}
+
+test('upload sessions: the links of a user cannot lock that user out, nor many keys another user', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  const { one, perUser } = resources['upload sessions'];
+  const taken: number[] = [];
+  const links = [await world.uploadLink(ann), await world.uploadLink(ann), await world.uploadLink(ann)];
+  for (const [at, client] of [...links, ann, await world.key('ann'), await world.key('ann')].entries())
+    taken.push(await take(client, range(at % 3 === 2 ? 1 : perUser / 4, at * 10_000).map((each) => one('ann', each))));
+  assert.equal(taken, [perUser / 4, perUser / 4, 0, perUser / 4, perUser / 4, 0]);
+  assert.is(await bob.code(one('bob', 100_000)), 'ok');
+});
+
+test('what is given back or was taken at format level 4 counts for nobody', async () => {
+  const { world, ann } = await KeyedWorld.ready(4);
+  const takeAll = (at: number): Promise<number> =>
+    ann.must(lock('/home/ann', at, 'shared'), davLock('/home/ann/f', at, 'shared'), {
+      kind: 'open-upload',
+      upload: idOf(at),
+    });
+  await ann.must(put('/home/ann/f', ''));
+  await takeAll(1);
+  await world.state.command({ kind: 'raise-level', level: 5 });
+  await takeAll(2);
+  await takeAll(2);
+  for (const id of [1, 2].map(idOf))
+    await ann.must(
+      { kind: 'drop-lock', path: '/home/ann', owner: id },
+      { kind: 'edit-lock', path: '/home/ann/f', step: { kind: 'drop', token: id } },
+      { kind: 'close-upload', upload: id },
+    );
+  const counts = await world.state.machine.queries.pinned((view) =>
+    Promise.all([claimTable, claimCountTable].map((table) => view.count(table, 9))),
+  );
+  assert.equal(counts, [0, 0]);
+});
+
+test('holders of a shared lock: one user cannot take all places', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  await world.root.must(put('/a', ''), put('/b', ''), chmod('/b', 0o666));
+  for (const [path, one] of [
+    ['/a', lock],
+    ['/b', davLock],
+  ] as const) {
+    assert.is(
+      await take(
+        bob,
+        range(200).map((at) => one(path, at, 'shared')),
+      ),
+      limits.lockHoldersMax,
+    );
+    assert.is(await ann.code(one(path, 999, 'shared')), 'ok');
+  }
+});
+
+test('a lock binds WebDAV only where its holder may write', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  await world.root.must(mkdir('/tmp'), chmod('/tmp', 0o1777));
+  await ann.must(mkdir('/tmp/private'), put('/tmp/private/f', ''), put('/tmp/team', ''), chmod('/tmp/team', 0o666));
+  await bob.must(davLock('/tmp', 1), lock('/tmp/private/f', 1));
+  const shown = async (path: string): Promise<number> =>
+    (await world.state.machine.queries.pinned((view) => editLocks(view, path, world.now()))).length;
+  for (const path of ['/tmp/private/f', '/tmp/private/new'])
+    assert.equal([await ann.code(davWrite(path)), await shown(path)], ['ok', 0]);
+  assert.is(await ann.code(davLock('/tmp/private', 2)), 'ok');
+  for (const path of ['/tmp/team', '/tmp/new'])
+    assert.equal([await ann.code(davWrite(path)), await shown(path)], ['locked', 1]);
+});
+
+test("the lock of a key that may only read does not stop its own user's WebDAV", async () => {
+  const { world, ann } = await KeyedWorld.ready();
+  await ann.must(put('/home/ann/f', ''));
+  await (await world.key('ann', ['read', 'list'])).must(lock('/home/ann/f', 1, 'shared'));
+  assert.is(await ann.code(davWrite('/home/ann/f')), 'ok');
+  await ann.must(lock('/home/ann/f', 2, 'shared'));
+  assert.is(await ann.code(davWrite('/home/ann/f')), 'locked');
+});
+
+test('the locks of a revoked key stop binding at once', async () => {
+  const { world, ann } = await KeyedWorld.ready();
+  const stolen = await world.key('ann');
+  await stolen.must(put('/home/ann/f', ''), davLock('/home/ann/f', 1), lock('/home/ann/job', 1));
+  const codes = async (): Promise<string[]> => [
+    await ann.code(davWrite('/home/ann/f')),
+    await ann.code(lock('/home/ann/job', 2)),
+  ];
+  assert.equal(await codes(), ['locked', 'locked']);
+  await world.revoke(stolen);
+  assert.equal(await codes(), ['ok', 'ok']);
+});
+
+test("leases on trees: one user leaves some, and gets none around other users' private directories", async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  await world.root.must(mkdir('/tmp'), chmod('/tmp', 0o1777));
+  assert.is(await bob.code({ kind: 'take-lease', path: '/tmp' }), 'locked');
+  const paths = range(limits.treeLeasesMax).map((at) => `/home/bob/${at}`);
+  await take(
+    bob,
+    paths.map((path) => mkdir(path)),
+  );
+  assert.is(
+    await take(
+      bob,
+      paths.map((path) => ({ kind: 'take-lease', path })),
+    ),
+    0.75 * limits.treeLeasesMax,
+  );
+  assert.is(await ann.code({ kind: 'take-lease', path: '/home/ann' }), 'ok');
+});
+
+test('leases on trees: a thousand quotas elsewhere keep nobody from a lease', async () => {
+  const { world } = await KeyedWorld.ready();
+  const { queries } = world.state.machine;
+  const paths = range(limits.leaseQuotasMax).map((at) => `/home/bob/a/${at}`);
+  await take(
+    world.root,
+    paths.flatMap((path): Operation[] => [mkdir(path), { kind: 'set-quota', path, quota: { bytes: 1 } }]),
+  );
+  const isBounded = async (path: string): Promise<boolean> =>
+    queries.isBoundedBelow((await queries.stat(path, 'never')).ino as Ino);
+  assert.equal([await isBounded('/home/ann'), await isBounded('/home/bob')], [false, true]);
+});
+
+test('snapshots: an operator leaves room for root', async () => {
+  const { world } = await KeyedWorld.ready();
+  const operator = await world.user('olga', ['operators']);
+  const snapshots = range(limits.snapshotsMax).map((at): Operation => ({ kind: 'make-snapshot', name: `s${at}` }));
+  assert.is(await take(operator, snapshots), 0.75 * limits.snapshotsMax);
+  assert.is(await world.root.code({ kind: 'make-snapshot', name: 'mine' }), 'ok');
+});
+
+test('watches: a key leaves slots for its user, and a user for other users', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  const other = await world.key('bob');
+  const ask = routesOf(world, [ann, bob, other]);
+  const watches: Promise<number>[] = [];
+  /** How many of them wait for news. */
+  const watch = async (client: Client, count: number): Promise<number> => {
+    let refused = 0;
+    for (const _ of range(count))
+      watches.push(
+        ask(client, 'GET', `/v1/watch?path=/&after=${world.state.index}`).finally(() => {
+          refused += 1;
+        }),
+      );
+    await settle();
+    return count - refused;
+  };
+  assert.equal([await watch(bob, limits.watchersMax), await watch(other, 200), await watch(ann, 10)], [1000, 125, 10]);
+  await world.tracker.clock.advance(limits.watchMs + limits.tickMs);
+  assert.is((await Promise.all(watches)).filter((status) => status === 200).length, 1135);
+});
+
+test.run();

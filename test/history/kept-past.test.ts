@@ -1,0 +1,206 @@
+// Only root shortens the past: whatever a user moves, links, copies or overwrites, what was there stays readable for its time.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { isOffshoreError } from '../../src/base/errors.ts';
+import type { Ino, LogIndex } from '../../src/base/ids.ts';
+import { day, limits, minute } from '../../src/base/limits.ts';
+import type { Operation } from '../../src/model/operation.ts';
+import { silentLog } from '../../src/observe/log.ts';
+import { RoomMaker } from '../../src/roles/tracker/duties/make-room.ts';
+import { holdsTable } from '../../src/storage/meta/core/retention/holds.ts';
+import { forget } from '../meta/forget.ts';
+import { chmod, type Client, KeyedWorld, mkdir, mv, put, rm } from '../meta/keyed-world.ts';
+import { chunkedFile, entriesOf } from '../meta/state-world.ts';
+import { never } from '../support/seeder-world.ts';
+
+const docs = '/home/ann/docs';
+const file = `${docs}/f`;
+const pieces = '/.offshore/uploads';
+
+const ln = (from: string, to: string): Operation => ({ kind: 'link', from, to, replace: 'never' });
+const keep = (path: string, ageMs: number): Operation => ({ kind: 'set-retention', path, retention: { ageMs } });
+
+/** A file of a day ago, and shared directories that keep nothing. */
+async function scene(level?: number) {
+  const { world, ann, bob } = await KeyedWorld.ready(level);
+  const { state, root } = world;
+  await root.must(mkdir(pieces), chmod(pieces, 0o1777), keep('/.offshore', 0));
+  await root.must(mkdir('/scratch'), chmod('/scratch', 0o777), keep('/scratch', 0));
+  const index = await ann.must(mkdir(docs), put(file, 'precious'));
+  state.age += day;
+  const read = async (path: string, at: number): Promise<string> => {
+    try {
+      const range = { fromPage: 0, pages: 1 };
+      const { body } = await state.machine.queries.manifest({ kind: 'path', path }, range, at as LogIndex);
+      return body.kind === 'inline' ? Buffer.from(body.bytes).toString() : body.kind;
+    } catch (error) {
+      if (isOffshoreError(error)) return error.code;
+      throw error;
+    }
+  };
+  /** What a path had at an index, once the leader has expired all that it may. */
+  const after = async (ms: number, path = file, at = index): Promise<string> => {
+    state.age += ms;
+    await root.must(mkdir('/'));
+    const { versions, files } = await state.machine.queries.thinnable(undefined);
+    await state.command({ kind: 'thin', versions, files });
+    await forget(state);
+    return read(path, at);
+  };
+  return { world, state, root, ann, bob, after, read };
+}
+
+type Scene = Awaited<ReturnType<typeof scene>>;
+
+async function inoOf({ state }: Scene, path: string): Promise<Ino> {
+  return (await state.machine.queries.stat(path, 'never')).ino;
+}
+
+const attempts: Record<string, (at: Scene) => Promise<unknown>> = {
+  'moving a tree to the pieces of uploads and removing it': ({ ann }) =>
+    ann.must(mv(docs, `${pieces}/x`), rm(`${pieces}/x`)),
+  'moving a file and overwriting it': ({ ann }) => ann.must(mv(file, '/scratch/f'), put('/scratch/f', 'x'), rm(docs)),
+  'removing the directory that it was moved into': ({ ann }) =>
+    ann.must(mkdir('/scratch/a/b'), mv(docs, '/scratch/a/b/x'), rm('/scratch/a')),
+  'moving it on, out of the tree that was moved': ({ ann }) =>
+    ann.must(mv(docs, '/scratch/x'), mkdir('/scratch/y'), mv('/scratch/x/f', '/scratch/y/f'), rm('/scratch/y')),
+  'moving the directory that it was moved into': ({ ann }) =>
+    ann.must(
+      mkdir('/scratch/a'),
+      mkdir('/scratch/b'),
+      mv(docs, '/scratch/a/x'),
+      mv('/scratch/a', '/scratch/b/a'),
+      rm('/scratch/b'),
+    ),
+  'setting a rule on the moved tree': ({ ann }) =>
+    ann.must(mv(docs, '/scratch/x'), keep('/scratch/x', 0), rm('/scratch/x/f')),
+  'an exchange': ({ ann }) =>
+    ann.must(
+      put('/scratch/g', 'x'),
+      { kind: 'rename', from: '/scratch/g', to: file, replace: 'exchange' },
+      rm('/scratch/g'),
+    ),
+  'several moves in one batch': ({ ann }) =>
+    ann.run([mv(docs, '/home/ann/y'), mv('/home/ann/y', '/scratch/x')]).then(() => ann.must(rm('/scratch/x'))),
+  'a hard link that outlives the first name': ({ ann }) =>
+    ann.must(ln(file, '/scratch/f'), rm(file), put('/scratch/f', 'x'), rm('/scratch/f')),
+  'a hard link out of a removed tree': ({ ann }) =>
+    ann.must(ln(file, '/scratch/f'), rm(docs), put('/scratch/f', 'x'), rm('/scratch/f')),
+  'moving the first of two names': ({ ann }) =>
+    ann.must(ln(file, `${docs}/g`), mv(file, '/scratch/f'), mv(`${docs}/g`, '/scratch/g'), put('/scratch/f', 'x')),
+  'restoring it from the trash to another place': async (at) => {
+    const ino = await inoOf(at, docs);
+    await at.ann.must(rm(docs), { kind: 'attach', ino, path: '/scratch/x', replace: 'never' }, rm('/scratch/x'));
+  },
+  'renaming it and reusing the new name, as journals do': ({ ann }) =>
+    ann.must(mv(file, `${docs}/g`), rm(`${docs}/g`), put(`${docs}/g`, 'x')),
+};
+
+for (const [name, attempt] of Object.entries(attempts)) {
+  test(`the past survives ${name}, and expires in time`, async () => {
+    const at = await scene();
+    await attempt(at);
+    assert.is(await at.after(7 * day - minute), 'precious');
+    assert.is(await at.after(2 * minute), 'pruned');
+  });
+}
+
+test('below format level 5 a move carries nothing, as older trackers apply it', async () => {
+  const { ann, after } = await scene(4);
+  await ann.must(mv(docs, '/scratch/x'), rm('/scratch/x'));
+  assert.is(await after(minute), 'pruned');
+});
+
+test('the past survives the undo of a move out of a directory that keeps nothing', async () => {
+  const { ann, after } = await scene();
+  const index = (await ann.must(put('/scratch/g', 'mine'), mv('/scratch/g', `${docs}/g`))) as LogIndex;
+  await ann.must({ kind: 'take-back', change: { index, position: 0 }, conflicts: 'refuse' }, rm('/scratch/g'));
+  assert.is(await after(day, `${docs}/g`, index), 'mine');
+});
+
+test('a longer rule goes along with a move, and holds when a directory above is removed', async () => {
+  for (const steps of [[mv(file, '/home/ann/f'), rm('/home/ann/f')], [rm('/home/ann')]]) {
+    const { root, after } = await scene();
+    await root.must(keep(docs, 90 * day), ...steps);
+    assert.is(await after(89 * day), 'precious');
+    assert.is(await after(2 * day), 'pruned');
+  }
+});
+
+test('what was never anywhere else keeps no past there, and a moved tree keeps none after its time', async () => {
+  const { state, ann, after } = await scene();
+  const piece = await ann.must(mkdir(`${pieces}/~1`), put(`${pieces}/~1/0`, 'piece'));
+  await ann.must(mv(docs, '/scratch/x'), rm(`${pieces}/~1`));
+  assert.is(await after(minute, `${pieces}/~1/0`, piece), 'pruned');
+  await after(7 * day);
+  const later = await ann.must(put('/scratch/x/new', 'new'));
+  await ann.must(rm('/scratch/x'));
+  assert.is(await after(minute, '/scratch/x/new', later), 'pruned');
+  await after(8 * day);
+  const rows = await state.machine.queries.pinned((view) => view.count(holdsTable, 10));
+  assert.ok(rows <= 1, 'only the directory above has a row left');
+});
+
+test('root shortens a moved tree by a rule on it, or by the setting of the cluster', async () => {
+  for (const how of ['rule', 'setting']) {
+    const { state, root, ann, after } = await scene();
+    await ann.must(mv(docs, '/scratch/x'), put('/scratch/x/f', 'x'));
+    if (how === 'rule') await root.must(keep('/scratch/x', 0));
+    else await state.command({ kind: 'set-config', setting: { name: 'history-age-ms', value: String(minute) } });
+    assert.is(await after(2 * minute), 'pruned');
+  }
+});
+
+test('a user cannot get a directory that keeps nothing from the system directory', async () => {
+  const at = await scene();
+  await at.ann.must(mkdir(`${pieces}/mine`));
+  assert.is(await at.ann.code(keep(`${pieces}/mine`, 0)), 'permission-denied');
+  const { ino, version } = await at.state.machine.queries.stat('/.offshore', 'never');
+  const copyAs = async (client: Client, path: string): Promise<unknown> => {
+    const [copy] = await client.run([{ kind: 'copy-node', source: { ino, version }, times: 'kept' }]);
+    await client.must({ kind: 'attach', ino: (copy?.ok ? copy.ino : 0) as Ino, path, replace: 'never' });
+    return (await at.state.machine.queries.stat(path, 'never')).retention;
+  };
+  assert.equal([await copyAs(at.ann, '/home/ann/copy'), await copyAs(at.root, '/copy')], [undefined, { ageMs: 0 }]);
+});
+
+const floods: Record<string, readonly Operation[]> = {
+  overwriting: [put(file, 'x')],
+  'renaming over': [put(`${docs}/new`, 'x'), mv(`${docs}/new`, file)],
+};
+
+for (const [name, steps] of Object.entries(floods)) {
+  test(`${name} a file more often than versions are kept pushes out only the flood`, async () => {
+    const { root, ann, after, read } = await scene();
+    await ann.must(keep(docs, 7 * day));
+    const first = await ann.must(...steps);
+    for (let round = 0; round <= limits.historyVersionsDefault; round += 1) await ann.run(steps);
+    assert.is(await after(minute), 'precious');
+    assert.is(await read(file, first), 'pruned');
+    await root.must({ kind: 'set-retention', path: docs, retention: { versions: 5 } });
+    assert.is(await after(minute), 'pruned', 'root may ask for fewer');
+  });
+}
+
+test("on full disks the history of the user who has most gives way, and another user's stays", async () => {
+  const { world, state, ann, bob, read } = await scene();
+  const before = state.index;
+  await ann.must(rm(docs));
+  const junk = Array.from({ length: 20 }, (_, at) => `/home/bob/${at}`);
+  for (const path of junk) await bob.must(chunkedFile(path, entriesOf(path), state.index), rm(path));
+  const { tracker } = world;
+  const duty = new RoomMaker({ ...tracker, log: silentLog });
+  for (let round = 0; round < 3; round += 1) {
+    await tracker.clock.advance(limits.yieldWaitMsMax);
+    for (const seeder of [1, 2, 3]) tracker.beat(seeder, { totalBytes: 20_000, freeBytes: 0 });
+    await duty.round(tracker.mustLead(), never);
+  }
+  const { nodes } = await state.machine.queries.removed({ limit: 100 });
+  // 5 % of 20,000 bytes, for two users, is five files.
+  assert.equal(nodes.map(({ path }) => path).reverse(), [docs, ...junk.slice(-5)]);
+  assert.is(await read(file, before), 'precious');
+  assert.is(duty.standing, 'history-gone');
+});
+
+test.run();

@@ -1,0 +1,143 @@
+// A tracker's state with users and keys, for tests of what one user can do to another.
+
+import { mustExist } from '../../src/base/assert.ts';
+import type { Ino } from '../../src/base/ids.ts';
+import { type Asker, later, type Moment, type Right } from '../../src/model/access.ts';
+import type { Operation, OperationId, Outcome } from '../../src/model/operation.ts';
+import { TrackerWorld } from '../support/tracker-world.ts';
+import type { AccessChange } from '../../src/storage/meta/core/access/change.ts';
+import { userTable } from '../../src/storage/meta/core/access/records.ts';
+import { inlineFile, StateWorld } from './state-world.ts';
+
+const hash = '11'.repeat(32);
+
+/** A key or link, and the batches that it sends. */
+export class Client {
+  readonly user: string;
+  readonly by: Asker;
+  readonly #state: StateWorld;
+
+  constructor(state: StateWorld, user: string, by: Asker) {
+    this.#state = state;
+    this.user = user;
+    this.by = by;
+  }
+
+  async run(operations: readonly Operation[]): Promise<readonly Outcome[]> {
+    const operation = this.#state.index.toString(16).padStart(32, '0') as OperationId;
+    const result = await this.#state.command({
+      kind: 'batch',
+      operation,
+      user: this.user,
+      by: this.by,
+      holder: this.#holder(),
+      operations,
+    });
+    if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
+    return result.outcomes;
+  }
+
+  /** The code of a refusal, or 'ok'. */
+  async code(operation: Operation): Promise<string> {
+    const outcome = mustExist((await this.run([operation]))[0], 'one outcome an operation');
+    return outcome.ok ? 'ok' : outcome.code;
+  }
+
+  /** Each in an entry of its own. Returns the index of the last. */
+  async must(...operations: readonly Operation[]): Promise<number> {
+    for (const operation of operations) {
+      const [outcome] = await this.run([operation]);
+      if (outcome?.ok !== true) throw new Error(`${operation.kind}: ${JSON.stringify(outcome)}`);
+    }
+    return this.#state.index;
+  }
+
+  #holder(): string {
+    return Buffer.from(this.by.id.slice(-16)).toString('hex');
+  }
+}
+
+/** Root, and `ann` and `bob` with their homes. */
+export class KeyedWorld {
+  readonly tracker: TrackerWorld;
+  readonly state: StateWorld;
+  readonly root: Client;
+  #made = 0;
+
+  static async ready(
+    level?: number,
+  ): Promise<{ readonly world: KeyedWorld; readonly ann: Client; readonly bob: Client }> {
+    const world = new KeyedWorld(new TrackerWorld(await StateWorld.ready(1, level)));
+    const firstKey = { id: world.root.by.id, hash };
+    const authority = { number: 1, key: '02'.repeat(33) };
+    await world.change({ kind: 'begin', access: 'closed', chunks: 'tls', authority, firstKey });
+    return { world, ann: await world.user('ann'), bob: await world.user('bob') };
+  }
+
+  constructor(tracker: TrackerWorld) {
+    this.tracker = tracker;
+    this.state = tracker.state;
+    this.root = new Client(this.state, 'root', { kind: 'key', id: 'A'.repeat(20) });
+  }
+
+  async user(name: string, groups: readonly string[] = []): Promise<Client> {
+    await this.change({ kind: 'add-user', name, groups }, this.root);
+    const { uid } = mustExist(this.state.machine.rows.get(userTable, name), 'the user was added');
+    const path = `/home/${name}`;
+    await this.root.must(mkdir(path), { kind: 'set-attributes', path, follow: 'never', change: { uid, gid: uid } });
+    return this.key(name);
+  }
+
+  /** With `rights`, a key that has only those, everywhere. */
+  async key(user: string, rights?: readonly Right[]): Promise<Client> {
+    this.#made += 1;
+    const id = [...String(this.#made).padStart(20, '0')].map((digit) => 'ABCDEFGHIJ'[Number(digit)]).join('');
+    const scopes = rights === undefined ? [] : [{ ino: 1 as Ino, rights }];
+    await this.change({ kind: 'add-key', key: { id, hash }, user, name: 'test', use: 'files', scopes }, this.root);
+    return new Client(this.state, user, { kind: 'key', id });
+  }
+
+  async uploadLink(maker: Client): Promise<Client> {
+    this.#made += 1;
+    const id = String(this.#made).padStart(16, '0');
+    const ends = later(this.now(), 1e9);
+    const share = { kind: 'write', path: `/home/${maker.user}/inbox` } as const;
+    await this.change({ kind: 'add-link', id, hash, share, ends }, maker);
+    return new Client(this.state, maker.user, { kind: 'link', id });
+  }
+
+  revoke(client: Client): Promise<void> {
+    return this.change({ kind: 'remove-key', id: client.by.id }, this.root);
+  }
+
+  now(): Moment {
+    return { age: this.state.age, wallMs: this.state.wallMs } as Moment;
+  }
+
+  async change(change: AccessChange, client?: Client): Promise<void> {
+    const result = await this.state.command({
+      kind: 'access',
+      change,
+      ...(client === undefined ? {} : { by: client.by }),
+    });
+    if (result.kind !== 'done') throw new Error(JSON.stringify(result));
+  }
+}
+
+export const put = inlineFile;
+
+export function mkdir(path: string, mode = 0o755): Operation {
+  return { kind: 'make-directory', path, mode, parents: 'make' };
+}
+
+export function chmod(path: string, mode: number): Operation {
+  return { kind: 'set-attributes', path, follow: 'never', change: { mode } };
+}
+
+export function mv(from: string, to: string): Operation {
+  return { kind: 'rename', from, to, replace: 'allowed' };
+}
+
+export function rm(path: string): Operation {
+  return { kind: 'remove', path, what: 'tree' };
+}
