@@ -1,5 +1,6 @@
 // A gateway on sockets over files in memory: what people get who have a link and nothing else.
 
+import { hash } from 'node:crypto';
 import { request as httpRequest } from 'node:http';
 import { connect } from 'node:net';
 import { test } from 'uvu';
@@ -157,6 +158,27 @@ test('what fails before the first byte is told without details; what fails later
   failAfter(1000);
   assert.is(await fetch(url).then((answer) => answer.arrayBuffer()).then(() => 'whole', () => 'cut'), 'cut');
   assert.equal(logged.map(({ event }) => event), ['share.failed', 'share.failed']);
+}));
+
+test('without a quorum a guest is told that the files are not available, not that something may have been done', () => withGateway(async ({ link, files }) => {
+  const url = await link({ kind: 'read', path: '/secret' }, 'secret');
+  files.shares.open = () => Promise.reject(new OffshoreError('outcome-unknown'));
+  const page = await fetch(url, { headers: { accept: 'text/html' } });
+  assert.equal([page.status, page.headers.get('retry-after')], [503, '1']);
+  assert.match(await page.text(), 'These files are not available right now');
+}));
+
+test('an upload that does not match its checksum is refused, and a form cannot have one', () => withGateway(async ({ link }) => {
+  const url = await link({ kind: 'add', path: '/d' });
+  const digests = { 'content-md5': hash('md5', 'good', 'base64'), 'content-digest': `sha-256=:${hash('sha256', 'good', 'base64')}:`, 'oc-checksum': `SHA1:${hash('sha1', 'good')}` };
+  for (const [name, value] of Object.entries(digests)) {
+    const put = (body: string): Promise<Response> => fetch(url + name, { method: 'PUT', body, headers: { [name]: value } });
+    assert.equal(await statusAndCode(await put('gooD')), [400, 'bad-request'], name);
+    assert.is((await put('good')).status, 201, name);
+    const form = new FormData();
+    form.set('file', new Blob(['good']), 'by-form');
+    assert.equal(await statusAndCode(await fetch(url, { method: 'POST', body: form, headers: { [name]: value } })), [400, 'bad-request'], name);
+  }
 }));
 
 test('paths that no client would send are refused by name', () => withGateway(async ({ link, url }) => {
