@@ -24,13 +24,18 @@ const film = randomBytes(5 * MiB);
 
 async function logIn(person: Person, url = guest.url, base = ''): Promise<string> {
   const code = new URL((await person.must(['console'])).stdout.trim()).hash.slice(1);
-  return String((await new DavUser(url).gets(200, 'POST', `${base}/api/login`, { origin: url }, code)).headers['set-cookie']);
+  return String(
+    (await new DavUser(url).gets(200, 'POST', `${base}/api/login`, { origin: url }, code)).headers['set-cookie'],
+  );
 }
 
 /** The sum of the samples whose line starts with `name` and contains `label`. */
 async function metric(node: string, name: string, label: string): Promise<number> {
   const lines = (await cluster.get(node, '/metrics')).split('\n');
-  return lines.reduce((sum, line) => sum + (line.startsWith(name) && line.includes(label) ? Number(line.split(' ').at(-1)) : 0), 0);
+  return lines.reduce(
+    (sum, line) => sum + (line.startsWith(name) && line.includes(label) ? Number(line.split(' ').at(-1)) : 0),
+    0,
+  );
 }
 
 async function eventually(holds: () => Promise<boolean> | boolean): Promise<void> {
@@ -57,7 +62,8 @@ test.before(async () => {
   [dav, guest] = [new DavUser(cluster.url('gateway-1'), key), new DavUser(cluster.url('gateway-1'))];
   s3 = new S3User(cluster.url('s3-1'), key);
   writeFileSync(cluster.path('film'), film);
-  link = new URL((await anna.script('put film /home/anna/film; share /home/anna/film')).match(/http:\S+/)?.[0] ?? '').pathname;
+  link = new URL((await anna.script('put film /home/anna/film; share /home/anna/film')).match(/http:\S+/)?.[0] ?? '')
+    .pathname;
   cookie = (await logIn(anna)).split(';')[0] ?? '';
   await s3.must('PUT', '/site');
 });
@@ -86,7 +92,8 @@ test('every 405 says which methods are allowed', async () => {
     guest.ask('DELETE', link),
     s3.ask('PATCH', '/site/x'),
   ]);
-  for (const { status, headers } of answers) assert.equal([status, /GET|PROPFIND/.test(headers.allow ?? '')], [405, true]);
+  for (const { status, headers } of answers)
+    assert.equal([status, /GET|PROPFIND/.test(headers.allow ?? '')], [405, true]);
   assert.is((await guest.gets(405, 'GET', '/api/me')).headers.allow, 'POST');
   assert.is((await guest.gets(405, 'PUT', '/files/x')).headers.allow, 'GET, HEAD');
 });
@@ -100,7 +107,13 @@ test("a page served by S3 cannot set cookies, and a second login cookie does not
     assert.match(String(await policyOf(type)), /^sandbox (?!.*allow-same-origin)/, type);
   assert.is(await policyOf('application/pdf'), undefined);
   const planted = (await logIn(await Person.add(cluster, 'bob'))).split(';')[0];
-  const { text } = await guest.gets(403, 'POST', '/api/me', { origin: guest.url, cookie: `${planted}; ${cookie}` }, '{}');
+  const { text } = await guest.gets(
+    403,
+    'POST',
+    '/api/me',
+    { origin: guest.url, cookie: `${planted}; ${cookie}` },
+    '{}',
+  );
   assert.match(text, 'two logins');
 });
 
@@ -131,7 +144,10 @@ test('WebDAV, the console and links work behind a proxy below a path, and direct
     await front.gets(201, 'MKCOL', '/files/dav/home/anna/docs');
     await front.gets(201, 'PUT', '/files/dav/home/anna/docs/a', {}, 'text');
     await front.gets(201, 'MOVE', '/files/dav/home/anna/docs/a', { destination: `${url}/files/dav/home/anna/docs/b` });
-    assert.equal(await front.list('/files/dav/home/anna/docs/'), ['/files/dav/home/anna/docs/', '/files/dav/home/anna/docs/b']);
+    assert.equal(await front.list('/files/dav/home/anna/docs/'), [
+      '/files/dav/home/anna/docs/',
+      '/files/dav/home/anna/docs/b',
+    ]);
     assert.equal(await dav.list('/dav/home/anna/docs/'), ['/dav/home/anna/docs/', '/dav/home/anna/docs/b']);
     const [, script = ''] = /src="([^"]*)"/.exec((await front.gets(200, 'GET', '/files/browse/home')).text) ?? [];
     await front.gets(200, 'GET', new URL(script, `${url}/files/browse/home`).pathname);
@@ -148,11 +164,20 @@ test('the access log names the bucket of a request to BUCKET.DOMAIN', async () =
   const [port, log] = [await freePorts(1), cluster.path('access.log')];
   const role = startOffshore(
     ['join', '--data', cluster.path('s3-2'), `--listen=127.0.0.1:${port}`, '--domain=s3.test', `--access-log=${log}`],
-    { stdin: (await cluster.must(['invite', 's3', 's3-2'])).stdout, env: new Person(cluster, 's3-2').env, timeoutMs: 300_000 },
+    {
+      stdin: (await cluster.must(['invite', 's3', 's3-2'])).stdout,
+      env: new Person(cluster, 's3-2').env,
+      timeoutMs: 300_000,
+    },
   );
   try {
     const url = `http://127.0.0.1:${port}`;
-    await eventually(() => fetch(`${url}/readyz`).then(({ ok }) => ok, () => false));
+    await eventually(() =>
+      fetch(`${url}/readyz`).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
     await new S3User(url, s3.key).must('PUT', '/a.txt', { body: 'x', headers: { host: `site.s3.test:${port}` } });
     await eventually(() => readFileSync(log, 'utf8') !== '');
     const { method, user, path, status } = JSON.parse(readFileSync(log, 'utf8'));
@@ -182,7 +207,10 @@ test('a copy that gets its response early names its version, and fails when anot
     .finally(() => process.kill(seeder, 'SIGCONT'));
   assert.match(await slow.text(), '<CopyObjectResult');
   assert.ok(slow.headers.has('x-amz-copy-source-version-id'));
-  assert.is(slow.headers.get('x-amz-version-id'), (await s3.must('HEAD', '/versions/slow')).headers['x-amz-version-id']);
+  assert.is(
+    slow.headers.get('x-amz-version-id'),
+    (await s3.must('HEAD', '/versions/slow')).headers['x-amz-version-id'],
+  );
   assert.match(await overtaken.text(), '<Error>');
   assert.is((await s3.must('GET', '/versions/overtaken')).text, 'newer');
 });

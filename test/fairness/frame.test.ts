@@ -15,7 +15,6 @@ import { type LogRecord, openLog } from '../../src/observe/log.ts';
 import { noMetrics } from '../../src/observe/metrics.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { type HttpServerOptions, startHttpServer } from '../../src/platform/http-server.ts';
-import { nodeClock } from '../../src/platform/node-clock.ts';
 import { connectionOf } from '../../src/platform/tls/both-protocols.ts';
 import { ClientPool } from '../../src/roles/access/client-pool.ts';
 import { BodyBudget, BodyPool } from '../../src/roles/http/body-budget.ts';
@@ -25,7 +24,10 @@ import { ManualClock } from '../support/manual-clock.ts';
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** A frame whose requests stay open until the test ends them. */
-function openFrame(): { readonly clock: ManualClock; open(user: string): { readonly request: HttpRequest; end(): void } } {
+function openFrame(): {
+  readonly clock: ManualClock;
+  open(user: string): { readonly request: HttpRequest; end(): void };
+} {
   const clock = new ManualClock();
   const frame = new HttpFrame({ clock, metrics: noMetrics, refusals: { note: () => undefined } });
   const requests = new FairPool({ resource: 'requests', size: 10_000 });
@@ -35,10 +37,27 @@ function openFrame(): { readonly clock: ManualClock; open(user: string): { reado
   }
   const open = (user: string): { request: HttpRequest; end(): void } => {
     let opened: { request: HttpRequest; end(): void } | undefined;
-    const peer = { address: '192.0.2.1', protocol: 'http', httpVersion: '1.1', localPort: 1, prove: () => undefined } as const;
+    const peer = {
+      address: '192.0.2.1',
+      protocol: 'http',
+      httpVersion: '1.1',
+      localPort: 1,
+      prove: () => undefined,
+    } as const;
     const { signal } = new AbortController();
     void frame.serve(
-      { method: 'PUT', target: '/', headers: new Map(), body: body(), signal, peer, status: 200, bytesIn: 0, bytesOut: 0, send: async () => undefined },
+      {
+        method: 'PUT',
+        target: '/',
+        headers: new Map(),
+        body: body(),
+        signal,
+        peer,
+        status: 200,
+        bytesIn: 0,
+        bytesOut: 0,
+        send: async () => undefined,
+      },
       {
         methods: [],
         bodyBytesHeld: limits.chunkBytesMax,
@@ -83,7 +102,10 @@ test("memory: large bodies beyond a user's share wait for that user's uploads, a
   const other = upload('bob');
   await settle();
   assert.equal([own[share - 1]?.pieces, own[share]?.pieces, other.pieces], [3, 1, 3]);
-  assert.throws(() => open('anna').request.reserve(MiB), (error: OffshoreError) => error.code === 'overloaded');
+  assert.throws(
+    () => open('anna').request.reserve(MiB),
+    (error: OffshoreError) => error.code === 'overloaded',
+  );
   open('bob').request.reserve(MiB);
   own[0]?.end();
   own[1]?.end();
@@ -94,7 +116,10 @@ test("memory: large bodies beyond a user's share wait for that user's uploads, a
 test('read-ahead: one user gets half, a slow client gives it up, and gets it back when it is fast again', async () => {
   const { open, clock } = openFrame();
   const chunk = new Uint8Array(limits.chunkBytesMax);
-  const download = (user: string, range: ByteRange = { start: 0, end: 100 * MiB }): (() => Promise<number | undefined>) => {
+  const download = (
+    user: string,
+    range: ByteRange = { start: 0, end: 100 * MiB },
+  ): (() => Promise<number | undefined>) => {
     const file: Pick<RemoteFile, 'read'> = {
       async *read({ start, end }, { fetch }) {
         assert.is(fetch, 'blocks');
@@ -106,7 +131,10 @@ test('read-ahead: one user gets half, a slow client gives it up, and gets it bac
   };
   const share = limits.httpFastReadsMax / 2;
   const own = Array.from({ length: share + 1 }, () => download('anna'));
-  assert.equal(await Promise.all(own.map((next) => next())), [...Array(share).fill(chunk.length), limits.httpStepBytes]);
+  assert.equal(await Promise.all(own.map((next) => next())), [
+    ...Array(share).fill(chunk.length),
+    limits.httpStepBytes,
+  ]);
   assert.is(await download('bob')(), chunk.length);
   assert.is(await download('anna', { start: 5, end: 15 })(), 10);
   clock.advanceNow(10 * second);
@@ -120,7 +148,10 @@ test("caches of keys and tickets: one user's entries evict only that user's", ()
   const cache = new FairCache<number>({ entriesMax: 10 });
   cache.set('b', 0, 'bob');
   for (let at = 0; at < 100; at += 1) cache.set(`a${at}`, at, 'anna');
-  assert.equal(['b', 'a90', 'a91', 'a99'].map((key) => cache.get(key)), [0, undefined, 91, 99]);
+  assert.equal(
+    ['b', 'a90', 'a91', 'a99'].map((key) => cache.get(key)),
+    [0, undefined, 91, 99],
+  );
 });
 
 test("clients: one user's many links close neither another user's idle client nor a busy one", () => {
@@ -156,7 +187,10 @@ test('the log of refusals: a flood from one address does not hide another addres
 });
 
 /** A server of a closed cluster that answers every request, and takes `/login` for a credential. */
-async function withServer(options: Partial<HttpServerOptions>, run: (open: () => Promise<Socket>) => Promise<void>): Promise<void> {
+async function withServer(
+  options: Partial<HttpServerOptions>,
+  run: (open: () => Promise<Socket>) => Promise<void>,
+): Promise<void> {
   const server = await startHttpServer(
     {
       host: '127.0.0.1',
@@ -216,7 +250,8 @@ test("one user's idle connections make room for new ones, and a running download
   withServer({ connectionsMax: limits.connectionsSpare + 20 }, async (open) => {
     const download = await open();
     assert.ok(await isServed(download, '/download'));
-    for (let count = 0; count < 3 * limits.connectionsSpare; count += 1) assert.ok(await isServed(await open()), `connection ${count}`);
+    for (let count = 0; count < 3 * limits.connectionsSpare; count += 1)
+      assert.ok(await isServed(await open()), `connection ${count}`);
     assert.not.ok(download.destroyed);
   }));
 

@@ -36,7 +36,12 @@ async function addUser(name: string): Promise<User> {
   const key = await addS3Key(cluster, '--user', name);
   const output = await person.script(`share /home/${name}; share --method PUT /home/${name}; console`);
   const [readLink = '', uploadLink = '', login = ''] = output.match(/http:\S+/g) ?? [];
-  const { headers } = await new DavUser(gateway).ask('POST', '/api/login', { origin: gateway }, new URL(login).hash.slice(1));
+  const { headers } = await new DavUser(gateway).ask(
+    'POST',
+    '/api/login',
+    { origin: gateway },
+    new URL(login).hash.slice(1),
+  );
   const user = {
     person,
     s3: new S3User(s3, key),
@@ -54,9 +59,14 @@ function signed({ s3: client }: User, method: string, path: string): Sent {
 }
 
 /** Opens a connection of its own and sends the head. The response is not read until the caller reads it. */
-function begin([method, url, headers]: Sent, bytes = 0): { readonly sending: ClientRequest; readonly response: Promise<IncomingMessage> } {
+function begin(
+  [method, url, headers]: Sent,
+  bytes = 0,
+): { readonly sending: ClientRequest; readonly response: Promise<IncomingMessage> } {
   const sending = request(url, { method, agent: false, headers: { ...headers, 'content-length': bytes } });
-  const response = new Promise<IncomingMessage>((resolve, reject) => sending.on('response', resolve).on('error', reject));
+  const response = new Promise<IncomingMessage>((resolve, reject) =>
+    sending.on('response', resolve).on('error', reject),
+  );
   response.catch(() => undefined);
   sending.flushHeaders();
   return { sending, response };
@@ -136,7 +146,11 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
   );
 
   const times = await bobLists();
-  assert.match(await ask(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'), /^200/, 'the same key stores a small object');
+  assert.match(
+    await ask(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'),
+    /^200/,
+    'the same key stores a small object',
+  );
   assert.match(await ask(['PUT', `${gateway}/dav/home/bob/film`, bob.basic], film), /^201/);
 
   for (const text of await Promise.all(uploads.map((finish) => finish()))) assert.match(text, /^20[01] (?!.*problem)/s);
@@ -155,13 +169,20 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
     assert.ok((await new DavUser(gateway).gets(200, 'GET', `/dav${path}`, anna.basic)).bytes.equals(content), path);
   }
   const peaks = ['gateway-1', 's3-1'].map((node) => Math.round(peakMemoryMiB(cluster.pid(node) ?? 0)));
-  console.log(`listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`);
+  console.log(
+    `listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`,
+  );
   // A chunk for each of the gateway's 300 downloads would take 1,200 MiB.
   assert.ok(Math.max(...peaks) < 900, `peak memory: ${peaks} MiB`);
 });
 
 /** Starts more requests than the share allows, each waiting for its body, and runs `meanwhile` once the excess is refused. */
-async function overfill(sent: (at: number) => Sent, share: number, meanwhile: () => Promise<unknown>, bytes = 100): Promise<void> {
+async function overfill(
+  sent: (at: number) => Sent,
+  share: number,
+  meanwhile: () => Promise<unknown>,
+  bytes = 100,
+): Promise<void> {
   const excess = 20;
   const all: ReturnType<typeof begin>[] = [];
   let refused = 0;
@@ -225,7 +246,11 @@ test('S3 requests: stalled anonymous ones get half, and a large signed DeleteObj
   return overfill(
     () => ['POST', `${s3}/anna-bucket?delete`],
     limits.s3RequestsMax / 2,
-    async () => assert.match(await ask(signed(bob, 'POST', '/bob-bucket?delete='), `<Delete>${keys.join('')}</Delete>`), /^200 .*<Deleted>/s),
+    async () =>
+      assert.match(
+        await ask(signed(bob, 'POST', '/bob-bucket?delete='), `<Delete>${keys.join('')}</Delete>`),
+        /^200 .*<Deleted>/s,
+      ),
     limits.s3XmlBytesMax,
   );
 });

@@ -11,7 +11,10 @@ import { makeTempFolder, removeTempFolder } from '../../../test/support/temp-fol
 import { curve, issueCertificate, toPem } from '../../security/certificate.ts';
 import { readCertificateFiles } from './certificate-files.ts';
 
-const [own, authority] = [generateKeyPairSync('ec', { namedCurve: curve }), generateKeyPairSync('ec', { namedCurve: curve })];
+const [own, authority] = [
+  generateKeyPairSync('ec', { namedCurve: curve }),
+  generateKeyPairSync('ec', { namedCurve: curve }),
+];
 const issuer = { subject: { role: 'authority', name: 'authority' }, privateKey: authority.privateKey } as const;
 const der = issueCertificate({ role: 'gateway', name: 'gateway-1' }, own.publicKey, issuer);
 const [leaf, root] = [toPem(der), toPem(issueCertificate(issuer.subject, authority.publicKey, issuer))];
@@ -31,7 +34,8 @@ test.before(async () => {
 test.after(() => removeTempFolder(folder));
 
 test('PEM files give the same certificate however they were saved', () => {
-  for (const [name, save] of Object.entries(savedForms)) assert.equal(read(save(leaf + root), save(key)), { cert: leaf + root, key }, name);
+  for (const [name, save] of Object.entries(savedForms))
+    assert.equal(read(save(leaf + root), save(key)), { cert: leaf + root, key }, name);
   createSecureContext(read(leaf + root, key));
 });
 
@@ -43,7 +47,10 @@ test('DER files, one file for both, and a chain in the wrong order work', () => 
 
 test('files that cannot be used are refused with the cause', () => {
   const locked = { cipher: 'aes-128-cbc', passphrase: 'secret' };
-  assert.throws(() => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'pem', ...locked })), /key is protected by a passphrase/);
+  assert.throws(
+    () => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'pem', ...locked })),
+    /key is protected by a passphrase/,
+  );
   assert.throws(() => read(leaf, own.privateKey.export({ type: 'sec1', format: 'pem', ...locked })), /passphrase/);
   assert.throws(() => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'der', ...locked })), /passphrase/);
   assert.throws(() => read(key, leaf), /swapped/);

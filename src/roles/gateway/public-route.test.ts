@@ -11,14 +11,22 @@ interface Arrival {
   readonly hasCertificate?: boolean;
 }
 
-function routeOf(url: string, headers: Readonly<Record<string, string>>, { hasCertificate = false, ...peer }: Arrival = {}): PublicRoute {
+function routeOf(
+  url: string,
+  headers: Readonly<Record<string, string>>,
+  { hasCertificate = false, ...peer }: Arrival = {},
+): PublicRoute {
   const usual = { address: '192.0.2.7', protocol: 'http', httpVersion: '1.1', localPort: 7200 } as const;
   return publicRouteOf((name) => headers[name], { ...usual, ...peer }, { url, hasCertificate });
 }
 
 test("plain HTTP to the gateway's own https address is not encrypted", () => {
   assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }).way, 'plain');
-  assert.is(routeOf('https://nas:8443', { host: 'nas:8443' }, { hasCertificate: true }).way, 'plain', 'a forwarded port');
+  assert.is(
+    routeOf('https://nas:8443', { host: 'nas:8443' }, { hasCertificate: true }).way,
+    'plain',
+    'a forwarded port',
+  );
   assert.is(routeOf('https://nas:7200', { host: 'nas:7200' }, { protocol: 'tls' }).way, 'tls');
   assert.is(routeOf('https://nas:7200', { host: 'localhost:7200' }).way, 'local');
 });
@@ -29,7 +37,10 @@ test('a proxy with TLS is recognized by Host or X-Forwarded-Proto, and one witho
   assert.is(routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-proto': 'https' }).way, 'tls');
   assert.is(routeOf(url, { host: 'files.example.org' }, { hasCertificate: true, address: '127.0.0.1' }).way, 'tls');
   assert.is(routeOf(url, { host: 'files.example.org', 'x-forwarded-proto': 'http' }).way, 'plain');
-  assert.is(routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-host': 'files.example.org' }, { hasCertificate: true }).way, 'plain');
+  assert.is(
+    routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-host': 'files.example.org' }, { hasCertificate: true }).way,
+    'plain',
+  );
   assert.is(routeOf(url, { host: '10.0.0.9:7200' }).way, 'plain');
 });
 
