@@ -22,7 +22,7 @@ export { download, inPieces };
 
 export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
   const found = await find(share.path, request.place, files, signal);
-  if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, signal);
+  if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, request);
   if (found.node.kind === 'directory') return request.place.means === 'directory' ? list(request, found.path, files, signal) : toFolder(request);
   const file = await files.open(found.path, signal);
   // What was looked at may have made room for a link that leads elsewhere.

@@ -17,6 +17,7 @@ import { type HttpRequest, wholeBody } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
 import { drawKeyPair, hashOfSecret } from '../../security/key-pair.ts';
 import { headlineOf } from '../../shell/health-text.ts';
+import type { RoleDeps } from '../role.ts';
 import { guardHeaders, type UserRequests } from './user-requests.ts';
 import type { Visitor } from './visitors.ts';
 
@@ -25,12 +26,15 @@ export class ConsoleService implements HttpService {
   readonly bodyBytesHeld = limits.consoleBodyBytesMax;
   readonly #users: UserRequests;
   readonly #clock: Clock;
+  readonly #ownLoad: Caller['ownLoad'];
   readonly #newsroom: Newsroom;
   readonly #requests = new FairPool({ resource: 'console requests', size: limits.consoleRequestsMax });
   readonly #followers = new FairPool({ resource: 'open console pages', size: limits.consoleFollowersMax });
   readonly #stopping = new AbortController();
 
-  constructor({ users, clock }: { readonly users: UserRequests; readonly clock: Clock }) {
+  constructor(deps: Pick<RoleDeps, 'clock' | 'name' | 'metrics'> & { readonly users: UserRequests }) {
+    const { users, clock, name, metrics } = deps;
+    this.#ownLoad = () => ({ name, minutes: metrics.lastDay?.() ?? [] });
     this.#users = users;
     this.#clock = clock;
     this.#newsroom = new Newsroom({ clock, verdictOf: headlineOf });
@@ -70,7 +74,7 @@ export class ConsoleService implements HttpService {
       const until = AbortSignal.any([signal, this.#stopping.signal]);
       return this.#lines(exchange, this.#newsroom.follow(visitor.files, watchingIn(query), until));
     }
-    const caller = callerOf(visitor, request);
+    const caller = { ...callerOf(visitor, request), ownLoad: this.#ownLoad };
     if (!isCall) return fileBytes(request, caller);
     const items = await itemsOf(request, caller);
     if (typeof items === 'string') throw new OffshoreError(items === 'unknown' ? 'no-such-route' : 'permission-denied');
@@ -101,11 +105,12 @@ function mustAsset(request: HttpRequest): HttpReply {
   return reply;
 }
 
-function callerOf({ files, me }: Visitor, { signal, atEnd }: HttpRequest): Caller {
+function callerOf({ files, me }: Visitor, { signal, atEnd, reserve }: HttpRequest): Omit<Caller, 'ownLoad'> {
   return {
     files,
     me,
     signal,
+    reserve,
     operationId: randomBytes(16).toString('hex'),
     drawKey: () => ((pair) => ({ ...pair, hash: hashOfSecret(pair.secret) }))(drawKeyPair()),
     filesAt: async (moment) => {

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { limits } from '../../base/limits.ts';
 import { answerDav, davOptions, folderOf, isDavPath } from '../../dav/answer-dav.ts';
 import { DavError, davRefusal } from '../../dav/dav-error.ts';
-import { Runs } from '../../dav/runs.ts';
+import { RecentChanges } from '../../dav/recent-changes.ts';
 import { FairPool } from '../../http/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
@@ -15,12 +15,12 @@ export class DavService implements HttpService {
   readonly methods = davOptions({ path: '/dav' }).headers?.['allow']?.split(', ') ?? [];
   readonly bodyBytesHeld = limits.chunkBytesMax;
   readonly #users: UserRequests;
-  readonly #runs: Runs;
+  readonly #recent: RecentChanges;
   readonly #requests = new FairPool({ resource: 'WebDAV requests', size: limits.davRequestsMax });
 
   constructor(deps: Pick<RoleDeps, 'clock' | 'rng'> & { readonly users: UserRequests }) {
     this.#users = deps.users;
-    this.#runs = new Runs(deps);
+    this.#recent = new RecentChanges(deps);
   }
 
   async answer(exchange: HttpExchange): Promise<HttpReply> {
@@ -35,10 +35,8 @@ export class DavService implements HttpService {
     if (!isDavPath(request.path)) return folderOf(request, '/', ['dav', 'past']);
     await visitors.mustBeSafe(way);
     const { files, me } = await this.#users.admit(exchange, visitors.keyInBasic(request), this.#requests);
-    const operationId: Parameters<typeof answerDav>[1]['operationId'] = (kind, path) =>
-      this.#runs.operationId(me.key ?? request.address, kind, path);
     const drawToken = (): string => randomBytes(16).toString('hex');
-    return answerDav(request, { files, user: me.name, operationId, drawToken }, request.atEnd);
+    return answerDav(request, { files, me, recent: this.#recent.of(me.key ?? request.address), drawToken });
   }
 
   refuse(error: unknown, exchange: HttpExchange): HttpReply {
