@@ -13,7 +13,7 @@ import {
 import type { DoneBefore } from '../../../model/tree-lease.ts';
 import { readHexField, readQuota, readRetention, readSigned, readSince, readVariant, writeHex, writeQuota, writeRetention, writeSigned, writeSince } from './record-parts.ts';
 import { lockModes } from './records-locks.ts';
-import { editLockStepShape } from './edit-locks.ts';
+import { editLockStepShape } from './held/edit-lock-shapes.ts';
 
 /** Order is the wire number: append only. A form of an operation that older programs do not know has a tag of its own, because they stop at an unknown tag. */
 export const operationTags = [
