@@ -7,6 +7,7 @@ import { encodeUtf8 } from '../base/utf8.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
+import { checkedBody } from '../http/body-checksums.ts';
 import type { Header } from '../http/conditions.ts';
 import { type SentLine, type Takes, uploadPage } from './core/upload-page.ts';
 import { isName } from '../http/core/names-in-url.ts';
@@ -48,6 +49,9 @@ export async function takeForm(
   mustBeOwnPage(request.header);
   mustBePlaceOfForm(request, share);
   mustSendFile(request.header);
+  // The files of a form are published one by one, before a checksum of the whole body could be verified.
+  if (checkedBody(request.header, request.body).hasChecksum)
+    throw new BodyRefusal('bad-request', {}, { message: 'A form cannot have a checksum header. Send each file with PUT' });
   const sent: Sent[] = [];
   for await (const { fileName, content } of readForm(request.header('content-type'), request.body)) {
     if (fileName === undefined || fileName === '') continue;

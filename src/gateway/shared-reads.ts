@@ -18,8 +18,6 @@ import { isExtraFile } from '../model/console.ts';
 
 const plainType = 'text/plain; charset=utf-8';
 
-export { download, inPieces };
-
 export async function readShared(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, files: RemoteFiles, signal: AbortSignal): Promise<HttpReply> {
   const found = await find(share.path, request.place, files, signal);
   if (found.node.kind === 'directory' && request.query.has('zip')) return zipOf(files, { folder: found.path, names: [], title: baseName(found.path) || 'files' }, request);

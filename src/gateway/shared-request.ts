@@ -3,7 +3,6 @@
 import { OffshoreError } from '../base/errors.ts';
 import { baseName } from '../base/fs-path.ts';
 import type { NamesInUrl } from '../http/core/names-in-url.ts';
-import type { HttpReply } from '../http/reply.ts';
 import type { HttpRequest } from '../http/request.ts';
 import { BodyRefusal } from '../http/sent-body.ts';
 
@@ -12,8 +11,6 @@ export interface SharedRequest extends HttpRequest {
   /** What the URL says behind the token. */
   readonly place: NamesInUrl;
 }
-
-export type Reply = HttpReply;
 
 /** Somebody in a browser, who wants to read and to click. */
 export function prefersPages({ header }: Pick<SharedRequest, 'header'>): boolean {

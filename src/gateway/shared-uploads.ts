@@ -12,6 +12,7 @@ import type { Share } from '../model/share.ts';
 import { representationOf } from '../http/download.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
+import { checkedBody } from '../http/body-checksums.ts';
 import { judge } from '../http/conditions.ts';
 import { mustSendFile } from '../http/sent-body.ts';
 import { mustMean, type SharedRequest } from './shared-request.ts';
@@ -29,7 +30,7 @@ export async function writeShared(request: SharedRequest, share: UploadShare, fi
   if (judge(request.header, 'write', present === undefined ? undefined : representationOf(present), request.atMs) === 'failed') throw new OffshoreError('precondition-failed');
   mustSendFile(request.header);
   const length = request.header('content-length');
-  const { bytes, contentId } = await publish(share, target, { stream: request.body, bytes: length === undefined ? undefined : Number(length) }, files, signal);
+  const { bytes, contentId } = await publish(share, target, { stream: checkedBody(request.header, request.body).body, bytes: length === undefined ? undefined : Number(length) }, files, signal);
   const body = encodeUtf8(`${JSON.stringify({ bytes, contentId })}\n`);
   return { status: 201, headers: { [headerNames.contentType]: jsonType, [headerNames.contentLength]: String(body.length), etag: `"${contentId}"` }, body: [body] };
 }

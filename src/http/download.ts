@@ -23,7 +23,6 @@ export function download(
   request: HttpRequest,
   path: string,
   file: Pick<RemoteFile, 'node' | 'read'>,
-  _signal?: AbortSignal,
 ): Required<Pick<HttpReply, 'headers'>> & HttpReply {
   const { bytes } = file.node;
   const present = representationOf(file.node);

@@ -46,13 +46,8 @@ async function eventually(holds: () => Promise<boolean> | boolean): Promise<void
 }
 
 async function withGatewayUrl(url: string, run: () => Promise<void>): Promise<void> {
-  const set = async (value: string): Promise<void> => {
-    await cluster.must(['config', 'set', 'gateway', value]);
-    // The gateway caches settings.
-    await pause(2 * limits.consoleStatusMs);
-  };
-  await set(url);
-  await run().finally(() => set(guest.url));
+  await cluster.must(['config', 'set', 'gateway', url]);
+  await run().finally(() => cluster.must(['config', 'set', 'gateway', guest.url]));
 }
 
 test.before(async () => {
@@ -120,11 +115,12 @@ test("a page served by S3 cannot set cookies, and a second login cookie does not
 test("with the gateway's own https address, passwords and cookies are refused by plain HTTP", async () => {
   const host = `nas.example.org:${new URL(guest.url).port}`;
   await withGatewayUrl(`https://${host}`, async () => {
+    // A proxy with TLS is served, once the gateway has the new setting.
+    await eventually(async () => (await dav.ask('HEAD', '/dav/home/anna/film', { host, 'x-forwarded-proto': 'https' })).status === 200);
     const { headers } = await guest.gets(403, 'PROPFIND', '/dav/', { host, depth: '0' });
     assert.is(headers['www-authenticate'], undefined, 'no password is asked for');
     assert.match((await dav.gets(403, 'GET', '/dav/home/anna/film', { host })).text, 'HTTPS is required');
     await guest.gets(403, 'GET', '/files/home/anna/film', { host, cookie });
-    await dav.gets(200, 'HEAD', '/dav/home/anna/film', { host, 'x-forwarded-proto': 'https' });
   });
 });
 
@@ -141,6 +137,7 @@ test('WebDAV, the console and links work behind a proxy below a path, and direct
   const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   const front = new DavUser(url, dav.key);
   await withGatewayUrl(`${url}/files`, async () => {
+    await eventually(async () => (await front.list('/files/dav/'))[0] === '/files/dav/');
     await front.gets(201, 'MKCOL', '/files/dav/home/anna/docs');
     await front.gets(201, 'PUT', '/files/dav/home/anna/docs/a', {}, 'text');
     await front.gets(201, 'MOVE', '/files/dav/home/anna/docs/a', { destination: `${url}/files/dav/home/anna/docs/b` });

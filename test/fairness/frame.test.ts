@@ -17,9 +17,11 @@ import { OffshoreError } from '../../src/base/errors.ts';
 import { type HttpServerOptions, startHttpServer } from '../../src/platform/http-server.ts';
 import { connectionOf } from '../../src/platform/tls/both-protocols.ts';
 import { ClientPool } from '../../src/roles/access/client-pool.ts';
+import { Visitors } from '../../src/roles/gateway/visitors.ts';
 import { BodyBudget, BodyPool } from '../../src/roles/http/body-budget.ts';
 import { RefusalLog } from '../../src/roles/http/refusal-log.ts';
 import { ManualClock } from '../support/manual-clock.ts';
+import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -161,6 +163,20 @@ test("clients: one user's many links close neither another user's idle client no
   pool.take('busy', 'anna');
   for (let at = 0; at <= limits.idleClientsMax; at += 1) pool.take(`link ${at}`, 'anna').release();
   assert.equal(closed, ['link 0', 'link 1']);
+});
+
+test('connections to trackers: the console pages of an open cluster leave those of ordinary requests free', async () => {
+  const clients = new ClientPool({ make: () => ({ files: new MemoryRemoteFiles(), close: async () => undefined }) });
+  const deps = { clients, clock: new ManualClock(), files: new MemoryRemoteFiles(), identity: undefined, trackers: undefined as never };
+  const visitors = new Visitors({ hasCertificate: false }, deps);
+  const { signal } = new AbortController();
+  const pages = new Map<unknown, number>();
+  for (let count = 0; count < limits.consoleFollowersMax; count += 1) {
+    const { files } = await visitors.visitor(undefined, 'follow', signal);
+    pages.set(files, (pages.get(files) ?? 0) + 1);
+  }
+  assert.ok(Math.max(...pages.values()) < limits.sendSocketsPerNodeMax);
+  assert.not.ok(pages.has((await visitors.visitor(undefined, 'request', signal)).files));
 });
 
 test("request bodies at a tracker or seeder: one user's stalled bodies leave room for another user's first try", () => {

@@ -11,6 +11,8 @@ export const httpLimits = {
   linkRequestsMax: 2000,
   /** Console pages that follow changes. Each reconnects after `consoleFollowMsMax`, and so authenticates again. */
   consoleFollowersMax: 2000,
+  /** Clients that the console pages of an open cluster are spread over. Each page keeps a connection to a tracker busy. */
+  consoleFollowerClients: 64,
   /** Memory for large request bodies and zip listings in one process. Beyond its share a body waits, and a zip is refused. */
   httpMemoryBytesMax: 1 * GiB,
   /** Downloads that read `httpChunksAhead` whole chunks ahead. The others read `httpStepBytes` at a time. */
@@ -27,7 +29,6 @@ export const httpLimits = {
   httpPipelinedMax: 32,
   /** Parts of a file that one request may ask for; for more it gets the whole file. */
   gatewayRangesMax: 16,
-  gatewayChunksInFlight: 2,
   /** Unknown keys that a gateway verifies at once; further ones wait. */
   gatewayLoginsMax: 32,
   /** How long requests wait for the first copy of the cluster's settings. */

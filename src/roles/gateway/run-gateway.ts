@@ -5,6 +5,7 @@ import { createOffshoreClient } from '../../client/offshore-client.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
 import { hashPool } from '../../platform/hash-pool.ts';
+import { httpSend } from '../../platform/http-send.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
@@ -49,9 +50,10 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const gateway = new Gateway(options, { ...deps, files, gate: access });
   const clients = lifecycle.own('clients of users', new ClientPool({
     make: (bearer) => {
-      const send = identity === undefined || bearer === '' ? undefined : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, plain: deps.send, clock, rng });
-      const client = createOffshoreClient({ trackers, hasKey: send !== undefined }, { send: send ?? deps.send, clock, rng, hasher, sha256: sha256Of, log });
-      return { files: client, close: () => client.close().finally(() => send?.close()) };
+      const hasKey = identity !== undefined && bearer.startsWith('Bearer ');
+      const send = !hasKey ? httpSend({}, { clock }) : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, plain: deps.send, clock, rng });
+      const client = createOffshoreClient({ trackers, hasKey }, { send, clock, rng, hasher, sha256: sha256Of, log });
+      return { files: client, close: () => client.close().finally(() => send.close()) };
     },
   }), (each) => each.close());
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: new ClusterIdentity() });

@@ -28,7 +28,7 @@ export interface VisitorsDeps extends Pick<RoleDeps, 'clock'> {
   readonly files: RemoteFiles;
   readonly identity: NodeIdentity | undefined;
   readonly trackers: TrackerClient;
-  /** By the header that carries a key; by the empty text for an open cluster. */
+  /** By the `Bearer` header of a key. Any other name gives a client without a key, with connections of its own. */
   readonly clients: ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>;
 }
 
@@ -46,6 +46,7 @@ export class Visitors {
   readonly #known = new FairCache<{ readonly me: Me; readonly untilMs: number }>({ entriesMax: limits.gatewayKeysMax });
   /** Each unknown key costs a client and a connection to a tracker, and anybody can make one up. */
   readonly #logins = new Semaphore({ permits: limits.gatewayLoginsMax, waitersMax: limits.httpConnectionsMax });
+  #followers = 0;
   #settings: ReadonlyMap<string, string> | undefined;
   #refresh: { readonly done: Promise<void>; untilMs: number } | undefined;
 
@@ -98,16 +99,21 @@ export class Visitors {
   }
 
   /** Throws `key-refused`. */
-  async visitor(key: KeyPair | undefined, signal: AbortSignal): Promise<Visitor> {
+  async visitor(key: KeyPair | undefined, use: 'request' | 'follow', signal: AbortSignal): Promise<Visitor> {
     const { clients, clock } = this.#deps;
     if (this.isClosed && key === undefined) throw new OffshoreError('key-refused');
-    const bearer = key === undefined || !this.isClosed ? '' : toBearer(key);
+    if (key === undefined || !this.isClosed) {
+      // Everybody shares one client here, and pages that wait for changes would occupy all of its connections.
+      if (use === 'follow') this.#followers += 1;
+      const { client, release } = clients.take(use === 'follow' ? `${this.#followers % limits.consoleFollowerClients}` : '', '');
+      return { files: client.files, me: everybody, release };
+    }
+    const bearer = toBearer(key);
     const known = this.#known.get(bearer);
     const admit = async (): Promise<Visitor> => {
       const { client, release } = clients.take(bearer, known?.me.name ?? '');
       const { files } = client;
       try {
-        if (bearer === '') return { files, me: everybody, release };
         const isFresh = known !== undefined && known.untilMs > clock.monotonicMs();
         return { files, me: isFresh ? known.me : await this.#ask(files, bearer, known?.me, signal), release };
       } catch (error) {
@@ -115,7 +121,7 @@ export class Visitors {
         throw error;
       }
     };
-    return known === undefined && bearer !== '' ? this.#logins.run(signal, admit) : admit();
+    return known === undefined ? this.#logins.run(signal, admit) : admit();
   }
 
   /** Spends a code, and answers the new key. By plain HTTP it lasts a day, and is never root's. */
@@ -208,7 +214,7 @@ export class Visitors {
       const asked = files.settings.list(signal).then((all) => {
         this.#settings = new Map(all.map((each) => [each.name, each.value]));
       });
-      const waitMs = this.#settings === undefined ? limits.gatewaySettingsMsMax : limits.consoleStatusMs;
+      const waitMs = this.#refresh === undefined ? limits.gatewaySettingsMsMax : limits.consoleStatusMs;
       const done = within(signal, waitMs, clock, (inner) => orAborted(asked, inner)).catch(() => undefined);
       const refresh = { done, untilMs: Number.POSITIVE_INFINITY };
       const expire = (): void => {
