@@ -41,6 +41,14 @@ if (hungUp) {
 }
 
 async function main() {
+  // The shell reports a wrong argument before it reaches --help, and runs nothing. A last option that lacks its value takes the first one.
+  if (shellArgs.length > 0) {
+    const checked = await run(['shell', ...shellArgs, '--help', '--help'], { stdin: 'ignore', stdout: 'ignore' });
+    if (checked.code !== 0) {
+      process.stderr.write(`${help.split('\n')[0]}\n`);
+      return checked.code;
+    }
+  }
   const up = await run(['cluster', 'up', '--detach', '--json', '--dir', disks, ...clusterArgs], { stdin: 'ignore', stdout: 'pipe' });
   if (up.code !== 0) return interrupted ? 130 : up.code;
   const { trackers, started } = JSON.parse(up.output.trim().split('\n').at(-1));

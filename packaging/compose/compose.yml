@@ -1,8 +1,9 @@
 # One machine of several: a tracker and a seeder in containers, on the machine's own network. Copy node.env to .env beside this file and fill it in.
-#   docker-compose --profile tracker --profile seeder up -d     on three of the machines; on all others --profile seeder alone
-#   docker-compose --profile gateway up -d                      on one machine or more: the links of share
-#   docker-compose run --rm shell                               the prompt
-# Trackers without a secret found an open cluster. docs/security.md says how to give them one, and the other nodes their invitations.
+#   docker-compose --profile tracker up -d      on three of the machines, each with the same secret in TRACKER_DISK/secrets/1
+#   docker-compose run --rm shell               the prompt: login (paste the secret), then invite seeder seeder-MACHINE
+#   docker-compose --profile seeder up -d       on every machine, with its invitation in .env
+#   docker-compose --profile gateway up -d      on one machine or more, likewise: console, WebDAV and links
+# docs/operations.md, "Installing", has the steps.
 # Written in the subset that docker-compose 1.29 and Compose v2 both accept.
 
 x-image: &image
@@ -27,11 +28,12 @@ services:
   tracker:
     <<: *node
     profiles: [tracker]
-    command: ["--role=tracker", "--data=/disk"]
+    command: ["--role=tracker", "--data=/disk", "--require-secret=${REQUIRE_SECRET:-true}"]
     environment:
       OFFSHORE_ID: tracker-${MACHINE:?name of this machine}
       OFFSHORE_LISTEN: ${ADDRESS:?address of this machine}:7000
       OFFSHORE_PEERS: ${PEERS:?all trackers that found the cluster}
+      OFFSHORE_INVITE: ${TRACKER_INVITE:-}
     volumes: ["${TRACKER_DISK:-/srv/offshore/tracker}:/disk"]
     healthcheck: { test: ["CMD", "offshore", "health", "--url", "http://${ADDRESS}:7000"], interval: 10s, timeout: 5s, retries: 6, start_period: 60s }
 
@@ -46,6 +48,7 @@ services:
       OFFSHORE_ZONE: ${ZONE:-default}
       OFFSHORE_LISTEN: ${ADDRESS}:7101
       OFFSHORE_TRACKERS: ${TRACKERS:?URLs of the trackers}
+      OFFSHORE_INVITE: ${SEEDER_INVITE:-}
     volumes: ["${SEEDER_DISK:-/srv/offshore/disk1}:/disk"]
     healthcheck: { test: ["CMD", "offshore", "health", "--url", "http://${ADDRESS}:7101"], interval: 10s, timeout: 5s, retries: 6, start_period: 60s }
 
@@ -53,11 +56,13 @@ services:
   gateway:
     <<: *node
     profiles: [gateway]
-    command: ["--role=gateway"]
+    command: ["--role=gateway", "--data=/disk"]
     environment:
       OFFSHORE_ID: gateway-${MACHINE}
       OFFSHORE_LISTEN: ${ADDRESS}:7201
       OFFSHORE_TRACKERS: ${TRACKERS}
+      OFFSHORE_INVITE: ${GATEWAY_INVITE:-}
+    volumes: ["gateway-key:/disk"]
     healthcheck: { test: ["CMD", "offshore", "health", "--url", "http://${ADDRESS}:7201"], interval: 10s, timeout: 5s, retries: 6, start_period: 60s }
 
   shell:
@@ -68,3 +73,6 @@ services:
     stdin_open: true
     tty: true
     tmpfs: [/tmp]
+
+volumes:
+  gateway-key: {}

@@ -539,6 +539,10 @@ export const limits = {
 
   // shell (refused with a message and a status; the shell goes on)
   shellLineBytesMax: 1 * MiB,
+  /** Lines of input that are searched for an invitation, a key or a secret. */
+  pastedLinesMax: 500,
+  /** Newer files that the summary of a transfer names as replaced; further ones are only counted. */
+  newerFilesNamedMax: 20,
   /** Arguments that braces of one line may make. */
   shellWordsMax: 10_000,
   /** A line on its way through grep, sort and other filters; a longer one ends the command. */

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { exactMillis, parseBytes, parseMillis } from './units.ts';
+import { exactMillis, parseBytes, parseMillis, parseStoredMillis } from './units.ts';
 
 test('sizes: K and KiB are 1024, KB is 1000, no unit is bytes', () => {
   const cases: readonly [string, number | undefined][] = [
@@ -15,6 +15,19 @@ test('durations: a bare number is seconds', () => {
     ['1', 1000], ['250ms', 250], ['1.5s', 1500], ['5m', 300_000], ['2h', 7_200_000], ['7d', 604_800_000], ['', undefined], ['5M', undefined], ['-1s', undefined],
   ];
   for (const [text, ms] of cases) assert.is(parseMillis(text), ms, text);
+});
+
+test('durations may have long units and several parts', () => {
+  const [hour, day] = [3_600_000, 86_400_000];
+  const cases: readonly [string, number | undefined][] = [
+    ['1w', 7 * day], ['2 days', 2 * day], ['2D', 2 * day], ['1 Week', 7 * day], ['a day', day], ['1h30m', 1.5 * hour], ['1 day, 2 hours and 30 min', 26.5 * hour],
+    ['6 months', 180 * day], ['1y', 365 * day], [' 12h\r', 12 * hour], ['1h30', undefined], ['1,5h', undefined], ['2 dais', undefined], ['days', undefined], ['1h x', undefined],
+  ];
+  for (const [text, ms] of cases) assert.is(parseMillis(text), ms, text);
+});
+
+test('replicated settings keep the grammar that older trackers have', () => {
+  assert.equal(['7d', '1.5 h', '90', '1w', '2 days', '1h30m', '2D'].map(parseStoredMillis), [604_800_000, 5_400_000, 90_000, undefined, undefined, undefined, undefined]);
 });
 
 test('a duration is written so that it is read as the same again', () => {

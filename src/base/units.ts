@@ -17,12 +17,35 @@ export function parseBytes(text: string): number | undefined {
 
 const durationUnits: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
-/** Milliseconds; a bare number is seconds. Undefined when the text is no duration. */
+/** A month is 30 days, and a year 365. */
+const durationWords: readonly (readonly [RegExp, number])[] = [
+  [/^(?:ms|msecs?|milliseconds?)$/i, 1],
+  [/^(?:s|secs?|seconds?)$/i, 1000],
+  // `M` could mean months.
+  [/^m$/, 60_000],
+  [/^(?:mins?|minutes?)$/i, 60_000],
+  [/^(?:h|hrs?|hours?)$/i, 3_600_000],
+  [/^(?:d|days?)$/i, 86_400_000],
+  [/^(?:w|wks?|weeks?)$/i, 7 * 86_400_000],
+  [/^(?:mo|months?)$/i, 30 * 86_400_000],
+  [/^(?:y|yrs?|years?)$/i, 365 * 86_400_000],
+];
+
+/** Milliseconds of `90s`, `1w`, `2 days` or `1h30m`; a bare number is seconds. Undefined when the text is not a duration. */
 export function parseMillis(text: string): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)?$/.exec(text.trim());
-  if (match === null) return undefined;
-  const ms = Math.round(Number(match[1]) * (durationUnits[match[2] ?? 's'] ?? 0));
-  return Number.isSafeInteger(ms) ? ms : undefined;
+  const typed = text.trim().replace(/^\d+(?:\.\d+)?$/, '$&s').replace(/^an? /i, '1 ');
+  let ms = 0;
+  let end = 0;
+  for (const [part, digits, word = ''] of typed.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)(?:,?\s+(?:and\s+)?(?=\d))?/giy)) {
+    ms += Number(digits) * (durationWords.find(([form]) => form.test(word))?.[1] ?? Number.NaN);
+    end += part.length;
+  }
+  return end > 0 && end === typed.length && Number.isSafeInteger(Math.round(ms)) ? Math.round(ms) : undefined;
+}
+
+/** The narrower grammar of durations in replicated settings. Trackers of every release must agree on it, so it must not grow. */
+export function parseStoredMillis(text: string): number | undefined {
+  return /^\d+(?:\.\d+)?\s*(?:ms|s|m|h|d)?$/.test(text.trim()) ? parseMillis(text) : undefined;
 }
 
 /** The shortest text that `parseMillis` takes for exactly this: `7d`, `90s`, `1500ms`. */

@@ -35,9 +35,16 @@ export const keyIdForm = /^[A-Z2-7]{20}$/;
 
 export interface StringForm<Value> {
   format(value: Value): string;
-  /** Undefined for any other text. */
+  /** Finds the string in a text such as a mail. Undefined if the text has none, or several different ones. */
   parse(given: string): Value | undefined;
+  /** One entry for each occurrence of the prefix; undefined for a string that is incomplete or damaged. */
+  parseAll(given: string): readonly (Value | undefined)[];
 }
+
+/** What mail programs insert into a long word: line breaks with quote marks, the soft breaks of quoted-printable, invisible break points. */
+const gap = String.raw`(?:=?\s[\s>|]*|[\u00ad\u200b]+)`;
+const piecesMax = 256;
+const occurrencesMax = 64;
 
 export const authorityShape = struct<Authority>({ number: count(), key: hexOf(33) });
 
@@ -65,27 +72,55 @@ export function holdsSecret(line: string): boolean {
   return /\bOFS[JK]?1\.[\w-]{20}/.test(line);
 }
 
+/** Whether a text has a complete invitation, key or secret, so that no more lines need to be read. */
+export function hasAccessString(given: string): boolean {
+  return [invitationString, keyString, secretString].some((form) => form.parseAll(given).some(Boolean));
+}
+
 function stringForm<Value>(prefix: string, shape: Shape<Value>): StringForm<Value> {
+  const start = new RegExp([...prefix].map((letter) => `[${letter}]`).join(`${gap}?`), 'g');
+  const format = (value: Value): string => {
+    const writer = new ByteWriter();
+    shape.write(writer, value);
+    return prefix + toBase64Url(writer.finish());
+  };
+  const parseAll = (given: string): readonly (Value | undefined)[] =>
+    given
+      .split(start)
+      .slice(1, 1 + occurrencesMax)
+      .map((rest) => readWrapped(rest, shape));
   return {
-    format: (value) => {
-      const writer = new ByteWriter();
-      shape.write(writer, value);
-      return prefix + toBase64Url(writer.finish());
-    },
+    format,
+    parseAll,
     parse: (given) => {
-      // Mail programs break long lines.
-      const joined = given.replace(/\s+/g, '');
-      const bytes = joined.startsWith(prefix) ? fromBase64Url(joined.slice(prefix.length)) : undefined;
-      if (bytes === undefined) return undefined;
-      try {
-        const reader = new ByteReader(bytes);
-        const value = shape.read(reader);
-        reader.end();
-        return value;
-      } catch (error) {
-        if (error instanceof DecodeError) return undefined;
-        throw error;
-      }
+      const found = parseAll(given).filter((value) => value !== undefined);
+      return new Set(found.map(format)).size === 1 ? found[0] : undefined;
     },
   };
+}
+
+/** Joins words until they decode. The encoding is self-delimiting, so the text that follows is not taken for a part of it. */
+function readWrapped<Value>(rest: string, shape: Shape<Value>): Value | undefined {
+  let digits = '';
+  for (const piece of rest.split(new RegExp(gap), piecesMax)) {
+    const [word = ''] = /^[\w-]*/.exec(piece) ?? [];
+    digits += word;
+    const value = decode(digits, shape);
+    if (value !== undefined || word !== piece) return value;
+  }
+  return undefined;
+}
+
+function decode<Value>(digits: string, shape: Shape<Value>): Value | undefined {
+  const bytes = fromBase64Url(digits);
+  if (bytes === undefined) return undefined;
+  try {
+    const reader = new ByteReader(bytes);
+    const value = shape.read(reader);
+    reader.end();
+    return value;
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
 }

@@ -1,6 +1,6 @@
 // How versions are thinned as they age: from a certain age on only those stay that were there at a mark, and marks lie evenly apart.
 
-import { parseMillis } from '../base/units.ts';
+import { parseStoredMillis } from '../base/units.ts';
 
 /** Versions replaced longer ago than `afterMs` stay when they were there at a multiple of `everyMs`. */
 export interface ThinningStep {
@@ -20,7 +20,7 @@ export function parseThinning(text: string): readonly ThinningStep[] | undefined
   const steps: ThinningStep[] = [];
   for (const part of text.split(',')) {
     const [after = '', every = '', ...more] = part.split('/');
-    const step = { afterMs: parseMillis(after) ?? 0, everyMs: parseMillis(every) ?? 0 };
+    const step = { afterMs: parseStoredMillis(after) ?? 0, everyMs: parseStoredMillis(every) ?? 0 };
     const last = steps.at(-1) ?? { afterMs: 0, everyMs: 0 };
     const grows = step.afterMs > last.afterMs && step.everyMs > last.everyMs;
     if (more.length > 0 || !grows || step.everyMs > step.afterMs) return undefined;

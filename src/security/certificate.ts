@@ -1,7 +1,7 @@
 // X.509 certificates for P-256 keys, written as DER (RFC 5280). They are valid from 1970 to 9999: boards without a clock start in 1970, and a cluster that was
 // off for years must start. The list of nodes revokes a certificate; no date does.
 
-import { createHash, createPublicKey, ECDH, type KeyObject, randomBytes, sign } from 'node:crypto';
+import { createHash, createPublicKey, ECDH, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import type { NodeRole } from '../model/access.ts';
 
 export interface Subject {
@@ -18,6 +18,9 @@ export interface Issuer {
 /** Every node's certificate has this host name, for programs that insist on one. Our own programs look at role and key. */
 export const serverName = 'offshore';
 
+/** Our own programs offer this ALPN name, so that a gateway whose owner's certificate also has `serverName` can tell them from browsers. */
+export const ownProtocol = 'offshore/1';
+
 export const curve = 'prime256v1';
 
 const tags = {
@@ -31,6 +34,7 @@ const tags = {
   longTime: 0x18,
   sequence: 0x30,
   set: 0x31,
+  keyId: 0x80,
   hostName: 0x82,
   version: 0xa0,
   extensions: 0xa3,
@@ -41,7 +45,12 @@ const ids = {
   commonName: '550403',
   basicConstraints: '551d13',
   otherNames: '551d11',
+  subjectKeyId: '551d0e',
+  authorityKeyId: '551d23',
+  keyUsage: '551d0f',
 } as const;
+/** A bit string with one unused bit: keyCertSign and cRLSign. */
+const signsCertificates = Buffer.of(1, 0x06);
 /** What stands before an uncompressed P-256 point in a SubjectPublicKeyInfo. */
 const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 
@@ -49,14 +58,19 @@ const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer: Issuer): Buffer {
   const algorithm = der(tags.sequence, id(ids.ecdsaWithSha256));
   const yes = der(tags.boolean, Buffer.of(0xff));
-  const extension =
-    subject.role === 'authority'
-      ? der(tags.sequence, id(ids.basicConstraints), yes, der(tags.octets, der(tags.sequence, yes)))
-      : der(
-          tags.sequence,
-          id(ids.otherNames),
-          der(tags.octets, der(tags.sequence, der(tags.hostName, Buffer.from(serverName)))),
-        );
+  const extension = (type: string, value: Buffer, ...critical: readonly Buffer[]): Buffer =>
+    der(tags.sequence, id(type), ...critical, der(tags.octets, value));
+  // Strict verifiers require both key identifiers, and the key usage of an authority (RFC 5280, 4.2.1.1 to 4.2.1.3).
+  const extensions = [
+    extension(ids.subjectKeyId, der(tags.octets, keyIdOf(publicKey))),
+    extension(ids.authorityKeyId, der(tags.sequence, der(tags.keyId, keyIdOf(createPublicKey(issuer.privateKey))))),
+    ...(subject.role === 'authority'
+      ? [
+          extension(ids.basicConstraints, der(tags.sequence, yes), yes),
+          extension(ids.keyUsage, der(tags.bits, signsCertificates), yes),
+        ]
+      : [extension(ids.otherNames, der(tags.sequence, der(tags.hostName, Buffer.from(serverName))))]),
+  ];
   const body = der(
     tags.sequence,
     der(tags.version, der(tags.integer, Buffer.of(2))),
@@ -70,9 +84,15 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
     ),
     nameOf(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(tags.extensions, der(tags.sequence, extension)),
+    der(tags.extensions, der(tags.sequence, ...extensions)),
   );
   return der(tags.sequence, body, algorithm, der(tags.bits, Buffer.of(0), sign('sha256', body, issuer.privateKey)));
+}
+
+/** False for the certificates of older releases, which strict verifiers refuse. It looks at the first certificate of a chain. */
+export function hasKeyIds(pem: string): boolean {
+  const { raw, publicKey } = new X509Certificate(pem);
+  return raw.includes(keyIdOf(publicKey));
 }
 
 export function toPem(certificate: Uint8Array): string {
@@ -99,6 +119,11 @@ export function compress(publicKey: KeyObject): string {
 export function expand(compressed: string): KeyObject {
   const point = String(ECDH.convertKey(compressed, curve, 'hex', 'hex', 'uncompressed'));
   return createPublicKey({ key: Buffer.from(publicKeyHead + point, 'hex'), format: 'der', type: 'spki' });
+}
+
+/** The first 160 bits of the key's SHA-256 (RFC 7093, method 1). */
+function keyIdOf(publicKey: KeyObject): Buffer {
+  return Buffer.from(keyName(pointOf(publicKey)), 'hex').subarray(0, 20);
 }
 
 function nameOf({ role, name }: Subject): Buffer {

@@ -149,7 +149,9 @@ export abstract class ShellCommand extends Command {
       const tree = side === 'local'
         ? localTree(this.session.localCwd, this.session.lookup('HOME'))
         : remoteTree(await this.remote(), this.session.cwd, this.signal);
-      const matches = await expandGlob(pattern, tree, this.signal);
+      // A program that passes `/report[1].pdf` means that file, not `/report1.pdf`.
+      const isExactName = isOneShot && !pattern.includes('*') && (await tree.kind(pattern)) !== 'missing';
+      const matches = isExactName ? [] : await expandGlob(pattern, tree, this.signal);
       if (matches.length > 0) for (const match of matches) found.push(match);
       else if (this.session.failGlob === 'off' || isOneShot) found.push({ path: unescapeGlob(pattern) });
       else await this.fail(`no matches found: ${escapeControls(unescapeGlob(pattern))}`, { path: unescapeGlob(pattern), exit: exitStatus.failed });
@@ -209,6 +211,12 @@ export abstract class ShellCommand extends Command {
     await this.run.stdout.flush();
     await this.run.stderr.write(`${escapeControls(text)}\n`);
     await this.run.stderr.flush();
+  }
+
+  /** Reports input that was ignored or may be misread; also under -q. */
+  protected async warn(message: string): Promise<void> {
+    await this.beforeMessage();
+    await reportWarning(this.run, message);
   }
 
   /** What `status` says of the cluster, for a command that waits for it; also under -q. Errors as JSON lines are for scripts. */
@@ -320,6 +328,16 @@ export function mustOk(outcome: Outcome | undefined): Extract<Outcome, { ok: tru
   if (outcome === undefined) throw new OffshoreError('bad-answer', {});
   if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
   return outcome;
+}
+
+/** Like `reportError`, for something that does not change the exit status. */
+export async function reportWarning(run: Pick<CommandRun, 'name' | 'stdout' | 'stderr' | 'errors'>, message: string): Promise<void> {
+  await run.stdout.flush().catch(() => undefined);
+  const text = run.errors === 'json'
+    ? toJson({ type: 'warning', command: run.name, message })
+    : escapeControls(`offshore: ${run.name === '' ? '' : `${run.name}: `}warning: ${message}`);
+  await run.stderr.write(`${text}\n`);
+  await run.stderr.flush();
 }
 
 /** `offshore: rm: message` or its JSON form, on stderr, after everything already printed. */

@@ -29,8 +29,8 @@ export interface InterpreterPort {
 
 export type CommandStreams = Pick<CommandRun, 'stdin' | 'stdout' | 'stderr' | 'signal'>;
 
-/** Marks an argument that is a pattern on its way through the option parser; no typed text can hold this character. */
-export const globMark = '\x01';
+/** Marks an argument that is a pattern on its way through the option parser; no argument, variable or file name can contain NUL. */
+export const globMark = '\0';
 
 export function toArgv(words: readonly Argument[]): string[] {
   return words.map((word) => (word.kind === 'glob' ? `${globMark}${word.pattern}` : word.text));

@@ -3,6 +3,7 @@
 
 import { OffshoreError } from '../base/errors.ts';
 import { MiB } from '../base/limits.ts';
+import { notTextReason } from '../base/text-file.ts';
 import { escapeControls } from './core/format.ts';
 import { ownPath } from './core/own-folders.ts';
 import { formatProfiles, parseProfiles, profileName, type Profile, type Profiles } from './core/profiles.ts';
@@ -77,6 +78,7 @@ async function readProfiles(path: string | undefined): Promise<{ readonly profil
   try {
     const text = await readLocalText(path, MiB);
     if (text === undefined) return { profiles: none, problem: undefined };
+    if (text.includes('\uFFFD')) return { profiles: none, problem: escapeControls(`${path}: ${notTextReason}`) };
     const parsed = parseProfiles(text);
     return parsed.kind === 'ok' ? { profiles: parsed.profiles, problem: undefined } : { profiles: none, problem: escapeControls(`${path}: ${parsed.message}`) };
   } catch (error) {

@@ -2,8 +2,9 @@
 // what one reader left over the next one gets, as the commands of a script share one stdin.
 
 import { OffshoreError } from '../base/errors.ts';
-import { emptyBytes } from '../base/bytes.ts';
+import { concatBytes, emptyBytes } from '../base/bytes.ts';
 import { MiB, limits } from '../base/limits.ts';
+import { detectEncoding } from '../base/text-file.ts';
 import type { TerminalInput } from './shell-io.ts';
 
 export interface Input {
@@ -20,9 +21,10 @@ const newline = 10;
 
 export class ByteInput implements Input {
   readonly isTerminal: boolean;
-  readonly #pull: Pull;
+  #pull: Pull;
   readonly #showPrompt: ((prompt: string) => Promise<void>) | undefined;
   #rest: Uint8Array = emptyBytes;
+  #hasBegun = false;
 
   constructor(pull: Pull, options: { readonly isTerminal: boolean; readonly showPrompt?: (prompt: string) => Promise<void> } = { isTerminal: false }) {
     this.#pull = pull;
@@ -32,6 +34,7 @@ export class ByteInput implements Input {
 
   async nextLine(options: { readonly prompt: string; readonly signal: AbortSignal }): Promise<string | undefined> {
     await this.#showPrompt?.(options.prompt);
+    if (!this.#hasBegun) await this.#beginText(options.signal);
     const parts: Uint8Array[] = [];
     let total = 0;
     for (;;) {
@@ -57,12 +60,32 @@ export class ByteInput implements Input {
   }
 
   async *bytes(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    this.#hasBegun = true;
     for (;;) {
       const bytes = this.#rest.length > 0 ? this.#rest : await this.#pull(signal);
       this.#rest = emptyBytes;
       if (bytes === undefined) return;
       if (bytes.length > 0) yield bytes;
     }
+  }
+
+  /** An input whose first reader wants lines is a text file, and may be UTF-16. All later readers then get it as UTF-8. */
+  async #beginText(signal: AbortSignal): Promise<void> {
+    while (this.#rest.length < 2 && !this.#rest.includes(newline)) {
+      const next = await this.#pull(signal);
+      if (next === undefined) return;
+      this.#rest = concatBytes([this.#rest, next]);
+    }
+    this.#hasBegun = true;
+    const encoding = detectEncoding(this.#rest);
+    if (encoding === 'utf-8') return;
+    const [decoder, pull] = [new TextDecoder(encoding), this.#pull];
+    const convert = (bytes: Uint8Array): Uint8Array => new TextEncoder().encode(decoder.decode(bytes, { stream: true }));
+    this.#rest = convert(this.#rest);
+    this.#pull = async (inner) => {
+      const next = await pull(inner);
+      return next === undefined ? undefined : convert(next);
+    };
   }
 
   async #skipLine(signal: AbortSignal): Promise<void> {

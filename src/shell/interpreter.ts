@@ -4,7 +4,7 @@
 import { withTimeout } from '../async/deadline.ts';
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
-import { reportError, AlreadyReported, type ShellCommand, type ShellCommandClass } from './base-command.ts';
+import { reportError, reportWarning, AlreadyReported, type ShellCommand, type ShellCommandClass } from './base-command.ts';
 import { shapeOf } from './command-options.ts';
 import { toArgv, type CommandRun, type CommandStreams, type InterpreterPort } from './command-run.ts';
 import { helpText } from './command-help.ts';
@@ -21,6 +21,7 @@ import { exitStatus, isAbort, toFailure, UsageProblem } from './failure.ts';
 import { HarmlessSink } from './harmless-sink.ts';
 import { ByteInput, pullFrom, type Input } from './input.ts';
 import { readLocal } from './local-files.ts';
+import { subcommandWarnings } from './options/ignored-options.ts';
 import { closeAll, openOutput, redirectedPath, remotePrefix, withName } from './output-file.ts';
 import { Pipe } from './pipe.ts';
 import type { Registry } from './registry.ts';
@@ -114,7 +115,7 @@ export class Interpreter implements InterpreterPort {
   async #runSimple(command: SimpleCommand, streams: CommandStreams): Promise<number> {
     const assignments = toAssignments(command.words);
     if (assignments !== undefined && command.redirects.length === 0) {
-      for (const { name, value } of assignments) this.#session.variables.set(name, literalOf(value, this.#session.lookup));
+      for (const { name, value } of assignments) this.#session.assign(name, literalOf(value, this.#session.lookup));
       return exitStatus.ok;
     }
     const words = this.#expand(command.words);
@@ -196,7 +197,9 @@ export class Interpreter implements InterpreterPort {
     }
     const run = { ...streams, name, errors } as const;
     if (parsed.kind === 'wrong') return this.#wrongUsage(run, parsed.message);
-    return this.#execute(parsed.command, run);
+    const status = await this.#execute(parsed.command, run);
+    if (status === exitStatus.ok) for (const warning of subcommandWarnings(commandClass, argv.slice(1))) await reportWarning(run, warning);
+    return status;
   }
 
   #withDefaults(argv: readonly string[], commandClass: ShellCommandClass): WithDefaults {

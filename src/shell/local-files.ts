@@ -8,6 +8,7 @@ import type { ErrorCodeName } from '../base/error-codes.ts';
 import { concatBytes } from '../base/bytes.ts';
 import { joinPath } from '../base/fs-path.ts';
 import { MiB } from '../base/limits.ts';
+import { decodeTextFile, normalizeText } from '../base/text-file.ts';
 import { decodeUtf8 } from '../base/utf8.ts';
 import type { FileSource } from '../client/remote-files.ts';
 import { type Accounts, parseAccounts } from './core/accounts.ts';
@@ -184,12 +185,13 @@ export async function* readLocal(path: string, signal: AbortSignal): AsyncGenera
   }
 }
 
-/** A small text file; undefined when it is not there. More than `bytesMax` is an error. */
+/** A small text file; undefined when it is not there. More than `bytesMax` is an error. Bytes of a legacy encoding become U+FFFD. */
 export async function readLocalText(path: string, bytesMax: number): Promise<string | undefined> {
   const node = await findLocal(path, 'final-symlink');
   if (node === undefined) return undefined;
   if (node.bytes > bytesMax) throw new OffshoreError('body-too-large', { path }, { message: 'File too large' });
-  return guarded(path, () => fs.readFile(path, 'utf8'));
+  const bytes = await guarded(path, () => fs.readFile(path));
+  return decodeTextFile(bytes) ?? normalizeText(bytes.toString('utf8'));
 }
 
 /** Who is who on this machine; nobody where there is no such file. */

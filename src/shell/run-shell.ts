@@ -4,6 +4,7 @@
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { allCommands } from './all-commands.ts';
+import { reportWarning } from './base-command.ts';
 import { fromArgv, globMark } from './command-run.ts';
 import { callerWord, completeForCaller } from './complete-for-caller.ts';
 import { Configuration } from './configuration.ts';
@@ -14,12 +15,14 @@ import { exitStatus, toFailure } from './failure.ts';
 import { ByteInput, pullFrom, StreamSource, type Input } from './input.ts';
 import { Interpreter } from './interpreter.ts';
 import { readLocal, resolveLocal } from './local-files.ts';
+import { profileWarnings } from './options/ignored-options.ts';
 import type { Registry } from './registry.ts';
 import { TerminalStdin } from './repl/terminal-stdin.ts';
 import { ShellSession } from './session.ts';
 import type { ShellDeps, ShellIo } from './shell-io.ts';
 import { StreamSink } from './sink.ts';
 import { Stoppable } from './stoppable.ts';
+import { encodingWarning, trimContinuations } from './text/script-text.ts';
 import { findTrackers } from './trackers.ts';
 
 /** `argv` without program and script: `['shell', '-c', 'ls']`, `['ls', '/x']`, or nothing for a prompt. */
@@ -36,7 +39,7 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
   }
   const options = parsed.arguments;
   const configuration = await Configuration.load(io.env, options.profile);
-  if (configuration.problem !== undefined && !isCure(options)) {
+  if (configuration.problem !== undefined && !isCure(options, io.env)) {
     await stderr.write(`offshore: ${configuration.problem}\n  See 'offshore config path' and 'offshore config edit'.\n`);
     await stderr.flush();
     return exitStatus.usage;
@@ -56,6 +59,9 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
   }, deps);
   const registry = allCommands();
   try {
+    const errors = argv.includes('--json') ? 'json' : 'text';
+    const warnings = [...await deps.variableWarnings?.() ?? [], ...profileWarnings(configuration.options, registry)];
+    for (const warning of warnings) await reportWarning({ stdout, stderr, name: '', errors }, warning);
     if (!isInteractive) return await runBatch(session, registry, options);
     // Loaded here: one command does not wait for the code of the prompt.
     const { runRepl } = await import('./repl/repl.ts');
@@ -67,8 +73,12 @@ export async function runShell(argv: readonly string[], io: ShellIo, deps: Shell
 }
 
 /** Commands that work, and help, when the configuration file does not. */
-function isCure({ mode }: ShellArguments): boolean {
-  return mode.kind === 'one-shot' && ['config', 'doctor', 'help', 'version', 'completion'].includes(mode.words[0] ?? '');
+function isCure({ mode, tracker }: ShellArguments, env: ShellIo['env']): boolean {
+  if (mode.kind !== 'one-shot') return false;
+  const [command = '', ...words] = mode.words;
+  if (command !== 'config') return ['doctor', 'help', 'version', 'completion'].includes(command);
+  // Without the profile's trackers, `config set` would change the settings of another cluster.
+  return (tracker ?? env['OFFSHORE_TRACKER'] ?? '') !== '' || words.some((word) => ['local', 'path', 'edit', 'profiles', '--help', '-h'].includes(word));
 }
 
 /** Everything without a prompt. Ctrl-C stops it, twice at once. */
@@ -95,7 +105,7 @@ async function runBatch(session: ShellSession, registry: Registry, options: Shel
 
 /** Patterns that the caller's shell left alone are ours to match; a name that it made is taken as it is if nothing matches. */
 function toArguments(words: readonly string[]): ReturnType<typeof fromArgv> {
-  return fromArgv(words.map((word, at) => (at > 0 && !word.startsWith('-') && /[*?]|\[[^\]]+\]/.test(word) && !word.includes('\\') ? `${globMark}${word}` : word.replaceAll(globMark, ''))));
+  return fromArgv(words.map((word, at) => (at > 0 && !word.startsWith('-') && /[*?]|\[[^\]]+\]/.test(word) && !word.includes('\\') ? `${globMark}${word}` : word)));
 }
 
 async function runFile(session: ShellSession, file: string, run: (text: string) => Promise<number>): Promise<number> {
@@ -111,7 +121,7 @@ async function runFile(session: ShellSession, file: string, run: (text: string) 
 /** What cannot be read ends it, with a word about that. */
 async function runScript(session: ShellSession, { name, input }: { readonly name: string; readonly input: Input }, run: (text: string) => Promise<number>): Promise<number> {
   try {
-    return await runLines(session, input, run);
+    return await runLines(session, { name, input }, run);
   } catch (error) {
     const failure = toFailure(error);
     await session.options.stderr.write(`offshore: ${escapeControls(name)}: ${escapeControls(failure.text)}\n`);
@@ -121,12 +131,15 @@ async function runScript(session: ShellSession, { name, input }: { readonly name
 }
 
 /** A script, line by line: a command reads the rest of the same input, as under sh. */
-async function runLines(session: ShellSession, input: Input, run: (text: string) => Promise<number>): Promise<number> {
+async function runLines(session: ShellSession, { name, input }: { readonly name: string; readonly input: Input }, run: (text: string) => Promise<number>): Promise<number> {
   const signal = new AbortController().signal;
   let text: string | undefined;
   for (;;) {
-    const line = await input.nextLine({ prompt: '', signal });
-    if (line === undefined) break;
+    const saved = await input.nextLine({ prompt: '', signal });
+    if (saved === undefined) break;
+    const warning = encodingWarning(name, saved);
+    if (warning !== undefined) await reportWarning({ ...session.options, name: '', errors: 'text' }, warning);
+    const line = trimContinuations(saved);
     text = text === undefined ? line : `${text}\n${line}`;
     const parsed = parse(text);
     if (parsed.kind === 'problem' && parsed.problem.kind === 'incomplete' && text.length <= limits.shellLineBytesMax) continue;

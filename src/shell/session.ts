@@ -10,7 +10,9 @@ import { drawOperation, drawSession } from '../model/operation-origin.ts';
 import { ClusterTrouble } from './cluster-trouble.ts';
 import type { Defaults } from './core/option-defaults.ts';
 import type { Configuration } from './configuration.ts';
+import { UsageProblem } from './failure.ts';
 import type { Input } from './input.ts';
+import { startVariables } from './options/variable-names.ts';
 import type { ShellDeps } from './shell-io.ts';
 import type { Sink } from './sink.ts';
 import { type Accounts, withClusterNames } from './core/accounts.ts';
@@ -89,6 +91,15 @@ export class ShellSession {
     variable: (name) => this.variables.get(name),
     profile: (name) => this.options.configuration.options.get(name),
   };
+
+  /** Sets or unsets a variable. A change that would be ignored is refused: the script would go on with another key or cluster than it names. */
+  assign(name: string, value: string | undefined): void {
+    if (startVariables.includes(name) && (value ?? '') !== (this.options.env[name] ?? '')) {
+      throw new UsageProblem(`${name} cannot be changed in a running shell; set it before you start offshore`);
+    }
+    if (value === undefined) this.variables.delete(name);
+    else this.variables.set(name, value);
+  }
 
   async trackers(): Promise<readonly string[]> {
     return this.#trackers ?? this.options.trackers();

@@ -90,6 +90,8 @@ export interface ShellDeps extends ProgramVersion {
   connect(trackers: readonly string[], options: { readonly retries?: number; readonly timeoutMs?: number; readonly exchanges?: () => Exchange[] | undefined; readonly contact?: TrackerContact }): RemoteFiles | Promise<RemoteFiles>;
   /** Makes clients for which root's key asks as another user; undefined without a key. */
   connectAs?(trackers: readonly string[], options: { readonly retries?: number; readonly timeoutMs?: number }): Promise<((uid: number) => RemoteFiles) | undefined>;
+  /** Warnings about OFFSHORE_ variables that have no effect. */
+  variableWarnings?(): Promise<readonly string[]>;
   /** The trackers that the key of the environment names. */
   keyTrackers?(): readonly string[] | undefined;
   /** Resolves with the program's exit status. */

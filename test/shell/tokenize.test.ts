@@ -69,7 +69,7 @@ test('what lacks its end asks for more, what is wrong says where', () => {
   assert.is(problem('> b'), 'wrong@3');
   assert.is(problem('echo $(x)'), 'wrong@5');
   assert.is(problem('echo ${-}'), 'wrong@5');
-  assert.is(problem('a\x01b'), 'wrong@1');
+  assert.is(problem('a\0b'), 'wrong@1');
   assert.is(problem('a\0b'), 'wrong@1');
 });
 

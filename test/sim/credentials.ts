@@ -57,7 +57,7 @@ export class Credentials implements Disposable {
       openTrackerIdentity({ data, id: name as NodeName, start: 'found' }, { log }),
       'it has a secret',
     );
-    const { raw } = new X509Certificate(String(identity.node.serverTls.options().cert));
+    const { raw } = new X509Certificate(String(identity.node.serverTls.options('own').cert));
     this.#certificates.set(name, { point: pointOf(identity.node.publicKey), chain: [raw] });
     return identity;
   }

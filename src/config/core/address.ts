@@ -21,6 +21,13 @@ export function parseBaseUrl(text: string): string | undefined {
   return port < 1 || port > 65_535 ? undefined : `http://${match[1]?.toLowerCase()}:${port}`;
 }
 
+/** An IPv4 or IPv6 address that can be connected to, without brackets. */
+export function parseOwnIp(text: string): string | undefined {
+  if (/^(?!0\.)\d{1,3}(?:\.\d{1,3}){3}$/.test(text)) return text;
+  const address = text.replace(/^\[(.*)\]$/, '$1').toLowerCase();
+  return /^(?:[0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}$/.test(address) && /[1-9a-f]/.test(address) ? address : undefined;
+}
+
 /** True for addresses that other machines cannot connect to by this name. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';

@@ -2,7 +2,7 @@
 // `--listen` is `OFFSHORE_LISTEN`; a flag wins over the environment, the environment over the default.
 
 import { parseBytes, parseMillis } from '../../base/units.ts';
-import { parseBaseUrl, parseHostPort, type HostPort } from './address.ts';
+import { parseBaseUrl, parseHostPort, parseOwnIp, type HostPort } from './address.ts';
 
 export type Parsed<Value> = { readonly ok: true; readonly value: Value } | Unparsed;
 
@@ -49,9 +49,9 @@ const parseName = parser((text) => (namePattern.test(text) ? text : undefined), 
 const parsePath = parser((text) => (text === '' || text.includes('\0') ? undefined : text), 'is a path');
 const parseAddress = parser<HostPort>(parseHostPort, 'is HOST:PORT, such as 127.0.0.1:7001');
 const parseUrl = parser(parseBaseUrl, 'is a base URL, such as http://127.0.0.1:7001');
-const parseSwitch = parser((text) => ({ '': true, true: true, 1: true, yes: true, false: false, 0: false, no: false })[text], 'is true or false');
+const parseSwitch = parser((text) => (/^(?:|true|1|yes|on)$/i.test(text) ? true : /^(?:false|0|no|off)$/i.test(text) ? false : undefined), 'is true or false');
 const logLevelNames = ['debug', 'info', 'warn', 'error', 'silent'] as const;
-const parseLogLevel = parser((text) => logLevelNames.find((level) => level === text), `is one of ${logLevelNames.join(', ')}`);
+const parseLogLevel = parser((text) => logLevelNames.find((level) => level === text.toLowerCase().replace(/^warning$/, 'warn')), `is one of ${logLevelNames.join(', ')}`);
 
 const parseKeys = parser((text) => (['all', 'root'] as const).find((each) => each === text), 'is all or root');
 
@@ -107,6 +107,8 @@ export const trackerTable = {
   restore: { value: 'FILE', about: 'with empty folders on all founding trackers: begin with this backup of "offshore tracker backup", the same on each', parse: parsePath, need: optional },
   keys: { value: 'WHICH', about: "with --restore: all keys of the backup count again, or only root's first one (all, root)", parse: parseKeys, need: withDefault('all') },
   chunks: { value: 'HOW', about: 'for a new closed cluster: chunks travel by tls, or unencrypted where all nodes are on 127.0.0.1 (local)', parse: parser((text) => (['tls', 'local'] as const).find((each) => each === text), 'is tls or local'), need: withDefault('tls') },
+  'require-secret': { value: '', about: 'with an empty folder: refuse to start without a secret, instead of creating an open cluster', parse: parseSwitch, need: withDefault('false') },
+  'marker-file': { value: 'FILE', about: 'created at the first start, outside the data disk; while it exists, an empty folder is refused unless --join is given', parse: parsePath, need: optional },
   data: { value: 'DIR', about: 'folder of the Raft log and the state; empty on the first start', parse: parsePath, need: required },
 } as const satisfies OptionTable;
 
@@ -159,7 +161,7 @@ export const clusterTable = {
   restore: { value: 'FILE', about: 'up: begin all trackers with this backup; their old data is put aside, seeders keep theirs', parse: parsePath, need: optional },
   keys: { value: 'WHICH', about: "up --restore: all keys of the backup count again, or only root's first one (all, root)", parse: parseKeys, need: withDefault('all') },
   open: { value: '', about: 'up: found a cluster without keys, where every program that reaches its ports may do anything', parse: parseSwitch, need: withDefault('false') },
-  address: { value: 'IP', about: 'up: found the cluster at this address of the machine, so that other machines reach it (default: 127.0.0.1)', parse: parser((text) => (/^(?!0\.)\d{1,3}(?:\.\d{1,3}){3}$/.test(text) ? text : undefined), 'is an address of this machine, such as 192.168.1.5'), need: optional },
+  address: { value: 'IP', about: 'up: found the cluster at this address of the machine, so that other machines reach it (default: 127.0.0.1)', parse: parser(parseOwnIp, 'must be an IP address of this machine, such as 192.168.1.5 or ::1'), need: optional },
   join: { value: '', about: 'start: begin a node with an empty folder, to be let in by "offshore tracker add", "tracker replace" or "seeder replace"; old data is put aside', parse: parseSwitch, need: withDefault('false') },
   json: { value: '', about: 'one JSON object a line on standard output', parse: parseSwitch, need: withDefault('false') },
 } as const satisfies OptionTable;

@@ -66,7 +66,8 @@ export function readTable<Table extends OptionTable>(table: Table, given: Argume
       else if (row.need.kind === 'required') problems.push({ option, problem: `is missing: ${row.about}` });
       continue;
     }
-    const parsed = row.parse(text);
+    // Spaces around a value are ignored, except in a path, which may have them.
+    const parsed = row.parse(['DIR', 'FILE'].includes(row.value) ? text : text.trim());
     if (parsed.ok) values[name] = parsed.value;
     else if (parsed.about !== undefined) problems.push({ option: `${option}:`, problem: `"${parsed.about}" ${parsed.problem}` });
     else problems.push({ option, problem: `${parsed.problem}${text === '' ? '' : `, not "${text}"`}` });
@@ -83,7 +84,8 @@ function find(name: string, prefix: string, given: Arguments, env: Env): Found |
   const flags = prefix === '' ? [name] : [prefix + name, name];
   for (const flag of flags) if (given.flags.has(flag)) return { option: `--${flag}`, text: given.flags.get(flag) };
   for (const flag of flags) {
-    const text = env[envName(flag)];
+    // `docker run --env-file` and `source` keep the CR of a file that was saved on Windows.
+    const text = env[envName(flag)]?.replace(/\r$/, '');
     if (text !== undefined && text !== '') return { option: envName(flag), text };
   }
   return undefined;

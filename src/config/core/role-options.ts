@@ -28,6 +28,10 @@ export interface TrackerOptions extends Invited {
   readonly restoredKeys?: 'root';
   /** For a cluster that gets its first secret; absent: TLS. */
   readonly chunks?: ChunkTransport;
+  /** A file outside the data disk which records that this tracker has run. */
+  readonly markerFile?: string;
+  /** An empty folder without a secret must not create an open cluster. */
+  readonly requiresSecret?: true;
   readonly data: string;
 }
 
@@ -84,8 +88,9 @@ export type ReadRoles = { readonly ok: true; readonly value: ProcessOptions } | 
 
 /** `argv` without program name; `--role` may also come from OFFSHORE_ROLE. */
 export function readRoleOptions(argv: readonly string[], givenEnv: Env): ReadRoles {
-  const invitations = (givenEnv['OFFSHORE_INVITE'] ?? '').split(',').filter((text) => text.trim() !== '').map((text) => invitationString.parse(text));
-  if (invitations.includes(undefined)) return { ok: false, problems: [{ option: 'OFFSHORE_INVITE', problem: 'is no invitation: "offshore invite" prints one, which begins with OFSJ1.' }] };
+  const invite = (givenEnv['OFFSHORE_INVITE'] ?? '').replaceAll(/^[\s,]+$/g, '');
+  const invitations = invitationString.parseAll(invite);
+  if (invite !== '' && (invitations.length === 0 || invitations.includes(undefined))) return { ok: false, problems: [{ option: 'OFFSHORE_INVITE', problem: 'does not contain a complete invitation: "offshore invite" prints one, which begins with OFSJ1.' }] };
   const env = invitations.reduce(withInvitation, givenEnv);
   const given = splitArguments(argv, switchesOf([processTable, ...Object.values(roleTables)]));
   const { roles, problems: roleProblems } = parseRoles(given.flags.get('role') ?? env['OFFSHORE_ROLE'] ?? '');
@@ -143,7 +148,7 @@ function withTrackers(given: Arguments, env: Env): Env {
   return { ...env, [name]: urls.join(',') };
 }
 
-function knownFlags(roles: readonly RoleName[]): Set<string> {
+export function knownFlags(roles: readonly RoleName[]): Set<string> {
   const plain = roles.flatMap((role) => Object.keys(roleTables[role]));
   const prefixed = roles.flatMap((role) => Object.keys(roleTables[role]).map((name) => `${role}-${name}`));
   return new Set(['role', ...Object.keys(processTable), ...plain, ...prefixed]);
@@ -191,10 +196,11 @@ function readTracker(asked: Asked): ReadRole {
   if (start === 'join' && values.restore !== undefined) return refuse('--restore', 'is for trackers that found a cluster: one that joins gets everything from the others');
   const restore = values.restore === undefined ? {} : { restore: values.restore, ...(values.keys === 'root' ? { restoredKeys: values.keys } : {}) };
   const chunks = values.chunks === 'local' ? { chunks: values.chunks } : {};
+  const guards = { ...(values['marker-file'] === undefined ? {} : { markerFile: values['marker-file'] }), ...(values['require-secret'] === true ? { requiresSecret: true as const } : {}) };
   const known = start === 'join' ? peers.filter((peer) => peer !== self) : peers;
   if (known.length === 0) return refuse('--peers', 'names nobody to ask: with --join it names trackers of the cluster');
   const sorted = [...known].sort((a, b) => (a.name < b.name ? -1 : 1)).map((peer) => ({ name: peer.name as NodeName, url: peer.url }));
-  return { ok: true, value: { role: 'tracker', options: { id: id as NodeName, listen, advertise, peers: sorted, start, ...restore, ...chunks, data: ownFolder('tracker', data, asked) } } };
+  return { ok: true, value: { role: 'tracker', options: { id: id as NodeName, listen, advertise, peers: sorted, start, ...restore, ...chunks, ...guards, data: ownFolder('tracker', data, asked) } } };
 }
 
 function readSeeder(asked: Asked): ReadRole {

@@ -6,13 +6,17 @@ import type { Socket } from 'node:net';
 import { createServer, type Server as TlsServer, type TlsOptions, type TLSSocket } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
+import { ownProtocol } from '../../security/certificate.ts';
 import type { PeerCertificate } from '../../security/peers.ts';
 import { peerOf } from './settings.ts';
 import { Strangers } from './strangers.ts';
 
+/** `own`: a node or a command of this program. The mark is no credential: it only selects the certificate. */
+export type TlsClient = 'own' | 'other';
+
 export interface ServerTls {
   /** Another object whenever the certificate has changed. */
-  options(): TlsOptions;
+  options(client: TlsClient): TlsOptions;
   /** Whether connections must prove themselves. */
   isClosed(): boolean;
 }
@@ -43,7 +47,7 @@ export function connectionOf(socket: Socket | undefined): Connection {
 /** Answers a function that ends the connections which have not begun HTTP yet. */
 export function serveBothProtocols(server: Server, tls: ServerTls, deps: { readonly clock: Clock }): () => void {
   const serveHttp = server.listeners('connection') as unknown as readonly ((this: Server, socket: Socket) => void)[];
-  const strangers = new Strangers(deps);
+  const strangers = new Strangers();
   /** By address and port. */
   const early = new Map<string, Socket>();
   const serve = (socket: Socket, protocol: Connection['protocol'], certificate?: PeerCertificate): void => {
@@ -56,11 +60,12 @@ export function serveBothProtocols(server: Server, tls: ServerTls, deps: { reado
     });
     for (const listener of serveHttp) listener.call(server, socket);
   };
-  let current: { readonly options: TlsOptions; readonly server: TlsServer } | undefined;
-  const tlsServer = (): TlsServer => {
-    const options = tls.options();
-    if (current?.options !== options) {
-      const made = createServer({
+  const servers = new WeakMap<TlsOptions, TlsServer>();
+  const tlsServer = (hello: Buffer): TlsServer => {
+    const options = tls.options(hello.includes(ownProtocol) ? 'own' : 'other');
+    let made = servers.get(options);
+    if (made === undefined) {
+      made = createServer({
         ...options,
         rejectUnauthorized: false,
         handshakeTimeout: limits.handshakeMsMax,
@@ -68,9 +73,9 @@ export function serveBothProtocols(server: Server, tls: ServerTls, deps: { reado
       });
       made.on('secureConnection', (socket: TLSSocket) => serve(socket, 'tls', peerOf(socket)));
       made.on('tlsClientError', (_error, socket) => socket.destroy());
-      current = { options, server: made };
+      servers.set(options, made);
     }
-    return current.server;
+    return made;
   };
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
@@ -89,7 +94,7 @@ export function serveBothProtocols(server: Server, tls: ServerTls, deps: { reado
       });
     socket.once('data', (first: Buffer) => {
       socket.off('end', giveUp).pause().unshift(first);
-      if (first[0] === handshakeRecord) return void tlsServer().emit('connection', socket);
+      if (first[0] === handshakeRecord) return void tlsServer(first).emit('connection', socket);
       serve(socket, 'http');
       socket.resume();
     });

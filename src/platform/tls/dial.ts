@@ -2,7 +2,7 @@
 
 import type { Socket, TcpNetConnectOpts } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
-import { serverName } from '../../security/certificate.ts';
+import { ownProtocol, serverName } from '../../security/certificate.ts';
 import type { PeerCertificate } from '../../security/peers.ts';
 import { peerOf } from './settings.ts';
 
@@ -16,7 +16,13 @@ export type Dial = (options: TcpNetConnectOpts) => Dialled;
 
 export function tlsDial(context: () => SecureContext): Dial {
   return (options) => {
-    const socket = connect({ ...options, secureContext: context(), servername: serverName, rejectUnauthorized: false });
+    const socket = connect({
+      ...options,
+      secureContext: context(),
+      servername: serverName,
+      ALPNProtocols: [ownProtocol, 'http/1.1'],
+      rejectUnauthorized: false,
+    });
     socket.setNoDelay(true).setKeepAlive(true, options.keepAliveInitialDelay);
     return { socket, peer: new Promise((resolve) => socket.once('secureConnect', () => resolve(peerOf(socket)))) };
   };

@@ -6,6 +6,7 @@ import { sleep } from '../../async/sleep.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { isFront } from '../../model/access.ts';
 import { errorFields } from '../../observe/log.ts';
 import { type JoinRequest, joinAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
@@ -44,7 +45,8 @@ export class NodeAccess implements Gate {
       trackers: this.#trackers,
       list,
       clock,
-      certified: () => identity.certified,
+      // The leader issues a certificate to a node that reports none.
+      certified: () => (identity.hasLegacyCertificate ? 0 : identity.certified),
       onPass: ({ own }) => own?.certificate !== undefined && identity.certify(own.certificate),
     });
   }
@@ -99,9 +101,15 @@ export class NodeAccess implements Gate {
   /** Keeps the pass fresh until the node stops. Rejects when the node's key was removed. */
   async #stay(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
     const { signal } = this.#closing;
+    let hasReportedMove = false;
     while (!signal.aborted) {
       try {
         await this.#passes.renew(signal);
+        // A seeder's address is updated when it registers.
+        if (!hasReportedMove && isFront(this.identity.role) && this.identity.hasMovedTo(node.url)) {
+          await this.#register(node, {}, signal);
+          hasReportedMove = true;
+        }
         if (this.identity.invitation() !== undefined) this.identity.forgetInvitation();
         await sleep(limits.passRenewMs, this.#deps.clock, signal);
       } catch (error) {
@@ -156,20 +164,24 @@ export class NodeAccess implements Gate {
     return peer.standing === 'listed' ? { parties: ['seeder'], peer } : undefined;
   }
 
-  async #join({ incarnation, url }: Pick<JoinRequest, 'incarnation' | 'url'>, signal: AbortSignal): Promise<void> {
+  async #join(node: Pick<JoinRequest, 'incarnation' | 'url'>, signal: AbortSignal): Promise<void> {
     const { identity } = this;
     const invitation = identity.invitation();
     if (invitation === undefined) return;
     identity.list.follow(invitation.authority);
-    const request: JoinRequest = {
-      role: identity.role,
-      name: identity.name as NodeName,
-      incarnation,
-      url,
-      token: invitation.token,
-    };
-    identity.list.learn((await this.#trackers.ask('joinNode', request, joinAnswer, signal)).trust);
+    await this.#register(node, { token: invitation.token }, signal);
     identity.forgetInvitation();
+  }
+
+  /** A listed node needs no token, and updates its address this way. */
+  async #register(
+    { incarnation, url }: Pick<JoinRequest, 'incarnation' | 'url'>,
+    admission: Pick<JoinRequest, 'token'>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { role, name, list } = this.identity;
+    const request: JoinRequest = { role, name: name as NodeName, incarnation, url, ...admission };
+    list.learn((await this.#trackers.ask('joinNode', request, joinAnswer, signal)).trust);
   }
 
   async #untilHeard(ask: () => Promise<void>): Promise<void> {

@@ -13,7 +13,7 @@ import type { ServerTls } from '../../platform/tls/both-protocols.ts';
 import { contextOptions, type OwnCertificate, tlsContext } from '../../platform/tls/settings.ts';
 import { trust as trustSchema } from '../../protocol/access-api.ts';
 import { whole } from '../../protocol/schema/values.ts';
-import { curve, issueCertificate, keyName, pointOf, toPem } from '../../security/certificate.ts';
+import { curve, hasKeyIds, issueCertificate, keyName, pointOf, toPem } from '../../security/certificate.ts';
 import { firstTrust, PeerList } from './peer-list.ts';
 
 export interface NodeIdentityOptions {
@@ -126,8 +126,24 @@ export class NodeIdentity {
     return this.list.peers.withKey(this.key).standing === 'listed';
   }
 
+  /** Whether the list of nodes has another address for this node. */
+  hasMovedTo(url: string): boolean {
+    return this.list.trust.nodes.some((node) => node.key === this.key && node.state !== 'removed' && node.url !== url);
+  }
+
   get certified(): number {
     return this.#certificate.number;
+  }
+
+  /** An older release issued the certificate; it works between nodes, and is to be reissued for strict clients. */
+  get hasLegacyCertificate(): boolean {
+    return !hasKeyIds(this.#certificate.pem);
+  }
+
+  /** The certificates that follow the node's own in its chain, in base64. */
+  get endorsements(): readonly string[] {
+    const blocks = this.#certificate.pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)/g);
+    return [...blocks].slice(1).map(([, lines = '']) => lines.replace(/\s/g, ''));
   }
 
   /** Read anew each time: an administrator may bring one while the node waits. */
@@ -191,7 +207,7 @@ function invitationFor({ folder, role, name, invitation: given }: NodeIdentityOp
     throw new OffshoreError(
       'bad-option',
       { hint: 'It is one line that begins with OFSJ1.' },
-      { message: `${path} holds no invitation` },
+      { message: `${path} must contain exactly one complete invitation` },
     );
   if (invitation === undefined || (invitation.role === role && invitation.name === name)) return invitation;
   throw new OffshoreError(

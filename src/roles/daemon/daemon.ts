@@ -23,6 +23,8 @@ import { learnHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
 import { withLastDay } from '../../observe/last-day.ts';
+import { variableWarnings } from '../variable-warnings.ts';
+import { checkFirstStart, writeMarker } from './first-start.ts';
 
 const exitOk = 0;
 const exitFailed = 1;
@@ -49,12 +51,12 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
   });
   log.info('process.started', { roles: options.roles.map(({ role }) => role), version: program.version, revision: program.revision, pid: process.pid });
 
-  if (options.mountPoint !== undefined) {
-    try {
-      mustBeMounted(options.mountPoint);
-    } catch (error) {
-      return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
-    }
+  for (const reason of await variableWarnings(process.env, 'unknown')) log.warn('option.ignored', { reason });
+  try {
+    if (options.mountPoint !== undefined) mustBeMounted(options.mountPoint);
+    for (const each of options.roles) if (each.role === 'tracker') checkFirstStart(each.options);
+  } catch (error) {
+    return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
   }
   learnHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
@@ -90,6 +92,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
           await within(new AbortController().signal, limits.drainMsMax, clock, (signal) => it.stop(signal));
           deps.log.info('role.stopped', { role });
         });
+        if (each.role === 'tracker') writeMarker(each.options);
         void running.failed.then((error) => fail({ kind: 'failed', role, error }));
         return 'started';
       } catch (error) {

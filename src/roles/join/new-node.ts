@@ -4,12 +4,15 @@
 import { createSocket } from 'node:dgram';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { createInterface } from 'node:readline';
 import { OffshoreError } from '../../base/errors.ts';
-import { readRoleOptions, type ProcessOptions } from '../../config/core/role-options.ts';
+import { envName } from '../../config/core/option-table.ts';
+import type { Env } from '../../config/core/parse.ts';
+import { knownFlags, readRoleOptions, type ProcessOptions } from '../../config/core/role-options.ts';
 import type { NodeRole } from '../../model/access.ts';
 import { holdsSecret, type Invitation, invitationString } from '../../model/access-strings.ts';
 import { parseNodeUrl } from '../../platform/http-send.ts';
+import { ByteInput, StreamSource } from '../../shell/input.ts';
+import { readPasted } from '../../shell/text/pasted-text.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
 
 export interface NewNode {
@@ -29,7 +32,10 @@ export async function planNewNode(given: readonly string[]): Promise<NewNode> {
     throw refusal('The invitation is no operand, because ps shows those', 'Run the command without it, and paste it.');
   const invitation = invitationString.parse(await readInvitation());
   if (invitation === undefined)
-    throw refusal('This is no invitation', 'It begins with OFSJ1. Check that you copied all of it.');
+    throw refusal(
+      'The input must contain exactly one complete invitation',
+      'It begins with OFSJ1. Check that you copied all of it.',
+    );
   const { role, name, trackers } = invitation;
   if (role === 'user') throw refusal(`This invitation is for the user ${name}`, 'Give it to: offshore login');
   const has = (option: string): boolean =>
@@ -43,13 +49,7 @@ export async function planNewNode(given: readonly string[]): Promise<NewNode> {
       : [`--trackers=${trackers.map(({ url }) => url).join(',')}`]),
     ...(has('data') ? [] : [`--data=${folder}`]),
     ...(has('listen') ? [] : [`--listen=${await freeAddress(trackers[0]?.url ?? '', usualPorts[role])}`]),
-    ...given.map((word, at) =>
-      word.startsWith('--data=')
-        ? `--data=${resolve(word.slice('--data='.length))}`
-        : given[at - 1] === '--data'
-          ? resolve(word)
-          : word,
-    ),
+    ...given.map((word, at) => withAbsolutePath(word, given[at - 1] ?? '')),
   ];
   const read = readRoleOptions(words, {});
   if (!read.ok)
@@ -60,12 +60,30 @@ export async function planNewNode(given: readonly string[]): Promise<NewNode> {
   return { invitation, data: read.value.roles[0]?.options.data ?? folder, words, options: read.value };
 }
 
+/** A service runs in another working directory. */
+function withAbsolutePath(word: string, previous: string): string {
+  const [, flag = previous, value = word] = /^(--[^=]+)=(.*)$/s.exec(word) ?? [];
+  const isPath = /^--(?:\w+-)?(?:data|access-log|certificate|certificate-key|mount-point|marker-file)$/.test(flag);
+  if (!isPath || value.startsWith('--') || value === '' || (flag === '--mount-point' && value === 'none')) return word;
+  return word.slice(0, word.length - value.length) + resolve(value);
+}
+
+/** The command that starts the node later has options only, so its variables are not read now either. */
+export function ignoredVariables({ invitation: { role } }: NewNode, env: Env): readonly string[] {
+  if (role === 'user') return [];
+  return [...knownFlags([role])]
+    .filter((flag) => (env[envName(flag)] ?? '') !== '')
+    .map((flag) => `${envName(flag)} is ignored here; use --${flag}`);
+}
+
 async function readInvitation(): Promise<string> {
   const given = process.env['OFFSHORE_INVITE'] ?? '';
   if (given !== '') return given;
-  if (process.stdin.isTTY) process.stderr.write('Paste the invitation: ');
-  for await (const line of createInterface({ input: process.stdin })) if (line.trim() !== '') return line;
-  return '';
+  const source = new StreamSource(process.stdin);
+  const isTerminal = process.stdin.isTTY === true;
+  const showPrompt = async (prompt: string): Promise<void> => void (isTerminal && process.stderr.write(prompt));
+  const input = new ByteInput(source.pull, { isTerminal, showPrompt });
+  return readPasted(input, 'Paste the invitation: ', new AbortController().signal).finally(() => source.close());
 }
 
 /** The address by which this machine reaches the tracker is one by which the cluster reaches it. Connecting a datagram socket sends nothing. */

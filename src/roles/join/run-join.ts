@@ -2,26 +2,30 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { hintOf, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import { leaveInvitation } from '../access/node-identity.ts';
 import { runDaemon } from '../daemon/daemon.ts';
 import { ownProgram } from '../local-cluster/node-process.ts';
-import { type NewNode, planNewNode } from './new-node.ts';
-import { serviceUser, unitName, unitText } from './service-unit.ts';
+import { ignoredVariables, type NewNode, planNewNode } from './new-node.ts';
+import { frontOptionsOf, serviceUser, unitName, unitText } from './service-unit.ts';
 
 /** `argv` begins with `join` or `service`. */
 export async function runJoin([command = '', ...argv]: readonly string[]): Promise<number> {
   try {
-    if (command === 'join') return await join(await planNewNode(argv));
+    if (command === 'join') return await join(await plan(command, argv));
     const [verb, ...options] = argv;
     if (verb !== 'add')
       throw new OffshoreError(
         'bad-option',
         { hint: "Try 'offshore service --help'." },
-        { message: 'service is followed by add' },
+        { message: 'Usage: offshore service add [OPTION]…' },
       );
-    const node = await planNewNode(options.filter((word) => word !== '--dry-run'));
+    const node = await plan(
+      command,
+      options.filter((word) => word !== '--dry-run'),
+    );
     if (options.includes('--dry-run')) process.stdout.write(unitText(node, ownProgram()));
     else addService(node);
     return 0;
@@ -31,6 +35,13 @@ export async function runJoin([command = '', ...argv]: readonly string[]): Promi
     process.stderr.write(`offshore: ${command}: ${error.message}\n${hint === undefined ? '' : `  ${hint}\n`}`);
     return error.row.exit;
   }
+}
+
+async function plan(command: string, given: readonly string[]): Promise<NewNode> {
+  const node = await planNewNode(given);
+  for (const warning of ignoredVariables(node, process.env))
+    process.stderr.write(`offshore: ${command}: warning: ${warning}\n`);
+  return node;
 }
 
 function join({ invitation, data, words, options }: NewNode): Promise<number> {
@@ -61,6 +72,7 @@ function addService(node: NewNode): void {
       { message: `The user ${serviceUser} cannot run ${program.join(' ')}` },
     );
   }
+  prepareFiles(node);
   leaveInvitation(node.data, node.invitation);
   run('chown', `${serviceUser}:${serviceUser}`, '--', node.data, `${node.data}/invitation`);
   writeFileSync(path, unitText(node, program));
@@ -68,6 +80,27 @@ function addService(node: NewNode): void {
   run('systemctl', 'enable', unitName(node));
   run('systemctl', 'restart', unitName(node));
   process.stderr.write(`${unitName(node)} is started. Its log: journalctl -u ${unitName(node)}\n${nextStep(node)}`);
+}
+
+/** The service's user must be able to read the certificate and append to the access log. */
+function prepareFiles({ options }: NewNode): void {
+  const { certificate, accessLog } = frontOptionsOf(options);
+  for (const path of certificate === undefined ? [] : [certificate.chain, certificate.key]) {
+    if (spawnSync('runuser', ['-u', serviceUser, '--', 'test', '-r', path]).status === 0) continue;
+    const hint = `Give the user ${serviceUser} read access to it and to its folders.`;
+    throw new OffshoreError('permission-denied', { hint }, { message: `The user ${serviceUser} cannot read ${path}` });
+  }
+  if (accessLog === undefined) return;
+  const owner = ['-o', serviceUser, '-g', serviceUser];
+  if (!existsSync(dirname(accessLog))) run('install', '-d', '-m', '750', ...owner, '--', dirname(accessLog));
+  if (!existsSync(accessLog)) run('install', '-m', '640', ...owner, '--', '/dev/null', accessLog);
+  if (spawnSync('runuser', ['-u', serviceUser, '--', 'test', '-w', accessLog]).status === 0) return;
+  const hint = `Name a new file, or run: chown ${serviceUser} ${shellWord(accessLog)}`;
+  throw new OffshoreError(
+    'permission-denied',
+    { hint },
+    { message: `The user ${serviceUser} cannot write ${accessLog}` },
+  );
 }
 
 function nextStep({ invitation: { role, name }, options }: Pick<NewNode, 'invitation' | 'options'>): string {

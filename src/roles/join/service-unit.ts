@@ -1,11 +1,12 @@
 // The unit of systemd for one node, with the same limits as those in packaging/systemd.
 
+import { dirname } from 'node:path';
+import type { GatewayOptions, ProcessOptions } from '../../config/core/role-options.ts';
 import type { NewNode } from './new-node.ts';
 
 export const serviceUser = 'offshore';
 
 const limitsOfService = [
-  'CapabilityBoundingSet=',
   'NoNewPrivileges=yes',
   'ProtectSystem=strict',
   'ProtectHome=read-only',
@@ -34,21 +35,25 @@ export function unitName({ invitation: { role, name } }: Pick<NewNode, 'invitati
 
 /** `program`: the words that start this program. */
 export function unitText(
-  { invitation: { role, name }, data, words }: Omit<NewNode, 'options'>,
+  { invitation: { role, name }, data, words, options }: NewNode,
   program: readonly string[],
 ): string {
+  const { accessLog } = frontOptionsOf(options);
+  const writable = [data, ...(accessLog === undefined ? [] : [dirname(accessLog)])].map(quoted).join(' ');
+  const hasLowPort = options.roles.some(({ options: { listen } }) => listen.port > 0 && listen.port < 1024);
+  const capabilities = hasLowPort ? 'CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE' : '';
   return `[Unit]
 Description=OFFSHORE ${role} ${name}
 Wants=network-online.target
 After=network-online.target
-RequiresMountsFor=${quoted(data)}
+RequiresMountsFor=${writable}
 StartLimitIntervalSec=0
 
 [Service]
 Type=exec
 ExecStart=${[...program, ...words].map((word) => quoted(word).replaceAll('$', '$$$$')).join(' ')}
 Environment=MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=134217728 MALLOC_ARENA_MAX=4
-ReadWritePaths=${quoted(data)}
+ReadWritePaths=${writable}
 LimitNOFILE=65536
 TimeoutStopSec=40s
 Restart=on-failure
@@ -58,11 +63,17 @@ RestartPreventExitStatus=6 9
 User=${serviceUser}
 Group=${serviceUser}
 UMask=0027
+CapabilityBoundingSet=${capabilities}
 ${limitsOfService.join('\n')}
 
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+/** Empty for a tracker or a seeder. */
+export function frontOptionsOf({ roles: [first] }: ProcessOptions): Partial<GatewayOptions> {
+  return first?.role === 'gateway' || first?.role === 's3' ? first.options : {};
 }
 
 /** As systemd.syntax(7) has it: a percent sign would begin a specifier, and a line break another setting. */

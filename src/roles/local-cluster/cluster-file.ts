@@ -5,6 +5,7 @@ import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { decodeTextFile } from '../../base/text-file.ts';
 import { isAlive, processRef, type ProcessRef } from './node-process.ts';
 import type { ClusterShape, PlannedNode } from './plan.ts';
 
@@ -31,7 +32,7 @@ export function readClusterFile(dir: string): ClusterFile | undefined {
   const path = clusterFilePath(dir);
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = decodeTextFile(readFileSync(path)) ?? '';
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw new OffshoreError('local-io', { path }, { cause: error, message: `cannot read ${path}: ${String(error)}` });

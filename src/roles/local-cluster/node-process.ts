@@ -21,6 +21,8 @@ export interface StartCommand {
   readonly program: readonly string[];
   readonly args: readonly string[];
   readonly log: string;
+  /** The OFFSHORE_ variables that the process inherits; all others are removed. */
+  readonly variables?: readonly string[];
 }
 
 /** How to start this program again: a node process with our file, or a single executable. */
@@ -36,7 +38,7 @@ export async function startProcess(command: StartCommand): Promise<ProcessRef> {
   const log = openSync(command.log, 'a', 0o640);
   try {
     const [file = process.execPath, ...first] = command.program;
-    const child = spawn(file, [...first, ...command.args], { detached: true, stdio: ['ignore', log, log], env: nodeEnv() });
+    const child = spawn(file, [...first, ...command.args], { detached: true, stdio: ['ignore', log, log], env: nodeEnv(['OFFSHORE_LOG_LEVEL', ...command.variables ?? []]) });
     await new Promise<void>((resolve, reject) => {
       child.once('spawn', resolve);
       child.once('error', (cause) => reject(new OffshoreError('local-io', { program: file }, { cause, message: `cannot start ${file}: ${cause.message}` })));
@@ -49,8 +51,8 @@ export async function startProcess(command: StartCommand): Promise<ProcessRef> {
 }
 
 /** The environment of a node: ours without options meant for somebody else, and with what the allocator and libuv need. */
-function nodeEnv(): NodeJS.ProcessEnv {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('OFFSHORE_') || name === 'OFFSHORE_LOG_LEVEL'));
+function nodeEnv(inherited: readonly string[]): NodeJS.ProcessEnv {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('OFFSHORE_') || inherited.includes(name)));
   return {
     ...env,
     UV_THREADPOOL_SIZE: env['UV_THREADPOOL_SIZE'] ?? '16',

@@ -2,6 +2,7 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/ids.ts';
+import { toBaseUrl } from '../../config/core/address.ts';
 import { isFront } from '../../model/access.ts';
 
 export interface ClusterShape {
@@ -83,7 +84,7 @@ function planNode(role: PlannedNode['role'], number: number, { basePort, capacit
   const port = basePort + offset + number;
   // The log is not in the data folder: a node knows by an empty folder that it is new.
   const capacity = role !== 'seeder' || capacityBytes === undefined ? {} : { capacityBytes };
-  return { name, role, port, url: `http://${address}:${port}`, data: `${dir}/${name}`, log: `${dir}/logs/${name}.log`, ...capacity };
+  return { name, role, port, url: toBaseUrl({ host: address, port }), data: `${dir}/${name}`, log: `${dir}/logs/${name}.log`, ...capacity };
 }
 
 /** `again`: with the data that is there, if any. `join`: empty, to be let in. `restore`: trackers begin with a backup. */

@@ -12,6 +12,7 @@ import { nodeRng } from '../../platform/node-rng.ts';
 import { onStopSignals } from '../../platform/process-signals.ts';
 import { sleep } from '../../async/sleep.ts';
 import { limits } from '../../base/limits.ts';
+import { variableWarnings } from '../variable-warnings.ts';
 import { LocalCluster, type BroughtUp, type NodeState } from './local-cluster.ts';
 import { ownProgram } from './node-process.ts';
 import type { ClusterShape } from './plan.ts';
@@ -32,6 +33,7 @@ export async function runCluster(argv: readonly string[]): Promise<number> {
     process.stderr.write("Try 'offshore cluster --help'.\n");
     return exitUsage;
   }
+  for (const warning of [...read.warnings, ...await variableWarnings(process.env, 'misspelt')]) process.stderr.write(`offshore: cluster: warning: ${warning}\n`);
   const interrupt = new AbortController();
   const off = onStopSignals({ first: () => interrupt.abort(), again: () => process.exit(exitInterrupted) });
   const send = httpSend({}, { clock: nodeClock });
@@ -55,7 +57,7 @@ interface Request {
   readonly values: Values;
 }
 
-type ReadArguments = ({ readonly ok: true } & Request) | { readonly ok: false; readonly problems: readonly OptionProblem[] };
+type ReadArguments = ({ readonly ok: true; readonly warnings: readonly string[] } & Request) | { readonly ok: false; readonly problems: readonly OptionProblem[] };
 
 function readArguments(argv: readonly string[]): ReadArguments {
   const given = splitArguments(argv, switchesOf([clusterTable]));
@@ -66,7 +68,16 @@ function readArguments(argv: readonly string[]): ReadArguments {
   if (verb === undefined) all.push({ option: `"${word}"`, problem: `is none of ${verbs.join(', ')}` });
   else if (takesNodes(verb) ? nodes.length === 0 : nodes.length > 0) all.push({ option: verb, problem: takesNodes(verb) ? 'needs the name of a node, such as tracker-1' : `takes no names, not "${nodes.join(' ')}"` });
   if (all.length > 0 || verb === undefined) return { ok: false, problems: all };
-  return { ok: true, verb, nodes, values: values as Values };
+  return { ok: true, verb, nodes, values: values as Values, warnings: ignoredFlags(verb, [...given.flags.keys()]) };
+}
+
+/** Flags that change nothing for this verb. They are no error, since scripts pass one list to all verbs. */
+function ignoredFlags(verb: Verb, flags: readonly string[]): readonly string[] {
+  return flags.flatMap((flag) => {
+    if (flag === 'keys' && !flags.includes('restore')) return ['--keys is ignored without --restore'];
+    const own = flag === 'join' ? 'start' : 'up';
+    return verb === own || ['dir', 'json', 'timeout'].includes(flag) ? [] : [`--${flag} is ignored: it applies only to "cluster ${own}"`];
+  });
 }
 
 /** OFFSHORE_TRACKERS means URLs to a role and would mean a number here: the cluster's variables are OFFSHORE_CLUSTER_… only. */

@@ -12,6 +12,7 @@ import { parseJson } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import { ownPath } from '../../shell/core/own-folders.ts';
+import { keyVariables } from '../../shell/options/variable-names.ts';
 import { KeptKeys } from '../access/kept-keys.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -63,6 +64,16 @@ export function givenKey(env: Env): Credential | undefined {
     { hint: 'A key begins with OFSK1. To make one: `key add`.' },
     { message: text === undefined ? `OFFSHORE_KEY_FILE names no file` : `${name} holds no key` },
   );
+}
+
+/** Cases in which a command acts with another key than the environment seems to name. */
+export function keyWarnings(env: Env): readonly string[] {
+  const set = keyVariables.filter((name) => env[name] !== undefined);
+  const filled = set.filter((name) => env[name] !== '');
+  if (filled.length > 1) return ['OFFSHORE_KEY_FILE is ignored, because OFFSHORE_KEY is set'];
+  return filled.length > 0
+    ? []
+    : set.map((name) => `${name} is empty, so the key stored on this machine is used, if any`);
 }
 
 /** Only root may mount, and sudo gives it another home. */

@@ -14,6 +14,7 @@ import { machineTag } from '../../platform/machine-tag.ts';
 import { mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
+import { startVariables } from '../../shell/options/variable-names.ts';
 import type { LocalMounts, MountWish } from '../../shell/shell-io.ts';
 import { isAlive, logTail, ownProgram, startProcess } from '../local-cluster/node-process.ts';
 import { errnoCodeOf } from '../../platform/errno-code.ts';
@@ -85,7 +86,7 @@ async function end(mount: ClusterMount, device: FuseDevice): Promise<void> {
 }
 
 async function startServing(words: readonly string[], { directory, log }: { readonly directory: string; readonly log: string }, signal: AbortSignal): Promise<{ readonly pid: number }> {
-  const started = await startProcess({ program: ownProgram(), args: words, log });
+  const started = await startProcess({ program: ownProgram(), args: words, log, variables: startVariables });
   const endMs = nodeClock.monotonicMs() + limits.mountStartMsMax;
   while (isAlive(started) && nodeClock.monotonicMs() < endMs) {
     if (isServed(directory)) return { pid: started.pid };

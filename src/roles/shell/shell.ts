@@ -14,10 +14,11 @@ import { exitStatus } from '../../shell/failure.ts';
 import { runShell } from '../../shell/run-shell.ts';
 import type { ShellDeps, ShellIo, StreamingHash } from '../../shell/shell-io.ts';
 import { program } from '../program.ts';
+import { variableWarnings } from '../variable-warnings.ts';
 import { diskAttributes, lateHashPool, lateLogins, lateMounts, runLocal } from './late-parts.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Send } from '../../protocol/send.ts';
-import { type FoundKey, findKey, givenKey } from './find-key.ts';
+import { type FoundKey, findKey, givenKey, keyWarnings } from './find-key.ts';
 
 /** Time for the system to stop the process before the terminal is taken back. */
 const suspendedMsMin = 50;
@@ -56,6 +57,7 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
     diskAttributes,
     mounts: lateMounts({ onServe: () => signals.bePatient(limits.mountStopMsMax) }),
     logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
+    variableWarnings: async () => [...await variableWarnings(io.env, 'misspelt'), ...keyWarnings(io.env)],
     keyTrackers: () => givenKey(io.env)?.trackers,
     connect: async (trackers, { exchanges, contact, ...options }) => {
       const key = await findKey(trackers, io.env, { send: plain, clock: nodeClock });

@@ -25,9 +25,18 @@ export function parseSetting(typed: string, text: string): ConfigSetting {
   }
   // Who writes the unit into the name means a bare number so.
   const ms = isTime(name) && !(typed === name && /^\d+$/.test(text)) ? parseMillis(text) : undefined;
-  const value = ms === undefined ? text : String(ms);
+  const value = ms === undefined ? storedForm(name, text) : String(ms);
   if (!isSettingValue(name, value)) throw new OffshoreError('bad-option', { setting: typed, value: text }, { message: `${typed} is ${whatFits(name)}` });
   return { name, value };
+}
+
+/** `1w/1d` is stored as `7d/1d`, which trackers of every release understand. */
+function storedForm(name: ConfigName, text: string): string {
+  if (settingRows[name].form.kind !== 'thinning' || isSettingValue(name, text)) return text;
+  return text.replace(/[^,/]+/g, (part) => {
+    const ms = parseMillis(part);
+    return ms === undefined ? part : exactMillis(ms);
+  });
 }
 
 function isTime(name: ConfigName): boolean {

@@ -3,6 +3,7 @@
 
 import { eastAsianWidth } from 'get-east-asian-width';
 import { toHex } from '../../base/bytes.ts';
+import { parseBytes, parseMillis } from '../../base/units.ts';
 import type { NodeKind } from '../../model/node-info.ts';
 
 export type SizeStyle = 'exact' | 'binary' | 'si';
@@ -29,12 +30,8 @@ function roundUp(value: number): number {
 
 /** `10`, `4K`, `1.5MiB`, `2GB`: bytes; undefined when it is none of these. `K` is 1,024, `KB` 1,000, as in coreutils. */
 export function parseSize(text: string): number | undefined {
-  const match = /^(\d{1,15}(?:\.\d{1,6})?)(?:([kKMGTP])(iB|B)?)?$/.exec(text);
-  if (match === null) return undefined;
-  const base = match[3] === 'B' ? 1000 : 1024;
-  const power = match[2] === undefined ? 0 : 'KMGTP'.indexOf(match[2].toUpperCase()) + 1;
-  const bytes = Math.round(Number(match[1]) * base ** power);
-  return Number.isSafeInteger(bytes) ? bytes : undefined;
+  // In coreutils `1b` is a block of 512 bytes.
+  return /\d\s*b$/.test(text) ? undefined : parseBytes(text);
 }
 
 /** `-rwxr-xr-x`. */
@@ -129,15 +126,12 @@ export function formatSpan(ms: number): string {
 
 /** `300`, `1.5s`, `200ms`, `2m`, `1h`, `3d`: milliseconds; a bare number is seconds. */
 export function parseDuration(text: string): number | undefined {
-  const match = /^(\d{1,9}(?:\.\d{1,3})?)(ms|s|m|h|d)?$/.exec(text);
-  if (match === null) return undefined;
-  const unit = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }[match[2] ?? 's'] ?? 1000;
-  return Math.round(Number(match[1]) * unit);
+  return parseMillis(text);
 }
 
 /** A length of time without its unit: options for which seconds would be a surprise refuse it. */
 export function isBareNumber(text: string): boolean {
-  return /^\d+(?:\.\d+)?$/.test(text);
+  return /^\d+(?:\.\d+)?$/.test(text.trim());
 }
 
 // Control characters, and the Unicode controls that reorder or hide text (Trojan Source, CVE-2021-42574).

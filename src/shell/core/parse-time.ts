@@ -1,5 +1,6 @@
-// Times as people write them: ISO dates with or without a zone, `@seconds`, `now`, `10 min ago`.
+// Times as people write them: ISO dates with or without a zone, `@seconds`, `now`, `10 min ago`, `yesterday 18:00`.
 
+import { parseMillis } from '../../base/units.ts';
 import { formatTime, type ZoneOffset } from './format.ts';
 
 /** Milliseconds since 1970; a time without a zone is local. Undefined when it is no time. */
@@ -8,7 +9,7 @@ export function parseTime(text: string, world: { readonly nowMs: number; readonl
   if (trimmed === 'now') return Math.floor(world.nowMs);
   const seconds = /^@(-?\d{1,12})(?:\.(\d{1,3}))?$/.exec(trimmed);
   if (seconds !== null) return Number(seconds[1]) * 1000 + Number((seconds[2] ?? '').padEnd(3, '0'));
-  return parseAgo(trimmed, world.nowMs) ?? parseIso(trimmed, world.zone);
+  return parseAgo(trimmed, world.nowMs) ?? parseDay(trimmed, world) ?? parseIso(trimmed, world.zone);
 }
 
 /** `touch -t`: [[CC]YY]MMDDhhmm[.ss], local time (POSIX). */
@@ -21,14 +22,24 @@ export function parseStamp(text: string, world: { readonly nowMs: number; readon
 }
 
 function parseAgo(text: string, nowMs: number): number | undefined {
-  const match = /^(\d{1,9}) ?(s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?) ago$/.exec(text);
-  if (match === null) return undefined;
-  const unit = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 }[match[2]?.charAt(0) ?? ''] ?? 1000;
-  return Math.floor(nowMs - Number(match[1]) * unit);
+  const length = /^(.*[a-z]) ago$/i.exec(text)?.[1] ?? /^last (?:hour|week|month|year)$/i.exec(text)?.[0].replace(/^last/i, '1');
+  const ms = length === undefined ? undefined : parseMillis(length);
+  return ms === undefined ? undefined : Math.floor(nowMs - ms);
 }
 
+/** `today` and `yesterday` keep the present time of day unless one follows, as in GNU date. A time of day alone is today's. */
+function parseDay(text: string, { nowMs, zone }: { readonly nowMs: number; readonly zone: ZoneOffset }): number | undefined {
+  const [, day, time] = /^(today|yesterday)?(?:(?:^| | at )(\d\d?:\d\d(?::\d\d)?))?$/i.exec(text) ?? [];
+  if (day === undefined && time === undefined) return undefined;
+  const backMs = day?.toLowerCase() === 'yesterday' ? 86_400_000 : 0;
+  if (time === undefined) return Math.floor(nowMs - backMs);
+  const date = formatTime(nowMs + zone(nowMs) * 60_000 - backMs, { style: 'iso', zone: () => 0, nowMs }).slice(0, 10);
+  return parseIso(`${date} ${time}`, zone);
+}
+
+/** Also as this program prints times: `2026-01-31 12:00:00.000 +0100`. Dates that begin with the day or the month are ambiguous, and refused. */
 function parseIso(text: string, zone: ZoneOffset): number | undefined {
-  const match = /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,3}))?)?)?(Z|[+-]\d\d:?\d\d)?$/.exec(text);
+  const match = /^(\d{4})[-/](\d\d?)[-/](\d\d?)(?:[T ](\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d{1,3})\d{0,6})?)?)? ?(Z|UTC|GMT|[+-]\d\d:?\d\d)?$/i.exec(text);
   if (match === null) return undefined;
   const [year, month, day, hour, minute, second] = match.slice(1, 7).map((part) => Number(part ?? 0)) as [number, number, number, number, number, number];
   if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 60) return undefined;
@@ -39,7 +50,7 @@ function parseIso(text: string, zone: ZoneOffset): number | undefined {
 }
 
 function toOffset(text: string): number {
-  if (text === 'Z') return 0;
+  if (!/^[+-]/.test(text)) return 0;
   const minutes = Number(text.slice(1, 3)) * 60 + Number(text.slice(-2));
   return text.startsWith('-') ? -minutes : minutes;
 }

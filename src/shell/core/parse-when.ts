@@ -10,7 +10,7 @@ export function parseWhen(text: string, world: { readonly nowMs: number; readonl
   if (/^\d{1,15}$/.test(text)) return { kind: 'index', index: Number(text) as LogIndex };
   // The trackers' own present: clocks differ.
   if (text === 'now') return { kind: 'now' };
+  if (/^[A-Za-z][A-Za-z0-9._-]{0,62}$/.test(text)) return { kind: 'snapshot', name: text };
   const wallMs = parseTime(text, world);
-  if (wallMs !== undefined) return { kind: 'time', wallMs: wallMs as WallMillis };
-  return /^[A-Za-z][A-Za-z0-9._-]{0,62}$/.test(text) ? { kind: 'snapshot', name: text } : undefined;
+  return wallMs === undefined ? undefined : { kind: 'time', wallMs: wallMs as WallMillis };
 }

@@ -17,7 +17,7 @@ export function tokenize(text: string): TokenizeResult {
   return { tokens: lexer.tokens, openQuote: lexer.openQuote, ...(lexer.problem === undefined ? {} : { problem: lexer.problem }) };
 }
 
-const forbidden = /[\0\x01]/;
+const forbidden = /\0/;
 const nameStart = /[A-Za-z_]/;
 const nameRest = /[A-Za-z0-9_]/;
 
@@ -37,7 +37,7 @@ class Lexer {
 
   run(): void {
     const bad = forbidden.exec(this.#text);
-    if (bad !== null) return this.#wrong('control characters NUL and \\x01 are not allowed', bad.index);
+    if (bad !== null) return this.#wrong('the character NUL is not allowed', bad.index);
     while (this.#at < this.#text.length && this.problem === undefined) this.#next();
     this.#endWord();
   }

@@ -5,6 +5,7 @@ import { fromBase64, toBase64 } from '../../base/base64.ts';
 import { messageOf } from '../../base/errors.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
 import type { DiskAttributes, ShellDeps } from '../shell-io.ts';
+import { fromDiskName, toDiskName } from './s3/s3-labels.ts';
 
 /**
  * Access lists belong to the machine's own users, and the labels of its security modules to its rules: neither means anything elsewhere (rsync -X leaves
@@ -37,7 +38,7 @@ export class DiskLabels {
     const calls = await this.#loaded();
     if (calls === undefined) return 'this program was built without the addon for them';
     try {
-      await calls.setAttribute(path, name, fromBase64(value) ?? new Uint8Array(0));
+      await calls.setAttribute(path, toDiskName(name), fromBase64(value) ?? new Uint8Array(0));
       return undefined;
     } catch (error) {
       return reasonOf(error);
@@ -49,7 +50,7 @@ export class DiskLabels {
     for (const name of await this.#namesAt(calls, path)) {
       if (machinesOwn.test(name) || (process.geteuid?.() !== 0 && !name.startsWith('user.'))) continue;
       const value = await calls.getAttribute(path, name).catch(() => null);
-      if (value !== null) found.push({ name, value: toBase64(value) });
+      if (value !== null) found.push({ name: fromDiskName(name), value: toBase64(value) });
     }
     return found;
   }

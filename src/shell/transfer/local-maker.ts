@@ -13,6 +13,7 @@ import { LocalTree } from './local-tree.ts';
 import { partialPath } from './partial-file.ts';
 import { placeLink } from './place-link.ts';
 import { mustBeReplaceable } from './place-local.ts';
+import { s3Labels } from './s3/s3-labels.ts';
 import { lackingLabels } from './same-labels.ts';
 
 export interface LocalMakerDeps {
@@ -64,7 +65,7 @@ export class LocalMaker implements Maker {
   /** Names without a namespace of the system are the cluster's alone. */
   lacking({ node, target }: Planned): Labelled['labels'] {
     const namespaces = process.geteuid?.() === 0 ? /^(?:user|trusted|security)\./ : /^user\./;
-    return lackingLabels(node, target).filter(({ name }) => namespaces.test(name));
+    return [...lackingLabels(node, target).filter(({ name }) => namespaces.test(name)), ...lackingLabels(node, target, s3Labels(node))];
   }
 
   async label(labelled: readonly Labelled[], onLost: OnLost): Promise<void> {

@@ -9,6 +9,7 @@ import { mustOk } from '../base-command.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import { isAbort, toFailure } from '../failure.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
+import { restoredS3Labels } from './s3/s3-labels.ts';
 import { lackingLabels } from './same-labels.ts';
 import type { TreeNode } from './tree-side.ts';
 
@@ -61,7 +62,9 @@ export class RemoteMaker implements Maker {
   }
 
   lacking({ node, target }: Planned): Labelled['labels'] {
-    return lackingLabels(node, target);
+    // Within the cluster files are copied with their S3 metadata, and a copy of a bucket does not take over its settings.
+    const isFromDisk = node.version === undefined;
+    return [...lackingLabels(node, target), ...(isFromDisk ? restoredS3Labels(node, target) : [])];
   }
 
   async label(labelled: readonly Labelled[], onLost: OnLost): Promise<void> {

@@ -4,9 +4,12 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { type ExtendedAttribute, usersAttributes } from '../../model/extended-attribute.ts';
 import type { TreeNode } from './tree-side.ts';
 
-export function lackingLabels(node: TreeNode, target: TreeNode | undefined): readonly ExtendedAttribute[] {
-  const wanted = usersAttributes(node.extended);
-  if (wanted === undefined) return [];
+export function lackingLabels(
+  node: TreeNode,
+  target: TreeNode | undefined,
+  wanted: readonly ExtendedAttribute[] = usersAttributes(node.extended) ?? [],
+): readonly ExtendedAttribute[] {
+  if (wanted.length === 0) return [];
   const there = new Map(
     (target?.kind === node.kind ? target.extended : undefined)?.map(({ name, value }) => [name, value]),
   );

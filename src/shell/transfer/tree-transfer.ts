@@ -40,6 +40,7 @@ export interface TreeReport {
   failed(path: string, error: unknown): Promise<void>;
   /** Done; with `say` it would be, and there is no record of it. */
   moved(from: string, to: string, record?: object): Promise<void>;
+  replacedNewer?(path: string): void;
   removed(path: string): Promise<void>;
   /** Whether every other file would fail of this too. */
   stopsAll(error: unknown): Promise<boolean>;
@@ -172,6 +173,11 @@ export class TreeTransfer {
     this.tally.shared += bytesShared;
   }
 
+  #noteIfNewer({ below, node, target }: Planned): void {
+    const isNewer = target?.kind === 'file' && target.mtimeMs > node.mtimeMs && this.#options.existing === 'replace';
+    if (isNewer) this.#deps.report.replacedNewer?.(this.#deps.maker.pathOf(below));
+  }
+
   /** Rounds go on while each gets something through; after one that did not there is a last one, a long rest later. */
   async #nextRound(): Promise<void> {
     const { clock, rng } = this.#deps;
@@ -288,12 +294,11 @@ export class TreeTransfer {
     return placed;
   }
 
-  async #say({ below, node }: Planned): Promise<void> {
+  async #say(planned: Planned): Promise<void> {
     const { source, maker, report } = this.#deps;
-    if (node.kind === 'file') {
-      this.tally.files += 1;
-      this.tally.bytes += node.bytes;
-    }
+    const { below, node } = planned;
+    this.#noteIfNewer(planned);
+    if (node.kind === 'file') this.#count({ bytes: node.bytes, bytesShared: 0 });
     await report.moved(source.pathOf(below), maker.pathOf(below));
   }
 
@@ -332,6 +337,7 @@ export class TreeTransfer {
       return;
     }
     this.#count(carried);
+    this.#noteIfNewer(carried.file);
     this.#stir(below);
     // The file is new there: what the old one had does not count.
     if (this.#deps.carrier.labels === 'left' || carried.labels === 'left') await this.#label(carried.file, this.#deps.maker.lacking({ below, node: carried.file.node }));

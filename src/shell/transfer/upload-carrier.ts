@@ -9,6 +9,7 @@ import { isAbort } from '../failure.ts';
 import type { ProgressView } from '../ui/progress.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
 import { isElsewhereToo } from './elsewhere-too.ts';
+import { restoredChunkBytes } from './s3/s3-labels.ts';
 import { isUnfitLabel } from './same-labels.ts';
 import { partialPath } from './partial-file.ts';
 import { attributesOf, type RemoteMaker } from './remote-maker.ts';
@@ -37,7 +38,7 @@ export class UploadCarrier implements Carrier {
   }
 
   async carry(files: AsyncIterable<Planned>, tell: (carried: Carried) => Promise<void>): Promise<void> {
-    const { view, from, journals } = this.#deps;
+    const { view, files: remote } = this.#deps;
     const underWay = new Map<string, Planned>();
     this.labels = (await this.#takesLabels()) ? 'carried' : 'left';
     // A small file has no progress but its end, and hundreds end at once: the view would copy its list for each of them.
@@ -45,22 +46,34 @@ export class UploadCarrier implements Carrier {
       if (progress.bytesTotal === undefined || progress.bytesTotal > limits.smallFileBytes) view.update(progress);
     };
     const options = { ...this.#options, onProgress };
-    for await (const outcome of this.#deps.files.uploadTree(this.#sources(files, underWay, tell), options)) {
+    const finish = async (outcome: TreeOutcome): Promise<void> => {
       const file = underWay.get(outcome.path);
       underWay.delete(outcome.path);
-      if (file === undefined) continue;
-      view.finish(outcome.path, outcome.ok ? { done: outcome.receipt.bytes, shared: outcome.receipt.bytesShared } : { done: 0, shared: 0 });
-      const unfit = !outcome.ok && isUnfitLabel(outcome.error);
-      const placed = await this.#place(file, unfit ? await this.#bare(file, outcome.path) : outcome);
-      if (!placed.ok) {
-        await tell({ kind: 'failed', file, error: placed.error });
-        continue;
+      if (file !== undefined) await tell(await this.#finish(file, outcome));
+    };
+    const sources = this.#sources(files, underWay, tell);
+    // A tree upload has one chunk size for all files, so one that needs another goes alone.
+    async function* usuallyCut(): AsyncGenerator<TreeFile> {
+      for await (const each of sources) {
+        const { path, source, ...given } = each;
+        const chunkBytes = restoredChunkBytes(underWay.get(path)?.node ?? {});
+        if (chunkBytes === undefined) yield each;
+        else await finish(await outcomeOf(path, remote.upload(source, path, { ...options, ...given, chunkBytes })));
       }
-      const { receipt } = placed;
-      await journals.done(from.pathOf(file.below));
-      await tell({ kind: 'done', file, bytes: receipt.bytes, bytesShared: receipt.bytesShared, to: receipt.path, record: { type: 'receipt', ...receipt }, ...(unfit ? { labels: 'left' } : {}) });
-      await this.#deps.onReceipt(receipt);
     }
+    for await (const outcome of remote.uploadTree(usuallyCut(), options)) await finish(outcome);
+  }
+
+  async #finish(file: Planned, outcome: TreeOutcome): Promise<Carried> {
+    const { view, from, journals } = this.#deps;
+    view.finish(outcome.path, outcome.ok ? { done: outcome.receipt.bytes, shared: outcome.receipt.bytesShared } : { done: 0, shared: 0 });
+    const unfit = !outcome.ok && isUnfitLabel(outcome.error);
+    const placed = await this.#place(file, unfit ? await outcomeOf(outcome.path, this.#bare(file, outcome.path)) : outcome);
+    if (!placed.ok) return { kind: 'failed', file, error: placed.error };
+    const { receipt } = placed;
+    await journals.done(from.pathOf(file.below));
+    await this.#deps.onReceipt(receipt);
+    return { kind: 'done', file, bytes: receipt.bytes, bytesShared: receipt.bytesShared, to: receipt.path, record: { type: 'receipt', ...receipt }, ...(unfit ? { labels: 'left' } : {}) };
   }
 
   /** A cluster that does not answer now is no reason to give up the whole tree: its files are tried again. */
@@ -74,14 +87,9 @@ export class UploadCarrier implements Carrier {
   }
 
   /** A file whose extended attributes do not all fit comes without them; then each is tried by itself. */
-  async #bare(file: Planned, path: string): Promise<TreeOutcome> {
-    try {
-      const source = await this.#deps.journals.source(this.#deps.from.pathOf(file.below));
-      return { path, ok: true, receipt: await this.#deps.files.upload(source, path, { ...this.#options, attributes: attributesOf(file.node) }) };
-    } catch (error) {
-      if (isAbort(error) || !(error instanceof Error)) throw error;
-      return { path, ok: false, error };
-    }
+  async #bare(file: Planned, path: string): Promise<Receipt> {
+    const source = await this.#deps.journals.source(this.#deps.from.pathOf(file.below));
+    return this.#deps.files.upload(source, path, { ...this.#options, attributes: attributesOf(file.node) });
   }
 
   /** What came under another name takes its place in one step. */
@@ -111,5 +119,14 @@ export class UploadCarrier implements Carrier {
         await tell({ kind: 'failed', file, error });
       }
     }
+  }
+}
+
+async function outcomeOf(path: string, upload: Promise<Receipt>): Promise<TreeOutcome> {
+  try {
+    return { path, ok: true, receipt: await upload };
+  } catch (error) {
+    if (isAbort(error) || !(error instanceof Error)) throw error;
+    return { path, ok: false, error };
   }
 }

@@ -36,6 +36,7 @@ export class Keeper {
   readonly #rests: Rests;
   readonly #uses = new Map<string, Asker>();
   #changed = 0;
+  #hasJoined = false;
 
   constructor(options: Pick<TrackerOptions, 'id' | 'advertise' | 'data'>, deps: KeeperDeps) {
     this.#options = options;
@@ -139,10 +140,12 @@ export class Keeper {
     };
     node.list.learn((await trackers.ask('joinNode', request, joinAnswer, signal)).trust);
     node.forgetInvitation();
+    this.#hasJoined = true;
   }
 
-  /** A founder waits until the state has begun with the secret. */
+  /** A founder waits until the state has begun with the secret. A move is reported once a run: below format level 5 the row keeps its address. */
   #needsRow({ node, isNewcomer }: TrackerIdentity): boolean {
+    if (!this.#hasJoined && node.hasMovedTo(this.#options.advertise)) return true;
     return node.list.peers.withKey(node.key).standing === 'unknown' && (isNewcomer() || node.list.trust.changed > 0);
   }
 

@@ -35,6 +35,8 @@ export function openTrackerIdentity(
   const isFounder = secret !== undefined && isEmpty && start === 'found' && !hasInvitation;
   if (isFounder) noteClosed(data);
   if (secret !== undefined && node.certified < secret.authority.number) certify(node, secret, []);
+  if (node.certified === secret?.authority.number && node.hasLegacyCertificate)
+    certify(node, secret, node.endorsements);
   const wasNoted = isClosed || isFounder;
   return { node, secrets, isNewcomer: () => !wasNoted && node.isClosed && node.list.trust.changed === 0 };
 }

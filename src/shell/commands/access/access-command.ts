@@ -6,6 +6,7 @@ import type { AccessAdmin } from '../../../client/admin/access-admin.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
 import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
+import { readPasted } from '../../text/pasted-text.ts';
 
 export interface Verb {
   /** As the help shows it: `add NAME`. Words in capitals are operands; in brackets they may be left out. */
@@ -70,7 +71,7 @@ export abstract class AccessCommand extends ShellCommand {
     if (isBareNumber(typed)) throw new UsageProblem(`${option} ${typed}: add a unit, such as ${typed}h or ${typed}d`);
     const ms = parseDuration(typed);
     if (ms === undefined || ms < 1 || ms > msMax)
-      throw new UsageProblem(`${option} is a time up to ${exactMillis(msMax)}, such as 1h or 30d`);
+      throw new UsageProblem(`${option} must be a duration of at most ${exactMillis(msMax)}, such as 1h or 30d`);
     return ms;
   }
 
@@ -78,10 +79,9 @@ export abstract class AccessCommand extends ShellCommand {
   protected async readSecret(what: string): Promise<string> {
     const { stdin } = this.run;
     const input = stdin.isTerminal ? this.session.options.stdin : stdin;
-    const line = await input.nextLine({ prompt: `Paste ${what}: `, signal: this.signal });
-    if (line === undefined || line.trim() === '')
-      throw new OffshoreError('bad-option', {}, { message: `Standard input ended before ${what}` });
-    return line.trim();
+    const text = await readPasted(input, `Paste ${what}: `, this.signal);
+    if (text === '') throw new OffshoreError('bad-option', {}, { message: `Standard input ended before ${what}` });
+    return text;
   }
 
   protected async isAgreed(question: string, yes: boolean): Promise<boolean> {

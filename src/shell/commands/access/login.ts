@@ -5,6 +5,7 @@ import { type Credential, invitationString, keyString, secretString } from '../.
 import { Option } from '../../base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { leaveFirstKey } from '../../first-key.ts';
+import { keyVariables } from '../../options/variable-names.ts';
 import { AccessCommand } from './access-command.ts';
 import { reachOf } from './key.ts';
 
@@ -28,8 +29,9 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
   name = Option.String('--name', { description: 'Name of the new key (the host name)' });
 
   async execute(): Promise<number> {
-    const [given, ...more] = this.words.map((word) => this.literal(word));
-    if (more.length > 0 || (given !== undefined && this.data !== undefined))
+    // A string that a mail program wrapped arrives as several words.
+    const given = this.words.length === 0 ? undefined : this.words.map((word) => this.literal(word)).join(' ');
+    if (given !== undefined && this.data !== undefined)
       throw new UsageProblem('login takes one invitation or key, or --data');
     if (given !== undefined && secretString.parse(given) !== undefined)
       throw new UsageProblem('the secret is no operand, because ps shows those. Run login alone, and paste it');
@@ -45,6 +47,8 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
       { type: 'login', user, trackers: credential.trackers, file },
       `You are ${user}. The key is in ${file}`,
     );
+    const overriding = keyVariables.find((name) => (this.session.options.env[name] ?? '') !== '');
+    if (overriding !== undefined) await this.warn(`${overriding} is set, so commands use that key, not this login`);
     return exitStatus.ok;
   }
 
@@ -64,7 +68,7 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
       throw new OffshoreError(
         'bad-option',
         { hint: 'An invitation begins with OFSJ1., a key with OFSK1. Check that you copied all of it.' },
-        { message: 'This is no invitation and no key' },
+        { message: 'The input must contain exactly one complete invitation or key' },
       );
     return { ...secret.firstKey, authority: secret.authority, trackers: await this.session.trackers() };
   }

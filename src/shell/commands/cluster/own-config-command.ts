@@ -10,10 +10,8 @@ import { longName, needsCommandName, toFlags, type CommandOption } from '../../c
 import { formatProfiles } from '../../core/profiles.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
 import { findLocal, replacePrivateText } from '../../local-files.ts';
+import { profileOnlyOptions } from '../../options/ignored-options.ts';
 import { parseTrackers } from '../../trackers.ts';
-
-/** Options of the shell itself, which no command declares. */
-const shellOptions = ['tracker', 'cwd'] as const;
 
 export abstract class OwnConfigCommand extends ShellCommand {
   protected get configuration(): Configuration {
@@ -56,6 +54,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
 
   async #profiles(): Promise<number> {
     const { names, profile } = this.configuration;
+    if (names.length === 0) this.#mustBeValid();
     for (const name of names) {
       if (this.json) await this.jsonLine({ type: 'profile', name, inUse: name === profile });
       else await this.line(`${name === profile ? '*' : ' '} ${name}`);
@@ -64,6 +63,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
   }
 
   async #show(): Promise<number> {
+    this.#mustBeValid();
     const rows = [...this.configuration.options].sort(([left], [right]) => (left < right ? -1 : 1));
     if (this.json) for (const [option, value] of rows) await this.jsonLine({ type: 'option', profile: this.configuration.profile, option, value });
     else for (const line of toTable(rows, ['left', 'left'])) await this.line(this.safe(line));
@@ -71,6 +71,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
   }
 
   async #get(name: string): Promise<number> {
+    this.#mustBeValid();
     const value = this.configuration.options.get(name);
     if (value === undefined) throw new OffshoreError('not-found', {}, { message: `Profile ${this.configuration.profile} has no option ${quoteName(name)}` });
     await this.line(this.safe(value));
@@ -86,7 +87,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
 
   #check(name: string, value: string): void {
     if (name === 'tracker') return void parseTrackers(value);
-    if (shellOptions.some((each) => each === name)) return;
+    if (profileOnlyOptions.includes(name)) return;
     const [command, long] = name.includes('.') ? name.split('.', 2) : [undefined, name];
     if (command === undefined && needsCommandName(name)) throw new UsageProblem(`${name} is dangerous, so it needs the name of its command, such as rm.${name}`);
     const option = this.#optionOf(command, long ?? '');
@@ -97,6 +98,11 @@ export abstract class OwnConfigCommand extends ShellCommand {
   #optionOf(command: string | undefined, long: string): CommandOption | undefined {
     const { classes } = this.run.interpreter.registry;
     return classes.filter((each) => command === undefined || each.names[0] === command).flatMap((each) => shapeOf(each).options).find((option) => longName(option) === long);
+  }
+
+  #mustBeValid(): void {
+    const { problem } = this.configuration;
+    if (problem !== undefined) throw new OffshoreError('bad-option', { hint: 'To repair it: config edit' }, { message: problem });
   }
 
   #mustPath(): string {

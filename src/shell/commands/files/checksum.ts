@@ -2,12 +2,12 @@
 
 import { crc32c } from '../../../base/crc32c.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
-import { decodeUtf8 } from '../../../base/utf8.ts';
 import type { RemoteFile } from '../../../client/remote-files.ts';
 import { Option, type Operand } from '../../base-command.ts';
-import { toLines, withoutEnd } from '../../byte-lines.ts';
 import { formatChecksumLine, parseChecksumLine } from '../../core/checksum-list.ts';
+import { counted } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
+import { ByteInput, pullFrom } from '../../input.ts';
 import { LookCommand } from '../../look-command.ts';
 import { openNamed } from '../../remote-open.ts';
 import type { StreamingHash } from '../../shell-io.ts';
@@ -54,18 +54,44 @@ export class Checksum extends LookCommand {
   /** Says of each name in a list whether it is as the list has it. */
   async #compare(list: Operand): Promise<void> {
     let lines = 0;
-    for await (const bytes of toLines(this.#bytesOf(await this.#open(list.typed)))) {
-      const listed = parseChecksumLine(decodeUtf8(withoutEnd(bytes)) ?? '');
+    let malformed = 0;
+    for await (const line of this.#linesOf(await this.#open(list.typed))) {
+      const listed = parseChecksumLine(line);
       const algorithm = algorithms.find((each) => digits[each] === listed?.sum.length);
-      if (listed === undefined || algorithm === undefined) continue;
+      if (listed === undefined || algorithm === undefined) {
+        if (!/^\s*(?:#|$)/.test(line)) malformed += 1;
+        continue;
+      }
       lines += 1;
-      const found = await this.#open(listed.name).then((file) => this.#sumOf(this.#bytesOf(file), algorithm)).catch((error: unknown) => (isOffshoreError(error, 'not-found') ? undefined : Promise.reject(error as Error)));
-      const verdict = found === undefined ? 'MISSING' : found === listed.sum ? 'OK' : 'FAILED';
-      if (this.json) await this.jsonLine({ type: 'check', path: listed.name, verdict });
-      else if (!this.quiet || verdict !== 'OK') await this.line(`${this.safe(listed.name)}: ${verdict}`);
-      if (verdict !== 'OK') await this.fail(`${quoteName(listed.name)} ${verdict === 'MISSING' ? 'does not exist' : 'does not match its checksum'}`, { path: listed.name, exit: verdict === 'MISSING' ? exitStatus.notFound : exitStatus.damaged });
+      const { name, sum } = await this.#sumOfListed(listed.name, algorithm);
+      const verdict = sum === undefined ? 'MISSING' : sum === listed.sum ? 'OK' : 'FAILED';
+      if (this.json) await this.jsonLine({ type: 'check', path: name, verdict });
+      else if (!this.quiet || verdict !== 'OK') await this.line(`${this.safe(name)}: ${verdict}`);
+      if (verdict !== 'OK') await this.fail(`${quoteName(name)} ${verdict === 'MISSING' ? 'does not exist' : 'does not match its checksum'}`, { path: name, exit: verdict === 'MISSING' ? exitStatus.notFound : exitStatus.damaged });
     }
     if (lines === 0) throw new UsageProblem(`${quoteName(list.typed)} has no checksums: each line needs a checksum and a name`);
+    if (malformed > 0) await this.warn(`${counted(malformed, 'line', 'lines')} of ${quoteName(list.typed)} could not be parsed`);
+  }
+
+  async *#linesOf(file: RemoteFile | undefined): AsyncGenerator<string> {
+    const { pull, close } = pullFrom(this.#bytesOf(file));
+    const input = new ByteInput(pull);
+    const next = (): Promise<string | undefined> => input.nextLine({ prompt: '', signal: this.signal });
+    try {
+      for (let line = await next(); line !== undefined; line = await next()) yield line;
+    } finally {
+      await close();
+    }
+  }
+
+  /** Trailing spaces are part of the name only if such a file exists. `sum` is undefined for a missing file. */
+  async #sumOfListed(name: string, algorithm: Algorithm): Promise<{ readonly name: string; readonly sum: string | undefined }> {
+    try {
+      return { name, sum: await this.#sumOf(this.#bytesOf(await this.#open(name)), algorithm) };
+    } catch (error) {
+      if (!isOffshoreError(error, 'not-found')) throw error;
+      return [name, ''].includes(name.trimEnd()) ? { name, sum: undefined } : this.#sumOfListed(name.trimEnd(), algorithm);
+    }
   }
 
   async #sumOf(source: AsyncIterable<Uint8Array>, algorithm: Algorithm): Promise<string> {

@@ -4,14 +4,17 @@ import { OffshoreError } from '../../../base/errors.ts';
 import { baseName } from '../../../base/fs-path.ts';
 import { limits } from '../../../base/limits.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
+import { bucketsPath, hasAttribute, s3Attributes } from '../../../model/s3.ts';
 import { Option } from '../../base-command.ts';
 import { firstDifference, openCompared, type ComparedFile } from '../../compared-file.ts';
 import { concatBytes } from '../../../base/bytes.ts';
 import { diffLines, splitLines, toHunks } from '../../core/line-diff.ts';
 import { readableText } from '../../core/looks-like-text.ts';
 import { PathFilter } from '../../core/path-filter.ts';
-import { parentOf } from '../../core/remote-path.ts';
+import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
+import { DiskLabels } from '../../transfer/disk-labels.ts';
+import { hasSameS3Metadata } from '../../transfer/s3/s3-labels.ts';
 import { isSameFile } from '../../transfer/same-file.ts';
 import { pairTrees, type Pair } from '../../transfer/tree-pairs.ts';
 import { LocalSide, RemoteSide, type TreeSide } from '../../transfer/tree-side.ts';
@@ -23,6 +26,7 @@ export class Diff extends ComparingCommand {
     category: 'Look',
     description: 'Show how two files or trees differ',
     details: `Text files are compared line by line, as with diff -u. Of other files, and of trees, it says which differ. local:PATH is a path on this machine.
+A local copy of /, of /s3 or of a bucket must also have the same S3 metadata.
 Exit 0: equal. 1: different.`,
     examples: [
       ['two versions', 'diff /etc/old.conf /etc/new.conf'],
@@ -33,6 +37,8 @@ Exit 0: equal. 1: different.`,
   brief = Option.Boolean('--brief', false, { description: 'Only name the files that differ (also -q)' });
   recursive = Option.Boolean('-r,--recursive', false, { description: 'Accepted for scripts; directories are always compared whole' });
 
+  #comparesS3 = false;
+
   protected override async compare(): Promise<number> {
     const remote = await this.remote();
     const [left, right] = await this.sides();
@@ -41,11 +47,19 @@ Exit 0: equal. 1: different.`,
     if (ours === undefined || theirs === undefined) throw new OffshoreError('not-found', {});
     if (ours.kind !== 'directory' && theirs.kind !== 'directory') return this.#files(remote, left, right);
     if (ours.kind !== theirs.kind) throw new OffshoreError(ours.kind === 'directory' ? 'not-a-directory' : 'is-a-directory', {});
-    return this.#trees(sides);
+    const [here, there] = left.side === 'local' ? [left, right] : [right, left];
+    if (here.side !== 'local' || there.side !== 'remote' || !(isWithin(bucketsPath, there.path) || there.path === '/')) return this.#trees(sides);
+    const labelled = { source: this.#sideOf(remote, left, 'labelled'), target: this.#sideOf(remote, right, 'labelled') };
+    // A folder that was merely uploaded into a bucket is compared by its contents alone.
+    const copy = await (here === left ? labelled.source : labelled.target).top(this.signal);
+    this.#comparesS3 = ['/', bucketsPath].includes(there.path) || hasAttribute(copy ?? {}, s3Attributes.bucket);
+    return this.#trees(this.#comparesS3 ? labelled : sides);
   }
 
-  #sideOf(remote: RemoteFiles, { side, path }: NamedPath): TreeSide {
-    return side === 'remote' ? new RemoteSide(path, remote) : new LocalSide(path, { files: remote, onBadName: (name, error) => this.failWith(`cannot compare ${quoteName(name)}`, name, error) });
+  #sideOf(remote: RemoteFiles, { side, path }: NamedPath, how?: 'labelled'): TreeSide {
+    if (side === 'remote') return new RemoteSide(path, remote);
+    const labels = how === undefined ? {} : { labels: new DiskLabels(this.session.deps) };
+    return new LocalSide(path, { files: remote, ...labels, onBadName: (name, error) => this.failWith(`cannot compare ${quoteName(name)}`, name, error) });
   }
 
   async #files(remote: RemoteFiles, left: NamedPath, right: NamedPath): Promise<number> {
@@ -85,17 +99,19 @@ Exit 0: equal. 1: different.`,
     if (source === undefined || target === undefined) return { kind: 'only', path: (source === undefined ? sides.target : sides.source).pathOf(below) };
     const isSame = source.kind === target.kind && (source.kind !== 'symlink' || source.target === target.target)
       && (source.kind !== 'file' || await isSameFile({ below, source, target }, sides, { compare: 'content', signal: this.signal }));
-    return isSame ? undefined : { kind: 'differ', left: sides.source.pathOf(below), right: sides.target.pathOf(below) };
+    if (isSame && (!this.#comparesS3 || hasSameS3Metadata(source, target))) return undefined;
+    return { kind: 'differ', left: sides.source.pathOf(below), right: sides.target.pathOf(below), ...(isSame ? { in: 's3-metadata' } : {}) };
   }
 
   async #tell(difference: Difference): Promise<void> {
     if (this.json) return this.jsonLine({ type: 'difference', ...difference });
     if (difference.kind === 'only') await this.line(`Only in ${this.safe(parentOf(difference.path))}: ${this.safe(baseName(difference.path))}`);
+    else if (difference.in !== undefined) await this.line(`S3 metadata of ${this.safe(difference.left)} and ${this.safe(difference.right)} differs`);
     else await this.line(`Files ${this.safe(difference.left)} and ${this.safe(difference.right)} differ`);
   }
 }
 
-type Difference = { readonly kind: 'only'; readonly path: string } | { readonly kind: 'differ'; readonly left: string; readonly right: string };
+type Difference = { readonly kind: 'only'; readonly path: string } | { readonly kind: 'differ'; readonly left: string; readonly right: string; readonly in?: 's3-metadata' };
 
 /** Undefined for what is not text, or too long to compare by lines. */
 async function textOf(file: ComparedFile): Promise<string | undefined> {

@@ -49,7 +49,7 @@ export class Touch extends ShellCommand {
     const remote = await this.remote();
     try {
       await remote.upload({ kind: 'file', bytes: 0, read: async () => emptyBytes }, path, {
-        signal: this.signal, operationId: this.run.operationId, attributes: { mode: 0o644, mtimeMs }, expect: { kind: 'absent' },
+        signal: this.signal, operationId: this.run.operationId, attributes: { mtimeMs }, expect: { kind: 'absent' },
       });
     } catch (error) {
       if (!isOffshoreError(error, 'precondition-failed') && !isOffshoreError(error, 'exists')) throw error;

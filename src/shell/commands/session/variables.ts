@@ -5,6 +5,7 @@ import { limits } from '../../../base/limits.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { readLocalText } from '../../local-files.ts';
+import { encodingWarning, trimContinuations } from '../../text/script-text.ts';
 
 const variableName = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
@@ -37,7 +38,7 @@ set +o failglob  a pattern without a match stays as it is; set -o failglob: it i
       else if (word === '-o' || word === '+o') {
         at += 1;
         this.#option(words[at] ?? '', word === '-o' ? 'on' : 'off');
-      } else if (assignment !== null && variableName.test(assignment[1] ?? '')) this.session.variables.set(assignment[1] ?? '', assignment[2] ?? '');
+      } else if (assignment !== null && variableName.test(assignment[1] ?? '')) this.session.assign(assignment[1] ?? '', assignment[2] ?? '');
       else throw new UsageProblem(`cannot set '${word}': set takes NAME=VALUE, -e, -v or -o OPTION, or these with +`);
     }
   }
@@ -59,7 +60,7 @@ export class Unset extends ShellCommand {
   operands = Option.Rest({ name: 'name' });
 
   async execute(): Promise<void> {
-    for (const name of this.operands) this.session.variables.delete(this.literal(name));
+    for (const name of this.operands) this.session.assign(this.literal(name), undefined);
   }
 }
 
@@ -161,6 +162,8 @@ export class Source extends ShellCommand {
     const typed = this.literal(this.fileOperand);
     const text = await readLocalText(this.localPath(typed), limits.shellLineBytesMax);
     if (text === undefined) throw new OffshoreError('not-found', {}, { message: `${typed}: No such file or directory` });
-    return this.run.interpreter.runText(text, this.run);
+    const warning = encodingWarning(typed, text);
+    if (warning !== undefined) await this.warn(warning);
+    return this.run.interpreter.runText(trimContinuations(text), this.run);
   }
 }

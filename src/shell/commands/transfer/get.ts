@@ -163,9 +163,10 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
   }
 
   async #label(to: string, node: NodeInfo): Promise<void> {
-    if (usersAttributes(node.extended) === undefined) return;
+    const extended = usersAttributes(node.extended);
+    if (extended === undefined) return;
     const maker = new LocalMaker({ top: to, topLink: 'refuse' }, { rng: this.session.deps.rng, labels: this.labels });
-    await maker.label([{ below: '', node, labels: maker.lacking({ below: '', node }) }], async (_, reason) => this.unlabelled(to, reason));
+    await maker.label([{ below: '', node, labels: maker.lacking({ below: '', node: { ...node, extended } }) }], async (_, reason) => this.unlabelled(to, reason));
   }
 
   #place(target: Exclude<LocalTarget, { kind: 'stdout' }>, name: string): string {

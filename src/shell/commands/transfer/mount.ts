@@ -71,7 +71,8 @@ With --timeout a program that needs the cluster gets an error after that time (3
     const { lookup } = this.session;
     const log = ownPath({ XDG_STATE_HOME: lookup('XDG_STATE_HOME'), HOME: lookup('HOME') }, 'state', `mount${wish.directory.replaceAll('/', '-')}.log`);
     if (log === undefined) throw new OffshoreError('local-io', {}, { message: 'HOME is not set, so there is no folder for the log' });
-    const words = [`--tracker=${trackers.join(',')}`, 'mount', ...this.#words.map((each) => `--options=${each}`), ...(wish.kept === undefined ? [] : [`--options=cache-dir=${wish.kept.folder}`]), ...(this.timeout === undefined ? [] : [`--timeout=${this.timeout}`]), '--', wish.directory];
+    // `--no-detach`: the profile may say `mount.detach`.
+    const words = [`--tracker=${trackers.join(',')}`, `--profile=${this.session.options.configuration.profile}`, 'mount', '--no-detach', ...this.#words.map((each) => `--options=${each}`), ...(wish.kept === undefined ? [] : [`--options=cache-dir=${wish.kept.folder}`]), ...(this.timeout === undefined ? [] : [`--timeout=${this.timeout}`]), '--', wish.directory];
     const { pid } = await this.session.deps.mounts.detach(words, { directory: wish.directory, log }, this.signal);
     if (this.json) await this.jsonLine({ type: 'mount', directory: wish.directory, pid, log });
     else await this.note(`The cluster is mounted at ${wish.directory}`);

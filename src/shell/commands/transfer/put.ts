@@ -4,7 +4,7 @@
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { baseName } from '../../../base/fs-path.ts';
 import type { FileSource, Receipt, RemoteFiles, UploadOptions } from '../../../client/remote-files.ts';
-import type { ExtendedAttribute } from '../../../model/extended-attribute.ts';
+import { type ExtendedAttribute, usersAttributes } from '../../../model/extended-attribute.ts';
 import type { AttributeChange } from '../../../model/operation.ts';
 import { Option, type Operand } from '../../base-command.ts';
 import { escapeControls, formatSize } from '../../core/format.ts';
@@ -147,7 +147,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
     if (await this.#isThere(remote, file)) return;
     if (this.dryRun) return this.tellMoved('upload', source.typed, to);
     const opened = await journals.source(source.path);
-    const reading = this.labels.read([await realLocal(source.path)]).then(([found = []]) => found);
+    const reading = this.labels.read([await realLocal(source.path)]).then(([found]) => usersAttributes(found) ?? []);
     this.view.expect({ bytes: opened.bytes, files: 1 });
     const receipt = await this.#upload(remote, { opened, to, node }, reading).catch(async (error: unknown) => {
       if (this.signal.aborted && opened.memory !== undefined) await this.note(`${escapeControls(to)}: interrupted. Repeat the command to go on`);
@@ -191,7 +191,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
     if (this.asks && await remote.stat(to, 'final-symlink', this.signal).then(() => true, isAbsent) && !await this.mayReplace(to)) return;
     if (this.dryRun) return this.tellMoved('upload', '-', to);
     const stream = this.run.stdin.bytes(this.signal);
-    await this.#receipt(await remote.upload({ kind: 'stream', stream }, to, this.#options({ mode: 0o644 })));
+    await this.#receipt(await remote.upload({ kind: 'stream', stream }, to, this.#options({})));
   }
 
   async #receipt(receipt: Receipt): Promise<void> {

@@ -39,6 +39,7 @@ Files of equal size and time are skipped. Only with --delete does it remove file
 
   async execute(): Promise<number> {
     const transfers = this.transfersAtOnce;
+    if (this.checksum && this.sizeOnly) await this.warn('--size-only is ignored, because --checksum is set');
     await this.transferring('sync', 'shown', async (remote) => {
       const { source, target } = await this.#sides(remote);
       await this.attempt(`cannot sync ${quoteName(source.path)}`, source.path, async () => {

@@ -18,7 +18,9 @@ import type { Carrier, Maker } from '../../transfer/carrier.ts';
 import { isPartialName } from '../../transfer/partial-file.ts';
 import { DiskLabels } from '../../transfer/disk-labels.ts';
 import { removeMoved, type MovedTree } from '../../transfer/remove-moved.ts';
+import { isS3History } from '../../transfer/s3/s3-labels.ts';
 import type { Comparison } from '../../transfer/same-file.ts';
+import { ReplacedNewer } from '../../transfer/summary/replaced-newer.ts';
 import type { Trees } from '../../transfer/tree-pairs.ts';
 import { TreeTransfer, type TreeOptions, type TreeReport, type TreeTally } from '../../transfer/tree-transfer.ts';
 import { ProgressView, progressMode } from '../../ui/progress.ts';
@@ -174,17 +176,19 @@ export abstract class TransferCommand extends ShellCommand {
     const { verb } = job;
     // As for rm: nobody means everything.
     if (this.delete && job.maker.pathOf('') === '/') throw new UsageProblem('--delete is not allowed for /: it could remove everything. Name a directory');
+    const newer = new ReplacedNewer();
     const report: TreeReport = {
       failed: (path, error) => this.failOneOfMany({ verb, what: `cannot ${verb} ${quoteName(path)}`, path }, verb === 'download' ? withPlaceHere(error) : error),
       stopsAll: (error) => this.#stopsAll(job, error),
       moved: (from, to, record) => this.tellMoved(verb, from, to, record),
+      replacedNewer: (path) => newer.add(path),
       removed: async (path) => {
         if (this.json) await this.jsonLine({ type: 'remove', path, dryRun: this.dryRun });
         else if (this.verbose > 0 || this.dryRun) await this.line(`removed ${quoteName(path)}`);
       },
       unlabelled: (path, reason) => this.unlabelled(path, reason),
       mayReplace: (path) => this.mayReplace(path),
-      mayRemove: async (path) => !this.asks || this.confirm(`remove ${quoteName(path)}?`),
+      mayRemove: async (path) => (verb === 'download' || !isS3History(path)) && (!this.asks || this.confirm(`remove ${quoteName(path)}?`)),
       expect: (more) => this.view.expect(more),
     };
     const options: TreeOptions = {
@@ -201,7 +205,7 @@ export abstract class TransferCommand extends ShellCommand {
     } finally {
       await this.tellShared();
     }
-    await this.#summarise(job, transfer.tally);
+    await this.#summarise(job, transfer.tally, newer);
     return transfer.tally;
   }
 
@@ -215,17 +219,19 @@ export abstract class TransferCommand extends ShellCommand {
     return this.session.trouble.stopsFiles(why, this.signal);
   }
 
-  async #summarise({ source, maker }: TreeJob, tally: TreeTally): Promise<void> {
+  async #summarise({ source, maker }: TreeJob, tally: TreeTally, newer: ReplacedNewer): Promise<void> {
     const [from, to] = [source.pathOf(''), maker.pathOf('')];
-    if (this.json) return this.jsonLine({ type: 'tree', from, path: to, ...tally, dryRun: this.dryRun });
+    if (this.json) return this.jsonLine({ type: 'tree', from, path: to, ...tally, ...newer.fields, dryRun: this.dryRun });
     const parts = [
       `${counted(tally.files, 'file', 'files')} and ${counted(tally.directories, 'directory', 'directories')}`, size(tally.bytes),
       ...(tally.shared > 0 ? [`${size(tally.shared)} shared`] : []),
       ...(tally.unchanged > 0 ? [`${tally.unchanged} unchanged`] : []),
+      ...(newer.count > 0 ? [`${newer.count} newer replaced`] : []),
       ...(tally.removed > 0 ? [`${tally.removed} removed`] : []),
       ...(tally.failed > 0 ? [`${tally.failed} failed${this.delete ? ', so nothing was removed' : ''}`] : []),
     ];
     await this.note(`${escapeControls(to)}: ${parts.join(', ')}${this.dryRun ? ' (nothing was done)' : ''}`);
+    if (newer.count > 0) await this.note(`${this.dryRun ? 'Would replace' : 'Replaced'} although newer than the source (sync --update keeps such files): ${newer.names}`);
   }
 }
 

@@ -15,7 +15,10 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
   const nodes = nodesOf(context);
   const known = nodes.find(({ key }) => key === node.key);
   if (known?.state === 'removed') throw refusal('member-removed', { name: known.name });
-  if (known?.role === node.role && known.name === node.name && known.incarnation === node.incarnation) return;
+  if (known?.role === node.role && known.name === node.name && known.incarnation === node.incarnation) {
+    if (context.level >= 5) move(context, known, node.url);
+    return;
+  }
   if (known !== undefined) throw refusal('invitation-refused');
   admit(context, admission, node);
   mustFitTransport(context, node);
@@ -30,6 +33,19 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
     return { ...other, url: '' };
   });
   keep(context, [...others, { ...node, state: 'joined' }]);
+}
+
+/** A listed tracker, gateway or S3 role that joins again has moved. Seeders move by `noteAddress`. */
+function move(context: Context, own: TrustedNode, url: string): void {
+  if (own.role === 'seeder' || own.url === url) return;
+  const isDisplaced = (node: TrustedNode): boolean =>
+    own.role === 'tracker' && node.url === url && isPresent(node) && !isFront(node.role);
+  keep(
+    context,
+    nodesOf(context).map((node) =>
+      node.key === own.key ? { ...node, url } : isDisplaced(node) ? { ...node, url: '' } : node,
+    ),
+  );
 }
 
 /** Members of the Raft group leave by `tracker remove`. */

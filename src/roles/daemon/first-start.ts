@@ -1,0 +1,34 @@
+// Keeps trackers whose disks are not mounted from creating a new cluster in the empty folders underneath.
+
+import { existsSync } from 'node:fs';
+import { OffshoreError } from '../../base/errors.ts';
+import { shellWord } from '../../base/shell-word.ts';
+import type { TrackerOptions } from '../../config/core/role-options.ts';
+import { writePrivate } from '../../platform/private-files.ts';
+import { SecretFolder } from '../access/secret-folder.ts';
+
+/** Runs before the tracker writes anything. A tracker that has data, or that joins, creates no cluster and passes. */
+export function checkFirstStart({ data, start, markerFile, requiresSecret }: TrackerOptions): void {
+  if (start === 'join' || existsSync(`${data}/identity`)) return;
+  if (markerFile !== undefined && existsSync(markerFile)) {
+    const hint = `Mount its disk. If the disk is lost, set OFFSHORE_JOIN=true and run \`offshore tracker replace\`. To restore a backup or create a new cluster: rm ${shellWord(markerFile)}`;
+    throw new OffshoreError('wiped-member', { hint }, { message: `${data} is empty, but this tracker has run before` });
+  }
+  if (requiresSecret === true && new SecretFolder(data).newest === undefined) {
+    const hint = `Mount its disk. For a new cluster, write the output of \`offshore secret make\` to ${data}/secrets/1 on every tracker.`;
+    throw new OffshoreError(
+      'no-secret',
+      { hint },
+      { message: `${data} has no data and no secret, and --require-secret is set` },
+    );
+  }
+}
+
+/** Runs once the data folder has its identity. */
+export function writeMarker({ data, markerFile }: TrackerOptions): void {
+  if (markerFile === undefined || existsSync(markerFile)) return;
+  writePrivate(
+    markerFile,
+    `A tracker has its data in ${data}. While this file exists, it does not create a new cluster.\n`,
+  );
+}

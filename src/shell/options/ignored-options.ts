@@ -1,0 +1,54 @@
+// Finds options that would be accepted and have no effect: unknown ones in a profile, and those of another subcommand.
+
+import type { ShellCommandClass } from '../base-command.ts';
+import { shapeOf } from '../command-options.ts';
+import { longName, needsCommandName } from '../core/option-defaults.ts';
+import type { Profile } from '../core/profiles.ts';
+import { suggest } from '../core/suggest.ts';
+import type { Registry } from '../registry.ts';
+
+/** Options of a profile that no command declares. */
+export const profileOnlyOptions: readonly string[] = ['tracker', 'cwd'];
+
+const verbAliases: Readonly<Record<string, string>> = { rm: 'remove', list: 'ls' };
+
+/** Every long option as `transfers`, and with its command as `put.transfers`. */
+export function allOptionNames({ classes }: Registry): ReadonlySet<string> {
+  return new Set(
+    classes.flatMap((each) =>
+      shapeOf(each)
+        .options.flatMap((option) => longName(option) ?? [])
+        .flatMap((long) => [long, `${each.names[0]}.${long}`]),
+    ),
+  );
+}
+
+export function profileWarnings(profile: Profile, registry: Registry): readonly string[] {
+  const names = [...profile.keys()].filter((name) => !profileOnlyOptions.includes(name));
+  // Inspecting all commands takes milliseconds, which most profiles need not cost.
+  if (names.length === 0) return [];
+  const known = allOptionNames(registry);
+  return names.flatMap((name) => {
+    if (needsCommandName(name)) return [`${name} in the profile is ignored: write it as COMMAND.${name}`];
+    if (known.has(name)) return [];
+    const meant = suggest(name, [...profileOnlyOptions, ...known]);
+    return [
+      `unknown option ${name} in the profile is ignored${meant === undefined ? '' : ` (did you mean ${meant}?)`}`,
+    ];
+  });
+}
+
+/**
+ * The help of an option begins with the subcommands that take it: `remove, replace: …`. Those of `ls`, the default, and of `set`, which can be
+ * implied, are left to their commands.
+ */
+export function subcommandWarnings(commandClass: ShellCommandClass, words: readonly string[]): readonly string[] {
+  const typed = words.map((word) => word.split('=')[0] ?? '');
+  return shapeOf(commandClass).options.flatMap(({ names, about }) => {
+    const verbs = /^([a-z]+(?:, [a-z]+)*): /.exec(about)?.[1]?.split(', ');
+    const given = names.find((name) => typed.includes(name));
+    if (verbs === undefined || given === undefined) return [];
+    const applies = ['ls', 'set', ...words].some((word) => verbs.includes(verbAliases[word] ?? word));
+    return applies ? [] : [`${given} was ignored: it applies only to ${verbs.join(' and ')}`];
+  });
+}

@@ -1,0 +1,12 @@
+// The environment variables of the shell that no command declares as an option.
+
+/** In order of precedence. */
+export const keyVariables: readonly string[] = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'];
+
+/** They select the cluster and the key, and are read from the environment of the process only. */
+export const startVariables: readonly string[] = [
+  ...keyVariables,
+  'OFFSHORE_TRACKER',
+  'OFFSHORE_PROFILE',
+  'OFFSHORE_DISKS',
+];

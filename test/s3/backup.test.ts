@@ -1,0 +1,92 @@
+// The copy to a USB disk of docs/operations.md, and the way back into a new cluster, for buckets.
+
+import { randomBytes } from 'node:crypto';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MiB } from '../../src/base/limits.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { savedForms } from '../support/saved-forms.ts';
+import { addS3Key, S3User, textsIn, versioning } from './s3-user.ts';
+
+let [first, second] = [] as unknown as [LiveCluster, LiveCluster];
+let [before, after] = [] as unknown as [S3User, S3User];
+
+const rootOf = async (cluster: LiveCluster): Promise<S3User> =>
+  new S3User(cluster.url('s3-1'), await addS3Key(cluster));
+const statement = { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: 'arn:aws:s3:::site/*' };
+const policy = `${JSON.stringify({ Version: '2012-10-17', Statement: [statement] }, undefined, 2)}\n`;
+
+test.before(async () => {
+  const options = { trackers: 1, seeders: 1, s3: 1, capacity: '512M' } as const;
+  first = await LiveCluster.up(options);
+  second = await LiveCluster.up(options);
+  [before, after] = [await rootOf(first), await rootOf(second)];
+  await before.must('PUT', '/site');
+});
+
+test.after(async () => {
+  await Promise.all([first?.down(), second?.down()]);
+});
+
+/** All that S3 clients see of the two buckets. */
+async function describe(user: S3User): Promise<unknown[]> {
+  const seen: unknown[] = [];
+  for (const path of ['/site/a/data', '/site/big', '/vault/held']) {
+    const { headers } = await user.must('HEAD', path);
+    const shown = /^(?:content-(?:type|encoding|length)|etag|x-amz-(?:meta-.*|version-id|object-lock-.*))$/;
+    seen.push(
+      Object.entries(headers)
+        .filter(([name]) => shown.test(name))
+        .sort(),
+    );
+  }
+  for (const path of ['/site/a/data?tagging', '/site?versioning', '/site?policy', '/vault?object-lock']) {
+    seen.push((await user.must('GET', path)).text);
+  }
+  return [...seen, textsIn((await user.must('GET', '/site?versions')).text, 'VersionId')];
+}
+
+test('a bucket policy is read the same in every saved form', async () => {
+  for (const [form, encode] of Object.entries(savedForms)) {
+    await before.must('DELETE', '/site?policy');
+    await before.must('PUT', '/site?policy', { body: encode(policy) });
+    assert.equal(JSON.parse((await before.must('GET', '/site?policy')).text), JSON.parse(policy), form);
+  }
+});
+
+test('a copy on a local disk keeps S3 metadata, versions and settings; diff sees when they differ', async () => {
+  await before.must('PUT', '/site?versioning', versioning('Enabled'));
+  const headers = { 'content-type': 'application/json', 'x-amz-meta-wrapped-key': '0123', 'x-amz-tagging': 'a=b' };
+  for (const body of ['old', 'new']) await before.must('PUT', '/site/a/data', { body, headers });
+  // Parts of 5 MiB are cut into other chunks than an upload by the shell.
+  const { id, body } = await before.uploadParts('/site/big', [randomBytes(5 * MiB), randomBytes(1000)]);
+  await before.must('POST', `/site/big?uploadId=${id}`, { body });
+  await before.must('PUT', '/vault', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
+  await before.must('PUT', '/vault/held', { body: 'x', headers: { 'x-amz-object-lock-legal-hold': 'ON' } });
+  await first.must(['shell', '-e', '-c', 'touch /s3/site/plain; xattr set /s3/site/plain user.offshore.lock mine']);
+  const usb = `local:${first.path('usb')}`;
+
+  await first.must(['sync', '--delete', '--force', 'offshore:/', usb]);
+  await first.must(['diff', 'offshore:/', usb]);
+  await second.must(['sync', `${usb}/s3`, '/s3']);
+  await second.must(['diff', `${usb}/s3`, '/s3']);
+
+  assert.is((await second.must(['xattr', 'get', '/s3/site/plain', 'user.offshore.lock'])).stdout.trim(), 'mine');
+  // A file that the shell wrote has a version id from the log of its cluster.
+  for (const cluster of [first, second]) await cluster.must(['rm', '/s3/site/plain']);
+  assert.equal(await describe(after), await describe(before));
+  assert.is((await second.run(['rm', '/s3/vault/held'])).code, 6);
+
+  await after.must('DELETE', '/site/a/data?tagging');
+  const { code, stdout } = await second.run(['diff', '/s3/site', `${usb}/s3/site`]);
+  assert.is(code, 1);
+  assert.match(stdout, 'S3 metadata of /s3/site/a/data and');
+});
+
+test('an old copy does not bring back the policy of a bucket that exists', async () => {
+  await after.must('DELETE', '/site?policy');
+  await second.must(['sync', `local:${first.path('usb')}/s3/site`, '/s3/site']);
+  assert.is((await after.ask('GET', '/site?policy')).status, 404);
+});
+
+test.run();

@@ -1,0 +1,189 @@
+// Operands, times and options as people and programs type them: each takes effect as meant, or is reported by name.
+
+import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { keyWarnings } from '../../src/roles/shell/find-key.ts';
+import { parseSetting } from '../../src/roles/tracker/setting-text.ts';
+import { variableWarnings } from '../../src/roles/variable-warnings.ts';
+import { parseSize } from '../../src/shell/core/format.ts';
+import { parseTime } from '../../src/shell/core/parse-time.ts';
+import { diskAttributes } from '../support/disk-attributes.ts';
+import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
+import { withTempFolder } from '../support/temp-folder.ts';
+import { treeWorld } from '../support/tree-world.ts';
+import { run, type RunOptions, type RunResult, script } from './shell-run.ts';
+
+interface World {
+  readonly options: RunOptions;
+  say(...words: readonly string[]): Promise<RunResult>;
+}
+
+function withWorld(use: (world: World) => Promise<void>): Promise<void> {
+  return withTempFolder((cwd) => {
+    const options = { remote: new MemoryRemoteFiles(), cwd, diskAttributes };
+    return use({ options, say: (...words) => run(words, options) });
+  });
+}
+
+function saveConfig({ cwd }: RunOptions, text: string): void {
+  mkdirSync(`${cwd}/.config/offshore`, { recursive: true });
+  writeFileSync(`${cwd}/.config/offshore/config.json`, text);
+}
+
+test('a control character in an operand is part of the name', () =>
+  withWorld(async ({ say, options }) => {
+    await say('touch', '/report', '/x');
+    assert.is((await say('rm', '/report\x01')).status, 4);
+    for (const name of ['report\x01', '\x01*', '\x01', '\x02']) {
+      assert.is((await say('touch', name)).status, 0);
+      assert.is((await script(`rm '${name}'`, options)).status, 0);
+    }
+    assert.is((await say('ls', '/')).stdout, 'report\nx\n');
+  }));
+
+test('an argument that is the exact name of a file is not taken for a pattern that matches another', () =>
+  withWorld(async ({ say, options }) => {
+    await script(`touch '/a[1]' /a1 '/why?' /whys`, options);
+    await say('rm', '/a[1]', '/why?');
+    assert.is((await say('ls', '/')).stdout, 'a1\nwhys\n');
+    await say('rm', '/a[1]');
+    assert.is((await say('ls', '/')).stdout, 'whys\n');
+  }));
+
+test('times may be relative, or written as the program prints them', () => {
+  const world = { nowMs: Date.parse('2026-03-01T00:30+01:00'), zone: () => 60 };
+  const cases: readonly (readonly [string, string | undefined])[] = [
+    ['yesterday', '2026-02-28T00:30+01:00'],
+    ['Yesterday 18:00', '2026-02-28T18:00+01:00'],
+    ['today at 0:10', '2026-03-01T00:10+01:00'],
+    ['00:10:05', '2026-03-01T00:10:05+01:00'],
+    ['an hour ago', '2026-02-28T23:30+01:00'],
+    ['1h30m ago', '2026-02-28T23:00+01:00'],
+    ['last week', '2026-02-22T00:30+01:00'],
+    ['2026-01-31 12:00:00.250 +0200', '2026-01-31T10:00:00.250Z'],
+    ['2026-01-31T12:00:00.250999Z', '2026-01-31T12:00:00.250Z'],
+    ['2026/1/31 9:05 UTC', '2026-01-31T09:05Z'],
+    ['01/02/2026', undefined],
+    ['10 ago', undefined],
+    ['yesterday 25:00', undefined],
+    ['', undefined],
+  ];
+  for (const [text, time] of cases) assert.is(parseTime(text, world), time && Date.parse(time), text);
+});
+
+test('sizes and settings may have spaces, small letters and long units', () => {
+  assert.equal(['10 GB', '2g', '1gib', '5B', '1b'].map(parseSize), [1e10, 2 ** 31, 2 ** 30, 5, undefined]);
+  assert.is(parseSetting('history-age', '2 weeks').value, '1209600000');
+  assert.is(parseSetting('history-thinning', '1 hour/10 min,1w/1d').value, '1h/10m,7d/1d');
+});
+
+test('--at yesterday is a time, unless a snapshot has that name', async () => {
+  const { world, connect } = await treeWorld();
+  let seed = 0;
+  const say = (words: readonly string[], stdin = ''): Promise<RunResult> => {
+    seed += 1;
+    return run(words, { remote: connect(), cwd: '/', clock: world.clock, seed, stdin });
+  };
+  await say(['put', '-', '/a'], 'old');
+  await world.clock.advance(25 * 3_600_000);
+  await say(['put', '-', '/a'], 'new');
+  assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'old');
+  await say(['snapshot', 'create', 'yesterday']);
+  assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'new');
+});
+
+test('--expires takes weeks and words', () =>
+  withWorld(async ({ say }) => {
+    await say('touch', '/a');
+    assert.match((await say('share', '/a', '--expires', '1w')).stderr, '2023-11-21');
+    assert.match((await say('share', '/a', '--expires', '2 days')).stderr, '2023-11-16');
+  }));
+
+test('a misspelt variable draws a warning; those of other roles, commands and tools do not', async () => {
+  const env = { OFFSHORE_CAPACTY: '1G', OFFSHORE_BACKUP_PLAN: 'x' };
+  const misspelt = 'unknown variable OFFSHORE_CAPACTY is ignored (did you mean OFFSHORE_CAPACITY?)';
+  assert.equal(await variableWarnings(env, 'misspelt'), [misspelt]);
+  assert.equal(await variableWarnings(env, 'unknown'), [misspelt, 'unknown variable OFFSHORE_BACKUP_PLAN is ignored']);
+  const known = [
+    'SEEDER_DATA',
+    'CLUSTER_BASE_PORT',
+    'PUT_TRANSFERS',
+    'TIME_STYLE',
+    'KEY_FILE',
+    'INVITE',
+    'CWD',
+    'SERVICE_HOST',
+    'PORT_7000_TCP',
+  ];
+  assert.equal(
+    await variableWarnings(Object.fromEntries(known.map((name) => [`OFFSHORE_${name}`, '1'])), 'unknown'),
+    [],
+  );
+});
+
+test('a key variable that would not take effect is reported', () =>
+  withWorld(async ({ options }) => {
+    assert.match(keyWarnings({ OFFSHORE_KEY: '' }).join(), 'OFFSHORE_KEY is empty');
+    assert.match(keyWarnings({ OFFSHORE_KEY: 'a', OFFSHORE_KEY_FILE: 'b' }).join(), 'OFFSHORE_KEY_FILE is ignored');
+    assert.equal(keyWarnings({ OFFSHORE_KEY: '', OFFSHORE_KEY_FILE: 'b' }), []);
+    for (const line of ['OFFSHORE_KEY=other', 'set OFFSHORE_TRACKER=elsewhere', 'unset OFFSHORE_KEY']) {
+      const { status, stderr } = await script(line, { ...options, env: { OFFSHORE_KEY: 'mine' } });
+      assert.is(status, 2);
+      assert.match(stderr, 'cannot be changed in a running shell');
+    }
+  }));
+
+test('options of a profile, or of another subcommand, that have no effect draw a warning', () =>
+  withWorld(async ({ say, options }) => {
+    assert.match((await say('gc', 'status', '--now')).stderr, '--now was ignored: it applies only to run');
+    assert.not.match((await say('gc', 'run', '--now', '--dry-run')).stderr, 'ignored');
+    saveConfig(options, '{"profiles":{"default":{"trakcer":"a:1","force":true,"put.transfers":2}}}');
+    const { status, stderr } = await say('pwd');
+    assert.is(status, 0);
+    assert.equal(stderr.split('\n'), [
+      'offshore: warning: unknown option trakcer in the profile is ignored (did you mean tracker?)',
+      'offshore: warning: force in the profile is ignored: write it as COMMAND.force',
+      '',
+    ]);
+  }));
+
+test('with a broken configuration file, config says so and changes no cluster', () =>
+  withWorld(async ({ say, options }) => {
+    saveConfig(options, '{"profiles":');
+    for (const words of ['local show', 'local get tracker', 'profiles', 'set history-age 1d']) {
+      const { status, stderr } = await say('config', ...words.split(' '));
+      assert.is(status, 2, words);
+      assert.match(stderr, 'config.json');
+    }
+    assert.is((await say('config', 'path')).status, 0);
+  }));
+
+test('sync counts and names the newer files that it replaces', () =>
+  withWorld(async ({ say, options: { cwd } }) => {
+    mkdirSync(`${cwd}/d`);
+    for (const name of ['edited', 'stale']) writeFileSync(`${cwd}/d/${name}`, 'a');
+    await say('sync', 'local:d', '/d');
+    writeFileSync(`${cwd}/d/edited`, 'my work');
+    utimesSync(`${cwd}/d/edited`, 4e9, 4e9);
+    utimesSync(`${cwd}/d/stale`, 1000, 1000);
+
+    const planned = await say('sync', '--dry-run', '--json', '/d', 'local:d');
+    const kept = await say('sync', '--update', '--exclude', 'stale', '/d', 'local:d');
+    assert.is(readFileSync(`${cwd}/d/edited`, 'utf8'), 'my work');
+    const { stderr } = await say('sync', '/d', 'local:d');
+
+    assert.match(planned.stdout, `"newerReplaced":1,"newerPaths":["${cwd}/d/edited"]`);
+    assert.not.match(kept.stderr, 'newer');
+    assert.match(stderr, /2 files .*1 newer replaced\nReplaced although newer .*: '[^']*\/d\/edited'\n$/);
+  }));
+
+test("sync --delete into a bucket leaves the bucket's older versions", () =>
+  withWorld(async ({ say, options: { cwd } }) => {
+    mkdirSync(`${cwd}/d`);
+    await say('mkdir', '-p', '/s3/b/.s3~versions/k', '/s3/b/surplus');
+    await say('sync', '--delete', 'local:d', '/s3/b');
+    assert.is((await say('find', '/s3/b')).stdout, '/s3/b\n/s3/b/.s3~versions\n/s3/b/.s3~versions/k\n');
+  }));
+
+test.run();
