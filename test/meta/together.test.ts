@@ -6,7 +6,13 @@ import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
 import type { LogIndex } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
-import { type GroupedOperation, isGrouped, type Operation, type OperationId, singlesOf } from '../../src/model/operation.ts';
+import {
+  type GroupedOperation,
+  isGrouped,
+  type Operation,
+  type OperationId,
+  singlesOf,
+} from '../../src/model/operation.ts';
 import { checkBatch } from '../../src/storage/meta/core/check.ts';
 import { NamespaceModel } from '../contract/namespace-model.ts';
 import { runs, sequence } from '../support/properties.ts';
@@ -40,7 +46,11 @@ test('a random list makes the state that its operations make one by one, or leav
       const now = { model: new NamespaceModel(), stamp: 5 as LogIndex };
       for (const path of ['/d/e', '/e']) await world.mkdir(path);
       for (const path of ['/f', '/g', '/d/f', '/e/g']) await world.put(path, path);
-      await world.run(before.map((each) => toSend(each, 'none', now)).filter((each) => singlesOf([each]).every(({ kind }) => kind !== 'set-quota')));
+      await world.run(
+        before
+          .map((each) => toSend(each, 'none', now))
+          .filter((each) => singlesOf([each]).every(({ kind }) => kind !== 'set-quota')),
+      );
       const operations = list.map((each) => toSend(each, 'none', now)).filter(isGrouped);
       const [oneByOne, untouched] = [await copyOf(world), await copyOf(world)];
       const tree = await treeOf(world.machine.queries);

@@ -117,7 +117,8 @@ export async function createBucket(call: Call): Promise<HttpReply> {
       aclOf(there, bucketRecordOf(there).acl) === (acl ?? 'private') &&
       (!isLocked || hasAttribute(there, s3Attributes.lock));
     if (!isSame || !(owns(user, there) || user.groups.includes(there.gid))) throw new S3Error('BucketAlreadyExists');
-    if ((tags?.length ?? 0) > 0 || (region ?? usualRegion) !== usualRegion) throw new S3Error('BucketAlreadyOwnedByYou');
+    if ((tags?.length ?? 0) > 0 || (region ?? usualRegion) !== usualRegion)
+      throw new S3Error('BucketAlreadyOwnedByYou');
   }
   return { status: 200, headers: { location: `/${bucket}` } };
 }

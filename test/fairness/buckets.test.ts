@@ -1,0 +1,103 @@
+// The bounds of buckets: one user takes as much as it can, and another user is still served.
+
+import { promiseHooks } from 'node:v8';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { day, limits } from '../../src/base/limits.ts';
+import { partsOf } from '../../src/base/parts.ts';
+import type { Asker } from '../../src/model/access.ts';
+import { s3Attributes, toAttribute } from '../../src/model/s3.ts';
+import { listKeys } from '../../src/roles/tracker/s3/key-list.ts';
+import { mustBucket } from '../../src/roles/tracker/s3/place.ts';
+import { SweepTurns } from '../../src/roles/tracker/s3/sweep-turns.ts';
+import type { Call } from '../../src/s3/call.ts';
+import { label } from '../../src/s3/core/changes.ts';
+import type { Entered } from '../../src/s3/entered.ts';
+import { checkUploadShare } from '../../src/s3/operations/buckets.ts';
+import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';
+import { lifecycle, TeamBucket, top, viaS3 } from '../meta/buckets/team-bucket.ts';
+
+test("one member's open uploads leave room for those of another", async () => {
+  const bucket = await TeamBucket.make();
+  const { world } = bucket;
+  const uploads = `${top}/.s3~uploads`;
+  const open = (user: Asker, from: number, count: number) =>
+    partsOf(
+      Array.from({ length: count }, (_, at) => mkdir(`${uploads}/${from + at}`)),
+      500,
+    ).map((part) => () => world.run(viaS3(user), part));
+  const mayOpen = async (user: Asker): Promise<boolean> => {
+    const actor = world.actor(user);
+    async function* list(path: string) {
+      for (let after: string | undefined = ''; after !== undefined; ) {
+        const page = await world
+          .queries(viaS3(user))
+          .list(path, { limit: limits.listPageMax, ...(after === '' ? {} : { after }) });
+        yield* page.entries;
+        after = page.next as string | undefined;
+      }
+    }
+    const call = { request: { bucket: 'team' }, ticket: { user: actor } } as unknown as Call;
+    const entered = { user: actor, client: { files: { list } } } as unknown as Entered;
+    return checkUploadShare(call, entered, await bucket.stat('.s3~uploads')).then(
+      () => true,
+      (error: { code?: string }) => (error.code === 'QuotaExceeded' ? false : Promise.reject(error)),
+    );
+  };
+  await world.must(viaS3(ann), mkdir(uploads, 0o2771));
+  for (const send of open(ann, 1, limits.s3UploadsMax / 2 - 1)) await send();
+  assert.ok(await mayOpen(ann));
+  await world.must(viaS3(ann), mkdir(`${uploads}/last`));
+  assert.equal([await mayOpen(ann), await mayOpen(ben)], [false, true]);
+});
+
+test("one owner's large bucket and many small ones do not delay the lifecycle rule of another owner", async () => {
+  const rule = lifecycle('<Expiration><Days>1</Days></Expiration>');
+  const bucket = await TeamBucket.make(rule);
+  const { world } = bucket;
+  const small = Array.from({ length: 20 }, (_, at) => `small-${at}`);
+  await world.run(
+    ann,
+    Array.from({ length: 3 * limits.s3RemovalsAtOnce }, (_, at) => put(`${top}/${at}`)),
+  );
+  await world.run(
+    ann,
+    small.map((name) => mkdir(`/s3/${name}`)),
+  );
+  await world.must(
+    ben,
+    mkdir('/s3/zzz'),
+    label('/s3/zzz', toAttribute(s3Attributes.bucket, JSON.stringify(rule))),
+    put('/s3/zzz/k'),
+  );
+  world.state.wallMs += 3 * day;
+  const turns = new SweepTurns();
+  for (const name of ['team', ...small, 'zzz'])
+    turns.add(world.actor(name === 'zzz' ? ben : ann).uid, await bucket.pages(name));
+  for (let step = 0; step < 6; step += 1) await turns.step();
+  assert.equal(
+    [(await world.queries(root).stat('/s3/zzz', 'never')).children, (await bucket.keys()).length > 0],
+    [0, true],
+  );
+  while (!turns.isEmpty) await turns.step();
+  assert.equal(await bucket.keys(), []);
+});
+
+test('the work of a listing grows with the depth of a key, not with its square', async () => {
+  const promisesFor = async (depth: number): Promise<number> => {
+    const { world } = await TeamBucket.make();
+    await world.must(ann, mkdir(top + '/d'.repeat(depth)), put(`${top + '/d'.repeat(depth)}/k`));
+    let count = 0;
+    const stop = promiseHooks.onInit(() => (count += 1));
+    const query = { bucket: 'team', prefix: '', delimiter: '', limit: 1000 };
+    const { rows } = await world.state.machine.queries.pinned((view) =>
+      listKeys(view, mustBucket(view, 'team'), query, () => true),
+    );
+    stop();
+    assert.is(rows.length, 1);
+    return count;
+  };
+  assert.ok((await promisesFor(400)) < 5 * (await promisesFor(100)));
+});
+
+test.run();

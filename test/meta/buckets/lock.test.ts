@@ -1,0 +1,175 @@
+// Key, version id and bytes of a locked version hold against every interface, and the default retention applies to every way into the bucket.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { WallMillis } from '../../../src/base/ids.ts';
+import { day } from '../../../src/base/limits.ts';
+import { versionAttribute } from '../../../src/model/bucket-settings.ts';
+import type { Operation } from '../../../src/model/operation.ts';
+import { formatLock, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
+import { deleteKey, deleteVersion, label, recordAttribute } from '../../../src/s3/core/changes.ts';
+import { versionWith } from '../../../src/s3/core/key-state.ts';
+import { ann, ben, mkdir, mv, put, rm, root, set } from '../access/access-world.ts';
+import { isLeased, leasedWorld, mustBeSound } from '../lease-holder.ts';
+import { inlineFile } from '../state-world.ts';
+import { copy, link, TeamBucket, top, versioned, viaS3 } from './team-bucket.ts';
+
+const lockFor = ({ world }: TeamBucket, mode: 'COMPLIANCE' | 'GOVERNANCE' = 'COMPLIANCE'): string =>
+  formatLock({ mode, untilMs: world.state.wallMs + 90 * day, hold: 'NONE' });
+const settings = (record: object): Operation => label(top, toAttribute(s3Attributes.bucket, JSON.stringify(record)));
+
+test('no rename, label or chmod hides a locked version, not even by root', async () => {
+  const bucket = await TeamBucket.locked();
+  const { world } = bucket;
+  const older = await bucket.put(ann, 'd/k', { lock: lockFor(bucket) });
+  const current = await bucket.put(ann, 'd/k', { lock: lockFor(bucket) });
+  await world.must(ann, put(`${top}/free`), mkdir(`${top}/empty`));
+  const [file, shelf] = [`${top}/d/k`, `${top}/.s3~versions/d/k/.s3~self`];
+  const attempts: readonly Operation[] = [
+    ...[file, `${top}/d`, `${shelf}/${older}`, shelf, `${top}/.s3~versions`].flatMap((from): Operation[] => [
+      mv(from, `${top}/other`),
+      mv(from, `${top}/.s3~aside`),
+      { kind: 'rename', from: `${top}/empty`, to: from, replace: 'exchange' },
+    ]),
+    mv(`${shelf}/${older}`, `${shelf}/${'f'.repeat(20)}`),
+    mv(top, '/s3/other'),
+    put(`${shelf}/${'0'.repeat(20)}`),
+    label(file, { name: s3Attributes.object }),
+    label(file, recordAttribute({ version: older })),
+    label(file, toAttribute(versionAttribute, older)),
+    label(top, { name: s3Attributes.bucket }),
+    settings({ versioning: { status: 'Suspended', since: 0 } }),
+    settings({ versioning: { status: 'Enabled', since: 1_000_000 } }),
+    set(file, { mode: 0 }),
+    set(`${top}/d`, { mode: 0o600 }),
+  ];
+  for (const user of [ann, root])
+    for (const attempt of attempts)
+      assert.is(await world.code(user, attempt), 'permission-denied', JSON.stringify(attempt));
+  await world.must(ann, settings({ ...versioned, region: 5 }), set(file, { mode: 0o600, mtimeMs: 0 as WallMillis }));
+  for (const id of [older, current]) assert.is(versionWith(await bucket.state('d/k', id), id)?.name, id);
+});
+
+test('S3 still moves a locked version: behind a delete marker, back, and below a longer key', async () => {
+  const bucket = await TeamBucket.locked();
+  const id = await bucket.put(ann, 'k', { lock: lockFor(bucket) });
+  const marker = (await bucket.change(ben, 'k', deleteKey)).version?.slice(0, 20) ?? '';
+  await bucket.change(ben, 'k', (state) => deleteVersion(state, marker), marker);
+  await bucket.put(ann, 'k/below');
+  const { current } = await bucket.state('k');
+  assert.equal([current?.name, current?.path], [id, `${top}/k/.s3~self`]);
+});
+
+test('the default retention locks what is written, copied, moved or restored into the bucket', async () => {
+  const bucket = await TeamBucket.locked(30);
+  const { world } = bucket;
+  const at = await world.must(ann, put('/home/ann/a'), put('/home/ann/b'), inlineFile(`${top}/created`, ''));
+  assert.is(await bucket.lockedDays('created'), 0);
+  await world.must(
+    ann,
+    put(`${top}/created`),
+    put(`${top}/put`),
+    copy('/home/ann/a', `${top}/copied`),
+    mv('/home/ann/b', `${top}/moved`),
+  );
+  await world.must(root, put(`${top}/by-root`));
+  await world.restore(ann, '/home/ann/a', at, `${top}/restored`);
+  for (const name of ['created', 'put', 'copied', 'moved', 'by-root', 'restored']) {
+    assert.is(await bucket.lockedDays(name), 30, name);
+    assert.is(await world.code(root, rm(`${top}/${name}`)), 'permission-denied', name);
+  }
+  await mustBeSound(world.state);
+});
+
+test('a file that the default retention locked keeps its version id through chmod and later versions', async () => {
+  const bucket = await TeamBucket.locked(30);
+  await bucket.world.must(ann, put(`${top}/k`));
+  const id = (await bucket.state('k')).current?.name;
+  await bucket.world.must(ann, set(`${top}/k`, { mode: 0o660 }));
+  assert.is((await bucket.state('k')).current?.name, id);
+  await bucket.put(ben, 'k');
+  assert.equal(
+    (await bucket.state('k')).older.map(({ name }) => name),
+    [id],
+  );
+});
+
+test('a file cannot bring its own lock or version id, and trees and hard links are refused', async () => {
+  const bucket = await TeamBucket.locked(30);
+  const { world } = bucket;
+  const id = await bucket.put(ann, 'source', { lock: lockFor(bucket) });
+  const expired = toAttribute(s3Attributes.lock, 'GOVERNANCE 1 OFF');
+  await world.must(ann, copy(`${top}/source`, `${top}/copy`), {
+    ...inlineFile(`${top}/expired`, 'x'),
+    extended: [expired],
+  });
+  assert.equal([await bucket.lockedDays('copy'), await bucket.lockedDays('expired')], [30, 30]);
+  assert.is.not((await bucket.state('copy')).current?.name, id);
+  await world.must(ann, mkdir('/home/ann/d'), put('/home/ann/d/f'), link('/home/ann/d/f', '/home/ann/second'));
+  for (const attempt of [
+    mv('/home/ann/d', `${top}/d`),
+    link('/home/ann/d/f', `${top}/f`),
+    mv('/home/ann/second', `${top}/f`),
+  ])
+    assert.is(await world.code(ann, attempt), 'permission-denied', JSON.stringify(attempt));
+});
+
+test("a hard link into one's own locked bucket gives no right to lift another bucket's governance lock", async () => {
+  const bucket = await TeamBucket.locked();
+  const { world } = bucket;
+  await bucket.put(ann, 'k', { lock: lockFor(bucket, 'GOVERNANCE') });
+  await world.must(
+    ben,
+    mkdir('/s3/own'),
+    link(`${top}/k`, '/s3/own/k'),
+    label('/s3/own', toAttribute(s3Attributes.lock, '')),
+  );
+  await bucket.put(ben, 'k');
+  assert.is(await world.code(viaS3(ben), label('/s3/own/k', { name: s3Attributes.lock })), 'permission-denied');
+});
+
+test('a locked bucket that is moved into /s3 keeps /s3 in its place', async () => {
+  const { world } = await TeamBucket.make();
+  await world.must(
+    ann,
+    mkdir('/home/ann/b'),
+    put('/home/ann/b/k'),
+    label('/home/ann/b', toAttribute(s3Attributes.lock, '')),
+    mv('/home/ann/b', '/s3/moved'),
+  );
+  assert.is(await world.code(root, mv('/s3', '/away')), 'permission-denied');
+});
+
+test('enabling object lock waits for the leases inside the bucket', async () => {
+  const { world, ann: holder, bob } = await leasedWorld();
+  await world.mkdir(`${top}/d`);
+  await holder.take(`${top}/d`);
+  assert.ok(isLeased(await bob.send([label(top, toAttribute(s3Attributes.lock, ''))])));
+});
+
+test('root restores versions and locks of another cluster, and new versions sort before them', async () => {
+  const [old, bucket] = [await TeamBucket.make(), await TeamBucket.make()];
+  await old.world.must(root, inlineFile('/tmp/x', 'x'));
+  const content = (await old.world.queries(root).stat('/tmp/x', 'never')).contentId;
+  const [newer, older] = ['ffff00000000aaaaaaaa', 'ffff00000009aaaaaaaa'];
+  const restored = (path: string, version: string): Operation => ({
+    ...inlineFile(`${top}/${path}`, 'x'),
+    parents: 'make',
+    extended: [recordAttribute({ content, version }), toAttribute(s3Attributes.lock, lockFor(bucket))],
+  });
+  await bucket.world.must(root, restored('k', newer), restored(`.s3~versions/k/.s3~self/${older}`, older));
+  await bucket.world.must(root, settings(versioned), label(top, toAttribute(s3Attributes.lock, '')));
+  const newest = await bucket.put(root, 'k');
+  const state = await bucket.state('k');
+  assert.equal([state.current?.name, ...state.older.map(({ name }) => name)], [newest, newer, older]);
+  assert.is(await bucket.lockedDays(`.s3~versions/k/.s3~self/${newer}`), 90);
+});
+
+test('below level 5 apply does what the last release does', async () => {
+  const bucket = await TeamBucket.locked(30, 4);
+  await bucket.put(ann, 'k', { lock: lockFor(bucket) });
+  await bucket.world.must(ann, put(`${top}/plain`), mv(`${top}/k`, `${top}/.s3~aside`));
+  assert.equal([(await bucket.stat('plain')).extended, await bucket.world.mode(`${top}/plain`)], [undefined, '644']);
+});
+
+test.run();

@@ -1,0 +1,187 @@
+// Who reads and changes the files of a bucket, its older versions and its uploads, through interfaces other than S3.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { WallMillis } from '../../../src/base/ids.ts';
+import type { Operation } from '../../../src/model/operation.ts';
+import { s3Attributes } from '../../../src/model/s3.ts';
+import { deleteKey, label, makeWay, recordAttribute } from '../../../src/s3/core/changes.ts';
+import { ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from '../access/access-world.ts';
+import { mustBeSound } from '../lease-holder.ts';
+import { copy, link, TeamBucket, together, top, versioned, viaS3, xml } from './team-bucket.ts';
+
+const shelf = (key: string): string => `${top}/.s3~versions/${key}/.s3~self`;
+const upload = `${top}/.s3~uploads/1`;
+const startUpload = together(
+  ...makeWay('team', ['.s3~uploads'], []).operations,
+  mkdir(upload, 0o770),
+  label(upload, recordAttribute({ key: 'private/big' })),
+  put(`${upload}/00001`, { mode: 0o660 }),
+);
+
+test('what arrives in a private bucket is readable for the team and closed to other users', async () => {
+  const bucket = await TeamBucket.make();
+  const { world } = bucket;
+  const at = await world.must(
+    ann,
+    put('/home/ann/a'),
+    put('/home/ann/b'),
+    mkdir('/home/ann/tree/d'),
+    put('/home/ann/tree/d/f'),
+  );
+  await world.must(
+    ann,
+    put(`${top}/put`),
+    mkdir(`${top}/d/e`),
+    put(`${top}/d/e/f`, { mode: 0o644 }),
+    put(`${top}/put`, { mode: 0o644 }),
+  );
+  await world.must(ann, copy('/home/ann/a', `${top}/copied`), mv('/home/ann/b', `${top}/moved`));
+  await world.restore(ann, '/home/ann/tree', at, `${top}/restored`);
+  await world.must(ann, mv('/home/ann/tree', `${top}/tree`));
+  await world.must(root, put(`${top}/by-root`, { gid: 7 }));
+  for (const name of ['put', 'd/e/f', 'copied', 'moved', 'restored/d/f', 'tree/d/f', 'by-root'])
+    assert.equal(
+      [await world.read(ben, `${top}/${name}`), await world.read(cy, `${top}/${name}`)],
+      ['ok', 'permission-denied'],
+      name,
+    );
+  await mustBeSound(world.state);
+});
+
+test('undo of a move into a private bucket restores the mode', async () => {
+  const { world } = await TeamBucket.make();
+  const index = await world.must(
+    ann,
+    mkdir('/home/ann/tree'),
+    put('/home/ann/tree/f'),
+    mv('/home/ann/tree', `${top}/tree`),
+  );
+  await world.must(ann, world.undo(index));
+  assert.is(await world.mode('/home/ann/tree'), '755');
+});
+
+test('chmod makes a file public, saving it keeps it so, and a public bucket changes no mode', async () => {
+  const bucket = await TeamBucket.make();
+  const { world } = bucket;
+  const file = `${top}/k`;
+  await world.must(
+    ann,
+    put(file),
+    set(file, { mode: 0o644 }),
+    put(file),
+    put('/home/ann/new'),
+    mv('/home/ann/new', file),
+  );
+  await bucket.configure({ open: true });
+  await world.must(ann, put(`${top}/served`));
+  assert.equal([await world.read(cy, file), await world.read(cy, `${top}/served`)], ['ok', 'ok']);
+});
+
+test('the public access block binds chmod, and closes files that were stored at level 4', async () => {
+  const bucket = await TeamBucket.make({}, 4);
+  const { world } = bucket;
+  await world.must(ann, put(`${top}/old`));
+  await world.raiseLevel();
+  await bucket.configure({ publicBlock: xml('<BlockPublicAcls>true</BlockPublicAcls>') });
+  await world.must(ann, put(`${top}/new`), set(`${top}/new`, { mode: 0o666 }));
+  assert.equal([await world.mode(`${top}/new`), await world.read(cy, `${top}/old`)], ['660', 'ok']);
+  await bucket.configure({ publicBlock: xml('<IgnorePublicAcls>true</IgnorePublicAcls>') });
+  assert.equal([await world.read(ben, `${top}/old`), await world.read(cy, `${top}/old`)], ['ok', 'permission-denied']);
+});
+
+test('only S3, root and undo change the hidden folders', async () => {
+  const bucket = await TeamBucket.make(versioned);
+  const { world } = bucket;
+  const older = `${shelf('k')}/${await bucket.put(ann, 'k')}`;
+  await world.must(ann, link(`${top}/k`, '/home/ann/second'), put('/home/ann/f'));
+  await bucket.put(ann, 'k');
+  await world.must(viaS3(ann), startUpload);
+  const attempts: readonly Operation[] = [
+    ...[older, `${upload}/00001`].flatMap((path) => [
+      put(path),
+      rm(path),
+      mv(path, `${top}/out`),
+      link(path, '/home/ann/third'),
+      copy('/home/ann/f', `${path}-new`),
+      label(path, { name: s3Attributes.object, value: '' }),
+      set(path, { mtimeMs: 0 as WallMillis }),
+    ]),
+    put('/home/ann/second'),
+    rm(`${top}/.s3~versions`),
+    mv(`${top}/.s3~uploads`, `${top}/uploads`),
+    mv(`${top}/k`, `${top}/.s3~aside`),
+    mkdir(`${top}/d/.s3~empty`),
+    symlink(`${top}/.s3~link`, '/'),
+  ];
+  for (const attempt of attempts)
+    assert.is(await world.code(ann, attempt), 'permission-denied', JSON.stringify(attempt));
+  await world.must(ann, set(older, { gid: world.staff, mode: 0o640 }), copy(older, '/home/ann/copy'));
+  await bucket.change(ben, 'k', deleteKey);
+  assert.is(await bucket.undo(ben, world.state.index), 'ok');
+  assert.equal(await bucket.keys(), ['k', 'k']);
+  await world.must(root, rm(older));
+  await world.must(ann, rm(top));
+});
+
+test('older versions are as closed as the folder of their key: now, in the past, and after it is renamed', async () => {
+  const bucket = await TeamBucket.make(versioned);
+  const { world } = bucket;
+  const id = await bucket.put(ann, 'private/pay');
+  await bucket.put(ann, 'private/pay');
+  const [older, then] = [`${shelf('private/pay')}/${id}`, world.state.index];
+  const seen = async () => [
+    await world.read(ben, older),
+    await world.read(ben, older, then),
+    (await bucket.keys(ben)).includes('private/pay'),
+    (await bucket.state('private/pay', id, ben)).older.length,
+  ];
+  const [open, closed] = [
+    ['ok', 'ok', true, 1],
+    ['permission-denied', 'permission-denied', false, 0],
+  ];
+  const index = await world.must(ann, set(`${top}/private`, { mode: 0o700 }));
+  assert.equal(await seen(), closed);
+  await world.must(ann, world.undo(index));
+  assert.equal(await seen(), open);
+  await world.must(ann, set(`${top}/private`, { mode: 0o700 }), mv(`${top}/private`, `${top}/renamed`));
+  await world.must(ben, mkdir(`${top}/private`, 0o700), set(`${top}/private`, { mode: 0o770 }));
+  await bucket.after(0);
+  assert.equal(await seen(), closed);
+  assert.is(await world.read(ann, older), 'ok');
+});
+
+test("versions that are made in a member's closed folder are closed, and open again with it", async () => {
+  const bucket = await TeamBucket.make(versioned);
+  const { world } = bucket;
+  await world.must(ben, mkdir(`${top}/own`, 0o700));
+  const older = `${shelf('own/k')}/${await bucket.put(ben, 'own/k')}`;
+  await bucket.put(ben, 'own/k');
+  assert.equal([await world.read(ben, older), await world.read(ann, older)], ['ok', 'permission-denied']);
+  await world.must(ben, set(`${top}/own`, { mode: 0o2770 }));
+  await bucket.put(ann, 'own/k');
+  assert.is(await world.read(ann, older), 'ok');
+});
+
+test('the sweep closes older versions that were stored at level 4', async () => {
+  const bucket = await TeamBucket.make(versioned, 4);
+  const older = `${shelf('private/k')}/${await bucket.put(ann, 'private/k')}`;
+  await bucket.put(ann, 'private/k');
+  await bucket.world.must(ann, set(`${top}/private`, { mode: 0o700 }));
+  await bucket.world.raiseLevel();
+  await bucket.after(0);
+  assert.equal([await bucket.world.read(ann, older), await bucket.world.read(ben, older)], ['ok', 'permission-denied']);
+});
+
+test('outside S3 only its owner reads the parts and the key of an upload', async () => {
+  const { world } = await TeamBucket.make();
+  await world.must(viaS3(ann), startUpload);
+  const part = `${upload}/00001`;
+  assert.equal(
+    [await world.read(ann, part), await world.read(viaS3(ben), part), await world.read(ben, part)],
+    ['ok', 'ok', 'permission-denied'],
+  );
+  assert.is((await world.queries(ben).stat(upload, 'never')).extended, undefined);
+});
+
+test.run();

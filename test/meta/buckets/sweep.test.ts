@@ -1,0 +1,89 @@
+// The sweep counts from an object's arrival in the bucket, and removes nothing that a user chose.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { WallMillis } from '../../../src/base/ids.ts';
+import { day } from '../../../src/base/limits.ts';
+import { deleteKey } from '../../../src/s3/core/changes.ts';
+import { ann, mkdir, mv, put, root, set } from '../access/access-world.ts';
+import { copy, lifecycle, link, TeamBucket, top, versioned } from './team-bucket.ts';
+
+const month = lifecycle('<Expiration><Days>30</Days></Expiration>');
+const old = { mtimeMs: 1_000_000 as WallMillis };
+
+for (const level of [4, 5])
+  test(`at level ${level} an old file gets its full 30 days, however it arrives`, async () => {
+    const bucket = await TeamBucket.make(month, level);
+    const { world } = bucket;
+    const home = '/home/ann';
+    const at = await world.must(
+      ann,
+      mkdir(`${home}/tree`),
+      ...['a', 'b', 'tree/f'].map((name) => put(`${home}/${name}`, old)),
+      put(`${top}/rewritten`),
+    );
+    world.state.wallMs += 100 * day;
+    await world.restore(ann, `${home}/a`, at, `${top}/restored`);
+    await world.must(ann, put(`${top}/put`, old), put(`${top}/rewritten`, old), copy(`${home}/a`, `${top}/copied`));
+    await world.must(
+      ann,
+      link(`${home}/a`, `${top}/linked`),
+      mv(`${home}/b`, `${top}/moved`),
+      mv(`${home}/tree`, `${top}/tree`),
+    );
+    await bucket.put(ann, 'touched');
+    await world.must(ann, set(`${top}/touched`, old));
+    assert.is((await bucket.after(29)).length, 8);
+    assert.equal(await bucket.after(2), level === 4 ? ['tree/'] : []);
+  });
+
+test('chmod and a future time do not delay the expiry, which HEAD reports; undo starts the days again', async () => {
+  const bucket = await TeamBucket.make(month);
+  const { world } = bucket;
+  await world.must(ann, put(`${top}/k`));
+  const arrivedMs = world.state.wallMs;
+  await bucket.after(20);
+  await world.must(ann, set(`${top}/k`, { mode: 0o600, mtimeMs: 4e12 as WallMillis }));
+  assert.is((await bucket.state('k')).place.arrivedMs, arrivedMs);
+  assert.equal(await bucket.after(11), []);
+  assert.is(await bucket.undo(root, world.state.index), 'ok');
+  assert.equal(await bucket.after(29), ['k']);
+});
+
+for (const level of [4, 5])
+  test(`at level ${level} an older version counts from its replacement, whatever time its successor has`, async () => {
+    const rule = lifecycle(
+      '<NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>',
+    );
+    const bucket = await TeamBucket.make({ ...versioned, ...rule }, level);
+    await bucket.put(ann, 'k');
+    await bucket.after(100);
+    await bucket.put(ann, 'k');
+    await bucket.world.must(ann, put(`${top}/k`, old));
+    assert.equal(await bucket.after(29), ['k', 'k']);
+    assert.equal(await bucket.after(2), ['k']);
+  });
+
+test("an empty folder goes only if S3 made it and nothing is set on it; a user's emptied folder is no key", async () => {
+  const bucket = await TeamBucket.make();
+  const { world } = bucket;
+  await world.must(ann, mkdir(`${top}/inbox`), mkdir(`${top}/listed`));
+  for (const folder of ['plain', 'closed', 'quota', 'retention', 'scoped', 'inbox']) {
+    await bucket.put(ann, `${folder}/k`);
+    await bucket.change(ann, `${folder}/k`, deleteKey);
+  }
+  await world.must(
+    root,
+    set(`${top}/closed`, { mode: 0o700 }),
+    { kind: 'set-quota', path: `${top}/quota`, quota: { bytes: 1 } },
+    { kind: 'set-retention', path: `${top}/retention`, retention: { ageMs: 90 * day } },
+  );
+  assert.equal(await bucket.after(8, [(await bucket.stat('scoped')).ino]), ['listed/']);
+  const { entries } = await world.queries(root).list(top, { limit: 100 });
+  assert.equal(
+    entries.map(({ name }) => name),
+    ['closed', 'inbox', 'listed', 'quota', 'retention', 'scoped'],
+  );
+});
+
+test.run();
