@@ -47,6 +47,11 @@ export function groupIn({ mode, gid }: ModelDirectory): number | undefined {
   return (mode & setGidBit) === 0 ? undefined : gid;
 }
 
+/** The group bits that a group-writable set-gid directory gives to what is created in it without a mode. */
+export function groupBitsIn({ mode }: ModelDirectory): number {
+  return (mode & 0o2020) === 0o2020 ? mode & 0o070 : 0;
+}
+
 export function setExtended(node: ModelNode, changes: readonly ExtendedChange[]): void {
   for (const { name, value } of changes)
     node.extended = [

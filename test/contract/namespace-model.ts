@@ -5,7 +5,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import { encodePage, type ManifestEntry, pageBytes, pageIdOf } from '../../src/model/manifest.ts';
 import type { FileContent, Follow, Operation, SingleOperation } from '../../src/model/operation.ts';
 import { sha256 } from '../meta/state-world.ts';
-import { checkExpect, directories, groupIn, type ModelContent, type ModelDirectory, type ModelFile, type ModelNode, Refused, setAttributes, setExtended, setGidBit, weigh } from './model-nodes.ts';
+import { checkExpect, directories, groupBitsIn, groupIn, type ModelContent, type ModelDirectory, type ModelFile, type ModelNode, Refused, setAttributes, setExtended, setGidBit, weigh } from './model-nodes.ts';
 
 /** What a refused operation must leave as it was. */
 interface ModelState {
@@ -215,6 +215,7 @@ export class NamespaceModel {
     if (spot.node === undefined) content.versions += 1;
     else this.#write(file, content);
     setAttributes(file, operation.attributes);
+    if (spot.node === undefined && operation.attributes.mode === undefined && file.gid === spot.directory.gid) file.mode |= groupBitsIn(spot.directory) & 0o060;
     setExtended(file, operation.extended ?? []);
     spot.directory.children.set(spot.name, file);
   }
@@ -327,7 +328,7 @@ export class NamespaceModel {
     if (node === undefined) {
       if (head.linked) throw new Refused(how.dangling);
       if (!how.makeParents || rest.some((each) => ['', '.', '..'].includes(each.name))) throw new Refused('not-found');
-      return this.#walk(this.#addDirectory({ directory: start, name: head.name, node: undefined, linked: false }, 0o755), rest, how);
+      return this.#walk(this.#addDirectory({ directory: start, name: head.name, node: undefined, linked: false }, 0o755 | groupBitsIn(start)), rest, how);
     }
     if (last && (node.kind !== 'symlink' || how.follow !== 'final-symlink')) return { directory: start, name: head.name, node, linked: head.linked };
     if (node.kind === 'directory') return this.#walk(node, rest, how);

@@ -30,12 +30,12 @@ test('everything made in a directory with the set-gid bit gets its group, and di
   await world.put('/own', 'x');
   await world.must({ kind: 'copy', from: '/own', to: '/team/copy', replace: 'never' });
   assert.equal(await Promise.all(['/team/a', '/team/a/b', '/team/a/c'].map(facts)), [
-    `2755 ${team}`,
+    `2775 ${team}`,
     `2700 ${team}`,
-    `2755 ${team}`,
+    `2775 ${team}`,
   ]);
   assert.equal(await Promise.all(['/team/a/c/file', '/team/link', '/team/copy'].map(facts)), [
-    `644 ${team}`,
+    `664 ${team}`,
     `777 ${team}`,
     `644 ${team}`,
   ]);
