@@ -99,7 +99,7 @@ export class S3User {
     { headers = {}, body = '', atMs = Date.now() }: Asking,
   ): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
     if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
-    const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, '');
+    const { time, scope } = stampOf(atMs);
     const all: Record<string, string> = {
       host: new URL(this.url).host,
       'x-amz-date': time,
@@ -124,13 +124,7 @@ export class S3User {
       names.join(';'),
       all['x-amz-content-sha256'],
     ].join('\n');
-    const scope = `${time.slice(0, 8)}/us-east-1/s3/aws4_request`;
-    const key = scope
-      .split('/')
-      .reduce(
-        (before, part) => createHmac('sha256', before).update(part).digest(),
-        Buffer.from(`AWS4${this.key.secret}`),
-      );
+    const key = this.#signingKey(scope);
     const sign = (kind: string, rest: string): string =>
       createHmac('sha256', key).update(`AWS4-HMAC-SHA256${kind}\n${time}\n${scope}\n${rest}`).digest('hex');
     let last = sign('', hash('sha256', canonical));
@@ -140,6 +134,59 @@ export class S3User {
       return last;
     };
     return { headers: { ...all, authorization }, next };
+  }
+
+  /** The path and query of a presigned URL, version 4. `parameters` are signed too. */
+  presigned(
+    method: string,
+    resource: string,
+    parameters: Readonly<Record<string, string>> = {},
+    atMs = Date.now(),
+  ): string {
+    const { time, scope } = stampOf(atMs);
+    const query = Object.entries({
+      'X-Amz-Algorithm': 'AWS4-HMAC-SHA256',
+      'X-Amz-Credential': `${this.key?.id}/${scope}`,
+      'X-Amz-Date': time,
+      'X-Amz-Expires': '3600',
+      'X-Amz-SignedHeaders': 'host',
+      ...parameters,
+    })
+      .sort(([left], [right]) => byBytes(left, right))
+      .map(([name, value]) => `${encoded(name)}=${encoded(value)}`)
+      .join('&');
+    const canonical = `${method}\n${resource}\n${query}\nhost:${new URL(this.url).host}\n\nhost\nUNSIGNED-PAYLOAD`;
+    const signature = this.#sign(scope, `AWS4-HMAC-SHA256\n${time}\n${scope}\n${hash('sha256', canonical)}`);
+    return `${resource}?${query}&X-Amz-Signature=${signature}`;
+  }
+
+  /** The fields that sign a browser's form. */
+  formFields(conditions: readonly unknown[], expiresMs = Date.now() + 3_600_000): Readonly<Record<string, string>> {
+    const { time, scope } = stampOf(Date.now());
+    const named = {
+      'x-amz-algorithm': 'AWS4-HMAC-SHA256',
+      'x-amz-credential': `${this.key?.id}/${scope}`,
+      'x-amz-date': time,
+    };
+    const document = { expiration: new Date(expiresMs).toISOString(), conditions: [...conditions, named] };
+    const policy = Buffer.from(JSON.stringify(document)).toString('base64');
+    return { ...named, policy, 'x-amz-signature': this.#sign(scope, policy) };
+  }
+
+  /** Posts a form as a browser does, without a signature in the headers. */
+  postForm(
+    bucket: string,
+    fields: Readonly<Record<string, string>>,
+    file: string,
+    headers: Asking['headers'] = {},
+  ): Promise<Answer> {
+    const part = (disposition: string, value: string): string =>
+      `--edge\r\nContent-Disposition: form-data; ${disposition}\r\n\r\n${value}\r\n`;
+    const parts = Object.entries(fields).map(([name, value]) => part(`name="${name}"`, value));
+    return new S3User(this.url).ask('POST', `/${bucket}`, {
+      headers: { ...headers, 'content-type': 'multipart/form-data; boundary=edge' },
+      body: `${parts.join('')}${part('name="file"; filename="my file.txt"', file)}--edge--\r\n`,
+    });
   }
 
   /** Keys and common prefixes of all pages, in their order. */
@@ -171,6 +218,24 @@ export class S3User {
     }
     return { id, body: `<CompleteMultipartUpload>${body}</CompleteMultipartUpload>` };
   }
+
+  #signingKey(scope: string): Buffer {
+    return scope
+      .split('/')
+      .reduce(
+        (before, part) => createHmac('sha256', before).update(part).digest(),
+        Buffer.from(`AWS4${this.key?.secret}`),
+      );
+  }
+
+  #sign(scope: string, text: string): string {
+    return createHmac('sha256', this.#signingKey(scope)).update(text).digest('hex');
+  }
+}
+
+function stampOf(atMs: number): { readonly time: string; readonly scope: string } {
+  const time = new Date(atMs).toISOString().replace(/[-:]|\.\d+/g, '');
+  return { time, scope: `${time.slice(0, 8)}/us-east-1/s3/aws4_request` };
 }
 
 export function textsIn(xml: string, element: string): string[] {

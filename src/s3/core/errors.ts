@@ -13,6 +13,7 @@ const table = {
   BadDigest: [400, 'The checksum does not match the body'],
   BadRequest: [400, 'Bad Request'],
   BucketAlreadyExists: [409, 'This bucket name is taken'],
+  BucketAlreadyOwnedByYou: [409, 'You already own this bucket'],
   BucketNotEmpty: [409, 'The bucket is not empty'],
   EntityTooLarge: [400, 'The object is too large'],
   EntityTooSmall: [400, 'A part other than the last one is smaller than 5 MiB'],

@@ -32,7 +32,7 @@ export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: numb
     // A content type with commas is a list, and browsers use its last value.
     const values = name === 'content-type' ? value.split(/,\s*/) : [value];
     if (kind === 'eq' ? value !== String(wanted) : !values.every((each) => each.startsWith(String(wanted))))
-      throw denied(`Policy Condition failed: ${name}`);
+      throw denied(`Policy Condition failed: [${kind}, ${field}, ${wanted}]`);
     named.add(name);
   }
   const extra = [...fields.keys()].find((name) => !named.has(name) && !unnamed.test(name));

@@ -1,6 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { OffshoreError } from '../../base/errors.ts';
 import { MiB } from '../../base/limits.ts';
+import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
+import { attributeJson, s3Attributes } from '../../model/s3.ts';
+import { objectRecordOf } from '../../protocol/s3-api.ts';
+import { recordAttribute } from './changes.ts';
+import { toS3Error } from './errors.ts';
 import { keyAllows } from './key-rights.ts';
 import { chunkBytesOfPart } from './parts.ts';
 import { toDocument } from './xml.ts';
@@ -20,6 +26,30 @@ test('the folder of a key covers what is below it, and no name that begins alike
     [keyAllows(scopes, 'write', '/s3/b/in/x'), keyAllows(scopes, 'any', '/s3/b/'), keyAllows(scopes, 'any', '/s3/c/')],
     [false, true, false],
   );
+});
+
+test('an error keeps its hint, and an internal error tells nothing', () => {
+  const messageOf = (...given: ConstructorParameters<typeof OffshoreError>): string =>
+    toS3Error(new OffshoreError(...given)).message;
+  assert.is(
+    messageOf('permission-denied', { reason: 'object lock', hint: 'It is locked until 2100.' }),
+    'The object is locked. It is locked until 2100.',
+  );
+  assert.match(messageOf('too-few-copies'), /Too few seeders.*offshore status/);
+  assert.match(messageOf('disk-full'), /No space left.*Add a seeder/);
+  assert.not.match(messageOf('state-damaged', { hint: 'secret' }), 'secret');
+});
+
+test('a record with a newer checksum has no field that programs of level 4 would reject', () => {
+  for (const [algorithm, field] of [
+    ['SHA256', 'checksum'],
+    ['XXHASH3', 'otherChecksum'],
+  ] as const) {
+    const record = { etag: 'e', checksum: { algorithm, type: 'FULL_OBJECT', value: 'AA==' } } as const;
+    const node = { extended: [recordAttribute(record) as ExtendedAttribute] };
+    assert.equal(attributeJson(node, s3Attributes.object), { etag: 'e', [field]: record.checksum });
+    assert.equal(objectRecordOf(node), record);
+  }
 });
 
 test('text stays text in XML', () => {

@@ -59,17 +59,17 @@ export async function copyObject(call: Call): Promise<HttpReply> {
   return patiently(
     call,
     (async () => {
-      const kept = old.checksum?.type === 'FULL_OBJECT' ? old.checksum : undefined;
-      const checksum =
-        algorithm === undefined || algorithm === kept?.algorithm
-          ? kept
-          : await checksumOf(call, source, range, algorithm);
+      // The copy has the parts of its source, so a composite checksum holds for it too.
+      const isKept =
+        algorithm === undefined || (algorithm === old.checksum?.algorithm && old.checksum.type === 'FULL_OBJECT');
+      const checksum = isKept ? old.checksum : await checksumOf(call, source, range, algorithm);
       if (claimed !== undefined && claimed.value !== checksum?.value)
         throw new S3Error('BadDigest', `The ${algorithm} checksum does not match the source`);
       const record = {
         ...labels,
         etag: etagOf(source.version),
         parts: old.parts,
+        partChecksums: isKept ? old.partChecksums : undefined,
         checksum,
       };
       const stored = await store(call, entered, {

@@ -1,0 +1,192 @@
+// What web applications use: presigned URLs, POST forms, CORS and tags.
+
+import { hash } from 'node:crypto';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { S3User, textsIn, versioning } from './s3-user.ts';
+
+let cluster: LiveCluster;
+let [ann, browser] = [] as unknown as [S3User, S3User];
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  ann = await S3User.add(cluster, 'ann');
+  browser = new S3User(ann.url);
+  await ann.must('PUT', '/web');
+});
+
+test.after(() => cluster?.down());
+
+const tagging = (...pairs: readonly string[]): string =>
+  `<Tagging><TagSet>${pairs.map((pair) => pair.replace(/(.*)=(.*)/, '<Tag><Key>$1</Key><Value>$2</Value></Tag>')).join('')}</TagSet></Tagging>`;
+
+async function tagsAt(path: string): Promise<string[]> {
+  const { text } = await ann.must('GET', path);
+  return textsIn(text, 'Key').map((key, at) => `${key}=${textsIn(text, 'Value')[at]}`);
+}
+
+test('a presigned URL allows its method on its key until it expires', async () => {
+  await browser.must('PUT', ann.presigned('PUT', '/web/k', { 'x-amz-meta-by': 'url' }), { body: 'text' });
+  const url = ann.presigned('GET', '/web/k', { 'response-content-disposition': 'attachment' });
+  const { text, headers } = await browser.must('GET', url);
+  assert.equal([text, headers['x-amz-meta-by'], headers['content-disposition']], ['text', 'url', 'attachment']);
+  const refused = await Promise.all([
+    browser.ask('DELETE', url),
+    browser.ask('GET', url.replace('/k?', '/other?')),
+    browser.ask('GET', `${url}&versionId=null`),
+    browser.ask('GET', ann.presigned('GET', '/web/k', {}, Date.now() - 7_200_000)),
+    browser.ask('GET', ann.presigned('GET', '/web/k', { 'X-Amz-Expires': '604801' })),
+    browser.ask('PUT', ann.presigned('PUT', '/web/k'), { headers: { 'x-amz-acl': 'public-read' } }),
+  ]);
+  assert.equal(
+    refused.map(({ told }) => told),
+    [...Array(3).fill('403 SignatureDoesNotMatch'), ...Array(3).fill('403 AccessDenied')],
+  );
+});
+
+test('a URL that is signed for a checksum accepts only that body, and the placeholder of an SDK any body', async () => {
+  const url = ann.presigned('PUT', '/web/summed', { 'x-amz-checksum-sha256': hash('sha256', 'wanted', 'base64') });
+  await browser.must('PUT', url, { body: 'wanted' });
+  assert.is((await browser.ask('PUT', url, { body: 'other' })).told, '400 BadDigest');
+  assert.is((await ann.must('GET', '/web/summed')).text, 'wanted');
+  const placeholder = { 'x-amz-checksum-crc32': 'AAAAAA==', 'x-amz-sdk-checksum-algorithm': 'CRC32' };
+  await browser.must('PUT', ann.presigned('PUT', '/web/summed', placeholder), { body: 'other' });
+});
+
+test('a form stores its file under the conditions of its policy, and responds with the URL of the object', async () => {
+  const conditions = [
+    { bucket: 'web' },
+    ['starts-with', '$key', 'in/'],
+    ['starts-with', '$Content-Type', 'image/'],
+    ['content-length-range', 2, 10],
+    { success_action_status: '201' },
+  ];
+  const fields = {
+    ...ann.formFields(conditions),
+    key: `in/\${filename}`,
+    'Content-Type': 'image/png',
+    success_action_status: '201',
+  };
+  const { status, text, headers } = await browser.postForm('web', fields, 'picture');
+  const url = `${ann.url}/web/in/my%20file.txt`;
+  assert.equal([status, headers.location, textsIn(text, 'Location')], [201, url, [url]]);
+  for (const [changed, file, expected] of [
+    [{ key: 'out' }, 'other', '403 AccessDenied'],
+    [{ 'Content-Type': 'text/html' }, 'other', '403 AccessDenied'],
+    [{ 'Content-Type': 'image/png,text/html' }, 'other', '403 AccessDenied'],
+    [{ acl: 'public-read' }, 'other', '403 AccessDenied'],
+    [ann.formFields(conditions, Date.now() - 60_000), 'other', '403 AccessDenied'],
+    [{ policy: ann.formFields([{ bucket: 'web' }])['policy'] ?? '' }, 'other', '403 SignatureDoesNotMatch'],
+    [{ 'x-amz-checksum-sha512': hash('sha512', 'picture', 'base64') }, 'other', '400 BadDigest'],
+    [{ 'x-amz-checksum-blake3': 'AAAA' }, 'other', '400 InvalidRequest'],
+    [{}, 'far too many bytes', '400 EntityTooLarge'],
+    [{}, 'x', '400 EntityTooSmall'],
+  ] as const)
+    assert.is((await browser.postForm('web', { ...fields, ...changed }, file)).told, expected, JSON.stringify(changed));
+  const stored = await ann.must('GET', '/web/in/my%20file.txt');
+  assert.equal([stored.text, stored.headers['content-type']], ['picture', 'image/png']);
+});
+
+test('a form sets tags and redirects, and one without a signature is refused', async () => {
+  const named = { key: 'tagged', tagging: tagging('a=1'), success_action_redirect: 'https://example.org/done' };
+  const { status, headers } = await browser.postForm(
+    'web',
+    { ...ann.formFields([{ bucket: 'web' }, named]), ...named },
+    'text',
+  );
+  assert.equal(
+    [status, headers.location],
+    [303, `https://example.org/done?bucket=web&key=tagged&etag=%22${hash('md5', 'text')}%22`],
+  );
+  assert.equal(await tagsAt('/web/tagged?tagging'), ['a=1']);
+  assert.is((await browser.postForm('web', { key: 'unsigned' }, 'text')).told, '403 AccessDenied');
+});
+
+test('CORS rules decide preflights and the headers of responses, also of errors', async () => {
+  const preflight = (origin: string, method: string, names = 'x-amz-meta-a') =>
+    browser.ask('OPTIONS', '/web/k', {
+      headers: { origin, 'access-control-request-method': method, 'access-control-request-headers': names },
+    });
+  const origin = 'https://app.example.org';
+  assert.is((await preflight(origin, 'PUT')).status, 403);
+  await ann.must('PUT', '/web?cors', {
+    body: `<CORSConfiguration><CORSRule><AllowedOrigin>https://*.example.org</AllowedOrigin><AllowedMethod>GET</AllowedMethod><AllowedMethod>PUT</AllowedMethod>
+      <AllowedHeader>x-amz-*</AllowedHeader><ExposeHeader>ETag</ExposeHeader><MaxAgeSeconds>60</MaxAgeSeconds></CORSRule></CORSConfiguration>`,
+  });
+  const { status, headers } = await preflight(origin, 'PUT');
+  assert.equal(
+    [
+      status,
+      ...['allow-origin', 'allow-methods', 'allow-headers', 'max-age'].map((name) => headers[`access-control-${name}`]),
+    ],
+    [200, origin, 'GET, PUT', 'x-amz-meta-a', '60'],
+  );
+  const refused = [
+    preflight('https://example.com', 'PUT'),
+    preflight(origin, 'DELETE'),
+    preflight(origin, 'PUT', 'other'),
+  ];
+  assert.equal(
+    (await Promise.all(refused)).map((each) => each.status),
+    [403, 403, 403],
+  );
+  const seenFrom = async (path: string, from: string): Promise<unknown[]> => {
+    const answer = await browser.ask('GET', path, { headers: { origin: from } });
+    return [
+      answer.status,
+      answer.headers['access-control-allow-origin'],
+      answer.headers['access-control-expose-headers'],
+    ];
+  };
+  assert.equal(await seenFrom(ann.presigned('GET', '/web/k'), origin), [200, origin, 'ETag']);
+  assert.equal(await seenFrom('/web/k', origin), [403, origin, 'ETag']);
+  assert.equal(await seenFrom(ann.presigned('GET', '/web/k'), 'https://example.com'), [200, undefined, undefined]);
+  await ann.must('DELETE', '/web?cors');
+  assert.equal(
+    [(await preflight(origin, 'PUT')).status, (await ann.ask('GET', '/web?cors')).told],
+    [403, '404 NoSuchCORSConfiguration'],
+  );
+});
+
+test('tags belong to one version, and follow a copy unless it replaces them', async () => {
+  await ann.must('PUT', '/tags');
+  await ann.must('PUT', '/tags?versioning', versioning('Enabled'));
+  const first = (await ann.must('PUT', '/tags/k', { headers: { 'x-amz-tagging': 'b=x%20y&a=1' } })).headers[
+    'x-amz-version-id'
+  ];
+  await ann.must('PUT', '/tags/k');
+  await ann.must('PUT', '/tags/k?tagging', { body: tagging('c=3') });
+  assert.equal(
+    [await tagsAt(`/tags/k?tagging&versionId=${first}`), await tagsAt('/tags/k?tagging')],
+    [['a=1', 'b=x y'], ['c=3']],
+  );
+  assert.is((await ann.must('HEAD', '/tags/k')).headers['x-amz-tagging-count'], '1');
+  const copy = { 'x-amz-copy-source': '/tags/k', 'x-amz-tagging': 'd=4' };
+  await ann.must('PUT', '/tags/kept', { headers: copy });
+  await ann.must('PUT', '/tags/replaced', { headers: { ...copy, 'x-amz-tagging-directive': 'REPLACE' } });
+  const { id, body } = await ann.uploadParts('/tags/parts', [Buffer.from('text')], { 'x-amz-tagging': 'e=5' });
+  await ann.must('POST', `/tags/parts?uploadId=${id}`, { body });
+  await ann.must('DELETE', '/tags/k?tagging');
+  assert.equal(await Promise.all(['kept', 'replaced', 'parts', 'k'].map((key) => tagsAt(`/tags/${key}?tagging`))), [
+    ['c=3'],
+    ['d=4'],
+    ['e=5'],
+    [],
+  ]);
+  for (const pairs of [['a=1', 'a=2'], [...'abcdefghijk'].map((key) => `${key}=1`)])
+    assert.is((await ann.ask('PUT', '/tags/k?tagging', { body: tagging(...pairs) })).told, '400 InvalidTag');
+});
+
+test('a bucket has the tags that it was created with, until they are replaced or deleted', async () => {
+  await ann.must('PUT', '/labelled', {
+    body: '<CreateBucketConfiguration><Tags><Tag><Key>team</Key><Value>a</Value></Tag></Tags></CreateBucketConfiguration>',
+  });
+  assert.equal(await tagsAt('/labelled?tagging'), ['team=a']);
+  await ann.must('PUT', '/labelled?tagging', { body: tagging('cost=1') });
+  assert.equal(await tagsAt('/labelled?tagging'), ['cost=1']);
+  await ann.must('DELETE', '/labelled?tagging');
+  assert.is((await ann.ask('GET', '/labelled?tagging')).told, '404 NoSuchTagSet');
+});
+
+test.run();

@@ -1,0 +1,88 @@
+// `npm run minio-tests -- --suite FOLDER`: functional_tests.go of github.com/minio/minio-go against a cluster of real processes.
+// Exit 0: the suite ran to its end, and every test that did not pass is listed with its reason in known.txt.
+
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { withCluster } from '../../cluster/live-cluster.ts';
+import { flag, text, toldOptions, wrongUse } from '../../support/told-options.ts';
+import { S3User } from '../s3-user.ts';
+
+const name = 'minio-tests';
+const options = toldOptions(
+  { name, about: "Runs minio-go's functional tests, which are not part of this project: clone it, and install Go." },
+  {
+    suite: text(undefined, 'the folder of minio-go'),
+    program: text('', 'functional_tests.go already built, instead of building it'),
+    tls: flag('use HTTPS, which adds the SSE-C tests; over HTTP the client signs each frame of a body'),
+  },
+);
+
+const suite = resolve(options.suite ?? wrongUse(name, '--suite is needed'));
+if (!existsSync(join(suite, 'functional_tests.go'))) wrongUse(name, `${suite} has no functional_tests.go`);
+
+const say = (line: string): boolean => process.stdout.write(`${line}\n`);
+
+/** The reason of each listed test: the comment above its group. */
+const reasons = new Map(
+  readFileSync('test/s3/minio/known.txt', 'utf8')
+    .split('\n\n')
+    .flatMap((group) => {
+      const [comment = '', ...tests] = group.trim().split('\n');
+      return tests.map((test) => [test, comment.replace(/^# /, '')] as const);
+    }),
+);
+
+/** The first problem of each test, or undefined if it passed. A test that got 501 reports `NA`, which is not a pass. */
+const problems = new Map<string, string | undefined>();
+
+function record(line: string): void {
+  if (!line.startsWith('{')) return;
+  const {
+    name: reported = '',
+    status,
+    message = '',
+    alert = '',
+    error = '',
+  } = JSON.parse(line) as Record<string, string>;
+  const test = reported.replace('minio-go: ', '');
+  const problem = status === 'PASS' ? undefined : `${status} ${alert} ${message} ${JSON.stringify(error)}`;
+  if (problem !== undefined && problems.get(test) === undefined && !reasons.has(test))
+    say(`FAIL ${test}: ${problem.slice(0, 300)}`);
+  problems.set(test, problems.get(test) ?? problem);
+}
+
+const exitCode = await withCluster({ trackers: 1, seeders: 1, s3: 1 }, async (cluster, over) => {
+  const program = options.program === '' ? cluster.path('functional') : resolve(options.program);
+  if (options.program === '')
+    execFileSync('go', ['build', '-o', program, 'functional_tests.go'], { cwd: suite, stdio: 'inherit' });
+  await cluster.must(['config', 'set', 's3-public', 'on']);
+  const { key, url } = await S3User.add(cluster, 'main');
+  const env = {
+    PATH: process.env['PATH'],
+    SERVER_ENDPOINT: new URL(url).host,
+    ACCESS_KEY: key?.id,
+    SECRET_KEY: key?.secret,
+    ENABLE_HTTPS: String(options.tls),
+    SKIP_CERT_VALIDATION: 'true',
+    MINT_MODE: 'full',
+    RUN_ON_FAIL: '1',
+    AWS_EC2_METADATA_DISABLED: 'true',
+  };
+  const child = spawn(program, [], { cwd: cluster.path(''), env, stdio: ['ignore', 'pipe', 'inherit'], signal: over });
+  createInterface({ input: child.stdout }).on('line', record);
+  return (await once(child, 'close'))[0] as number | null;
+});
+
+const failed = [...problems].filter(([, problem]) => problem !== undefined).map(([test]) => test);
+for (const reason of new Set(reasons.values()))
+  say(`${String(failed.filter((test) => reasons.get(test) === reason).length).padStart(3)}  ${reason}`);
+for (const test of reasons.keys()) if (problems.has(test) && !failed.includes(test)) say(`listed, but passes: ${test}`);
+const unexplained = failed.filter((test) => !reasons.has(test)).length;
+if (exitCode !== 0) say(`The suite stopped early, with exit code ${exitCode}`);
+say(
+  `${problems.size - failed.length} passed, ${failed.length - unexplained} failed for a listed reason, ${unexplained} failed otherwise`,
+);
+process.exitCode = exitCode === 0 && unexplained === 0 && problems.size > 0 ? 0 : 1;

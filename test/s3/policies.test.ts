@@ -1,0 +1,271 @@
+// Bucket policies through S3, and a Deny through the other interfaces.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Person } from '../access/people.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { DavUser } from '../dav/dav-user.ts';
+import { savedForms } from '../support/saved-forms.ts';
+import { addS3Key, S3User, textsIn } from './s3-user.ts';
+
+let cluster: LiveCluster;
+let [ann, bob, stranger] = [] as unknown as [S3User, S3User, S3User];
+let bobsShell: Person;
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, gateways: 1, capacity: '512M' });
+  ann = await S3User.add(cluster, 'ann', '--group', 'staff');
+  bobsShell = await Person.add(cluster, 'bob', '--group', 'staff');
+  bob = new S3User(ann.url, await addS3Key(cluster, '--user', 'bob'));
+  stranger = new S3User(ann.url);
+});
+
+test.after(() => cluster?.down());
+
+function statement(
+  Effect: string,
+  user: string,
+  Action: string | readonly string[],
+  resource: string,
+  Condition?: object,
+): object {
+  return { Effect, Principal: { AWS: [user] }, Action, Resource: [`arn:aws:s3:::${resource}`], Condition };
+}
+
+async function setPolicy(bucket: string, ...Statement: readonly object[]): Promise<void> {
+  await ann.must('PUT', `/${bucket}?policy`, { body: JSON.stringify({ Version: '2012-10-17', Statement }) });
+}
+
+async function makeBucket(bucket: string, keys: readonly string[], headers = {}): Promise<void> {
+  await ann.must('PUT', `/${bucket}`, { headers });
+  for (const key of keys) await ann.must('PUT', `/${bucket}/${key}`, { body: key });
+}
+
+/** Each line is the expected status, the method and the path. */
+async function assertStatuses(user: S3User, ...lines: readonly string[]): Promise<void> {
+  const seen: string[] = [];
+  for (const [, method = '', path = ''] of lines.map((line) => line.split(' ')))
+    seen.push(`${(await user.ask(method, path)).status} ${method} ${path}`);
+  assert.equal(seen, lines);
+}
+
+const lockEnabled = { 'x-amz-bucket-object-lock-enabled': 'true' };
+const retention = {
+  'x-amz-object-lock-mode': 'GOVERNANCE',
+  'x-amz-object-lock-retain-until-date': '2100-01-01T00:00:00Z',
+};
+const bypass = { 'x-amz-bypass-governance-retention': 'true' };
+
+test('the policy of `mc anonymous set download` opens its prefix and nothing else', async () => {
+  await makeBucket('site', ['pub/a', 'secret']);
+  await setPolicy(
+    'site',
+    statement('Allow', '*', 's3:GetBucketLocation', 'site'),
+    statement('Allow', '*', 's3:ListBucket', 'site', { StringEquals: { 's3:prefix': ['pub'] } }),
+    statement('Allow', '*', 's3:GetObject', 'site/pub*'),
+  );
+  await assertStatuses(
+    stranger,
+    '200 GET /site/pub/a',
+    '200 GET /site?location',
+    '403 GET /site',
+    '403 GET /site?prefix=p',
+    '403 GET /site/secret',
+    '403 GET /site?prefix=pub&versions',
+  );
+  assert.equal(await stranger.list('site', { prefix: 'pub' }), ['pub/a']);
+});
+
+test('a policy has the same effect in every form that an editor saves', async () => {
+  const text = JSON.stringify({ Statement: statement('Allow', '*', 's3:GetObject', 'site/secre?') }, undefined, 2);
+  for (const [name, save] of Object.entries(savedForms)) {
+    await ann.must('DELETE', '/site?policy');
+    await ann.must('PUT', '/site?policy', { body: save(`${text}\n`) });
+    assert.is((await stranger.ask('GET', '/site/secret')).status, 200, name);
+    assert.equal(JSON.parse((await ann.must('GET', '/site?policy')).text), JSON.parse(text), name);
+  }
+});
+
+test('a Deny overrides an Allow and the modes, in batches and copies too', async () => {
+  await makeBucket('mixed', ['a', 'private/b']);
+  await setPolicy(
+    'mixed',
+    statement('Allow', '*', 's3:GetObject', 'mixed/*'),
+    statement('Deny', '*', ['s3:GetObject', 's3:DeleteObject'], 'mixed/private/*'),
+  );
+  for (const user of [stranger, ann])
+    await assertStatuses(
+      user,
+      '200 GET /mixed/a',
+      '403 GET /mixed/private/b',
+      '403 HEAD /mixed/private/b?versionId=null',
+      '403 DELETE /mixed/private/b?versionId=null',
+    );
+  assert.is(
+    (await ann.ask('PUT', '/mixed/copy', { headers: { 'x-amz-copy-source': '/mixed/private%2Fb' } })).status,
+    403,
+  );
+  const body = '<Delete><Object><Key>a</Key></Object><Object><Key>private/b</Key></Object></Delete>';
+  assert.equal(textsIn((await ann.must('POST', '/mixed?delete', { body })).text, 'Message'), [
+    'The bucket policy denies s3:DeleteObject',
+  ]);
+  assert.equal(await ann.list('mixed'), ['private/b']);
+});
+
+test('a Deny of plain HTTP refuses every request, and the owner can still remove it', async () => {
+  await setPolicy('mixed', statement('Deny', '*', 's3:*', 'mixed*', { Bool: { 'aws:SecureTransport': 'false' } }));
+  await assertStatuses(
+    ann,
+    '403 GET /mixed',
+    '403 PUT /mixed/k',
+    '403 GET /mixed?acl',
+    '403 DELETE /mixed?cors',
+    '403 DELETE /mixed',
+    '403 GET /mixed/private/b?acl',
+    '200 GET /mixed?policy',
+    '204 DELETE /mixed?policy',
+    '200 GET /mixed',
+  );
+});
+
+test('conditions see the address, the headers that an upload was created with, and no field of a form as Referer', async () => {
+  await setPolicy(
+    'mixed',
+    statement('Allow', '*', 's3:GetObject', 'mixed/*', { IpAddress: { 'aws:SourceIp': '127.0.0.0/8' } }),
+    statement('Allow', '*', 's3:ListBucket', 'mixed', { IpAddress: { 'aws:SourceIp': '192.0.2.0/24' } }),
+    statement('Allow', '*', 's3:PutObject', 'mixed/form', { StringLike: { 'aws:Referer': 'https://example.org/*' } }),
+    statement('Allow', 'bob', 's3:PutObject', 'mixed/parts', {
+      StringEquals: { 's3:x-amz-acl': 'bucket-owner-full-control' },
+    }),
+  );
+  await assertStatuses(stranger, '200 GET /mixed/private/b', '403 GET /mixed');
+  const referer = { referer: 'https://example.org/page' };
+  assert.is((await stranger.postForm('mixed', { key: 'form', ...referer }, 'text')).status, 403);
+  assert.is((await stranger.postForm('mixed', { key: 'form' }, 'text', referer)).status, 204);
+  await assertStatuses(bob, '403 POST /mixed/parts?uploads', '403 PUT /mixed/parts');
+  const { id, body } = await bob.uploadParts('/mixed/parts', [Buffer.from('text')], {
+    'x-amz-acl': 'bucket-owner-full-control',
+  });
+  await bob.must('POST', `/mixed/parts?uploadId=${id}`, { body });
+});
+
+test('an ACL, tags or a lock in the headers require their own action, in every way to create an object', async () => {
+  await makeBucket('inbox', ['source'], lockEnabled);
+  const createAll = async (headers: Record<string, string>): Promise<number[]> => {
+    const { 'x-amz-acl': acl, ...rest } = headers;
+    const fields = { key: 'form', ...rest, ...(acl === undefined ? {} : { acl }) };
+    const answers = await Promise.all([
+      bob.ask('PUT', '/inbox/put', { headers }),
+      bob.ask('PUT', '/inbox/copy', {
+        headers: { ...headers, 'x-amz-copy-source': '/inbox/source', 'x-amz-tagging-directive': 'REPLACE' },
+      }),
+      bob.ask('POST', '/inbox/parts?uploads', { headers }),
+      bob.postForm('inbox', { ...bob.formFields([{ bucket: 'inbox' }, fields]), ...fields }, 'text'),
+    ]);
+    return answers.map(({ status }) => status);
+  };
+  const allow = (...more: readonly string[]) =>
+    setPolicy('inbox', statement('Allow', 'bob', ['s3:PutObject', 's3:GetObject', ...more], 'inbox/*'));
+  for (const [action, headers] of [
+    ['s3:PutObjectAcl', { 'x-amz-acl': 'public-read-write' }],
+    ['s3:PutObjectTagging', { 'x-amz-tagging': 'a=1' }],
+    ['s3:PutObjectRetention', retention],
+    ['s3:PutObjectLegalHold', { 'x-amz-object-lock-legal-hold': 'ON' }],
+  ] as const) {
+    await allow();
+    assert.equal(await createAll(headers), [403, 403, 403, 403], action);
+    await allow(action);
+    assert.equal(await createAll(headers), [200, 200, 200, 204], action);
+  }
+  await allow();
+  assert.equal(await createAll({ 'x-amz-acl': 'private' }), [200, 200, 200, 204]);
+  await ann.must('PUT', '/inbox/tagged', { headers: { 'x-amz-tagging': 'a=1' } });
+  await allow('s3:PutObjectTagging');
+  assert.is((await bob.ask('PUT', '/inbox/copy', { headers: { 'x-amz-copy-source': '/inbox/tagged' } })).status, 403);
+});
+
+test('a policy lets nobody but the owner lift a lock, or open an object that it cannot read', async () => {
+  const headers = { ...retention, 'x-amz-object-lock-legal-hold': 'ON' };
+  await ann.must('PUT', '/inbox/held', { headers });
+  const version = (await ann.must('PUT', '/inbox/kept', { headers: retention })).headers['x-amz-version-id'];
+  await setPolicy(
+    'inbox',
+    statement('Allow', 'bob', ['s3:Put*', 's3:Delete*'], 'inbox/*'),
+    statement('Deny', 'ann', 's3:BypassGovernanceRetention', 'inbox/*'),
+  );
+  const answers = await Promise.all([
+    bob.ask('PUT', '/inbox/held?legal-hold', { body: '<LegalHold><Status>OFF</Status></LegalHold>' }),
+    bob.ask('PUT', '/inbox/kept?acl', { headers: { 'x-amz-acl': 'public-read' } }),
+    ...[bob, ann].flatMap((user) => [
+      user.ask('PUT', '/inbox/kept?retention', { headers: bypass, body: '<Retention/>' }),
+      user.ask('DELETE', `/inbox/kept?versionId=${version}`, { headers: bypass }),
+    ]),
+  ]);
+  assert.equal(
+    answers.map(({ status }) => status),
+    Array(6).fill(403),
+  );
+});
+
+test('a user who may write only by the ACL of the bucket cannot lock objects', async () => {
+  await makeBucket('dropbox', [], { ...lockEnabled, 'x-amz-acl': 'public-read-write' });
+  await bob.must('PUT', '/dropbox/k');
+  assert.is((await bob.ask('PUT', '/dropbox/k', { headers: retention })).status, 403);
+});
+
+test('a Deny holds through WebDAV, the shell and links, and only for its user and prefix', async () => {
+  await makeBucket('team', ['open/a', 'hr/pay/b', 'fixed/c']);
+  await cluster.must(['chgrp', '-R', 'staff', '/s3/team']);
+  const link = (await bobsShell.must(['share', '/s3/team/hr/pay/b'])).stdout.trim();
+  assert.is((await fetch(link)).status, 200);
+  await setPolicy(
+    'team',
+    statement('Deny', 'bob', 's3:GetObject', 'team/hr/pay/*'),
+    statement('Deny', 'bob', 's3:ListBucket', 'team', { StringLike: { 's3:prefix': 'hr/*' } }),
+    statement('Deny', '*', ['s3:PutObject', 's3:DeleteObject'], 'team/fixed/*'),
+  );
+  const dav = await DavUser.withKey(cluster, '--user', 'bob');
+  for (const [status, method, path, destination] of [
+    [403, 'GET', 'hr/pay/b'],
+    [403, 'PROPFIND', 'hr/'],
+    [403, 'COPY', 'hr/pay/b', 'open/b'],
+    [403, 'MOVE', 'hr/pay/b', 'open/b'],
+    [403, 'MOVE', 'hr', 'moved'],
+    [403, 'PUT', 'fixed/c'],
+    [403, 'PUT', 'fixed/new'],
+    [403, 'DELETE', 'fixed/c'],
+    [403, 'DELETE', 'fixed'],
+    [200, 'GET', 'fixed/c'],
+    [207, 'PROPFIND', 'open/'],
+    [201, 'MOVE', 'open', 'renamed'],
+    [201, 'PUT', 'renamed/new'],
+  ] as const)
+    await dav.gets(status, method, `/dav/s3/team/${path}`, {
+      ...(method === 'PROPFIND' ? { depth: '1' } : {}),
+      ...(destination === undefined ? {} : { destination: `/dav/s3/team/${destination}` }),
+    });
+  for (const line of ['cat /s3/team/hr/pay/b', 'ln /s3/team/hr/pay/b /home/bob/b', 'rm -r /s3/team/fixed'])
+    assert.match((await bobsShell.run(line.split(' '))).stderr, 'Permission denied', line);
+  await bobsShell.run(['cp', '-r', '/s3/team', '/home/bob/copy']);
+  assert.is((await bobsShell.run(['cat', '/home/bob/copy/hr/pay/b'])).stdout, '');
+  assert.not.ok((await fetch(link)).ok);
+  await (await DavUser.withKey(cluster, '--user', 'ann')).gets(200, 'GET', '/dav/s3/team/hr/pay/b');
+  await new Person(cluster, 'ann', {
+    OFFSHORE_KEY: (await cluster.must(['key', 'add', '--user', 'ann'])).stdout.trim(),
+  }).must(['s3', 'etag', 'team', 'fast']);
+  await cluster.must(['rm', '/s3/team/fixed/c']);
+});
+
+test('a key follows its folder at once when it is renamed, and does not reach the folder that takes its name', async () => {
+  await makeBucket('scoped', ['mine/k', 'theirs/k']);
+  const limited = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--path', '/s3/scoped/mine'));
+  await assertStatuses(limited, '200 GET /scoped/mine/k', '403 GET /scoped/theirs/k', '403 GET /missing/k');
+  await cluster.must(['shell', '--fail-fast'], {
+    stdin: 'mv /s3/scoped/mine /s3/scoped/moved\nmv /s3/scoped/theirs /s3/scoped/mine',
+  });
+  await assertStatuses(limited, '200 GET /scoped/moved/k', '403 GET /scoped/mine/k', '403 GET /scoped?prefix=mine%2F');
+  await limited.must('POST', '/scoped?delete', { body: '<Delete><Object><Key>mine/k</Key></Object></Delete>' });
+  assert.equal(await ann.list('scoped'), ['mine/k', 'moved/k']);
+});
+
+test.run();

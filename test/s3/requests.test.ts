@@ -1,0 +1,243 @@
+// A header, parameter or element takes effect, or is refused by name; and responses have the form that clients expect.
+
+import { hash, randomBytes } from 'node:crypto';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MiB } from '../../src/base/limits.ts';
+import { checksumAlgorithms } from '../../src/model/s3.ts';
+import { checksumHeader, digestOf } from '../../src/s3/body/checksums.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { type Asking, encoded, S3User, textsIn } from './s3-user.ts';
+
+let cluster: LiveCluster;
+let ann: S3User;
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
+  ann = await S3User.add(cluster, 'ann');
+  await ann.must('PUT', '/data');
+  await ann.must('PUT', '/data/source', { body: 'text' });
+});
+
+test.after(() => cluster?.down());
+
+const withChecksum = { headers: { 'x-amz-checksum-mode': 'ENABLED' } };
+
+function withTrailer(announced: string, trailer: string): Asking {
+  const headers = {
+    'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
+    'x-amz-decoded-content-length': '4',
+    ...(announced === '' ? {} : { 'x-amz-trailer': announced }),
+  };
+  return { headers, body: `4\r\ntext\r\n0\r\n${trailer}\r\n\r\n` };
+}
+
+async function assertRefused(name: string, method: string, path: string, asking: Asking = {}): Promise<void> {
+  const { status, text } = await ann.ask(method, path, asking);
+  assert.ok([400, 501].includes(status) && text.includes(name), `${name}: ${status} ${text}`);
+}
+
+for (const algorithm of checksumAlgorithms)
+  test(`${algorithm} is verified in a header, a trailer, a part and a copy, and is returned`, async () => {
+    const name = checksumHeader(algorithm);
+    const [right, wrong] = await Promise.all([
+      digestOf(algorithm, [Buffer.from('text')]),
+      digestOf(algorithm, [Buffer.from('other')]),
+    ]);
+    const requests: readonly ((value: string) => Asking)[] = [
+      (value) => ({ headers: { [name]: value }, body: 'text' }),
+      (value) => withTrailer(name, `${name}:${value}`),
+      (value) => ({ headers: { [name]: value, 'x-amz-copy-source': '/data/source' } }),
+    ];
+    for (const [at, request] of requests.entries()) {
+      const path = `/data/${algorithm}-${at}`;
+      assert.equal(
+        [(await ann.ask('PUT', path, request(wrong))).told, (await ann.ask('HEAD', path)).status],
+        ['400 BadDigest', 404],
+      );
+      await ann.must('PUT', path, request(right));
+      assert.is((await ann.must('GET', path, withChecksum)).headers[name], right);
+    }
+    const path = `/data/${algorithm}-parts`;
+    const { id, body } = await ann.uploadParts(path, [Buffer.from('text')], { 'x-amz-checksum-algorithm': algorithm });
+    const whole = algorithm === 'CRC64NVME' ? right : `${await digestOf(algorithm, [Buffer.from(right, 'base64')])}-1`;
+    const bad = { headers: { [name]: wrong } };
+    assert.is(
+      (await ann.ask('PUT', `${path}?partNumber=1&uploadId=${id}`, { ...bad, body: 'text' })).told,
+      '400 BadDigest',
+    );
+    assert.is((await ann.ask('POST', `${path}?uploadId=${id}`, { ...bad, body })).told, '400 BadDigest');
+    await ann.must('POST', `${path}?uploadId=${id}`, { headers: { [name]: whole }, body });
+    await ann.must('PUT', `${path}-copy`, { headers: { 'x-amz-copy-source': path } });
+    for (const each of [path, `${path}-copy`])
+      assert.is((await ann.must('HEAD', each, withChecksum)).headers[name], whole);
+  });
+
+test('a checksum that only the completion names is verified, and the response has the URL of the object', async () => {
+  const parts = [randomBytes(5 * MiB), randomBytes(100)];
+  const { id, body } = await ann.uploadParts('/data/a%20b', parts);
+  const complete = (headers: Record<string, string>, list = body) =>
+    ann.ask('POST', `/data/a%20b?uploadId=${id}`, { headers, body: list });
+  assert.is((await complete({ 'x-amz-checksum-crc32': 'AAAAAQ==' })).told, '400 BadDigest');
+  const wrongPart = body.replace(
+    '</Part>',
+    `<ChecksumSHA256>${hash('sha256', 'other', 'base64')}</ChecksumSHA256></Part>`,
+  );
+  assert.is((await complete({}, wrongPart)).told, '400 InvalidPart');
+  const { text } = await complete({ 'x-amz-checksum-crc32': await digestOf('CRC32', parts) });
+  assert.equal(textsIn(text, 'Location'), [`${ann.url}/data/a%20b`]);
+});
+
+test('a checksum that cannot be verified is refused by name', async () => {
+  await assertRefused('blake3', 'PUT', '/data/k', { headers: { 'x-amz-checksum-blake3': 'AAAA' } });
+  await assertRefused('blake3', 'PUT', '/data/k', withTrailer('x-amz-checksum-blake3', 'x-amz-checksum-blake3:AAAA'));
+  await assertRefused('crc32', 'PUT', '/data/k', withTrailer('', 'x-amz-checksum-crc32:AAAAAQ=='));
+  await assertRefused('BLAKE3', 'PUT', '/data/k', { headers: { 'x-amz-checksum-algorithm': 'BLAKE3' } });
+  await assertRefused('x-amz-checksum-type', 'POST', '/data/k?uploads', {
+    headers: { 'x-amz-checksum-type': 'COMPOSITE' },
+  });
+  await assertRefused('MD5', 'POST', '/data/k?uploads', {
+    headers: { 'x-amz-checksum-algorithm': 'MD5', 'x-amz-checksum-type': 'FULL_OBJECT' },
+  });
+});
+
+test('the conditions that an upload was created with hold at its completion and abort', async () => {
+  const absent = { 'if-none-match': '*' };
+  assert.is((await ann.ask('POST', '/data/source?uploads', { headers: absent })).status, 412);
+  const { id, body } = await ann.uploadParts('/data/once', [Buffer.from('second')], absent);
+  await ann.must('PUT', '/data/once', { body: 'first' });
+  assert.is((await ann.ask('POST', `/data/once?uploadId=${id}`, { body })).status, 412);
+  const abort = (time: string) =>
+    ann.ask('DELETE', `/data/once?uploadId=${id}`, {
+      headers: { 'x-amz-if-match-initiated-time': new Date(time).toUTCString() },
+    });
+  const [initiated = ''] = textsIn((await ann.must('GET', '/data?uploads&prefix=once')).text, 'Initiated');
+  assert.equal([(await abort('2020-01-01')).status, (await abort(initiated)).status], [412, 204]);
+});
+
+test('an element of a configuration that would have no effect is refused by name', async () => {
+  const rule = (inner: string): string => `<Rule><Status>Enabled</Status>${inner}</Rule>`;
+  const expires = '<Expiration><Days>1</Days></Expiration>';
+  const tag = '<Tag><Key>a</Key><Value>b</Value></Tag>';
+  const lifecycle = (name: string, inner: string) => [name, '/data?lifecycle', 'LifecycleConfiguration', rule(inner)];
+  for (const [name = '', path = '', top, inner] of [
+    [
+      'ExcludedPrefixes',
+      '/data?versioning',
+      'VersioningConfiguration',
+      '<Status>Enabled</Status><ExcludedPrefixes><Prefix>tmp/</Prefix></ExcludedPrefixes>',
+    ],
+    ['Location', '/zonal', 'CreateBucketConfiguration', '<Location><Type>AvailabilityZone</Type></Location>'],
+    [
+      'BlockPublicAcls',
+      '/data?publicAccessBlock',
+      'PublicAccessBlockConfiguration',
+      '<BlockPublicAcls>yes</BlockPublicAcls>',
+    ],
+    [
+      'Mode',
+      '/data?object-lock',
+      'ObjectLockConfiguration',
+      '<ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><Mode>COMPLIANCE</Mode></Rule>',
+    ],
+    ['CorsRule', '/data?cors', 'CORSConfiguration', '<CorsRule/>'],
+    ['Tag', '/data/source?tagging', 'Tagging', `<TagSet/>${tag}`],
+    lifecycle('Filter', `<Filter>logs/</Filter>${expires}`),
+    lifecycle('Prefix', `<Filter><Prefix>a</Prefix><Prefix>b</Prefix></Filter>${expires}`),
+    lifecycle('Prefix', `<Prefix>logs/</Prefix><Filter><Prefix/></Filter>${expires}`),
+    lifecycle('Date', '<Expiration><Days>1</Days><Date>2100-01-01T00:00:00Z</Date></Expiration>'),
+    lifecycle(
+      'NoncurrentDays',
+      '<NoncurrentVersionExpiration><NewerNoncurrentVersions>3</NewerNoncurrentVersions></NoncurrentVersionExpiration>',
+    ),
+    lifecycle(
+      'tags',
+      `<Filter>${tag}</Filter><AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>`,
+    ),
+    lifecycle('Expiration', '<Prefix>logs/</Prefix>'),
+  ])
+    await assertRefused(name, 'PUT', path, { body: `<${top}>${inner}</${top}>` });
+});
+
+test('a header or parameter that would have no effect is refused by name', async () => {
+  for (const [method = '', path = '', name = '', value = ''] of [
+    ['PUT', '/enforced', 'x-amz-object-ownership', 'BucketOwnerEnforced'],
+    ['PUT', '/data/source', 'content-range', 'bytes 0-0/4'],
+    ['PUT', '/data/source', 'if-unmodified-since', 'Wed, 01 Jan 2020 00:00:00 GMT'],
+    ['PUT', '/data/source', 'x-amz-object-lock-event-hold', 'ON'],
+    ['DELETE', '/data/source', 'x-amz-mfa', '1 2'],
+    ['DELETE', '/data/source', 'x-minio-force-delete', 'true'],
+  ])
+    await assertRefused(name, method, path, { headers: { [name]: value } });
+  await assertRefused('encryption', 'GET', '/data/source', {
+    headers: { 'x-amz-server-side-encryption-customer-algorithm': 'AES256' },
+  });
+  await assertRefused('versionId', 'PUT', '/data/source?versionId=null');
+  await assertRefused('future', 'PUT', '/data/source?future');
+  await assertRefused('future', 'GET', '/data?future');
+  await assertRefused('list-type', 'GET', '/data?list-type=3');
+  assert.is((await ann.must('GET', '/data/source?12345')).text, 'text');
+});
+
+test('notifications and AssumeRole get 501 with their names', async () => {
+  for (const path of ['/data?events=a&ping=10&prefix=', '/data?events=a&events=b', '/?events=a']) {
+    const { told, text } = await ann.ask('GET', path);
+    assert.equal([told, text.includes('events')], ['501 NotImplemented', true]);
+  }
+  const { status, text } = await ann.ask('POST', '/', { body: 'Action=AssumeRole&Version=2011-06-15' });
+  assert.is(status, 501);
+  assert.match(text, /<ErrorResponse><Error>.*AssumeRole/);
+});
+
+test('the storage class and the redirect are returned, and a copy takes them from its request', async () => {
+  const labels = { 'x-amz-storage-class': 'REDUCED_REDUNDANCY', 'x-amz-website-redirect-location': '/else' };
+  const labelsOf = async (path: string): Promise<unknown[]> => {
+    const { headers } = await ann.must('HEAD', path);
+    return [...Object.keys(labels), 'x-amz-meta-a'].map((name) => headers[name]);
+  };
+  await ann.must('PUT', '/data/class/a', { headers: { ...labels, 'x-amz-meta-a': '1' } });
+  await ann.must('PUT', '/data/class/b', { headers: { 'x-amz-copy-source': '/data/class/a' } });
+  await ann.must('PUT', '/data/class/c', { headers: { ...labels, 'x-amz-copy-source': '/data/class/b' } });
+  const all = [...Object.values(labels), '1'];
+  assert.equal(await Promise.all([...'abc'].map((key) => labelsOf(`/data/class/${key}`))), [
+    all,
+    [undefined, undefined, '1'],
+    all,
+  ]);
+  assert.equal(textsIn((await ann.must('GET', '/data?prefix=class%2F')).text, 'StorageClass'), [
+    'REDUCED_REDUNDANCY',
+    'STANDARD',
+    'REDUCED_REDUNDANCY',
+  ]);
+});
+
+test('a copy checks the expected owner of its source', async () => {
+  const copy = async (owner: string): Promise<number> =>
+    (
+      await ann.ask('PUT', '/data/copy', {
+        headers: { 'x-amz-copy-source': '/data/source', 'x-amz-source-expected-bucket-owner': owner },
+      })
+    ).status;
+  assert.equal([await copy('bob'), await copy('ann')], [403, 200]);
+});
+
+test('the prefix of a version 1 listing is right for clients that decode it, and unchanged where decoding changes nothing', async () => {
+  const shown = async (prefix: string, encoding = 'encoding-type=url&'): Promise<string> =>
+    textsIn((await ann.must('GET', `/data?${encoding}prefix=${encoded(prefix)}`)).text, 'Prefix')[0] ?? '';
+  for (const prefix of ['c++/', '100%/', '%41', 'a\x01'])
+    assert.is(decodeURIComponent((await shown(prefix)).replaceAll('+', ' ')), prefix);
+  assert.equal([await shown('my föhn/'), await shown('c++/', '')], ['my föhn/', 'c++/']);
+});
+
+test('a name that no bucket can have gets 400, and a missing bucket 404', async () => {
+  assert.equal(
+    await Promise.all(
+      ['/no%20such%20name?location', '/UPPER/k', '/missing?location'].map(
+        async (path) => (await ann.ask('GET', path)).told,
+      ),
+    ),
+    ['400 InvalidBucketName', '400 InvalidBucketName', '404 NoSuchBucket'],
+  );
+});
+
+test.run();
