@@ -27,6 +27,11 @@ export class AnnouncedVersion {
     return { 'x-amz-version-id': this.#id };
   }
 
+  /** Throws when another request completed the same upload under another id. The client's retry then gets that id. */
+  confirm(id: string | undefined): void {
+    if (this.#id !== undefined && this.#id !== id) throw new S3Error('OperationAborted');
+  }
+
   /** Plans the write. Throws when the announced id would no longer sort as the newest version. */
   plan(state: KeyState, random: string, write: (state: KeyState, random: string) => Change): Change {
     if (this.#id === undefined) {

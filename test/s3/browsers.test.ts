@@ -103,6 +103,12 @@ test('a form sets tags and redirects, and one without a signature is refused', a
   assert.is((await browser.postForm('web', { key: 'unsigned' }, 'text')).told, '403 AccessDenied');
 });
 
+test('the name of the file replaces its variable in every field', async () => {
+  const signed = ann.formFields([{ bucket: 'web' }, { key: 'named' }, ['starts-with', '$x-amz-meta-name', '']]);
+  await browser.postForm('web', { ...signed, key: 'named', 'x-amz-meta-name': `\${filename}` }, 'text');
+  assert.is((await ann.must('HEAD', '/web/named')).headers['x-amz-meta-name'], 'my file.txt');
+});
+
 test('CORS rules decide preflights and the headers of responses, also of errors', async () => {
   const preflight = (origin: string, method: string, names = 'x-amz-meta-a') =>
     browser.ask('OPTIONS', '/web/k', {

@@ -7,6 +7,7 @@ import { MiB } from '../../src/base/limits.ts';
 import { checksumAlgorithms } from '../../src/model/s3.ts';
 import { checksumHeader, digestOf } from '../../src/s3/body/checksums.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
+import { savedForms } from '../support/saved-forms.ts';
 import { type Asking, encoded, S3User, textsIn } from './s3-user.ts';
 
 let cluster: LiveCluster;
@@ -159,18 +160,32 @@ test('an element of a configuration that would have no effect is refused by name
     await assertRefused(name, 'PUT', path, { body: `<${top}>${inner}</${top}>` });
 });
 
+test('a configuration has the same effect in every form that an editor saves', async () => {
+  const text =
+    '<?xml version="1.0"?>\n<Tagging>\n<TagSet>\n<Tag><Key>größe</Key><Value>1</Value></Tag>\n</TagSet>\n</Tagging>\n';
+  for (const [name, save] of Object.entries(savedForms)) {
+    await ann.must('DELETE', '/data?tagging');
+    await ann.must('PUT', '/data?tagging', { body: save(text) });
+    assert.equal(textsIn((await ann.must('GET', '/data?tagging')).text, 'Key'), ['größe'], name);
+  }
+});
+
 test('a header or parameter that would have no effect is refused by name', async () => {
   for (const [method = '', path = '', name = '', value = ''] of [
     ['PUT', '/enforced', 'x-amz-object-ownership', 'BucketOwnerEnforced'],
     ['PUT', '/data/source', 'content-range', 'bytes 0-0/4'],
     ['PUT', '/data/source', 'if-unmodified-since', 'Wed, 01 Jan 2020 00:00:00 GMT'],
     ['PUT', '/data/source', 'x-amz-object-lock-event-hold', 'ON'],
+    ['PUT', '/unlocked', 'x-amz-bucket-object-lock-enabled', 'Enabled'],
     ['DELETE', '/data/source', 'x-amz-mfa', '1 2'],
     ['DELETE', '/data/source', 'x-minio-force-delete', 'true'],
   ])
     await assertRefused(name, method, path, { headers: { [name]: value } });
   await assertRefused('encryption', 'GET', '/data/source', {
     headers: { 'x-amz-server-side-encryption-customer-algorithm': 'AES256' },
+  });
+  await assertRefused('range', 'PUT', '/data/k', {
+    headers: { 'x-amz-copy-source': '/data/source', 'x-amz-copy-source-range': 'bytes=0-1' },
   });
   await assertRefused('versionId', 'PUT', '/data/source?versionId=null');
   await assertRefused('future', 'PUT', '/data/source?future');

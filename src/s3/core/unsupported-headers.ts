@@ -37,6 +37,8 @@ export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'he
         'NotImplemented',
         `The header ${name} is only supported with the value ${onlyValues.get(name)}`,
       );
+    if (name === 'x-amz-bucket-object-lock-enabled' && !/^(?:true|false)$/i.test(value))
+      throw new S3Error('InvalidArgument', `The header ${name} must be true or false`);
     if (name.startsWith('x-amz-checksum-') && !checksumWords.includes(name.slice('x-amz-checksum-'.length)))
       throw new S3Error(
         'InvalidRequest',

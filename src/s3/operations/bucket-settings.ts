@@ -5,7 +5,7 @@ import { decodeTextFile, notTextReason } from '../../base/text-file.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { ExtendedChange } from '../../model/operation.ts';
 import { type BucketRecord, hasAttribute, s3Attributes, toAttribute, type Xml } from '../../model/s3.ts';
-import { type Call, noContent, type Operation, smallBody, xmlBody, xmlReply } from '../call.ts';
+import { type Call, noContent, type Operation, smallBody, xmlReply } from '../call.ts';
 import { aclOf, blocks, publicBlocks } from '../core/acl.ts';
 import { label } from '../core/changes.ts';
 import { checkCors } from '../core/cors.ts';
@@ -19,6 +19,7 @@ import { defaultRetention } from '../core/lock-rules.ts';
 import { isPublic, readPolicy, statementsOf, usersOf } from '../core/policy.ts';
 import { childOf, childrenOf, type Element, mustKnow, textOf } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
+import { readXml } from '../read-xml.ts';
 
 export type Methods = Readonly<Partial<Record<string, Operation>>>;
 
@@ -127,7 +128,7 @@ export const lifecycle: Methods = {
   GET: reading(({ settings }) => settings.lifecycle ?? 'NoSuchLifecycleConfiguration', smallestMoved),
   PUT: changing(
     { ...ok, headers: smallestMoved },
-    async (call) => withRuleIds(await xmlBody(call, 'LifecycleConfiguration'), call.id),
+    async (call) => withRuleIds(await xmlIn(call, 'LifecycleConfiguration'), call.id),
     (xml) => {
       checkLifecycle(xml);
       return { lifecycle: checkDocument(xml) };
@@ -156,7 +157,14 @@ export function always(answer: Element | S3Code): Methods {
 }
 
 export async function configurationIn(call: Call, ...names: readonly string[]): Promise<Xml> {
-  return checkDocument(await xmlBody(call, ...names));
+  return checkDocument(await xmlIn(call, ...names));
+}
+
+/** Some clients send a configuration file as it was saved. */
+async function xmlIn(call: Call, ...names: readonly string[]): Promise<Xml> {
+  const text = decodeTextFile(await smallBody(call));
+  if (text === undefined) throw new S3Error('MalformedXML', `The configuration is ${notTextReason}`);
+  return readXml(Buffer.from(text), ...names);
 }
 
 function reading(read: (state: KeyState) => Element | S3Code, headers: HttpReply['headers'] = {}): Operation {

@@ -8,6 +8,7 @@ import { limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
 import { type ChecksumAlgorithm, checksumAlgorithms, type ObjectRecord, type Xml } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
+import { AnnouncedVersion } from '../announced-version.ts';
 import { claimedChecksum, digestOf, isCrc, joinChecksums } from '../body/checksums.ts';
 import { type Call, patiently, smallBody, xmlReply } from '../call.ts';
 import { unquoted } from '../core/conditions.ts';
@@ -35,7 +36,8 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
   const named = childrenOf(readXml(await smallBody(call, 'other'), 'CompleteMultipartUpload'), 'Part');
   if (named.length === 0 || named.length > limits.s3PartsMax)
     throw new S3Error('MalformedXML', 'An upload must have 1 to 10,000 parts');
-  const done = join(call, entered, named).catch(async (error: unknown): Promise<Stored> => {
+  const announced = new AnnouncedVersion(entered, call.id);
+  const done = join(call, entered, { named, announced }).catch(async (error: unknown): Promise<Stored> => {
     // The object remembers its upload, so that a repeated request gets its answer again.
     const { current } =
       error instanceof S3Error || isOffshoreError(error, 'not-found') ? await entered.look() : entered.state;
@@ -48,8 +50,9 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
   const location = objectUrl(call.http.origin, call.request);
   return patiently(
     call,
-    done.then(({ record, headers: { etag, ...headers } }) =>
-      xmlReply(
+    done.then(({ record, headers: { etag, ...headers } }) => {
+      announced.confirm(headers['x-amz-version-id']);
+      return xmlReply(
         [
           'CompleteMultipartUploadResult',
           [
@@ -61,12 +64,17 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
           ],
         ],
         headers,
-      ),
-    ),
+      );
+    }),
+    () => announced.announce(),
   );
 }
 
-async function join(given: Call, entered: Entered, named: readonly Xml[]): Promise<Stored> {
+async function join(
+  given: Call,
+  entered: Entered,
+  { named, announced }: { readonly named: readonly Xml[]; readonly announced: AnnouncedVersion },
+): Promise<Stored> {
   const upload = await mustUpload(given, entered);
   const request = {
     ...given.request,
@@ -110,6 +118,7 @@ async function join(given: Call, entered: Entered, named: readonly Xml[]): Promi
     chunkBytes,
     record: () => record,
     lock,
+    announced,
     before: async () => [removalOf(await mustUpload(call, entered))],
   });
 }

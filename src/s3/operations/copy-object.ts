@@ -3,6 +3,7 @@
 import type { ByteRange } from '../../base/byte-range.ts';
 import type { FileSource } from '../../client/remote-files.ts';
 import type { Checksum, ChecksumAlgorithm } from '../../model/s3.ts';
+import { AnnouncedVersion } from '../announced-version.ts';
 import { algorithmNamed, claimedChecksum, digestOf } from '../body/checksums.ts';
 import { type Call, patiently, xmlReply } from '../call.ts';
 import { judgeRead } from '../core/conditions.ts';
@@ -27,6 +28,8 @@ export interface CopySource extends Opened {
 
 export async function copyObject(call: Call): Promise<HttpReply> {
   const { headers, nowMs } = call.request;
+  if (headers.has('x-amz-copy-source-range'))
+    throw new S3Error('InvalidArgument', 'x-amz-copy-source-range can only be used to copy a part');
   const given = labelsIn(headers);
   const [newHeaders, newTags] = ['metadata', 'tagging'].map((what) =>
     isReplaced(headers.get(`x-amz-${what}-directive`)),
@@ -56,6 +59,7 @@ export async function copyObject(call: Call): Promise<HttpReply> {
   checkWrite(call, entered, given);
   const lock = lockOfNew(headers, entered.state, nowMs);
   const range = { start: 0, end: bytesOf(source.version) };
+  const announced = new AnnouncedVersion(entered, call.id);
   return patiently(
     call,
     (async () => {
@@ -77,6 +81,7 @@ export async function copyObject(call: Call): Promise<HttpReply> {
         chunkBytes: source.file?.chunkBytes,
         record: () => record,
         lock,
+        announced,
       });
       const { etag, ...rest } = stored.headers;
       return xmlReply(
@@ -87,6 +92,7 @@ export async function copyObject(call: Call): Promise<HttpReply> {
         { ...rest, ...source.headers },
       );
     })(),
+    () => ({ ...announced.announce(), ...source.headers }),
   );
 }
 

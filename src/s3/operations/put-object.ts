@@ -30,15 +30,16 @@ export async function putObject(call: Call): Promise<HttpReply> {
 
 export async function postObject(call: Call): Promise<HttpReply> {
   const { request } = call;
-  const { fields, file } = await readFields(call);
-  const key = fields.get('key')?.replace(/\$\{filename\}/g, () => file.fileName?.replace(/^.*[/\\]/, '') ?? '') ?? '';
+  const { fields: given, file } = await readFields(call);
+  const fileName = file.fileName?.replace(/^.*[/\\]/, '') ?? '';
+  if (fileName.length > limits.s3KeyBytesMax) throw new S3Error('KeyTooLongError');
+  const fields = new Map([...given].map(([name, value]) => [name, value.replace(/\$\{filename\}/g, () => fileName)]));
+  const key = fields.get('key') ?? '';
   if (key === '') throw new S3Error('InvalidArgument', "Bucket POST must contain a field named 'key'");
   const claim = claimIn(fields);
   const ticket = claim && (await call.signatures.check(claim, call.signal));
   const range =
-    claim === undefined
-      ? undefined
-      : checkFormPolicy(new Map([...fields, ['bucket', request.bucket], ['key', key]]), request.nowMs);
+    claim === undefined ? undefined : checkFormPolicy(new Map([...fields, ['bucket', request.bucket]]), request.nowMs);
   // Policies test the Referer and User-Agent that the browser sent, which a field must not replace.
   const headers = new Map([
     ...[...request.headers].filter(([name]) => name === 'referer' || name === 'user-agent'),
@@ -125,7 +126,9 @@ async function readFields({
       const pieces: Uint8Array[] = [];
       count(name.length + 1);
       for await (const piece of next.value.content) count(pieces[pieces.push(piece) - 1]?.length ?? 0);
-      fields.set(name, decodeUtf8(Buffer.concat(pieces)) ?? '');
+      const value = decodeUtf8(Buffer.concat(pieces));
+      if (value === undefined) throw new S3Error('MalformedPOSTRequest', `The field ${name} must be UTF-8`);
+      fields.set(name, value);
     }
   } catch (error) {
     throw isOffshoreError(error, 'bad-request') ? new S3Error('MalformedPOSTRequest') : error;
@@ -138,7 +141,7 @@ function claimIn(fields: ReadonlyMap<string, string>): Claim | undefined {
   const signature = fields.get(credential === undefined ? 'signature' : 'x-amz-signature');
   if ((policy ?? credential ?? id ?? signature) === undefined) return undefined;
   if (policy === undefined || signature === undefined || (credential ?? id) === undefined)
-    throw new S3Error('InvalidArgument', 'A signed form has a key id, a policy and a signature');
+    throw new S3Error('InvalidArgument', 'A signed form must have a key id, a policy and a signature');
   return {
     ...(credential === undefined ? { id: id ?? '' } : readCredential(credential)),
     signature,

@@ -24,6 +24,7 @@ import { lockOfNew } from '../core/lock-rules.ts';
 import { chunkBytesOfPart } from '../core/parts.ts';
 import { timeText } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
+import { checkUploadShare, initiatorOf } from './buckets.ts';
 import { checksumElements, checksumOf, openSource, rangeOf } from './copy-object.ts';
 import { enterToCreate } from './new-object.ts';
 import { sourceOf } from './store.ts';
@@ -55,10 +56,17 @@ export async function createUpload(call: Call): Promise<HttpReply> {
   const path = pathIn(bucket, [reserved.uploads, id]);
   await entered.change(async () => {
     const all = await statIfThere(entered.client.files, pathIn(bucket, [reserved.uploads]), 'none', call.signal);
-    if ((all?.children ?? 0) >= limits.s3UploadsMax)
-      throw new S3Error('QuotaExceeded', `A bucket has at most ${limits.s3UploadsMax} open uploads`);
+    await checkUploadShare(call, entered, all);
     const made: GroupedOperation = { kind: 'make-directory', path, mode: 0o770, parents: 'must-exist', follow: 'none' };
-    const record = recordAttribute({ ...labels, key, checksum, lock, conditions, writtenMs: Math.floor(nowMs) });
+    const record = recordAttribute({
+      ...labels,
+      key,
+      checksum,
+      lock,
+      conditions,
+      writer: initiatorOf(call),
+      writtenMs: Math.floor(nowMs),
+    });
     return {
       operations: [
         ...makeWay(bucket, [reserved.uploads], all === undefined ? [] : [all]).operations,
@@ -144,6 +152,7 @@ export async function copyPart(call: Call): Promise<HttpReply> {
         source.headers,
       );
     })(),
+    () => source.headers,
   );
 }
 

@@ -61,6 +61,16 @@ test('a folder that may hold a denied key cannot be moved or leased', async () =
   ]);
 });
 
+test('the name of a folder counts as readable for a file that is moved there, so that a denied file cannot be exchanged with it', async () => {
+  const world = await worldWith({ Action: 's3:GetObject', Resource: 'arn:aws:s3:::b/*.exe' });
+  await world.machine.queries.pinned(async (view) => {
+    const may = new May(view, bob);
+    const { ino: _ino, ...name } = placeOf(may.reach('/s3/b/a', 'none'));
+    assert.ok(may.grants(name, 'read'));
+  });
+  assert.equal(await deniedAt(world, ['/s3/b/a', '/s3/b/c/k.exe'], bob, ['read']), ['read', 'read']);
+});
+
 test('a new name cannot be the top of a tree that would hold a denied key', async () => {
   const paths = ['/s3/b/x', '/s3/b/y', '/s3/b/a/other'];
   const writes = async (changed: object) =>

@@ -52,7 +52,11 @@ export function isDeniedByPolicy(rows: Rows, may: Authorizer, place: Place, righ
   const own = isFolder ? prefix : key;
   if (right === 'list') return at(isOlder ? 'ListBucketVersions' : 'ListBucket', '');
   // A lease requires `read` on its folder, and its holder must not acknowledge changes that the trackers then refuse.
-  if (right === 'read') return isFolder ? dataActions.some(below) : at(isOlder ? 'GetObjectVersion' : 'GetObject', key);
+  // A place without a node is the target of a rename: there the question is whether a file of that name could be read.
+  if (right === 'read')
+    return isFolder && place.ino !== undefined
+      ? dataActions.some(below)
+      : at(isOlder ? 'GetObjectVersion' : 'GetObject', key);
   // Removing a file also removes its version.
   if (right === 'remove') return hasEntries ? dataActions.some(below) : at('DeleteObjectVersion', own);
   // A rename can put a whole tree at a new name, or in place of an empty folder.
