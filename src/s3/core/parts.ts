@@ -1,19 +1,7 @@
-// How the parts of an upload are cut into chunks, and how an object remembers their lengths.
+// How an object remembers the lengths of its parts.
 
-import { KiB, limits, MiB } from '../../base/limits.ts';
+import { limits } from '../../base/limits.ts';
 import type { ObjectRecord } from '../../model/s3.ts';
-
-/**
- * All chunks of a file but the last have one length. So a part is cut into equal chunks where that is possible: equal parts then join without a copy,
- * although they arrive at different processes.
- */
-export function chunkBytesOfPart(bytes: number): number {
-  const usual = limits.chunkBytesDefault;
-  if (bytes <= usual || (bytes % (64 * KiB) !== 0 && bytes % 1000 !== 0)) return usual;
-  for (let count = Math.ceil(bytes / usual); bytes / count >= MiB; count += 1)
-    if (bytes % count === 0) return bytes / count;
-  return usual;
-}
 
 /** Undefined when they are too irregular to be remembered. */
 export function toRuns(lengths: readonly number[]): ObjectRecord['parts'] {

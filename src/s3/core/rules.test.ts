@@ -3,12 +3,12 @@ import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../base/errors.ts';
 import { MiB } from '../../base/limits.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
+import { chunkBytesOfPart } from '../../model/part-chunks.ts';
 import { attributeJson, s3Attributes } from '../../model/s3.ts';
 import { objectRecordOf } from '../../protocol/s3-api.ts';
 import { recordAttribute } from './changes.ts';
 import { toS3Error } from './errors.ts';
 import { keyAllows } from './key-rights.ts';
-import { chunkBytesOfPart } from './parts.ts';
 import { toDocument } from './xml.ts';
 
 test('the parts that clients send are cut into equal chunks', () => {
