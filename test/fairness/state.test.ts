@@ -114,9 +114,18 @@ const resources = {
 for (const [name, { perUser, one }] of Object.entries(resources)) {
   test(`${name}: a key has a share, and revoking it frees what it held`, async () => {
     const { world, ann, bob } = await KeyedWorld.ready();
-    await take(bob, range(400).map((at) => put(`/home/bob/${at}`, '')));
+    await take(
+      bob,
+      range(400).map((at) => put(`/home/bob/${at}`, '')),
+    );
     await ann.must(put('/home/ann/0', ''));
-    assert.is(await take(bob, range(perUser / 4 + 1).map((at) => one('bob', at))), perUser / 4);
+    assert.is(
+      await take(
+        bob,
+        range(perUser / 4 + 1).map((at) => one('bob', at)),
+      ),
+      perUser / 4,
+    );
     assert.is(await ann.code(one('ann', 400_000)), 'ok');
     assert.is(await (await world.key('bob')).code(one('bob', 100_000)), 'ok');
     await world.revoke(bob);
@@ -131,7 +140,12 @@ test('upload sessions: the links of a user cannot lock that user out, nor many k
   const taken: number[] = [];
   const links = [await world.uploadLink(ann), await world.uploadLink(ann), await world.uploadLink(ann)];
   for (const [at, client] of [...links, ann, await world.key('ann'), await world.key('ann')].entries())
-    taken.push(await take(client, range(at % 3 === 2 ? 1 : perUser / 4, at * 10_000).map((each) => one('ann', each))));
+    taken.push(
+      await take(
+        client,
+        range(at % 3 === 2 ? 1 : perUser / 4, at * 10_000).map((each) => one('ann', each)),
+      ),
+    );
   assert.equal(taken, [perUser / 4, perUser / 4, 0, perUser / 4, perUser / 4, 0]);
   assert.is(await bob.code(one('bob', 100_000)), 'ok');
 });

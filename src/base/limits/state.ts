@@ -22,7 +22,7 @@ export const stateLimits = {
   /** In the cluster, below format level 5. */
   locksMax: 1000,
   /** From level 5 on. Of this and the other bounds for each user, one key or link gets a quarter, and all links together half. */
-  locksPerUserMax: 20_000,
+  locksPerUserMax: 8000,
   /** Holders of one path; from level 5 on, of one user. Once a path has the second number, a user gets one place only. */
   lockHoldersMax: 100,
   lockHoldersOfAllUsersMax: 1000,

@@ -3,7 +3,7 @@
 import { OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { type LoggedChange, undoConflict, type UndoPlan, type UndoTarget } from '../../model/history.ts';
+import { type LoggedChange, type UndoConflict, undoConflict, type UndoPlan, type UndoTarget } from '../../model/history.ts';
 import type { ChangeName } from '../../model/node-info.ts';
 import type { Operation, OperationId, Outcome } from '../../model/operation.ts';
 import { u64 } from './core/key.ts';
@@ -30,17 +30,30 @@ export async function planUndo(view: PinnedView, request: UndoRequest, rehearse:
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   if (row.pruned > 0) throw new OffshoreError('pruned', { index: row.first.index, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} can still be taken back.` });
   const changes = await newestOf(view, operation);
-  const outcomes = await rehearse(changes.map(({ index, position }) => ({ kind: 'take-back', change: { index, position }, conflicts: 'refuse' })));
-  const conflicts = changes.flatMap((change, i) => {
-    const outcome = outcomes[i];
-    return outcome?.ok === false ? [undoConflict(change, outcome)] : [];
-  });
+  const conflicts = await conflictsOf(changes, rehearse);
   const [last] = changes;
   if (last === undefined) throw new OffshoreError('not-found', { operation });
   return {
     operation, user: last.user, wallMs: last.wallMs, first: row.first.index, last: row.last.index, total: row.changes, changes: changes.slice(0, limits.undoShownMax),
     checked: changes.length, conflicts: conflicts.slice(0, limits.undoShownMax), conflicting: conflicts.length, state: row.undoneBy === undefined ? 'done' : 'undone',
   };
+}
+
+/** Those that `--force` would not overrule come first, and only they have a code. */
+async function conflictsOf(changes: readonly LoggedChange[], rehearse: Rehearse): Promise<readonly UndoConflict[]> {
+  const attempt = async (conflicts: 'refuse' | 'overrule'): Promise<readonly (UndoConflict | undefined)[]> => {
+    const outcomes = await rehearse(changes.map(({ index, position }) => ({ kind: 'take-back', change: { index, position }, conflicts })));
+    return changes.map((change, i) => {
+      const outcome = outcomes[i];
+      return outcome?.ok === false ? undoConflict(change, outcome) : undefined;
+    });
+  };
+  const refused = await attempt('refuse');
+  if (refused.every((each) => each === undefined)) return [];
+  const forced = await attempt('overrule');
+  const lasting = forced.flatMap((each, i) => (each?.code === undefined || refused[i] === undefined ? [] : [each]));
+  const yielding = refused.flatMap((each, i) => (each === undefined || forced[i]?.code !== undefined ? [] : [{ index: each.index, path: each.path, reason: each.reason }]));
+  return [...lasting, ...yielding];
 }
 
 async function newestOf(view: PinnedView, operation: OperationId): Promise<readonly LoggedChange[]> {

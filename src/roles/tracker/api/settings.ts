@@ -37,6 +37,9 @@ async function change(c: Context, deps: LevelDeps, signal: AbortSignal): Promise
   if (name === transportName) return answerJson(c, await changeTransport(c, { value, mode }, deps, signal));
   if (name === levelName) return answerJson(c, await changeLevel({ value, mode }, deps, signal));
   const setting = parseSetting(name, value);
+  // Clients do not read it, so with a lower value apply would refuse their small files.
+  if (setting.name === 'inline-bytes' && Number(setting.value) !== limits.inlineBytesMax)
+    throw new OffshoreError('bad-option', { setting: name, value }, { message: `inline-bytes must be ${limits.inlineBytesMax}: clients store every file up to that size in the trackers` });
   mustLead(deps.raft);
   const { settings } = await readSettings(deps.raft, signal);
   const before = describeSetting(settings, setting.name);

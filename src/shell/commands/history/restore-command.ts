@@ -1,5 +1,6 @@
 // Base of the commands that bring the past back: a path becomes what it was at a moment, all at once. What it was until now is not lost by that.
 
+import { isOffshoreError } from '../../../base/errors.ts';
 import { diffTrees } from '../../../client/history/tree-diff.ts';
 import type { When } from '../../../model/when.ts';
 import { ShellCommand } from '../../base-command.ts';
@@ -12,7 +13,7 @@ export abstract class RestoreCommand extends ShellCommand {
   protected async restore(what: { readonly path: string; readonly when: When; readonly target: string; readonly mode: 'run' | 'plan' }): Promise<number> {
     const { path, when, target, mode } = what;
     const remote = await this.remote();
-    if (mode === 'plan') return this.differences(path, { before: target === path ? { kind: 'now' } : when, after: when });
+    if (mode === 'plan') return target === path ? this.differences(path, { before: { kind: 'now' }, after: when }) : this.#planBeside(what);
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
     const { nodes } = await remote.history.copy({ path, when }, target, {
       signal: this.signal, times: 'kept', replace: 'allowed', operationId: this.run.operationId,
@@ -20,6 +21,15 @@ export abstract class RestoreCommand extends ShellCommand {
     }).finally(() => line.clear());
     if (this.json) await this.jsonLine({ type: 'restore', path, target, nodes });
     else await this.note(`Restored ${quoteName(target)}: ${counted(nodes, 'file or directory', 'files and directories')}. To take that back: undo`);
+    return exitStatus.ok;
+  }
+
+  async #planBeside({ path, when, target }: { readonly path: string; readonly when: When; readonly target: string }): Promise<number> {
+    const remote = await this.remote();
+    await (await remote.asOf(when, this.signal)).stat(path, 'never', this.signal);
+    const replaces = await remote.stat(target, 'never', this.signal).then(() => true, (error: unknown) => (isOffshoreError(error, 'not-found') ? false : Promise.reject(error)));
+    if (this.json) await this.jsonLine({ type: 'restore', dryRun: true, path, target, replaces });
+    else await this.line(`Would restore ${quoteName(path)} as ${quoteName(target)}${replaces ? ', and remove what is there' : ''}`);
     return exitStatus.ok;
   }
 

@@ -40,6 +40,7 @@ Only root can shorten a setting. A terminal asks first, and a script gets a warn
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words;
     const wish = verb === 'set' ? this.#wish() : {};
+    if (verb === 'rm' && (this.age ?? this.versions) !== undefined) throw new UsageProblem('retention rm removes both parts. To remove one: retention set PATH --age none');
     if (verb === 'set' || (verb === 'rm' && rest.length > 0)) return this.#set(verb, wish, rest);
     if (this.age !== undefined || this.versions !== undefined) throw new UsageProblem('--age and --versions need a path to set them for: retention set PATH …');
     if (this.words.length === 0) return this.#list(await (await this.remote()).retentions(undefined, this.signal));

@@ -31,6 +31,7 @@ A new snapshot takes no space. Files that are removed or replaced later keep the
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words.map((word) => this.literal(word));
+    if (this.at !== undefined && verb !== 'create') throw new UsageProblem('--at can only be used with snapshot create');
     switch (verb) {
       case 'create': return this.#create(rest);
       case 'ls': return this.#list();

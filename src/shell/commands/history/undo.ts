@@ -40,9 +40,7 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
     const { history } = await this.remote();
     const target = this.#target();
     const plan = target === undefined ? await planLast(history, { ...this.session.origin, user: (await (await this.remote()).access.me(this.signal))?.name }, this.signal) : await history.plan(target, this.signal);
-    const [first] = plan.conflicts;
-    // A later refusal may only follow from the first, which --force would overrule.
-    const obstacle = first?.code === undefined ? undefined : first;
+    const obstacle = plan.conflicts.find(({ code }) => code !== undefined);
     const isBlocked = plan.conflicting > 0 && !this.force;
     if (this.json && (this.dryRun || isBlocked)) await this.jsonLine({ type: 'undo', dryRun: true, ...plan });
     else if (!this.json) await this.#tell(plan);

@@ -18,7 +18,7 @@ import type { Draft } from './draft.ts';
 import { holdPage, holdStaged, releasePage } from './pages.ts';
 import { contentCountTable, contentTable, pageTable } from './records-content.ts';
 import { type FileBodyRef, hasContent } from './records-names.ts';
-import { releaseInSteps } from './uploads.ts';
+import { releaseInSteps } from './held/release-in-steps.ts';
 
 export interface PreparedContent {
   readonly bytes: number;

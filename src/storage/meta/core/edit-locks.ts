@@ -25,8 +25,6 @@ export interface EditHold extends EditLockWish {
   readonly ends: Moment;
 }
 
-export { editLockStepShape } from './held/edit-lock-shapes.ts';
-
 /** By path. A row has at least one holder. */
 export const editLockTable = table<string, readonly EditHold[]>(
   tableNumbers.editLock,

@@ -84,7 +84,7 @@ const longestMs = 100 * 365 * day;
 /** Names ending in `-ms` are times; the shell takes and shows them as `7d`. */
 export const settingRows = {
   'default-class': { field: 'defaultClass', form: { kind: 'class' }, about: 'storage class of new files where no directory says another' },
-  'inline-bytes': { field: 'inlineBytes', form: number(0, limits.inlineBytesMax), about: 'files up to this size live in the trackers' },
+  'inline-bytes': { field: 'inlineBytes', form: number(0, limits.inlineBytesMax), about: 'files up to this size live in the trackers (fixed)' },
   'history-age-ms': { field: 'historyAgeMs', form: number(0, longestMs), about: 'how long replaced and removed files are kept' },
   'history-versions': { field: 'historyVersions', form: number(1, limits.historyVersionsMax), about: 'versions of a file that are kept at most' },
   'collect-grace-ms': { field: 'collectGraceMs', form: number(0, limits.stampHorizonMs - limits.uploadLeaseMs), about: 'how long chunks without a file are kept, those of uploads under way among them' },

@@ -11,7 +11,7 @@ import { type Context, refusal } from './context.ts';
 import { claim, type Held, isAbandoned, release } from './held/claims.ts';
 import { holdPage, releasePage } from './pages.ts';
 import { countsFact } from './records-facts.ts';
-import { type StagedPage, stagedTable, type UploadRow, uploadTable } from './records-data.ts';
+import { stagedTable, type UploadRow, uploadTable } from './records-data.ts';
 
 export function openUpload(context: Context, operation: Extract<Operation, { kind: 'open-upload' }>): Outcome {
   const { draft } = context;
@@ -61,24 +61,6 @@ export function expireUploads(context: Context, uploads: readonly string[]): Com
     accepted += 1;
   }
   return { kind: 'counted', accepted, skipped: uploads.length - accepted };
-}
-
-/** Pages that are given back in steps: as those of an upload that was closed. `holder` is the number of what held them, never used again. */
-export function releaseInSteps(context: Context, holder: number, pages: readonly StagedPage[]): void {
-  const { draft } = context;
-  const upload = freeUpload(context, holder);
-  pages.forEach((page, i) => draft.put(stagedTable, { upload, page: i }, page));
-  draft.put(uploadTable, upload, { state: 'closed', pages: pages.length, renewed: context.age });
-  const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
-  draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads + 1 });
-}
-
-/** Clients draw the names of theirs at random, but nobody makes them. */
-function freeUpload(context: Context, holder: number): string {
-  for (let attempt = 0; ; attempt += 1) {
-    const upload = attempt.toString(16).padStart(16, '0') + holder.toString(16).padStart(16, '0');
-    if (context.draft.get(uploadTable, upload) === undefined) return upload;
-  }
 }
 
 /** Answers how much work it was, in chunk references (a page counts as one at least). */

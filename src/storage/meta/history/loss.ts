@@ -52,15 +52,17 @@ export async function lossByRule(
 async function countLoss(view: PinnedView, wanted: Policy): Promise<HistoryLoss> {
   const age = (clockOf(view) + limits.lossWithinMs) as ClusterAge;
   const level = view.get(foundedFact, 'only')?.level ?? 1;
+  // Otherwise versions that are thinned within the hour would seem not to be lost by a shorter age.
+  const thinning = wanted.settings.historyThinning === settingsOf(view).historyThinning ? 'ignored' : 'counted';
   const loss = { versions: 0, files: 0 };
   let from = '';
   for (let seen = 0; seen < limits.lossChangesMax; seen += limits.outOfTurnPageMax) {
     const page = await view.scan(changeTable, { from }, limits.outOfTurnPageMax);
     const [present, future] = [once(view), once(wanted.rows)];
     const [before, after] = [
-      { settings: settingsOf(view), age, level },
-      { settings: wanted.settings, age, level },
-    ];
+      { settings: settingsOf(view), age, level, thinning },
+      { settings: wanted.settings, age, level, thinning },
+    ] as const;
     for (const { body, row } of page) {
       const change = sinceIn(body);
       for (const item of displacedBy(present, change, row)) {
@@ -78,7 +80,7 @@ async function countLoss(view: PinnedView, wanted: Policy): Promise<HistoryLoss>
 function expires(
   rows: Rows,
   { change, row, item }: { readonly change: Since; readonly row: ChangeRow; readonly item: Displaced },
-  judgement: Judgement & { readonly level: number },
+  judgement: Judgement & { readonly level: number; readonly thinning: 'counted' | 'ignored' },
 ): boolean {
   const { kind, ino, inode } = item;
   if (inode.kind === 'file' && shownBy(rows, inode.since, change) !== undefined) return false;
@@ -87,7 +89,7 @@ function expires(
   if (kind === 'removed' || inode.kind !== 'file') return isShortLived(rows, { since: change, ino }, judgement);
   const version = { ino, until: change };
   if (isSurplus(rows, { ...version, inode }, judgement) && !isMarked(rows, version, inode, judgement)) return true;
-  return isPassing(rows, version, inode, judgement);
+  return judgement.thinning === 'counted' && isPassing(rows, version, inode, judgement);
 }
 
 /** The rows as they would be after root set the rule. */

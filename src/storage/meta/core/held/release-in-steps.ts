@@ -1,0 +1,24 @@
+// Releases the pages of a large content as a closed upload, which the leader empties in bounded steps (`../uploads.ts`).
+
+import { mustExist } from '../../../../base/assert.ts';
+import type { Context } from '../context.ts';
+import { type StagedPage, stagedTable, uploadTable } from '../records-data.ts';
+import { countsFact } from '../records-facts.ts';
+
+/** Pages that are given back in steps: as those of an upload that was closed. `holder` is the number of what held them, never used again. */
+export function releaseInSteps(context: Context, holder: number, pages: readonly StagedPage[]): void {
+  const { draft } = context;
+  const upload = freeUpload(context, holder);
+  pages.forEach((page, i) => draft.put(stagedTable, { upload, page: i }, page));
+  draft.put(uploadTable, upload, { state: 'closed', pages: pages.length, renewed: context.age });
+  const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
+  draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads + 1 });
+}
+
+/** Clients draw the names of theirs at random, but nobody makes them. */
+function freeUpload(context: Context, holder: number): string {
+  for (let attempt = 0; ; attempt += 1) {
+    const upload = attempt.toString(16).padStart(16, '0') + holder.toString(16).padStart(16, '0');
+    if (context.draft.get(uploadTable, upload) === undefined) return upload;
+  }
+}
