@@ -16,6 +16,11 @@ export function parseLoginCode(code: string): { readonly name: string; readonly 
   return name === undefined || token === undefined ? undefined : { name, token };
 }
 
+/** The code in a pasted login link, which a mail program may have wrapped, quoted or put into a sentence. */
+export function findLoginCode(pasted: string): string | undefined {
+  return /(?:^|#)([a-z_][a-z0-9_-]{0,31}\.[0-9a-f]{64})/.exec(pasted.replace(/[\s>]/g, ''))?.[1];
+}
+
 /** Files that Finder and Explorer put beside those of their users. */
 export function isExtraFile(name: string): boolean {
   return /^(?:\._.*|\.DS_Store|\.Spotlight-V100|\.Trashes|\.fseventsd|\.TemporaryItems|Thumbs\.db|desktop\.ini)$/s.test(

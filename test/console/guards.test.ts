@@ -133,12 +133,17 @@ test('an upload neither writes into nor publishes from a folder that another use
   assert.is(await post(cookies.anna, 'publish', { upload, operation: upload, pieces: 1, ...file }), 'not-found');
 });
 
-test('a large upload that cannot be published is refused before its first piece', async () => {
+test('a large upload that cannot be published is refused before its first piece, or its pieces are removed', async () => {
   await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /small; quota set --space 1M /small' });
   const begin = (path: string) => post(cookies.anna, 'pieces', { upload: 'ef'.repeat(16), path, bytes: 20e6 });
   assert.is(await begin('/small/film'), 'quota-exceeded');
   assert.is(await begin('/home/bob/film'), 'permission-denied');
   assert.equal(await begin('/home/anna/film'), [[]]);
+  const upload = 'ef'.repeat(16);
+  await post(cookies.anna, `piece?upload=${upload}&number=0`, Buffer.alloc(5e6, 1));
+  const file = { path: '/small/film', bytes: 5e6, mtimeMs: 0 };
+  assert.is(await post(cookies.anna, 'publish', { upload, operation: upload, pieces: 1, ...file }), 'quota-exceeded');
+  assert.is(await post(cookies.anna, 'stat', { path: `/.offshore/uploads/~${upload}` }), 'not-found');
 });
 
 test("a zip of the console or of a link leaves out the user's own unreadable files, and is whole", async () => {

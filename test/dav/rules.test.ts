@@ -76,6 +76,17 @@ test("a group that the saving user cannot keep does not pass its rights to that 
   assert.is(await modeOf('/open/foreign'), '644');
 });
 
+test('undo takes back a conditional save by MOVE', async () => {
+  const [file, temporary] = [`${home}/draft`, `${home}/draft.tmp`];
+  await ann.gets(201, 'PUT', file, {}, 'old');
+  await change('/home/anna/draft', { mode: 0o600 });
+  const tag = String((await ann.gets(201, 'PUT', temporary, {}, 'new')).headers.etag);
+  await ann.gets(204, 'MOVE', temporary, { destination: file, 'if-match': tag });
+  const [last = ''] = (await cluster.must(['log', '--json', '/home/anna'])).stdout.split('\n');
+  await cluster.must(['undo', '--yes', String(JSON.parse(last).index)]);
+  assert.equal([(await ann.gets(200, 'GET', file)).text, (await ann.gets(200, 'GET', temporary)).text], ['old', 'new']);
+});
+
 test('two old files that swap their names keep their own modes', async () => {
   const { uid } = await root.stat('/home/anna', 'never', signal);
   await store('/home/anna/x', 'x', { uid, mode: 0o600 });

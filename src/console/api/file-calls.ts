@@ -169,7 +169,7 @@ export const fileCalls = {
           ? taken === 0
             ? 'It changed nothing, or is no longer in the history'
             : undefined
-          : `${baseName(first.path)}: ${first.reason === 'permission-denied' ? 'you may not undo this' : first.reason}`,
+          : `${baseName(first.path)}: ${first.reason}`,
     };
   }),
 

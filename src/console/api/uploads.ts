@@ -75,7 +75,9 @@ export const uploadCalls = {
           { kind: 'publish', path: ask.path, content, attributes: { mtimeMs }, parents: 'make' } as const,
         ];
         const [outcome] = await files.run(operations, { signal, operationId: ask.operation });
-        if (outcome?.ok === true) await files.run([{ kind: 'remove', path: folder, what: 'tree' }], { signal });
+        // The pieces of a refused file would take space for a week.
+        if (outcome?.ok === true || outcome?.code === 'quota-exceeded')
+          await files.run([{ kind: 'remove', path: folder, what: 'tree' }], { signal });
         return outcome as Outcome;
       };
       try {

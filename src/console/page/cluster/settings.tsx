@@ -1,5 +1,6 @@
 // The settings of the cluster: what each does, its usual value, and a look at the change before it is made.
 
+import { lossText } from '../../../model/retention.ts';
 import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
 import { call, type Item } from '../state/api.ts';
@@ -56,7 +57,7 @@ export function Settings() {
 
 function askValue({ name, value, usual, takes, about }: Setting): Promise<void> {
   const plan = async (wished: string): Promise<void> => {
-    const { before, after } = await call('changeSetting', { request: { name, value: wished, mode: 'plan' } });
+    const { before, after, expires } = await call('changeSetting', { request: { name, value: wished, mode: 'plan' } });
     const run = async (): Promise<void> => {
       await call('changeSetting', { request: { name, value: wished, mode: 'run' } });
       notice.value = { text: `${name} is now ${after.value}.` };
@@ -67,6 +68,9 @@ function askValue({ name, value, usual, takes, about }: Setting): Promise<void> 
       <Form verb={`Set ${name}`} does={run}>
         <p>{asSentence(about)}</p>
         <p>It is {before.value} now. The change holds on every machine at once.</p>
+        {expires !== undefined && expires.versions + expires.files > 0 && (
+          <p class="act">This deletes {lossText(expires)} permanently. It cannot be undone.</p>
+        )}
       </Form>,
     );
   };

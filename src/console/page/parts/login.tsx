@@ -1,7 +1,7 @@
 // The page before the console. A code is spent only by the button: chat programs and mail scanners open links too.
 
 import { useEffect, useState } from 'preact/hooks';
-import { parseLoginCode } from '../../../model/console.ts';
+import { findLoginCode, parseLoginCode } from '../../../model/console.ts';
 import { type Failure, toFailure } from '../state/api.ts';
 import { backOff } from '../state/news.ts';
 import { go, place } from '../state/place.ts';
@@ -62,7 +62,7 @@ export function LoginForm({
   readonly isInPage?: boolean;
 }) {
   return (
-    <Form isInPage={isInPage} verb="Log in" does={(field) => enter(field('link').trim().replace(/^.*#/, ''))}>
+    <Form isInPage={isInPage} verb="Log in" does={(field) => enter(findLoginCode(field('link')) ?? field('link').slice(0, 64))}>
       <p>
         There are no passwords: a link logs you in. Get one with <em>Add a device</em> where you are logged in, with{' '}
         <code>offshore console</code> in a terminal, or from the cluster's owner.
