@@ -64,15 +64,7 @@ export function folderOf({ header, base }: HttpRequest, path: string, names: rea
   };
 }
 
-export async function answerDav(
-  request: HttpRequest,
-  given: Pick<DavDeps, 'files' | 'drawToken'> &
-    Partial<Pick<DavDeps, 'me' | 'recent'> & Pick<DavDeps['recent'], 'operationId'> & { readonly user: string }>,
-  _atEnd?: unknown,
-): Promise<HttpReply> {
-  const { user: name = '', operationId = given.drawToken } = given;
-  const recent = { operationId, noteWritten() {}, noteVacated() {}, savedOver: () => undefined };
-  const deps = { me: { name, uid: -1, gid: -1, groups: [] }, recent, ...given };
+export async function answerDav(request: HttpRequest, deps: Omit<DavDeps, 'root'>): Promise<HttpReply> {
   const { method, path, signal } = request;
   const isPast = path.startsWith('/past');
   const run = (isPast ? reading : all).get(method);

@@ -31,11 +31,7 @@ type ZipRequest = Pick<HttpRequest, 'signal' | 'reserve' | 'read'>;
 const entryMemoryBytes = 200;
 const reserveStepBytes = 256 * KiB;
 
-export async function zipOf(files: Files, wanted: Wanted, given: ZipRequest | AbortSignal): Promise<HttpReply> {
-  const request: ZipRequest =
-    given instanceof AbortSignal
-      ? { signal: given, reserve() {}, read: (file, range) => file.read(range, { signal: given }) }
-      : given;
+export async function zipOf(files: Files, wanted: Wanted, request: ZipRequest): Promise<HttpReply> {
   const { entries, offset } = await listEntries(files, wanted, request);
   const listBytes = entries.reduce((sum, entry) => sum + centralHead(entry).length, 0);
   const end = endOf(entries.length, listBytes, offset);

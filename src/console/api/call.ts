@@ -25,9 +25,9 @@ export interface Caller {
   readonly me: Me;
   readonly signal: AbortSignal;
   /** Charges memory to the user until the call ends. Throws `overloaded`. */
-  readonly reserve?: (bytes: number) => void;
+  readonly reserve: (bytes: number) => void;
   /** The name of this gateway, and its requests of the last day. */
-  readonly ownLoad?: () => { readonly name: string; readonly minutes: readonly Minute[] };
+  readonly ownLoad: () => { readonly name: string; readonly minutes: readonly Minute[] };
   /** Names the changes of this call in the log. */
   readonly operationId: string;
   readonly drawKey: () => KeyPair & { readonly hash: string };

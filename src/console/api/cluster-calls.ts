@@ -117,7 +117,7 @@ export const clusterCalls = {
   /** Trackers do not know the addresses of gateways, so only this one is among the nodes. */
   load: one('operator', {}, async (_, { files, signal, ownLoad }) => [
     ...(await files.nodes.day(signal)),
-    { ...ownLoad?.(), role: 'gateway' },
+    { ...ownLoad(), role: 'gateway' },
   ]),
 
   settings: one('user', {}, (_, { files, signal }) => files.settings.list(signal)),

@@ -62,7 +62,7 @@ export const uploadCalls = {
       ...fileLine.entries,
     },
     async (ask, { files, me, signal, reserve }) => {
-      reserve?.(ask.pieces * openPieceBytes);
+      reserve(ask.pieces * openPieceBytes);
       const [folder, mtimeMs] = [folderOf(ask.upload), ask.mtimeMs as WallMillis];
       const open = async (number: number, inner: AbortSignal) => {
         const file = await files.open(`${folder}/${number}`, inner, 'none');
