@@ -62,7 +62,11 @@ export function LoginForm({
   readonly isInPage?: boolean;
 }) {
   return (
-    <Form isInPage={isInPage} verb="Log in" does={(field) => enter(findLoginCode(field('link')) ?? field('link').slice(0, 64))}>
+    <Form
+      isInPage={isInPage}
+      verb="Log in"
+      does={(field) => enter(findLoginCode(field('link')) ?? field('link').slice(0, 64))}
+    >
       <p>
         There are no passwords: a link logs you in. Get one with <em>Add a device</em> where you are logged in, with{' '}
         <code>offshore console</code> in a terminal, or from the cluster's owner.
