@@ -3,6 +3,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Operation } from '../../../src/model/operation.ts';
+import { May } from '../../../src/storage/meta/core/access/may.ts';
+import type { Rows } from '../../../src/storage/meta/core/tables.ts';
 import { forget } from '../forget.ts';
 import { AccessWorld, ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from './access-world.ts';
 
@@ -192,6 +194,21 @@ test('at format level 4 apply follows a planted symbolic link, as older trackers
   const world = await AccessWorld.make(4);
   await world.must(cy, symlink('/tmp/file', '/team/f'));
   assert.is(await world.code(ann, put('/tmp/file')), 'ok');
+});
+
+test('a key that is limited to a deep directory resolves a path with a number of reads linear in its depth', async () => {
+  const world = await AccessWorld.make();
+  const deep = `/home/ann${'/d'.repeat(100)}`;
+  await world.must(ann, mkdir(`${deep}${'/e'.repeat(100)}`), mkdir('/home/ann/other'), symlink(`${deep}/out`, '/home/ann/other/..'));
+  const actor = world.actor(await world.key(ann, deep));
+  let reads = 0;
+  const get: Rows['get'] = (table, name) => {
+    reads += 1;
+    return world.state.machine.rows.get(table, name);
+  };
+  assert.is(new May({ get }, actor).reach(`${deep}${'/e'.repeat(100)}`, 'never').kind, 'entry');
+  assert.ok(reads < 2000, `${reads} reads`);
+  assert.throws(() => new May({ get }, actor).reach(`${deep}/out/d`, 'never'), /Permission denied/);
 });
 
 test.run();

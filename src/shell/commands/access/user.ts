@@ -65,7 +65,7 @@ Members of the group operators may restart and drain nodes, run jobs and change 
     );
     const url = await consoleUrl(await this.remote(), invitation, this.signal);
     if (this.json) return this.jsonLine({ type: 'invitation', role: 'user', name, invitation, url, endsMs, ...home });
-    if (home.warning !== undefined) await this.note(`Warning: ${home.warning}`);
+    if (home.warning !== undefined) await this.warn(home.warning);
     if (home.note !== undefined) await this.note(home.note);
     await this.line(invitation);
     await this.note(`${name} gets in with this invitation, once, until ${this.timeText(endsMs)}: offshore login`);

@@ -58,13 +58,14 @@ export class May {
 
   /** Like `resolve`, and throws `permission-denied` at the first directory that the user may not search. What lies outside the key's scopes is never told. */
   reach(path: string, follow: Follow): Found {
+    const passesScopes = this.#scopeCheck();
     const get = <K, V>(table: Table<K, V>, name: K): V | undefined => {
       const row = this.#rows.get(table, name);
       if (table.number !== direntTable.number) return row;
       const { parent, name: own } = name as DirentName;
       const ino = (row as { readonly ino: Ino } | undefined)?.ino;
       const place = { parent, name: own, ...(ino === undefined ? {} : { ino }) };
-      if (!this.has(this.inode(parent), 'x') || !this.#touches(this.actor.scopes, place)) throw denied(path);
+      if (!this.has(this.inode(parent), 'x') || !passesScopes(place)) throw denied(path);
       return row;
     };
     const found = resolve({ get, follower: this.#rows.follower }, path, follow);
@@ -158,6 +159,25 @@ export class May {
       return own.reduce((bits, ino) => bits & (this.inode(ino)?.mode ?? 0), 0o011);
     };
     return (searchBits(to, from) & ~searchBits(from, to)) !== 0;
+  }
+
+  /** `#touches` for the successive names of one path, in time linear in its depth. */
+  #scopeCheck(): (place: Place) => boolean {
+    const { scopes } = this.actor;
+    if (scopes.length === 0) return () => true;
+    let last: { readonly ino: Ino | undefined; readonly isInside: boolean } | undefined;
+    let aboveScopes: ReadonlySet<Ino> | undefined;
+    return (place) => {
+      const { parent, ino } = place;
+      const isParentInside = last !== undefined && last.ino === parent ? last.isInside : undefined;
+      const isInside =
+        isParentInside === true ||
+        scopes.some((scope) => scope.name === undefined && (isParentInside === false ? ino === scope.ino : this.#covers(scope, place)));
+      last = { ino, isInside };
+      if (isInside || scopes.some((scope) => scope.name !== undefined && this.#covers(scope, place))) return true;
+      aboveScopes ??= new Set(scopes.flatMap((scope) => [...this.#upFrom(scope.ino)]));
+      return ino !== undefined && aboveScopes.has(ino);
+    };
   }
 
   #isHiddenFromLink({ movedUnread, since }: Dirent): boolean {
