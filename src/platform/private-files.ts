@@ -17,7 +17,7 @@ import {
 import { dirname } from 'node:path';
 import { OffshoreError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
-import { decodeTextFile, notTextReason } from '../base/text-file.ts';
+import { decodeTextFile, normalizeText } from '../base/text-file.ts';
 import { errnoCodeOf } from './errno-code.ts';
 
 /** Undefined when there is no such file. `owner-only` refuses a file that other users may read. */
@@ -25,7 +25,7 @@ export function readPrivate(path: string, readers: 'owner-only' | 'any' = 'any')
   return orLocalError(path, () => {
     const file = openSync(path, 'r');
     try {
-      if (readers === 'any' || (fstatSync(file).mode & 0o077) === 0) return textOf(path, readFileSync(file));
+      if (readers === 'any' || (fstatSync(file).mode & 0o077) === 0) return textOf(readFileSync(file));
     } finally {
       closeSync(file);
     }
@@ -73,10 +73,9 @@ export function removePrivate(path: string): void {
   });
 }
 
-function textOf(path: string, bytes: Uint8Array): string {
-  const text = decodeTextFile(bytes);
-  if (text === undefined) throw new OffshoreError('local-io', { path }, { message: `${path}: ${notTextReason}` });
-  return text;
+/** Keys are ASCII, so a legacy encoding affects only the text around them. */
+function textOf(bytes: Buffer): string {
+  return decodeTextFile(bytes) ?? normalizeText(bytes.toString('utf8'));
 }
 
 function syncFolder(folder: string): void {

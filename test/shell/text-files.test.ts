@@ -206,7 +206,7 @@ test("a node's variables may come from a file with CRLF and trailing spaces, and
   );
 });
 
-test('a file in a legacy encoding, and a line that is not a checksum, get a message that names the cause', () =>
+test('a legacy encoding is reported where it matters, and so is a line that is not a checksum', () =>
   withTempFolder(async (folder) => {
     save(`${folder}/saved`, Buffer.from('# Grüße\necho Müller\n', 'latin1'));
     for (const argv of [
@@ -215,7 +215,8 @@ test('a file in a legacy encoding, and a line that is not a checksum, get a mess
     ]) {
       assert.is((await shell(argv, folder)).match(/saved has characters that are not valid UTF-8/g)?.length, 1);
     }
-    assert.throws(() => givenKey({ OFFSHORE_KEY_FILE: `${folder}/saved` }), /not a text file in UTF-8 or UTF-16/);
+    const inMail = save(`${folder}/key`, Buffer.from(`Grüße: ${keyString.format(key)}`, 'latin1'));
+    assert.equal(givenKey({ OFFSHORE_KEY_FILE: inMail }), key);
     assert.match(
       await shell(['checksum', '-c'], folder, `${sums}${sum.slice(1)}  /c\n`),
       "1 line of '-' could not be parsed",

@@ -93,6 +93,11 @@ test('--at yesterday is a time, unless a snapshot has that name', async () => {
   assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'new');
 });
 
+test('an option may come from a file of variables with CRLF', () =>
+  withWorld(async ({ options }) => {
+    assert.match((await run(['stat', '/'], { ...options, env: { OFFSHORE_JSON: 'true\r' } })).stdout, /^\{"type"/);
+  }));
+
 test('--expires takes weeks and words', () =>
   withWorld(async ({ say }) => {
     await say('touch', '/a');

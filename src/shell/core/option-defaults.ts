@@ -69,7 +69,7 @@ export function findDefault(long: string, command: string, defaults: Defaults): 
   const isShared = !needsCommandName(long);
   const variables = [variableOf(long, command), ...(isShared ? [variableOf(long)] : [])];
   for (const name of variables) {
-    const text = defaults.variable(name);
+    const text = defaults.variable(name)?.replace(/\r$/, '');
     if (text !== undefined && text !== '') return { text, source: name };
   }
   for (const name of [`${command}.${long}`, ...(isShared ? [long] : [])]) {
