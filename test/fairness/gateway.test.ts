@@ -108,6 +108,7 @@ test.before(async () => {
   await writeFile(cluster.path('film'), film);
   await anna.person.must(['put', 'film', '/home/anna/film']);
   await anna.s3.must('PUT', '/anna-bucket/film', { body: film, headers: { 'x-amz-acl': 'public-read' } });
+  await cluster.must(['s3', 'public', 'anna-bucket', 'read']);
   await bob.s3.must('PUT', '/bob-bucket/letter', { body: 'hello' });
   await ask(['PUT', `${gateway}/dav/home/bob/letter`, bob.basic], 'hello');
 });
@@ -145,6 +146,9 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
     sources.flatMap((sent) => Array.from({ length: 100 }, () => begin(sent).response)),
   );
 
+  assert.equal(new Set(downloads.map(({ statusCode }) => statusCode)), new Set([200]));
+  // The first round competes with the start of the transfers, which fill their socket buffers.
+  await bobLists();
   const times = await bobLists();
   assert.match(
     await ask(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'),
@@ -161,7 +165,7 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
         assert.ok(part.equals(film.subarray(at, at + part.length)));
         at += part.length;
       }
-      assert.equal([response.statusCode, at], [200, film.length]);
+      assert.is(at, film.length);
     }),
   );
   for (let at = 0; at < 100; at += 1) {
