@@ -173,9 +173,10 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
     assert.ok((await new DavUser(gateway).gets(200, 'GET', `/dav${path}`, anna.basic)).bytes.equals(content), path);
   }
   const peaks = ['gateway-1', 's3-1'].map((node) => Math.round(peakMemoryMiB(cluster.pid(node) ?? 0)));
-  console.log(
-    `listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`,
-  );
+  const figures = `listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`;
+  console.log(figures);
+  // The test runner shows the output of failed tests only.
+  await writeFile('dist/fairness.txt', `${figures}\n`);
   // A chunk for each of the gateway's 300 downloads would take 1,200 MiB.
   assert.ok(Math.max(...peaks) < 900, `peak memory: ${peaks} MiB`);
 });
