@@ -9,9 +9,6 @@ export class Strangers {
   readonly #byAddress = new Map<string, Map<number, Socket>>();
   #count = 0;
 
-  // biome-ignore lint/complexity/noUselessConstructor: its caller still passes a clock
-  constructor(_deps?: unknown) {}
-
   add(socket: Socket): void {
     const { remoteAddress: address = '', remotePort: port = 0 } = socket;
     if (this.#count >= limits.unprovenConnectionsMax) this.#evictOne();

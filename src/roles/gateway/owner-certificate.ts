@@ -8,7 +8,7 @@ import type { Clock } from '../../base/clock.ts';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
-import type { ServerTls } from '../../platform/tls/both-protocols.ts';
+import type { ServerTls, TlsClient } from '../../platform/tls/both-protocols.ts';
 import { serverName } from '../../security/certificate.ts';
 import type { NodeIdentity } from '../access/node-identity.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
@@ -42,9 +42,8 @@ export class OwnerCertificate implements ServerTls {
     return this.#deps.identity?.isClosed === true;
   }
 
-  options(client: 'own' | 'other' = 'other'): TlsOptions {
-    const ofNode: { options(client: 'own'): TlsOptions } | undefined = this.#deps.identity?.serverTls;
-    if (client === 'own' && ofNode !== undefined) return ofNode.options(client);
+  options(client: TlsClient): TlsOptions {
+    if (client === 'own' && this.#deps.identity !== undefined) return this.#deps.identity.serverTls.options(client);
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs - this.#lookedMs < limits.certificateLookMs) return this.#read.options;
     this.#lookedMs = nowMs;
