@@ -51,7 +51,11 @@ export async function takeForm(
   mustSendFile(request.header);
   // The files of a form are published one by one, before a checksum of the whole body could be verified.
   if (checkedBody(request.header, request.body).hasChecksum)
-    throw new BodyRefusal('bad-request', {}, { message: 'A form cannot have a checksum header. Send each file with PUT' });
+    throw new BodyRefusal(
+      'bad-request',
+      {},
+      { message: 'A form cannot have a checksum header. Send each file with PUT' },
+    );
   const sent: Sent[] = [];
   for await (const { fileName, content } of readForm(request.header('content-type'), request.body)) {
     if (fileName === undefined || fileName === '') continue;

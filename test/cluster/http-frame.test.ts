@@ -116,7 +116,9 @@ test("with the gateway's own https address, passwords and cookies are refused by
   const host = `nas.example.org:${new URL(guest.url).port}`;
   await withGatewayUrl(`https://${host}`, async () => {
     // A proxy with TLS is served, once the gateway has the new setting.
-    await eventually(async () => (await dav.ask('HEAD', '/dav/home/anna/film', { host, 'x-forwarded-proto': 'https' })).status === 200);
+    await eventually(
+      async () => (await dav.ask('HEAD', '/dav/home/anna/film', { host, 'x-forwarded-proto': 'https' })).status === 200,
+    );
     const { headers } = await guest.gets(403, 'PROPFIND', '/dav/', { host, depth: '0' });
     assert.is(headers['www-authenticate'], undefined, 'no password is asked for');
     assert.match((await dav.gets(403, 'GET', '/dav/home/anna/film', { host })).text, 'HTTPS is required');

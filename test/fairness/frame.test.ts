@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ByteRange } from '../../src/base/byte-range.ts';
 import { KiB, limits, MiB, second } from '../../src/base/limits.ts';
-import type { RemoteFile } from '../../src/client/remote-files.ts';
+import type { RemoteFile, RemoteFiles } from '../../src/client/remote-files.ts';
 import { FairCache } from '../../src/http/fair-cache.ts';
 import { accountsOf, FairPool } from '../../src/http/fair-pool.ts';
 import { HttpFrame } from '../../src/http/frame.ts';
@@ -166,8 +166,16 @@ test("clients: one user's many links close neither another user's idle client no
 });
 
 test('connections to trackers: the console pages of an open cluster leave those of ordinary requests free', async () => {
-  const clients = new ClientPool({ make: () => ({ files: new MemoryRemoteFiles(), close: async () => undefined }) });
-  const deps = { clients, clock: new ManualClock(), files: new MemoryRemoteFiles(), identity: undefined, trackers: undefined as never };
+  const clients = new ClientPool({
+    make: () => ({ files: new MemoryRemoteFiles() as RemoteFiles, close: async (): Promise<void> => undefined }),
+  });
+  const deps = {
+    clients,
+    clock: new ManualClock(),
+    files: new MemoryRemoteFiles(),
+    identity: undefined,
+    trackers: undefined as never,
+  };
   const visitors = new Visitors({ hasCertificate: false }, deps);
   const { signal } = new AbortController();
   const pages = new Map<unknown, number>();

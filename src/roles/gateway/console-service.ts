@@ -26,13 +26,13 @@ export class ConsoleService implements HttpService {
   readonly bodyBytesHeld = limits.consoleBodyBytesMax;
   readonly #users: UserRequests;
   readonly #clock: Clock;
-  readonly #ownLoad: Caller['ownLoad'];
+  readonly #ownLoad: NonNullable<Caller['ownLoad']>;
   readonly #newsroom: Newsroom;
   readonly #requests = new FairPool({ resource: 'console requests', size: limits.consoleRequestsMax });
   readonly #followers = new FairPool({ resource: 'open console pages', size: limits.consoleFollowersMax });
   readonly #stopping = new AbortController();
 
-  constructor(deps: Pick<RoleDeps, 'clock' | 'name' | 'metrics'> & { readonly users: UserRequests }) {
+  constructor(deps: Pick<RoleDeps, 'clock' | 'metrics'> & { readonly name: string; readonly users: UserRequests }) {
     const { users, clock, name, metrics } = deps;
     this.#ownLoad = () => ({ name, minutes: metrics.lastDay?.() ?? [] });
     this.#users = users;

@@ -59,7 +59,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: new ClusterIdentity() });
   const visitors = new Visitors({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, trackers: guests, clients });
   const users = new UserRequests(options, { ...deps, visitors });
-  const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, users }) };
+  const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, name: options.id, users }) };
   const first = frameListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
   const tls = options.certificate === undefined ? identity?.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
   const server = lifecycle.own('http', await startHttpServer({ ...options.listen, ...frameServerOptions, app: gateway.app, first, tls }, { clock }), (each) => each.close());

@@ -47,7 +47,11 @@ export class UserRequests {
 
   /** Takes a slot only after authentication, so that strangers cannot use up the slots of users. */
   async admit(exchange: HttpExchange, key: KeyPair | undefined, requests: FairPool): Promise<Visitor> {
-    const visitor = await this.visitors.visitor(key, exchange.route === 'live' ? 'follow' : 'request', exchange.request.signal);
+    const visitor = await this.visitors.visitor(
+      key,
+      exchange.route === 'live' ? 'follow' : 'request',
+      exchange.request.signal,
+    );
     const { name, key: keyId } = visitor.me;
     exchange.request.atEnd(visitor.release);
     exchange.record.user = name;

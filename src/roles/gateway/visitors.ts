@@ -105,7 +105,10 @@ export class Visitors {
     if (key === undefined || !this.isClosed) {
       // Everybody shares one client here, and pages that wait for changes would occupy all of its connections.
       if (use === 'follow') this.#followers += 1;
-      const { client, release } = clients.take(use === 'follow' ? `${this.#followers % limits.consoleFollowerClients}` : '', '');
+      const { client, release } = clients.take(
+        use === 'follow' ? `${this.#followers % limits.consoleFollowerClients}` : '',
+        '',
+      );
       return { files: client.files, me: everybody, release };
     }
     const bearer = toBearer(key);
