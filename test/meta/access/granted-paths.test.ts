@@ -199,7 +199,12 @@ test('at format level 4 apply follows a planted symbolic link, as older trackers
 test('a key that is limited to a deep directory resolves a path with a number of reads linear in its depth', async () => {
   const world = await AccessWorld.make();
   const deep = `/home/ann${'/d'.repeat(100)}`;
-  await world.must(ann, mkdir(`${deep}${'/e'.repeat(100)}`), mkdir('/home/ann/other'), symlink(`${deep}/out`, '/home/ann/other/..'));
+  await world.must(
+    ann,
+    mkdir(`${deep}${'/e'.repeat(100)}`),
+    mkdir('/home/ann/other'),
+    symlink(`${deep}/out`, '/home/ann/other/..'),
+  );
   const actor = world.actor(await world.key(ann, deep));
   let reads = 0;
   const get: Rows['get'] = (table, name) => {

@@ -172,7 +172,10 @@ export class May {
       const isParentInside = last !== undefined && last.ino === parent ? last.isInside : undefined;
       const isInside =
         isParentInside === true ||
-        scopes.some((scope) => scope.name === undefined && (isParentInside === false ? ino === scope.ino : this.#covers(scope, place)));
+        scopes.some(
+          (scope) =>
+            scope.name === undefined && (isParentInside === false ? ino === scope.ino : this.#covers(scope, place)),
+        );
       last = { ino, isInside };
       if (isInside || scopes.some((scope) => scope.name !== undefined && this.#covers(scope, place))) return true;
       aboveScopes ??= new Set(scopes.flatMap((scope) => [...this.#upFrom(scope.ino)]));
