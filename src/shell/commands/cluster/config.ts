@@ -80,7 +80,7 @@ config edit             opens it in your editor`,
     if (loss !== undefined) {
       const what = `${plan.after.name} from ${plan.before.value} to ${plan.after.value}`;
       const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
-      if (!(await mayShorten({ what, loss, mode }, { confirm: (question) => this.confirm(question), warn: (text) => this.sayTrouble(text) }))) return exitStatus.failed;
+      if (!(await mayShorten({ what, loss, mode }, { confirm: (question) => this.confirm(question), warn: (text) => this.warn(text) }))) return exitStatus.failed;
     }
     const { before, after } = this.dryRun ? plan : await settings.change({ name, value, mode: 'run' }, this.signal);
     if (this.json) await this.jsonLine({ type: 'setting', ...after, before: before.value, dryRun: this.dryRun, expires: loss });

@@ -2,7 +2,7 @@
 
 import { Option } from '../../base-command.ts';
 import { UsageProblem } from '../../failure.ts';
-import { mustWhen } from '../../look-command.ts';
+import { resolveWhen } from '../../look-command.ts';
 import { RestoreCommand } from './restore-command.ts';
 
 export class Restore extends RestoreCommand {
@@ -28,6 +28,6 @@ export class Restore extends RestoreCommand {
     if (this.at === undefined) throw new UsageProblem('restore needs --at TIME. `versions PATH` lists the versions');
     const path = this.remotePath(this.literal(this.pathOperand));
     const target = this.targetOperand === undefined ? path : this.remotePath(this.literal(this.targetOperand));
-    return this.restore({ path, target, when: mustWhen(this.at, this.session), mode: this.dryRun ? 'plan' : 'run' });
+    return this.restore({ path, target, when: await resolveWhen(this.at, this.session, this.signal), mode: this.dryRun ? 'plan' : 'run' });
   }
 }

@@ -70,7 +70,7 @@ Only root can shorten a setting. A terminal asks first, and a script gets a warn
       if (loss !== undefined) {
         const what = `the retention of ${quoteName(path)} to ${retention === undefined ? 'that of the directory above' : retentionText(retention)}`;
         const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
-        const dialogue = { confirm: (question: string) => this.confirm(question), warn: (text: string) => this.sayTrouble(text) };
+        const dialogue = { confirm: (question: string) => this.confirm(question), warn: (text: string) => this.warn(text) };
         if (!(await mayShorten({ what, loss, mode }, dialogue))) return this.fail(`the retention of ${quoteName(path)} was not changed`, { path });
       }
       if (!this.dryRun) {

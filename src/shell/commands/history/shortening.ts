@@ -21,7 +21,7 @@ export async function mayShorten({ what, loss, mode }: Shortening, dialogue: Dia
     ? `changing ${what} permanently deletes ${lossText(loss)} within the hour`
     : `changing ${what} shortens the time in which removed and replaced data can be recovered`;
   if (mode === 'ask') return dialogue.confirm(`${text}. Continue? (y/N)`);
-  await dialogue.warn(`warning: ${text}`);
+  await dialogue.warn(text);
   return true;
 }
 

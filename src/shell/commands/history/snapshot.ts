@@ -3,7 +3,7 @@
 import { mustOk, Option } from '../../base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { mustWhen } from '../../look-command.ts';
+import { resolveWhen } from '../../look-command.ts';
 import { RestoreCommand } from './restore-command.ts';
 
 export class Snapshot extends RestoreCommand {
@@ -50,7 +50,7 @@ A new snapshot takes no space. Files that are removed or replaced later keep the
   async #create([name, ...more]: readonly string[]): Promise<number> {
     if (name === undefined || more.length > 0) throw new UsageProblem('snapshot create takes one name');
     const remote = await this.remote();
-    const at = this.at === undefined ? undefined : await remote.history.indexOf(mustWhen(this.at, this.session), this.signal);
+    const at = this.at === undefined ? undefined : await remote.history.indexOf(await resolveWhen(this.at, this.session, this.signal), this.signal);
     if (this.dryRun) return exitStatus.ok;
     const [outcome] = await remote.run([{ kind: 'make-snapshot', name, ...(at === undefined ? {} : { at }) }], { signal: this.signal, operationId: this.run.operationId });
     const { version } = mustOk(outcome);
@@ -81,13 +81,13 @@ A new snapshot takes no space. Files that are removed or replaced later keep the
     return this.statusFor(names.length);
   }
 
-  #diff(words: readonly string[]): Promise<number> {
+  async #diff(words: readonly string[]): Promise<number> {
     const [first, ...rest] = words;
     if (first === undefined) throw new UsageProblem('snapshot diff takes one or two snapshots or times, and a path');
     // Moments have no slash in them.
     const second = rest[0] === undefined || rest[0].startsWith('/') ? undefined : rest.shift();
     const [path = '/', ...more] = rest;
     if (more.length > 0) throw new UsageProblem('snapshot diff takes one or two snapshots or times, and a path');
-    return this.differences(this.remotePath(path), { before: mustWhen(first, this.session), after: second === undefined ? { kind: 'now' } : mustWhen(second, this.session) });
+    return this.differences(this.remotePath(path), { before: await resolveWhen(first, this.session, this.signal), after: second === undefined ? { kind: 'now' } : await resolveWhen(second, this.session, this.signal) });
   }
 }
