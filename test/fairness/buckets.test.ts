@@ -14,6 +14,8 @@ import type { Call } from '../../src/s3/call.ts';
 import { label } from '../../src/s3/core/changes.ts';
 import type { Entered } from '../../src/s3/entered.ts';
 import { checkUploadShare } from '../../src/s3/operations/buckets.ts';
+import { May } from '../../src/storage/meta/core/access/may.ts';
+import type { Rows } from '../../src/storage/meta/core/tables.ts';
 import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';
 import { lifecycle, TeamBucket, top, viaS3 } from '../meta/buckets/team-bucket.ts';
 
@@ -98,6 +100,22 @@ test('the work of a listing grows with the depth of a key, not with its square',
     return count;
   };
   assert.ok((await promisesFor(400)) < 5 * (await promisesFor(100)));
+});
+
+test('authorizing a deep key reads a number of rows that grows with its depth, not with its square', async () => {
+  const readsFor = async (depth: number): Promise<number> => {
+    const { world } = await TeamBucket.make();
+    await world.must(ann, mkdir(top + '/d'.repeat(depth)));
+    const { rows } = world.state.machine;
+    let count = 0;
+    const get: Rows['get'] = (table, name) => {
+      count += 1;
+      return rows.get(table, name);
+    };
+    new May({ get }, world.actor(viaS3(ann))).reach(top + '/d'.repeat(depth), 'none');
+    return count;
+  };
+  assert.ok((await readsFor(400)) < 5 * (await readsFor(100)));
 });
 
 test.run();

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import type { WallMillis } from '../../../src/base/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { s3Attributes } from '../../../src/model/s3.ts';
-import { deleteKey, label, makeWay, recordAttribute } from '../../../src/s3/core/changes.ts';
+import { deleteKey, deleteVersion, label, makeWay, recordAttribute } from '../../../src/s3/core/changes.ts';
 import { ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from '../access/access-world.ts';
 import { mustBeSound } from '../lease-holder.ts';
 import { copy, link, TeamBucket, together, top, versioned, viaS3, xml } from './team-bucket.ts';
@@ -182,6 +182,51 @@ test('outside S3 only its owner reads the parts and the key of an upload', async
     ['ok', 'ok', 'permission-denied'],
   );
   assert.is((await world.queries(ben).stat(upload, 'never')).extended, undefined);
+});
+
+test('copying attributes, as a second sync does, opens neither a file nor the bucket, and adds no version', async () => {
+  const bucket = await TeamBucket.make();
+  const { world } = bucket;
+  const copied = { uid: 0, gid: 0, mtimeMs: 5000 as WallMillis };
+  await world.must(root, put(`${top}/k`, { ...copied, mode: 0o644 }), mkdir(`${top}/d`));
+  const { version } = await bucket.stat('k');
+  await world.must(root, set(`${top}/k`, { ...copied, mode: 0o644 }), set(`${top}/d`, { ...copied, mode: 0o755 }), set(top, { ...copied, mode: 0o755 }));
+  assert.equal([await world.mode(`${top}/k`), await world.mode(`${top}/d`), await world.mode(top)], ['640', '2751', '2751']);
+  assert.equal([(await bucket.stat('k')).version, await world.read(ben, `${top}/k`)], [version, 'ok']);
+});
+
+test('one command that creates a bucket with its files keeps their modes', async () => {
+  const { world } = await TeamBucket.make();
+  await world.run(root, [mkdir('/s3/restored', 0o2771), put('/s3/restored/k', { mode: 0o644 })]);
+  assert.is(await world.mode('/s3/restored/k'), '644');
+});
+
+test("whoever may replace a key can keep its versions and upload parts, whatever the modes of the bucket's top", async () => {
+  const bucket = await TeamBucket.make(versioned);
+  const { world } = bucket;
+  await world.must(ann, mkdir(`${top}/drop`), set(`${top}/drop`, { mode: 0o2773 }), set(top, { mode: 0o711 }));
+  const first = await bucket.put(cy, 'drop/k');
+  await bucket.put(cy, 'drop/k');
+  await bucket.change(cy, 'drop/k', deleteKey);
+  await bucket.change(cy, 'drop/k', (state) => deleteVersion(state, first), first);
+  const exactly = (operation: Operation): Operation => ({ ...operation, follow: 'none' }) as Operation;
+  await world.must(viaS3(cy), together(...makeWay('team', ['.s3~uploads'], []).operations), exactly(mkdir(upload, 0o770)));
+  await world.must(viaS3(cy), exactly(rm(upload)));
+  const older = `${shelf('k')}/${await bucket.put(ann, 'k')}`;
+  await bucket.put(ann, 'k');
+  assert.is(await world.code(viaS3(cy), exactly(rm(older))), 'permission-denied');
+  assert.equal(await bucket.keys(), ['drop/k', 'drop/k', 'k', 'k']);
+});
+
+test('the closed versions of an earlier folder do not stop writers in a new folder of that name', async () => {
+  const bucket = await TeamBucket.make(versioned);
+  const { world } = bucket;
+  const older = `${shelf('d/k')}/${await bucket.put(ann, 'd/k')}`;
+  await bucket.put(ann, 'd/k');
+  await world.must(ann, set(`${top}/d`, { mode: 0o700 }), rm(`${top}/d`));
+  for (const key of ['d/k', 'd/k', 'd/other', 'd/other']) await bucket.put(ben, key);
+  assert.is(await world.read(ben, older), 'permission-denied');
+  assert.is(await world.code(viaS3(ben), { kind: 'remove', path: older, what: 'file', follow: 'none' }), 'permission-denied');
 });
 
 test.run();

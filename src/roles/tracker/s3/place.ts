@@ -52,11 +52,10 @@ export async function placeOf(
   const { versioning, lifecycle } = bucketRecordOf(bucket);
   const spot = key === undefined || lifecycle === undefined ? undefined : spotOf(key, way);
   const shelfNames = key === undefined || isMarker(key) || versioning === undefined ? [] : olderNames(key);
-  const wholeOlderWay = nodesOn(view, bucket, shelfNames);
-  // Older versions stay closed when the folder of their key has been renamed or removed.
-  const closedAt = wholeOlderWay.findIndex((each) => each.kind === 'directory' && !may.has(each, 'x'));
-  if (closedAt >= 0 && version !== undefined) return { ...told, way: [], olderWay: [], older: [] };
-  const olderWay = closedAt < 0 ? wholeOlderWay : wholeOlderWay.slice(0, closedAt);
+  const olderWay = nodesOn(view, bucket, shelfNames);
+  // Older versions stay closed when the folder of their key has been renamed or removed. A writer still needs their names, to add a newer one.
+  if (version !== undefined && olderWay.some((each) => each.kind === 'directory' && !may.has(each, 'x')))
+    return { ...told, way: [], olderWay: [], older: [] };
   const shelf = olderWay[shelfNames.length - 1];
   const ids = [version, versioning?.status === 'Suspended' ? 'null' : undefined].filter((id) => id !== undefined);
   const { name: user, uid, gid, groups } = may.actor;

@@ -5,7 +5,7 @@ import { unreachable } from '../../../base/assert.ts';
 import { levelOfOperation, type GroupedOperation, type Operation, type Outcome, type SingleOperation } from '../../../model/operation.ts';
 import type { DoneBefore } from '../../../model/tree-lease.ts';
 import { attach, copyNode } from './attach.ts';
-import { setAttributes, setPolicy } from './attributes.ts';
+import { setPolicy } from './attributes.ts';
 import type { BatchCommand, SessionMark } from './command.ts';
 import { type Context, Refusal, refusal, type Steps } from './context.ts';
 import { setExtended } from './extended.ts';
@@ -29,6 +29,8 @@ import { closeUpload, openUpload, stage } from './uploads.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import { judge } from './access/judge.ts';
 import { May } from './access/may.ts';
+import { rowsToAuthorize } from './s3/hidden-rights.ts';
+import { setAttributesMasked } from './s3/private-modes.ts';
 import { applyBucketRules, startRunning } from './s3/rules.ts';
 import { markUnreadMoves } from './access/unread-moves.ts';
 import { editLock } from './edit-locks.ts';
@@ -154,17 +156,17 @@ function performOne(context: Context, batch: BatchCommand, operation: SingleOper
 
 /** Throws `permission-denied`. */
 function judged(context: Context, operation: SingleOperation, owners: 'by-mode' | 'unhindered'): SingleOperation {
-  const { draft, actor } = context;
+  const { actor } = context;
   // Root's chown clears set-id bits too; on a mount the kernel has done that.
   const isChown = owners === 'by-mode' && operation.kind === 'set-attributes' && (operation.change.uid ?? operation.change.gid) !== undefined;
-  return actor === undefined || (isAlmighty(actor) && !isChown) ? operation : judge(context, new May(draft, actor, owners), operation);
+  return actor === undefined || (isAlmighty(actor) && !isChown) ? operation : judge(context, new May(rowsToAuthorize(context, actor, operation), actor, owners), operation);
 }
 
 /** With its row in the table of changes. */
 function performNoted(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
   context.touched = new Map();
   context.moved = undefined;
-  const running = startRunning(context, operation);
+  const running = startRunning(context, operation, batch.operation);
   context.running = running;
   const outcome = perform(context, batch, operation);
   if (outcome.ok) markUnreadMoves(context, operation);
@@ -194,7 +196,7 @@ function perform(context: Context, batch: BatchCommand, operation: SingleOperati
     case 'copy': return copy(context, operation);
     case 'symlink': return makeSymlink(context, operation);
     case 'remove': return remove(context, operation);
-    case 'set-attributes': return setAttributes(context, operation);
+    case 'set-attributes': return setAttributesMasked(context, operation);
     case 'set-policy': return setPolicy(context, operation);
     case 'set-quota': return setQuota(context, operation);
     case 'set-retention': return setRetention(context, operation);

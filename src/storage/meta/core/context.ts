@@ -5,7 +5,7 @@ import { OffshoreError, type ErrorDetails } from '../../../base/errors.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import type { ClusterAge, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
-import type { SingleOperation } from '../../../model/operation.ts';
+import type { OperationId, SingleOperation } from '../../../model/operation.ts';
 import type { Draft } from './draft.ts';
 import type { Since } from './record-parts.ts';
 import type { ClassChunk } from './records-content.ts';
@@ -58,6 +58,8 @@ export interface Context {
 /** What the running operation replaced, for the rules that are checked after it (`s3/rules.ts`). */
 export interface Running {
   readonly operation: SingleOperation;
+  /** Of the shell command or request that it belongs to. */
+  readonly command: OperationId;
   /** Nodes that lost a name, as they were then. */
   readonly departures: { readonly ino: Ino; readonly inode: Inode; readonly from: DirentName }[];
   /** Inodes as they were before the operation rewrote them or changed their mode. */

@@ -29,9 +29,8 @@ import { treesBelow } from '../tree-reach.ts';
 import { isS3 } from './actor.ts';
 import { isRoot } from './hidden-names.ts';
 import { withAttributes } from './labels.ts';
-import { namesBelow } from './location.ts';
+import { type Arrival, namesBelow } from './location.ts';
 import { hasLock, isHeld, locked } from './object-lock.ts';
-import type { Arrival } from './rules.ts';
 
 export function lockArrival(context: Context, operation: SingleOperation, { ino, name, location }: Arrival): void {
   const { draft, enteredMs } = context;

@@ -13,6 +13,17 @@ export interface Location {
   readonly area: 'objects' | 'versions' | 'uploads';
 }
 
+/** A node that has got a name among the objects of a bucket, or a file there that has got new bytes. */
+export interface Arrival {
+  readonly ino: Ino;
+  readonly name: DirentName;
+  readonly location: Location;
+  /** The node that had the name, or the file before the write. */
+  readonly replaced: { readonly mode: number } | undefined;
+  /** The bucket that the node was moved from. */
+  readonly from: Ino | undefined;
+}
+
 /** Undefined outside buckets, in removed trees, and for the name of a bucket itself. */
 export type Locate = (name: DirentName) => Location | undefined;
 

@@ -2,21 +2,26 @@
 // a usual umask. Format level 5.
 
 import type { Ino } from '../../../../base/ids.ts';
-import { blocksPublic, isPrivate } from '../../../../model/bucket-settings.ts';
-import type { SingleOperation } from '../../../../model/operation.ts';
+import { blocksPublic, isPrivate, recordField } from '../../../../model/bucket-settings.ts';
+import type { Outcome, SingleOperation } from '../../../../model/operation.ts';
+import type { Owned } from '../../../../model/permission.ts';
 import { s3Attributes } from '../../../../model/s3.ts';
-import type { Context } from '../context.ts';
+import { setAttributes } from '../attributes.ts';
+import type { Context, Running } from '../context.ts';
 import { mustInode, putInode } from '../history.ts';
-import type { Inode } from '../records-names.ts';
-import { tallyOf } from '../tree.ts';
-import { isS3 } from './actor.ts';
-import type { Arrival } from './rules.ts';
+import { changeTable } from '../records-change.ts';
+import { direntTable } from '../records-names.ts';
+import { standingOf, tallyOf } from '../tree.ts';
+import { lookUp } from '../tree-reach.ts';
+import { bucketsIno, isS3 } from './actor.ts';
+import { type Arrival, locator } from './location.ts';
 
 const setGidBit = 0o2000;
 
-export function closeArrival(context: Context, operation: SingleOperation, arrival: Arrival): void {
+export function closeArrival(context: Context, running: Running, arrival: Arrival): void {
+  const { operation } = running;
   const { ino, name, location, replaced, from } = arrival;
-  const [bucket, inode] = [mustInode(context, location.bucket), mustInode(context, ino)];
+  const inode = mustInode(context, ino);
   // A backup restores the mode together with the record that holds the ACL.
   const hasAcl =
     operation.kind === 'publish' &&
@@ -29,33 +34,50 @@ export function closeArrival(context: Context, operation: SingleOperation, arriv
     tallyOf(context.draft, ino).children > 0;
   const former = (replaced?.mode ?? 0) & 0o007;
   const kept = isTree ? (former < 0o004 ? 0 : former) : former | (inode.kind === 'directory' ? 0o001 : 0);
-  const others = inode.mode & 0o007;
-  const lost = others & ~kept;
-  if (lost === 0 || !isPrivate(bucket)) return;
-  const parent = mustInode(context, name.parent);
-  const mode = inode.mode & ~lost;
-  if (inode.gid === bucket.gid || (inode.gid === parent.gid && (parent.mode & setGidBit) !== 0)) {
-    putInode(context, ino, { ...inode, mode }, 'shared');
-    return;
-  }
-  // The members of the bucket were among the others, and keep what they had.
-  const inherited = inode.kind === 'directory' ? bucket.mode & setGidBit : 0;
-  putInode(
-    context,
-    ino,
-    { ...inode, gid: bucket.gid, mode: (mode & ~0o070 & ~setGidBit) | (others << 3) | inherited },
-    'shared',
-  );
+  if ((inode.mode & 0o007 & ~kept) === 0 || !closesNewNodes(context, running, location.bucket)) return;
+  const around = { bucket: mustInode(context, location.bucket), parent: mustInode(context, name.parent) };
+  putInode(context, ino, { ...inode, ...closed(inode, kept, around) }, 'shared');
 }
 
-/** In a bucket that blocks public ACLs, chmod gives other users no new right to read or write. It is not refused, because `cp -p` and rsync set every mode. */
-export function maskChmod(
-  context: Context,
-  ino: Ino,
-  { bucket, before }: { readonly bucket: Ino; readonly before: Inode },
-): void {
-  const inode = mustInode(context, ino);
-  const added = inode.mode & ~before.mode & 0o006;
-  if (added !== 0 && !isS3(context.actor) && blocksPublic(mustInode(context, bucket), 'BlockPublicAcls'))
-    putInode(context, ino, { ...inode, mode: inode.mode & ~added }, 'shared');
+/**
+ * `set-attributes`, without new rights for other users where the bucket withholds them. In a private bucket that concerns a change that also sets the time,
+ * which copies the attributes of another file as `sync` does; with BlockPublicAcls also a plain chmod. It is not refused, because such programs set every mode.
+ */
+export function setAttributesMasked(context: Context, operation: Extract<SingleOperation, { kind: 'set-attributes' }>): Outcome {
+  const { draft, running, index } = context;
+  const { mode, mtimeMs } = operation.change;
+  const top = running === undefined || isS3(context.actor) || ((mode ?? 0) & 0o007) === 0 ? undefined : bucketsIno(draft);
+  const found = top === undefined ? undefined : lookUp(draft, operation);
+  if (running === undefined || mode === undefined || found?.kind !== 'entry') return setAttributes(context, operation);
+  const { ino, kind } = found.dirent;
+  const bucketIno = found.parent === top && kind === 'directory' ? ino : locator(draft)(found)?.bucket;
+  if (bucketIno === undefined || kind === 'symlink') return setAttributes(context, operation);
+  const [bucket, node] = [mustInode(context, bucketIno), mustInode(context, ino)];
+  const isPublicObject = (recordField(node, s3Attributes.object, 'acl') ?? 'private') !== 'private';
+  const isCopy = mtimeMs !== undefined && !isPublicObject && closesNewNodes(context, running, bucketIno);
+  const kept = isCopy ? node.mode & 0o007 : blocksPublic(bucket, 'BlockPublicAcls') ? (node.mode & 0o007) | 0o001 : 0o007;
+  if ((mode & 0o007 & ~kept) === 0) return setAttributes(context, operation);
+  const wanted = { ...node, ...operation.change };
+  const change = { ...operation.change, ...(isCopy ? closed(wanted, kept, { bucket, parent: mustInode(context, found.parent) }) : { mode: mode & (0o7770 | kept) }) };
+  // `sync` tries again on every run, which must not add a version of every file each time.
+  const isSame = kind === 'file' && operation.expect === undefined && Object.entries(change).every(([name, value]) => node[name as keyof typeof change] === value);
+  return isSame ? { ok: true, index, ino, version: node.since.index } : setAttributes(context, { ...operation, change });
+}
+
+/** A command that creates the bucket itself restores a copy of it, whose files have the modes that they should have. */
+function closesNewNodes(context: Context, { command }: Running, bucket: Ino): boolean {
+  const { draft } = context;
+  if (!isPrivate(mustInode(context, bucket))) return false;
+  const { parent, name } = standingOf(draft, bucket);
+  const since = draft.get(direntTable, { parent: parent as Ino, name })?.since;
+  return since === undefined || draft.get(changeTable, since)?.operation !== command;
+}
+
+/** `kept`: the bits that other users may have. */
+function closed(node: Owned, kept: number, { bucket, parent }: { readonly bucket: Owned; readonly parent: Owned }): Pick<Owned, 'gid' | 'mode'> {
+  const inherited = node.kind === 'directory' ? bucket.mode & setGidBit : 0;
+  const mode = (node.mode & (0o7770 | kept)) | inherited;
+  if (node.gid === bucket.gid || (node.gid === parent.gid && (parent.mode & setGidBit) !== 0)) return { gid: node.gid, mode };
+  // The members of the bucket were among the others, and keep what they had.
+  return { gid: bucket.gid, mode: (mode & ~0o070 & ~setGidBit) | ((node.mode & 0o007) << 3) | inherited };
 }

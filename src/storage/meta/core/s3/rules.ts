@@ -2,7 +2,7 @@
 // wrote, so no kind of operation can miss them. A refusal rolls the operation back.
 
 import type { Ino } from '../../../../base/ids.ts';
-import type { Outcome, SingleOperation } from '../../../../model/operation.ts';
+import type { OperationId, Outcome, SingleOperation } from '../../../../model/operation.ts';
 import { bucketsName, hasAttribute, s3Attributes } from '../../../../model/s3.ts';
 import type { Context, Running } from '../context.ts';
 import { mustInode } from '../history.ts';
@@ -14,20 +14,20 @@ import { bucketsIno, isS3 } from './actor.ts';
 import { checkNewOlderVersion, checkStaysReadable, lockArrival, onLockLabel } from './arrival-lock.ts';
 import { checkHiddenName, checkHiddenNode } from './hidden-names.ts';
 import { keepEmptied, markTop } from './labels.ts';
-import { type Locate, type Location, locator } from './location.ts';
-import { closeArrival, maskChmod } from './private-modes.ts';
+import { type Arrival, type Locate, locator } from './location.ts';
+import { closeArrival } from './private-modes.ts';
 import { checkQuotasStay } from './quota-stays.ts';
 import { followChange, followKeyDirectories } from './version-directories.ts';
 
 /** Undefined below level 5. */
-export function startRunning(context: Context, operation: SingleOperation): Running | undefined {
+export function startRunning(context: Context, operation: SingleOperation, command: OperationId): Running | undefined {
   const { draft, level } = context;
   if (level < 5) return undefined;
   const previous = new Map<Ino, Inode>();
   const found =
     operation.kind === 'set-attributes' && bucketsIno(draft) !== undefined ? lookUp(draft, operation) : undefined;
   if (found?.kind === 'entry') previous.set(found.dirent.ino, mustInode(context, found.dirent.ino));
-  return { operation, departures: [], previous, attachesCopy: false };
+  return { operation, command, departures: [], previous, attachesCopy: false };
 }
 
 export function applyBucketRules(context: Context, running: Running, { ino }: Outcome & { readonly ok: true }): void {
@@ -84,7 +84,6 @@ function afterNode(context: Context, running: Running, locate: Locate, ino: Ino)
     if (operation.kind === 'set-extended') onLockLabel(context, operation.name, { ino, name, location });
     if (before === undefined) continue;
     if (operation.kind === 'set-attributes') {
-      maskChmod(context, ino, { bucket, before });
       if (operation.change.mode !== undefined) checkStaysReadable(context, ino, name, bucket);
     } else if (before.kind === 'file') {
       stampArrival(context, name);
@@ -94,22 +93,11 @@ function afterNode(context: Context, running: Running, locate: Locate, ino: Ino)
   }
 }
 
-/** A node that has got a name among the objects of a bucket, or a file there that has got new bytes. */
-export interface Arrival {
-  readonly ino: Ino;
-  readonly name: DirentName;
-  readonly location: Location;
-  /** The node that had the name, or the file before the write. */
-  readonly replaced: { readonly mode: number } | undefined;
-  /** The bucket that the node was moved from. */
-  readonly from: Ino | undefined;
-}
-
 /** S3 sets modes and locks itself, and undo restores them as they were. */
 function arrive(context: Context, running: Running, arrival: Arrival): void {
   if (isS3(context.actor) || running.operation.kind === 'take-back') return;
   lockArrival(context, running.operation, arrival);
-  closeArrival(context, running.operation, arrival);
+  closeArrival(context, running, arrival);
 }
 
 function stampArrival({ draft, enteredMs }: Context, name: DirentName): void {
