@@ -190,8 +190,16 @@ test('copying attributes, as a second sync does, opens neither a file nor the bu
   const copied = { uid: 0, gid: 0, mtimeMs: 5000 as WallMillis };
   await world.must(root, put(`${top}/k`, { ...copied, mode: 0o644 }), mkdir(`${top}/d`));
   const { version } = await bucket.stat('k');
-  await world.must(root, set(`${top}/k`, { ...copied, mode: 0o644 }), set(`${top}/d`, { ...copied, mode: 0o755 }), set(top, { ...copied, mode: 0o755 }));
-  assert.equal([await world.mode(`${top}/k`), await world.mode(`${top}/d`), await world.mode(top)], ['640', '2751', '2751']);
+  await world.must(
+    root,
+    set(`${top}/k`, { ...copied, mode: 0o644 }),
+    set(`${top}/d`, { ...copied, mode: 0o755 }),
+    set(top, { ...copied, mode: 0o755 }),
+  );
+  assert.equal(
+    [await world.mode(`${top}/k`), await world.mode(`${top}/d`), await world.mode(top)],
+    ['640', '2751', '2751'],
+  );
   assert.equal([(await bucket.stat('k')).version, await world.read(ben, `${top}/k`)], [version, 'ok']);
 });
 
@@ -210,7 +218,11 @@ test("whoever may replace a key can keep its versions and upload parts, whatever
   await bucket.change(cy, 'drop/k', deleteKey);
   await bucket.change(cy, 'drop/k', (state) => deleteVersion(state, first), first);
   const exactly = (operation: Operation): Operation => ({ ...operation, follow: 'none' }) as Operation;
-  await world.must(viaS3(cy), together(...makeWay('team', ['.s3~uploads'], []).operations), exactly(mkdir(upload, 0o770)));
+  await world.must(
+    viaS3(cy),
+    together(...makeWay('team', ['.s3~uploads'], []).operations),
+    exactly(mkdir(upload, 0o770)),
+  );
   await world.must(viaS3(cy), exactly(rm(upload)));
   const older = `${shelf('k')}/${await bucket.put(ann, 'k')}`;
   await bucket.put(ann, 'k');
@@ -226,7 +238,10 @@ test('the closed versions of an earlier folder do not stop writers in a new fold
   await world.must(ann, set(`${top}/d`, { mode: 0o700 }), rm(`${top}/d`));
   for (const key of ['d/k', 'd/k', 'd/other', 'd/other']) await bucket.put(ben, key);
   assert.is(await world.read(ben, older), 'permission-denied');
-  assert.is(await world.code(viaS3(ben), { kind: 'remove', path: older, what: 'file', follow: 'none' }), 'permission-denied');
+  assert.is(
+    await world.code(viaS3(ben), { kind: 'remove', path: older, what: 'file', follow: 'none' }),
+    'permission-denied',
+  );
 });
 
 test.run();

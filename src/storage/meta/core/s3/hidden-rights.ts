@@ -32,14 +32,17 @@ export function rowsToAuthorize({ draft, level }: Context, actor: Actor, operati
 }
 
 /** Undefined for an operation outside the hidden directories, and for one that S3 does not use there. */
-function hiddenStep(operation: SingleOperation): { readonly path: string; readonly adds: boolean; readonly isAboutFile: boolean } | undefined {
+function hiddenStep(
+  operation: SingleOperation,
+): { readonly path: string; readonly adds: boolean; readonly isAboutFile: boolean } | undefined {
   if (!('follow' in operation) || operation.follow !== 'none') return undefined;
   const at = (path: string, adds: boolean, isAboutFile: boolean) => {
     const name = path.split('/', 4)[3];
     return name === reserved.versions || name === reserved.uploads ? { path, adds, isAboutFile } : undefined;
   };
   if (operation.kind === 'make-directory') return at(operation.path, true, false);
-  if (operation.kind === 'set-extended' && operation.name === s3Attributes.implied) return at(operation.path, true, false);
+  if (operation.kind === 'set-extended' && operation.name === s3Attributes.implied)
+    return at(operation.path, true, false);
   if (operation.kind === 'publish' && operation.expect?.kind === 'absent') return at(operation.path, true, true);
   if (operation.kind === 'remove') return at(operation.path, false, operation.what !== 'empty-directory');
   if (operation.kind !== 'rename' || operation.replace !== 'never') return undefined;

@@ -43,10 +43,14 @@ export function closeArrival(context: Context, running: Running, arrival: Arriva
  * `set-attributes`, without new rights for other users where the bucket withholds them. In a private bucket that concerns a change that also sets the time,
  * which copies the attributes of another file as `sync` does; with BlockPublicAcls also a plain chmod. It is not refused, because such programs set every mode.
  */
-export function setAttributesMasked(context: Context, operation: Extract<SingleOperation, { kind: 'set-attributes' }>): Outcome {
+export function setAttributesMasked(
+  context: Context,
+  operation: Extract<SingleOperation, { kind: 'set-attributes' }>,
+): Outcome {
   const { draft, running, index } = context;
   const { mode, mtimeMs } = operation.change;
-  const top = running === undefined || isS3(context.actor) || ((mode ?? 0) & 0o007) === 0 ? undefined : bucketsIno(draft);
+  const top =
+    running === undefined || isS3(context.actor) || ((mode ?? 0) & 0o007) === 0 ? undefined : bucketsIno(draft);
   const found = top === undefined ? undefined : lookUp(draft, operation);
   if (running === undefined || mode === undefined || found?.kind !== 'entry') return setAttributes(context, operation);
   const { ino, kind } = found.dirent;
@@ -55,13 +59,27 @@ export function setAttributesMasked(context: Context, operation: Extract<SingleO
   const [bucket, node] = [mustInode(context, bucketIno), mustInode(context, ino)];
   const isPublicObject = (recordField(node, s3Attributes.object, 'acl') ?? 'private') !== 'private';
   const isCopy = mtimeMs !== undefined && !isPublicObject && closesNewNodes(context, running, bucketIno);
-  const kept = isCopy ? node.mode & 0o007 : blocksPublic(bucket, 'BlockPublicAcls') ? (node.mode & 0o007) | 0o001 : 0o007;
+  const kept = isCopy
+    ? node.mode & 0o007
+    : blocksPublic(bucket, 'BlockPublicAcls')
+      ? (node.mode & 0o007) | 0o001
+      : 0o007;
   if ((mode & 0o007 & ~kept) === 0) return setAttributes(context, operation);
   const wanted = { ...node, ...operation.change };
-  const change = { ...operation.change, ...(isCopy ? closed(wanted, kept, { bucket, parent: mustInode(context, found.parent) }) : { mode: mode & (0o7770 | kept) }) };
+  const change = {
+    ...operation.change,
+    ...(isCopy
+      ? closed(wanted, kept, { bucket, parent: mustInode(context, found.parent) })
+      : { mode: mode & (0o7770 | kept) }),
+  };
   // `sync` tries again on every run, which must not add a version of every file each time.
-  const isSame = kind === 'file' && operation.expect === undefined && Object.entries(change).every(([name, value]) => node[name as keyof typeof change] === value);
-  return isSame ? { ok: true, index, ino, version: node.since.index } : setAttributes(context, { ...operation, change });
+  const isSame =
+    kind === 'file' &&
+    operation.expect === undefined &&
+    Object.entries(change).every(([name, value]) => node[name as keyof typeof change] === value);
+  return isSame
+    ? { ok: true, index, ino, version: node.since.index }
+    : setAttributes(context, { ...operation, change });
 }
 
 /** A command that creates the bucket itself restores a copy of it, whose files have the modes that they should have. */
@@ -74,10 +92,15 @@ function closesNewNodes(context: Context, { command }: Running, bucket: Ino): bo
 }
 
 /** `kept`: the bits that other users may have. */
-function closed(node: Owned, kept: number, { bucket, parent }: { readonly bucket: Owned; readonly parent: Owned }): Pick<Owned, 'gid' | 'mode'> {
+function closed(
+  node: Owned,
+  kept: number,
+  { bucket, parent }: { readonly bucket: Owned; readonly parent: Owned },
+): Pick<Owned, 'gid' | 'mode'> {
   const inherited = node.kind === 'directory' ? bucket.mode & setGidBit : 0;
   const mode = (node.mode & (0o7770 | kept)) | inherited;
-  if (node.gid === bucket.gid || (node.gid === parent.gid && (parent.mode & setGidBit) !== 0)) return { gid: node.gid, mode };
+  if (node.gid === bucket.gid || (node.gid === parent.gid && (parent.mode & setGidBit) !== 0))
+    return { gid: node.gid, mode };
   // The members of the bucket were among the others, and keep what they had.
   return { gid: bucket.gid, mode: (mode & ~0o070 & ~setGidBit) | ((node.mode & 0o007) << 3) | inherited };
 }
