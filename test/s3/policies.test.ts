@@ -213,6 +213,15 @@ test('a user who may write only by the ACL of the bucket cannot lock objects', a
   assert.is((await bob.ask('PUT', '/dropbox/k', { headers: retention })).status, 403);
 });
 
+test('a key that may only write can publish its own new object, and cannot open an existing one', async () => {
+  await makeBucket('backups', ['dump']);
+  const writer = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--rights', 'write'));
+  const seen: number[] = [];
+  for (const path of ['new', 'new', 'dump', 'dump?acl'])
+    seen.push((await writer.ask('PUT', `/backups/${path}`, { headers: { 'x-amz-acl': 'public-read' } })).status);
+  assert.equal(seen, [200, 200, 403, 403]);
+});
+
 test('a Deny holds through WebDAV, the shell and links, and only for its user and prefix', async () => {
   await makeBucket('team', ['open/a', 'hr/pay/b', 'fixed/c']);
   await cluster.must(['chgrp', '-R', 'staff', '/s3/team']);

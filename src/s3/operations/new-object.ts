@@ -4,6 +4,7 @@
 import type { Action } from '../../model/bucket-policy/actions.ts';
 import type { ObjectLabels } from '../../model/s3.ts';
 import type { Call } from '../call.ts';
+import { objectMode } from '../core/acl.ts';
 import { S3Error } from '../core/errors.ts';
 import { isMarker } from '../core/keys.ts';
 import { type Entered, enter } from '../entered.ts';
@@ -27,5 +28,9 @@ export async function enterToCreate(call: Call, { acl = 'private', tags }: Objec
       'AccessDenied',
       "Only the bucket's owner and group can lock objects, unless its policy allows it",
     );
+  // Writers of the other interfaces keep a file's mode, so their later bytes would be exposed too.
+  const oldMode = entered.state.current?.node.mode ?? 0o777;
+  if (!isMarker(key) && (objectMode(acl) & ~oldMode & 0o7) !== 0 && !entered.keyAllows('read'))
+    throw new S3Error('AccessDenied', 'A key without the right read cannot give an existing object a more open ACL');
   return entered;
 }
