@@ -57,7 +57,17 @@ const conflicts: readonly ErrorCodeName[] = [
 /** Whatever the policy denies, the bucket's owner can repair it. */
 const policyActions: readonly (Action | undefined)[] = ['GetBucketPolicy', 'PutBucketPolicy', 'DeleteBucketPolicy'];
 
+/** An Allow only adds access: where the owner's modes refuse the request, it runs as the caller. */
 export async function enter(call: Call, wish: Wish): Promise<Entered> {
+  return (await enterWays(call, wish, 'first'))[0];
+}
+
+/** `all`: as the owner if the policy allows that, and as the caller if the modes do. Each may see folders that the other does not. */
+export async function enterWays(
+  call: Call,
+  wish: Wish,
+  wanted: 'first' | 'all',
+): Promise<readonly [Entered, ...Entered[]]> {
   const { request, ticket, cluster, signal } = call;
   const { bucket = request.bucket, key = request.key, version } = wish;
   if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
@@ -81,15 +91,32 @@ export async function enter(call: Call, wish: Wish): Promise<Entered> {
     throw new S3Error('AccessDenied', `The bucket ${bucket} does not belong to the expected owner`);
   const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
   const { byPolicy, listsByPolicy } = applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
-  if (!byPolicy && own === undefined && settings.open !== true && !first.allOpen) throw new S3Error('AccessDenied');
-  const client =
-    byPolicy || own === undefined
-      ? clientFor(call, { as: byPolicy ? 'owner' : 'caller', bucket: first.bucket.ino })
-      : own;
-  const place = client === own ? first : await inBucket(client.place(query, signal));
-  const entered = new Entered(call, { client, query, place, scopes, isOwner, byPolicy, listsByPolicy });
-  if (!entered.has(wish.need)) throw new S3Error('AccessDenied');
-  return entered;
+  const way = { query, scopes, isOwner, listsByPolicy };
+  const ways: Entered[] = [];
+  for (const as of ['owner', 'caller'] as const) {
+    if (as === 'owner' ? !byPolicy : own === undefined && settings.open !== true && !first.allOpen) continue;
+    const client = as === 'caller' && own !== undefined ? own : clientFor(call, { as, bucket: first.bucket.ino });
+    const place = client === own ? first : await inBucket(client.place(query, signal));
+    const entered = place.user && new Entered(call, { ...way, client, place, byPolicy: as === 'owner' });
+    if (entered?.has(wish.need) !== true) continue;
+    ways.push(entered);
+    if (wanted === 'first' && (!byPolicy || reachesVersion(entered, wish))) return [entered];
+  }
+  const [best, ...others] = ways;
+  if (best === undefined) throw new S3Error('AccessDenied');
+  return [best, ...others];
+}
+
+/** False when the mode of the object refuses the request, or when the caller may not learn that the object is missing. */
+function reachesVersion(entered: Entered, { need, right }: Wish): boolean {
+  try {
+    if (entered.state.key !== '' && (need === 'object' || need === 'member'))
+      entered.mustVersion(right === 'read' ? 'r' : 'w');
+    return true;
+  } catch (error) {
+    if (error instanceof S3Error) return error.code !== 'AccessDenied';
+    throw error;
+  }
 }
 
 /** Throws when the policy denies the request. */

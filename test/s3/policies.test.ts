@@ -222,6 +222,27 @@ test('a key that may only write can publish its own new object, and cannot open 
   assert.equal(seen, [200, 200, 403, 403]);
 });
 
+test("an Allow takes no access away where the owner's modes are narrower than the caller's", async () => {
+  await makeBucket('shared', ['anns/a', 'both']);
+  await cluster.must(['shell', '--fail-fast'], { stdin: 'chgrp -R staff /s3/shared\nchmod 700 /s3/shared/anns' });
+  await bobsShell.script(
+    'mkdir -m 700 /s3/shared/bobs\ntouch /s3/shared/bobs/b /s3/shared/own\nchmod 600 /s3/shared/own',
+  );
+  await setPolicy('shared', statement('Allow', '*', 's3:*', 'shared*'));
+  await assertStatuses(
+    bob,
+    '200 GET /shared/own',
+    '200 GET /shared/bobs/b',
+    '200 PUT /shared/bobs/c',
+    '200 GET /shared/anns/a',
+  );
+  await bob.must('PUT', '/shared/copy', { headers: { 'x-amz-copy-source': '/shared/own' } });
+  for (const page of [1, 1000])
+    assert.equal(await bob.list('shared', { page }), ['anns/a', 'bobs/b', 'bobs/c', 'both', 'copy', 'own']);
+  await assertStatuses(stranger, '403 GET /shared/own', '403 GET /shared/bobs/b');
+  assert.equal(await stranger.list('shared'), ['anns/a', 'both', 'copy', 'own']);
+});
+
 test('a Deny holds through WebDAV, the shell and links, and only for its user and prefix', async () => {
   await makeBucket('team', ['open/a', 'hr/pay/b', 'fixed/c']);
   await cluster.must(['chgrp', '-R', 'staff', '/s3/team']);

@@ -2,7 +2,7 @@
 
 import { fromBase64Url, toBase64Url } from '../../base/base64.ts';
 import { limits } from '../../base/limits.ts';
-import { decodeUtf8, encodeUtf8, exceedsUtf8 } from '../../base/utf8.ts';
+import { compareUtf8, decodeUtf8, encodeUtf8, exceedsUtf8 } from '../../base/utf8.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { KeyRow, S3KeysAnswer, S3KeysQuery } from '../../protocol/s3-api.ts';
 import { type Call, xmlReply } from '../call.ts';
@@ -11,7 +11,7 @@ import { S3Error } from '../core/errors.ts';
 import { countIn, encode, encodePath, mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, orderOf, versionIdOf } from '../core/versions.ts';
 import { type Element, timeText } from '../core/xml.ts';
-import { enter, inBucket } from '../entered.ts';
+import { type Entered, enterWays, inBucket } from '../entered.ts';
 
 type Query = ReadonlyMap<string, string>;
 
@@ -118,24 +118,32 @@ async function page(
 ): Promise<{ readonly rows: readonly KeyRow[]; readonly last: KeyRow | undefined }> {
   if ([prefix, delimiter, start.after ?? ''].some((each) => exceedsUtf8(each, limits.s3KeyBytesMax)))
     throw new S3Error('KeyTooLongError');
-  const { client } = await enter(call, {
-    prefix,
-    right: 'list',
-    need: 'list',
-    action: start.versions === undefined ? 'ListBucket' : 'ListBucketVersions',
-  });
-  const rows: KeyRow[] = [];
-  for (let from: string | undefined = ''; from !== undefined && count > 0 && rows.length <= count; ) {
-    const answer: S3KeysAnswer = await inBucket(
-      client.keys(
-        { bucket: call.request.bucket, prefix, delimiter, ...start, from, limit: count + 1 - rows.length },
-        call.signal,
-      ),
-    );
-    rows.push(...answer.rows);
-    from = answer.next;
-  }
+  const action = start.versions === undefined ? 'ListBucket' : 'ListBucketVersions';
+  const ways = await enterWays(call, { prefix, right: 'list', need: 'list', action }, 'all');
+  const rowsOf = async ({ client }: Entered): Promise<readonly KeyRow[]> => {
+    const found: KeyRow[] = [];
+    for (let from: string | undefined = ''; from !== undefined && count > 0 && found.length <= count; ) {
+      const answer: S3KeysAnswer = await inBucket(
+        client.keys(
+          { bucket: call.request.bucket, prefix, delimiter, ...start, from, limit: count + 1 - found.length },
+          call.signal,
+        ),
+      );
+      found.push(...answer.rows);
+      from = answer.next;
+    }
+    return found;
+  };
+  const rows = (await Promise.all(ways.map(rowsOf))).reduce(merged);
   return { rows: rows.slice(0, count), last: rows.length > count ? rows[count - 1] : undefined };
+}
+
+/** Each key comes from one of the two listings, with its versions in their order. */
+function merged(first: readonly KeyRow[], second: readonly KeyRow[]): readonly KeyRow[] {
+  const keys = new Set(first.map(({ key }) => key));
+  return [...first, ...second.filter(({ key }) => !keys.has(key))].sort((left, right) =>
+    compareUtf8(left.key, right.key),
+  );
 }
 
 async function toElements(
