@@ -33,7 +33,7 @@ function deniedAt(
 ): Promise<string[]> {
   return world.machine.queries.pinned(async (view) => {
     const may = new May(view, actor);
-    return paths.map((path) => asked.filter((right) => !may.grants(placeOf(may.reach(path, 'none')), right)).join());
+    return paths.map((path) => asked.filter((right) => !may.grants(placeOf(may.reach(path, 'never')), right)).join());
   });
 }
 
@@ -69,6 +69,12 @@ test('the name of a folder counts as readable for a file that is moved there, so
     assert.ok(may.grants(name, 'read'));
   });
   assert.equal(await deniedAt(world, ['/s3/b/a', '/s3/b/c/k.exe'], bob, ['read']), ['read', 'read']);
+});
+
+test('a symbolic link below a denied prefix can be read, so that a mount follows it as the other interfaces do', async () => {
+  const world = await worldWith({ Action: 's3:GetObject' });
+  await world.must({ kind: 'symlink', path: '/s3/b/a/b/link', target: '../other' });
+  assert.equal(await deniedAt(world, ['/s3/b/a/b/link', '/s3/b/a/b/k']), ['', 'read']);
 });
 
 test('a new name cannot be the top of a tree that would hold a denied key', async () => {

@@ -47,7 +47,10 @@ export function isDeniedByPolicy(rows: Rows, may: Authorizer, place: Place, righ
     denials.some((each) => applies(each, { action, key: exact, context }));
   const below = (action: Action): boolean =>
     denials.some((each) => applies(each, { action, key: prefix, isPrefix: true, context }));
-  const isFolder = ino !== undefined && rows.get(inodeTable, ino)?.kind === 'directory';
+  const kind = ino === undefined ? undefined : rows.get(inodeTable, ino)?.kind;
+  // A symbolic link is not an object. What it leads to is authorized at its own place.
+  if (right === 'read' && kind === 'symlink' && place.ino !== undefined) return false;
+  const isFolder = kind === 'directory';
   const hasEntries = isFolder && (rows.get(standingTable, ino)?.tally?.children ?? 0) > 0;
   const own = isFolder ? prefix : key;
   if (right === 'list') return at(isOlder ? 'ListBucketVersions' : 'ListBucket', '');
