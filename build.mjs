@@ -16,8 +16,8 @@ import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
 import { compiledWat } from './scripts/compiled-wat.mjs';
 import { root } from './scripts/source-files.mjs';
 
-/** Builds into `outDir`; returns the name of the bundle there, those of the addons by system, and esbuild's metafile. */
-export async function build(outDir = join(root, 'dist')) {
+/** Builds into `outDir`, with further plugins of esbuild if any; returns the name of the bundle there, those of the addons by system, and esbuild's metafile. */
+export async function build(outDir = join(root, 'dist'), plugins = []) {
   mkdirSync(outDir, { recursive: true });
   const addons = { level: copyAddons(outDir), attributes: copyAttributesAddon(outDir) };
   const temporary = join(outDir, `offshore.${process.pid}.tmp.cjs`);
@@ -38,7 +38,7 @@ export async function build(outDir = join(root, 'dist')) {
     metafile: true,
     logLevel: 'warning',
     define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_CONSOLE: JSON.stringify(JSON.stringify(page.files)), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes) },
-    plugins: [levelAddon(addons.level), compiledWat],
+    plugins: [levelAddon(addons.level), compiledWat, ...plugins],
   });
   writeFileSync(temporary, await withQuickSpreads(readFileSync(temporary, 'latin1')), 'latin1');
   const others = Object.keys(addons.attributes).length === 0 ? [] : [partOf(attributesPackage)];

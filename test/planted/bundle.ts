@@ -22,7 +22,7 @@ export async function bundle(entry: string, bug: PlantedBug | undefined): Promis
   return outfile;
 }
 
-function planting(bug: PlantedBug): esbuild.Plugin {
+export function planting(bug: PlantedBug): esbuild.Plugin {
   const path = new RegExp(`^${resolve(bug.file).replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}$`);
   return {
     name: 'planted-bug',

@@ -1,7 +1,7 @@
 // `npm run upgrade -- --from PROGRAM`: a cluster of the released executable PROGRAM becomes one of the present build, a node at a time, as
 // docs/operations.md says, one of the older again, and the present one for good: then the format level rises. Meanwhile clients of both versions are at
 // work, and after each step they write, and read what either wrote. Then the cluster is closed and opened again. At the end everything is there, and all
-// trackers have one state.
+// trackers have one state. With --closed the cluster is closed from the start (closed-cluster.ts).
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -16,14 +16,15 @@ import { freeBasePort } from '../support/free-ports.ts';
 import { processClient } from '../support/process-client.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
-import { text, toldOptions } from '../support/told-options.ts';
+import { flag, text, toldOptions } from '../support/told-options.ts';
+import { upgradeClosedCluster } from './closed-cluster.ts';
 import { closeAndOpen } from './closing.ts';
 import { ConstantWork } from './constant-work.ts';
 import { mustBeRefused, mustWork, prepare } from './level-2.ts';
 import { mustDoWithoutLeases, mustHoldTrees } from './level-3.ts';
 import { SmallFiles } from './small-files.ts';
 
-const { from } = toldOptions({ name: 'upgrade', about: 'Goes from an older program to this one, node by node, and back, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'the older program') });
+const { from, closed } = toldOptions({ name: 'upgrade', about: 'Goes from an older program to this one, node by node, and back, while the cluster is in use.' }, { from: text('dist/offshore-linux-x64', 'the older program'), closed: flag('a closed cluster of a release with format level 4; without it, an open one of the first release') });
 const older = [resolve(from)] as const;
 const newer = [process.execPath, resolve('dist/offshore')] as const;
 if (!existsSync(older[0])) {
@@ -32,6 +33,7 @@ if (!existsSync(older[0])) {
 }
 
 await withTempFolder(async (folder) => {
+  if (closed) return upgradeClosedCluster({ folder, older: (args) => run([...older, ...args], { cwd: folder, stdin: '' }), say: (line) => process.stdout.write(`${line}\n`) });
   const dir = join(folder, 'disks');
   let last: Promise<unknown> = Promise.resolve();
   const must = (program: readonly string[], args: readonly string[], stdin = ''): Promise<string> => {

@@ -1,0 +1,132 @@
+// The shell as a client: one process that reads commands from a pipe, so that a command costs no start-up.
+
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { chmod, rm, utimes, writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { LiveCluster } from '../../cluster/live-cluster.ts';
+import { type Client, Refused, type Upload } from './client.ts';
+
+const end = /\n@status (\d+)\n$/;
+
+export class ShellClient implements Client {
+  readonly name = 'shell';
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #scratch: string;
+  readonly #closed: Promise<unknown>;
+  #last: Promise<unknown> = Promise.resolve();
+  #errors = '';
+
+  constructor(cluster: LiveCluster, env: Readonly<Record<string, string>>) {
+    this.#scratch = cluster.path(`upload-${randomUUID()}`);
+    this.#child = spawn(process.execPath, [resolve('dist/offshore'), 'shell'], {
+      env: { ...process.env, NO_COLOR: '1', TZ: 'UTC', OFFSHORE_TRACKER: cluster.trackerUrls.join(), ...env },
+    });
+    this.#closed = once(this.#child, 'close');
+    this.#child.stdin.on('error', () => undefined);
+    this.#child.stdout.setEncoding('utf8');
+    this.#child.stderr.setEncoding('utf8').on('data', (part: string) => {
+      this.#errors += part;
+    });
+  }
+
+  /** Returns what the command prints. */
+  run(...words: readonly string[]): Promise<string> {
+    const result = this.#last.then(() => this.#run(words.map(quoted).join(' ')));
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+
+  async json(...words: readonly string[]): Promise<Record<string, string>[]> {
+    const lines = (await this.run(...words, '--json')).split('\n');
+    return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
+  }
+
+  read(path: string): Promise<string> {
+    return this.run('cat', path);
+  }
+
+  readAt(path: string, index: number): Promise<string> {
+    return this.run('cat', '--at', String(index), path);
+  }
+
+  async list(path: string): Promise<readonly string[]> {
+    return (await this.json('ls', '-A', `${path}/`)).map(({ name = '' }) => name);
+  }
+
+  async write(path: string, { content, mode = 0o644, mtimeMs }: Upload): Promise<void> {
+    await rm(this.#scratch, { force: true });
+    await writeFile(this.#scratch, content);
+    await chmod(this.#scratch, mode);
+    if (mtimeMs !== undefined) await utimes(this.#scratch, new Date(mtimeMs), new Date(mtimeMs));
+    await this.run('put', '-T', this.#scratch, path);
+  }
+
+  async remove(path: string): Promise<void> {
+    await this.run('rm', '-r', path);
+  }
+
+  async mkdir(path: string): Promise<void> {
+    await this.run('mkdir', path);
+  }
+
+  async rename(from: string, to: string): Promise<void> {
+    await this.run('mv', '-T', from, to);
+  }
+
+  async copy(from: string, to: string): Promise<void> {
+    await this.run('cp', '-T', from, to);
+  }
+
+  async symlink(target: string, path: string): Promise<void> {
+    await this.run('ln', '-sT', '--', target, path);
+  }
+
+  async chmod(path: string, mode: number): Promise<void> {
+    await this.run('chmod', mode.toString(8), path);
+  }
+
+  async touch(path: string, mtimeMs: number): Promise<void> {
+    await this.run('touch', '-c', '-d', new Date(mtimeMs).toISOString(), path);
+  }
+
+  async restore(path: string, index: number): Promise<void> {
+    await this.run('restore', '--at', String(index), path);
+  }
+
+  async share(path: string, kind: 'read' | 'add'): Promise<string> {
+    return (await this.run('share', '--expires', '1d', '--method', kind === 'read' ? 'GET' : 'PUT', path)).trim();
+  }
+
+  async close(): Promise<void> {
+    this.#child.stdin.end();
+    await this.#closed;
+  }
+
+  async #run(line: string): Promise<string> {
+    const { stdin, stdout } = this.#child;
+    this.#errors = '';
+    stdin.write(`${line}; STATUS=$?; echo; echo "@status $STATUS"\n`);
+    const output = await new Promise<string>((done, fail) => {
+      let text = '';
+      const onEnd = (): void => fail(new Error(`the shell exited during ${line}: ${this.#errors}`));
+      const onData = (part: string): void => {
+        text += part;
+        if (!end.test(text)) return;
+        stdout.off('data', onData).off('end', onEnd);
+        done(text);
+      };
+      stdout.on('data', onData).on('end', onEnd);
+    });
+    const status = Number(end.exec(output)?.[1]);
+    if (status === 0) return output.replace(end, '');
+    await new Promise(setImmediate);
+    const message = `exit ${status}: ${this.#errors.trim()}`;
+    throw /internal error|Try '/i.test(message) ? new Error(`${line}: ${message}`) : new Refused(message);
+  }
+}
+
+function quoted(word: string): string {
+  return `'${word.replaceAll("'", "'\\''")}'`;
+}

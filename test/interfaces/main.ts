@@ -1,0 +1,31 @@
+// `npm run interfaces`: random steps of several users through every interface, compared with a model. Exit 0: no seed shows a difference.
+
+import { whyNoMount } from '../support/mounted-cluster.ts';
+import { flag, toldOptions, whole, wrongUse } from '../support/told-options.ts';
+import { play } from './play.ts';
+
+const name = 'interfaces';
+const options = toldOptions(
+  { name, about: 'Compares the shell, mounts, S3, WebDAV, the console and links with one model. Needs root.' },
+  {
+    seeds: whole(200, 'how many seeds'),
+    first: whole(1, 'the first seed'),
+    steps: whole(30, 'steps of each seed'),
+    trace: flag('print each step before it is taken'),
+ stop: flag('stop at the first difference'),
+  },
+);
+const why = whyNoMount();
+if (why !== undefined) wrongUse(name, why);
+const { seeds, differences, done, refusedSteps, reads } = await play({
+  ...options,
+  afterDifference: options.stop ? 'stop' : 'continue',
+  onStep: options.trace ? (text) => process.stdout.write(`${text}\n`) : undefined,
+ onDifference: (report) => process.stdout.write(`${report}\n`),
+});
+const kinds = [...done].sort().map(([kind, count]) => `${kind} ${count}`);
+const doneSteps = [...done.values()].reduce((sum, count) => sum + count, 0);
+process.stdout.write(`${kinds.join(', ')}
+${seeds} seeds: ${doneSteps} steps done, ${refusedSteps} refused; ${reads.served} reads served, ${reads.refused} refused; ${differences.length} differences
+${seeds - differences.length} passed, ${differences.length} failed\n`);
+process.exitCode = differences.length === 0 ? 0 : 1;

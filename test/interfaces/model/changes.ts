@@ -1,0 +1,294 @@
+// What the shell, mounts, WebDAV, the console and upload links may change, and what the tree is afterwards.
+// Each function changes the state of its view, or throws `Denied`.
+
+import { assume, has, must, owns, readPast, View } from './access.ts';
+import {
+  bucketAt,
+  bytesIn,
+  type Entry,
+  entriesOf,
+  entryAt,
+  isAtOrBelow,
+  type Node,
+  newNode,
+  nodesIn,
+  type Place,
+  type State,
+} from './tree.ts';
+
+const [setGid, sticky] = [0o2000, 0o1000];
+
+export interface Write {
+  readonly content: string;
+  /** Absent: the folder decides. */
+  readonly mode: number | undefined;
+  readonly mtimeMs: number | undefined;
+  /** `open`: as open(2), which needs w on an existing file and leaves its mode. `put` can replace the file instead. */
+  readonly how: 'open' | 'put';
+}
+
+export function write(view: View, path: string, { content, mode, mtimeMs, how }: Write): void {
+  const { account } = view;
+  const place = view.reach(path, 'follow');
+  const old = place.node;
+  must(old?.kind !== 'directory', 'it is a directory');
+  must(!old?.isLocked, 'the file is locked');
+  const isWritable = old !== undefined && has(account, old, 'w') && view.grants(place.way, 'write');
+  if (old !== undefined && !isWritable) {
+    must(how === 'put', 'no w on the file');
+    mustUnlink(view, { ...place, node: old }, 'write');
+  }
+  const isInPlace = old !== undefined && (owns(account, old) || has(account, old, 'w'));
+  if (old === undefined) mustCreate(view, place);
+  const node = isInPlace ? old : create(view, place, { kind: 'file', mode: mode ?? 0o644 | teamBits(place, 0o060) });
+  const before = old?.mode;
+  // A file that replaces another user's file is no more open than that was.
+  if (old !== undefined && !isInPlace) {
+    if (mode === undefined) Object.assign(node, { mode: old.mode & 0o777, gid: account.groups.includes(old.gid) ? old.gid : node.gid });
+    else if (!view.grants(place.way, 'read')) node.mode &= old.mode | 0o700;
+  }
+  if (isInPlace && how === 'put' && mode !== undefined && owns(account, old))
+    node.mode = view.grants(place.way, 'read') ? mode : mode & (old.mode | 0o700);
+  Object.assign(node, { content, mtimeMs, versionId: undefined });
+  arrive(place, node, { from: 'outside', replacedMode: before });
+}
+
+export function makeDirectory(view: View, path: string, mode: number | undefined): void {
+  const place = view.reach(path, 'keep');
+  must(place.node === undefined, 'the name is taken');
+  mustCreate(view, place);
+  arrive(place, create(view, place, { kind: 'directory', mode: mode ?? 0o755 | teamBits(place, 0o070) }), {
+    from: 'outside',
+  });
+}
+
+export function makeSymlink(view: View, target: string, path: string): void {
+  const place = view.reach(path, 'keep');
+  must(place.node === undefined, 'the name is taken');
+  mustCreate(view, place);
+  create(view, place, { kind: 'symlink', mode: 0o777, content: target });
+}
+
+export function remove(view: View, path: string, what: 'tree' | 'one name'): void {
+  const entry = view.entry(path, 'keep');
+  const isTree = entry.node.children.size > 0;
+  must(what === 'tree' || !isTree, 'the directory is not empty');
+  mustUnlink(view, entry, 'remove');
+  must(!isTree || has(view.account, entry.node, 'w'), 'no w on the directory');
+  mustLeave(view, entry);
+  assume(entry.node.bucket === undefined);
+  entry.parent.children.delete(entry.name);
+}
+
+/** `keeps mode`: a WebDAV MOVE over a file is an editor's save. */
+export function rename(view: View, from: string, to: string, over: 'never' | 'replaces' | 'keeps mode'): void {
+  const { account, state } = view;
+  const [source, target] = [view.entry(from, 'keep'), view.reach(to, 'keep')];
+  const { node } = source;
+  assume(
+    source.path !== target.path && (target.node === undefined || (target.node.kind === 'file' && node.kind === 'file')),
+  );
+  must(!isAtOrBelow(target.path, source.path), 'a directory cannot move into itself');
+  must(target.node === undefined || over !== 'never', 'the name is taken');
+  mustUnlink(view, source, 'remove');
+  must(
+    node.kind !== 'directory' || source.parent === target.parent || has(account, node, 'w'),
+    'no w on the directory',
+  );
+  mustLeave(view, source);
+  if (target.node === undefined) mustCreate(view, target);
+  else mustUnlink(view, { ...target, node: target.node }, 'write');
+  must(!target.node?.isLocked, 'the replaced file is locked');
+  must(
+    node.kind !== 'file' || !view.isDeniedByPolicy(source) || view.isDeniedByPolicy(target),
+    'the move would escape the bucket policy',
+  );
+  assume(node.bucket === undefined && (view.grants(source.way, 'read') || source.parent === target.parent));
+  if (target.node !== undefined && over === 'keeps mode' && node.uid === account.uid) {
+    assume(account.uid !== 0 && account.groups.includes(target.node.gid) && view.grants(target.way, 'read'));
+    Object.assign(node, { mode: target.node.mode & 0o777, gid: target.node.gid });
+  }
+  assume(target.node === undefined || over !== 'keeps mode' || account.uid !== 0);
+  node.versionId = undefined;
+  source.parent.children.delete(source.name);
+  target.parent.children.set(target.name, node);
+  node.movedUnreadAt = owns(account, node) || has(account, node, 'r') ? undefined : state.step;
+  arrive(target, node, {
+    from: bucketAt(source)?.top === bucketAt(target)?.top ? 'inside' : 'outside',
+    replacedMode: target.node?.mode,
+  });
+}
+
+/** Of a file to a new name. `group`: a copy by WebDAV or the console keeps the source's group if the user is a member. */
+export function copy(view: View, from: string, to: string, group: 'of the folder' | 'kept'): void {
+  const { account } = view;
+  const [source, target] = [view.entry(from, 'keep'), view.reach(to, 'keep')];
+  assume(source.node.kind === 'file' && target.node === undefined);
+  const content = view.mustRead(source);
+  mustCreate(view, target);
+  const node = create(view, target, { kind: 'file', mode: source.node.mode, content });
+  if (group === 'kept') node.gid = account.groups.includes(source.node.gid) ? source.node.gid : account.uid;
+  arrive(target, node, { from: 'outside' });
+}
+
+export function chmod(view: View, path: string, mode: number): void {
+  const { account } = view;
+  const entry = view.entry(path, 'follow');
+  const { node, way } = entry;
+  const nodes = [...way, node];
+  assume(mode !== node.mode);
+  must(owns(account, node) && view.grants(nodes, 'write'), 'only the owner changes a mode');
+  const given = account.uid === 0 || account.groups.includes(node.gid) ? mode : mode & ~setGid;
+  const widens = (given & ~node.mode & 0o6077) !== 0 || (node.mode & ~given & sticky) !== 0;
+  must(
+    !widens || (view.grants(nodes, 'read') && (node.kind === 'file' || view.grants(nodes, 'list'))),
+    'a key that cannot read must not open it to others',
+  );
+  assume(!widens || !view.isDeniedByPolicy({ way: nodes, path: `${entry.path}/` }));
+  const needed = node.isLocked ? 0o400 : holdsLocks(entry) ? 0o500 : 0;
+  must((given & needed) === needed, 'locked versions must stay readable');
+  node.mode = given;
+}
+
+export function touch(view: View, path: string, mtimeMs: number): void {
+  const { node, way } = view.entry(path, 'follow');
+  assume(node.kind === 'file');
+  must(owns(view.account, node) && view.grants(way, 'write'), 'only the owner sets a time');
+  node.mtimeMs = mtimeMs;
+}
+
+/** The path becomes a copy of what it was in `then`. Returns false where parts of the past have moved, so that the cluster may also refuse. */
+export function restore(view: View, path: string, then: State): boolean {
+  const { account, state } = view;
+  const [old, target] = [entryAt(then, path), view.reach(path, 'keep')];
+  assume(old !== undefined && target.path === path && account.rights === undefined && old.node.bucket === undefined);
+  const inside = entriesOf(then).filter((entry) => isAtOrBelow(entry.path, path));
+  const present = entriesOf(state);
+  let isCertain = true;
+  for (const entry of inside) {
+    const now = present.find(({ node }) => node.id === entry.node.id);
+    if (entry.node.kind === 'file') isCertain = readPast(then, state, account, entry.path).isCertain && isCertain;
+    if (entry.node.kind === 'directory') new View(then, account).list(entry.path);
+    if (entry.node.kind === 'directory' && now !== undefined) view.list(now.path);
+    isCertain &&=
+      now?.path === entry.path && !view.isDeniedByPolicy({ way: [...entry.way, entry.node], path: `${entry.path}/` });
+  }
+  mustCreate(view, target);
+  if (target.node !== undefined) {
+    mustUnlink(view, { ...target, node: target.node }, 'remove');
+    must(target.node.kind !== 'directory' || has(account, target.node, 'w'), 'no w on the directory');
+    assume(target.node.quota === undefined);
+    mustLeave(view, { ...target, node: target.node });
+  }
+  const top = structuredClone(old.node);
+  for (const node of nodesIn(top)) {
+    assume(node.quota === undefined && !node.isLocked);
+    state.nextId += 1;
+    Object.assign(node, { id: state.nextId, movedUnreadAt: undefined, versionId: undefined });
+    if (account.uid !== 0)
+      Object.assign(node, { uid: account.uid, gid: account.groups.includes(node.gid) ? node.gid : account.uid });
+  }
+  target.parent.children.set(target.name, top);
+  arrive(target, top, { from: 'outside', replacedMode: target.node?.mode });
+  rebindScopes(state, path);
+  return isCertain || account.uid === 0;
+}
+
+/** A step may not leave more bytes below a folder than its quota, unless there were as many before. */
+export function mustKeepQuotas(before: State, after: State): void {
+  const earlier = nodesIn(before.root);
+  for (const node of nodesIn(after.root)) {
+    const old = earlier.find(({ id }) => id === node.id);
+    if (node.quota !== undefined && old !== undefined)
+      must(bytesIn(node) <= Math.max(node.quota, bytesIn(old)), 'over the quota');
+  }
+}
+
+export function mustUnlink(view: View, { parent, node, way }: Entry, right: 'remove' | 'write'): void {
+  const { account } = view;
+  must(has(account, parent, 'wx'), 'no w on the parent');
+  must((parent.mode & sticky) === 0 || owns(account, parent) || owns(account, node), 'the parent is sticky');
+  must(view.grants(way, right), `the key may not ${right} there`);
+}
+
+export function create(
+  { state, account }: View,
+  { parent, name }: Place,
+  fields: Pick<Node, 'kind' | 'mode'> & Partial<Node>,
+): Node {
+  const inherits = (parent.mode & setGid) !== 0;
+  const node = newNode(state, { uid: account.uid, gid: inherits ? parent.gid : account.uid, ...fields });
+  if (inherits && node.kind === 'directory') node.mode |= setGid;
+  parent.children.set(name, node);
+  return node;
+}
+
+function mustCreate(view: View, place: Place): void {
+  must(has(view.account, place.parent, 'wx'), 'no w on the parent');
+  must(view.grants(place.way, 'write'), 'the key may not write there');
+  must(bucketAt(place) === undefined || !place.name.startsWith('.s3~'), 'the name is reserved for S3');
+  assume(!place.name.startsWith('.s3~'));
+}
+
+function mustLeave(view: View, entry: Entry): void {
+  const { node } = entry;
+  must(!node.isLocked && !holdsLocks(entry), 'object lock');
+  must(node.quota === undefined || view.account.uid === 0, 'only root removes or moves a folder with a quota');
+  const hidesDenied =
+    node.children.size > 0 && view.isDeniedByPolicy({ way: [...entry.way, node], path: `${entry.path}/` });
+  must(!hidesDenied, 'the bucket policy denies reading below it');
+}
+
+function holdsLocks(entry: Entry): boolean {
+  const settings = entry.node.bucket ?? bucketAt(entry)?.settings;
+  const isEmpty = entry.node.children.size === 0;
+  // The hidden folders of a bucket count too, and the model does not have them.
+  assume(entry.node.bucket === undefined || !isEmpty);
+  return settings !== undefined && settings.lock !== 'none' && !isEmpty;
+}
+
+/** In a group-writable set-gid folder, a node without a mode gives the group what the folder gives it. */
+function teamBits({ parent }: Place, bits: number): number {
+  return (parent.mode & 0o2020) === 0o2020 ? parent.mode & bits : 0;
+}
+
+/** What a bucket does to a node that another interface than S3 puts there. */
+function arrive(
+  place: Place,
+  node: Node,
+  { from, replacedMode = 0 }: { readonly from: 'inside' | 'outside'; readonly replacedMode?: number | undefined },
+): void {
+  const bucket = bucketAt(place);
+  if (bucket === undefined || node.kind === 'symlink') return;
+  const { top, settings } = bucket;
+  must(
+    settings.lock !== 'by default' || node.children.size === 0,
+    'a tree cannot enter a bucket with a default retention',
+  );
+  if (node.kind === 'file' && settings.lock === 'by default' && node.content !== '') node.isLocked = true;
+  if (from === 'inside' || (top.mode & 4) !== 0) return;
+  const [others, former] = [node.mode & 7, replacedMode & 7];
+  // Others may pass through a new folder, but not into a tree that brings its modes along.
+  const kept = node.children.size > 0 ? (former < 4 ? 0 : former) : former | (node.kind === 'directory' ? 1 : 0);
+  if ((others & ~kept) === 0) return;
+  node.mode &= ~7 | kept;
+  if (node.gid === top.gid || (node.gid === place.parent.gid && (place.parent.mode & setGid) !== 0)) return;
+  // The members of the bucket were among the others, and keep what they had.
+  node.gid = top.gid;
+  node.mode = (node.mode & ~0o2070) | (others << 3) | (node.kind === 'directory' ? top.mode & setGid : 0);
+}
+
+/** A key whose folder is gone covers the restored folder with the same identity, at the path that it had last or first. */
+function rebindScopes(state: State, restored: string): void {
+  const entries = entriesOf(state);
+  for (const scope of state.scopes.values()) {
+    if (entries.some(({ node }) => node.id === scope.id)) continue;
+    const heir = entries.find(
+      ({ path, node }) =>
+        isAtOrBelow(path, restored) &&
+        node.identity === scope.identity &&
+        [scope.lastPath, scope.firstPath].includes(path),
+    );
+    if (heir !== undefined) scope.id = heir.node.id;
+  }
+}

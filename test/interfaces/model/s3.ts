@@ -1,0 +1,135 @@
+// The tree through S3, which follows no symbolic link, makes the folders of a key, and keeps older versions.
+
+import { assume, has, must, type View } from './access.ts';
+import { create, mustUnlink } from './changes.ts';
+import {
+  type Account,
+  type Bucket,
+  bucketAt,
+  type Entry,
+  entriesOf,
+  entryAt,
+  type Node,
+  newNode,
+  type Place,
+  type Right,
+  type State,
+} from './tree.ts';
+
+export interface Put {
+  readonly content: string;
+  readonly isPublic: boolean;
+  readonly asksForLock: boolean;
+}
+
+/** `owner`: of the bucket. A request that a policy allows acts as that user. */
+export function getObject(view: View, path: string, owner: Account): string {
+  mustCover(view, path, 'read');
+  const entry = entryAt(view.state, path);
+  must(entry?.node.kind === 'file', 'there is no such key');
+  must(!view.isDeniedByPolicy(entry), 'the bucket policy denies reading');
+  const bucket = bucketAt(entry);
+  const canRead = (account: Account): boolean =>
+    entry.way.every((each) => has(account, each, 'x')) && has(account, entry.node, 'r');
+  const byModes = view.account.name !== 'nobody' && canRead(view.account);
+  const byPolicy = bucket?.settings.policy !== undefined && bucket.key.startsWith(`${bucket.settings.policy.allowed}/`);
+  must(byModes || (byPolicy && canRead(owner)), 'neither the modes nor the policy allow it');
+  return entry.node.content;
+}
+
+/** The names that a listing must have, and those that it may have: S3 leaves out some empty folders. */
+export function listObjects(
+  view: View,
+  path: string,
+): { readonly least: readonly string[]; readonly most: readonly string[] } {
+  must(view.account.name !== 'nobody', 'the bucket is not public');
+  const entry = entryAt(view.state, path);
+  must(entry?.node.kind === 'directory', 'there is no such prefix');
+  const children = [...view.list(path).children].filter(([, { kind }]) => kind !== 'symlink');
+  const isListed = entry.way.slice(2).every((each) => has(view.account, each, 'r'));
+  const files = children.filter(([, { kind }]) => kind === 'file' && isListed);
+  return { least: files.map(([name]) => name), most: children.map(([name]) => name) };
+}
+
+/** Returns the new object. */
+export function putObject(view: View, path: string, { content, isPublic, asksForLock }: Put): Node {
+  const { account } = view;
+  const place = placeOfKey(view, path, 'write');
+  const { top, settings } = bucketOf(place);
+  assume((!isPublic && !asksForLock) || account.rights === undefined);
+  must(!asksForLock || settings.lock !== 'none', 'the bucket has no object lock');
+  must(!asksForLock || account.uid === 0 || account.groups.includes(top.gid), "only the bucket's members set locks");
+  const old = place.node;
+  const isInPlace = old?.uid === account.uid && !settings.versions;
+  if (old !== undefined && !isInPlace) retire(view, { ...place, node: old });
+  const node = isInPlace ? old : create(view, place, { kind: 'file', mode: 0 });
+  const isLocked = asksForLock || settings.lock === 'by default';
+  return Object.assign(node, { content, mode: isPublic ? 0o664 : 0o660, mtimeMs: undefined, isLocked });
+}
+
+export function deleteObject(view: View, path: string): void {
+  assume(entryAt(view.state, path)?.node.kind === 'file');
+  retire(view, placeOfKey(view, path, 'remove') as Entry);
+}
+
+/** The current version leaves its key. */
+function retire(view: View, entry: Entry): void {
+  const { settings, key } = bucketOf(entry);
+  mustUnlink(view, entry, view.grants(entry.way, 'remove') ? 'remove' : 'write');
+  entry.parent.children.delete(entry.name);
+  if (settings.versions) settings.older.push({ key, node: entry.node });
+}
+
+/** Makes the folders that the key needs. They have the owner and mode of the folder above. */
+function placeOfKey(view: View, path: string, right: Right): Place {
+  const { state, account } = view;
+  mustCover(view, path, right);
+  const names = path.split('/').slice(1);
+  const name = names.pop() as string;
+  const way = [state.root];
+  for (const each of names) {
+    const parent = way.at(-1) as Node;
+    must(has(account, parent, parent.children.has(each) ? 'x' : 'wx'), 'a folder on the way is closed');
+    const node =
+      parent.children.get(each) ??
+      newNode(state, { kind: 'directory', uid: parent.uid, gid: parent.gid, mode: parent.mode });
+    must(node.kind !== 'symlink', 'a symbolic link is in the way');
+    assume(node.kind === 'directory');
+    parent.children.set(each, node);
+    way.push(node);
+  }
+  const parent = way.at(-1) as Node;
+  const node = parent.children.get(name);
+  assume(node?.kind !== 'directory');
+  must(
+    has(account, parent, 'wx') && node?.kind !== 'symlink',
+    'the folder is closed, or a symbolic link is in the way',
+  );
+  return { path, name, way, parent, node };
+}
+
+function mustCover(view: View, path: string, right: Right): void {
+  must(view.state.scopes.get(view.account.label)?.isRevoked !== true, 'the key was revoked');
+  const names = path.split('/').slice(0, -1);
+  const way = names.flatMap((_, at) => entryAt(view.state, names.slice(0, at + 1).join('/'))?.node ?? []);
+  must(view.grants(way, right), `the key may not ${right} there`);
+}
+
+function bucketOf(place: Place): { readonly top: Node; readonly settings: Bucket; readonly key: string } {
+  const bucket = bucketAt(place);
+  assume(bucket !== undefined);
+  return bucket;
+}
+
+/** Current and older ones. */
+export function lockedVersions(state: State): { readonly bucket: string; readonly key: string; readonly node: Node }[] {
+  const entries = entriesOf(state);
+  return entries
+    .flatMap(({ path: bucket, node: top }) => [
+      ...(top.bucket?.older ?? []).map((older) => ({ bucket, ...older })),
+      ...entries
+        .filter(({ way }) => top.bucket && way[2] === top)
+        .map(({ path, node }) => ({ bucket, key: path.slice(bucket.length + 1), node })),
+    ])
+    .filter(({ node }) => node.isLocked);
+}

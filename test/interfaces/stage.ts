@@ -1,0 +1,118 @@
+// The cluster that all seeds of a run share, with its users and their clients of every interface.
+
+import { S3User } from '../s3/s3-user.ts';
+import { Person, rootOf } from '../access/people.ts';
+import type { LiveCluster } from '../cluster/live-cluster.ts';
+import { DavUser } from '../dav/dav-user.ts';
+import { whyNoMount } from '../support/mounted-cluster.ts';
+import { type ProcessClient, processClient } from '../support/process-client.ts';
+import type { Client } from './clients/client.ts';
+import { ConsoleClient } from './clients/console.ts';
+import { DavClient } from './clients/dav.ts';
+import { MountClient } from './clients/mount.ts';
+import { S3Client } from './clients/s3.ts';
+import { ShellClient } from './clients/shell.ts';
+import type { Account, Right } from './model/tree.ts';
+
+export interface Actor {
+  readonly account: Account;
+  readonly clients: readonly Client[];
+  readonly s3: S3Client;
+}
+
+export interface Member extends Actor {
+  readonly shell: ShellClient;
+  readonly keyId: string;
+  close(): Promise<void>;
+}
+
+export interface Stage {
+  readonly cluster: LiveCluster;
+  /** Root's, for the checks of the whole tree. */
+  readonly files: ProcessClient['files'];
+  readonly root: Member;
+  /** Ann is in the group `red`, Ben in `red` and `blue`, Cy in `blue`. */
+  readonly users: readonly [Member, Member, Member];
+  readonly groups: { readonly red: number; readonly blue: number };
+  /** S3 without a signature. */
+  readonly anonymous: Actor;
+}
+
+const { signal } = new AbortController();
+
+/** The cluster must have a gateway and an S3 role. */
+export async function withStage<Value>(cluster: LiveCluster, use: (stage: Stage) => Promise<Value>): Promise<Value> {
+  const client = processClient(cluster.trackerUrls);
+  const members: Member[] = [];
+  try {
+    members.push(await join(cluster, { label: 'root', name: 'root', uid: 0, groups: [0] }, rootOf(cluster)));
+    for (const [name, groups] of Object.entries({ ann: 'red', ben: 'red,blue', cy: 'blue' })) {
+      const person = await Person.add(cluster, name, '--group', groups);
+      const own = processClient(cluster.trackerUrls, { credential: person.credential });
+      const me = await own.files.access.me(signal).finally(() => own.close());
+      members.push(await join(cluster, { label: name, name, uid: me?.uid ?? 0, groups: me?.groups ?? [] }, person));
+    }
+    const [root, ann, ben, cy] = members as [Member, Member, Member, Member];
+    const groupOf = ({ account }: Member): number => account.groups.find((gid) => gid !== account.uid) ?? 0;
+    const s3 = new S3Client(new S3User(cluster.url('s3-1')));
+    return await use({
+      cluster,
+      files: client.files,
+      root,
+      users: [ann, ben, cy],
+      groups: { red: groupOf(ann), blue: groupOf(cy) },
+      anonymous: { account: { label: 'anonymous', name: 'nobody', uid: 65_534, groups: [] }, clients: [s3], s3 },
+    });
+  } finally {
+    await Promise.all([client, ...members].map((each) => each.close()));
+  }
+}
+
+/** A program with a new key of this user that is limited to a folder. A browser cannot log in with such a key. */
+export async function limitedKey(
+  { cluster }: Stage,
+  user: Member,
+  path: string,
+  rights: readonly Right[],
+): Promise<Member> {
+  const [key = {}] = await user.shell.json('key', 'add', 'limited', '--s3', '--path', path, '--rights', rights.join());
+  const account = { ...user.account, label: `${user.account.name}'s key (${rights.join()})`, rights };
+  const env = { OFFSHORE_KEY: key['key'] ?? '', XDG_CONFIG_HOME: cluster.path('machine-program') };
+  const shell = new ShellClient(cluster, env);
+  return withClients(cluster, account, { shell, key, mountEnv: rights.includes('read') ? env : undefined });
+}
+
+async function join(cluster: LiveCluster, account: Account, { env }: Person): Promise<Member> {
+  const shell = new ShellClient(cluster, env);
+  const [key = {}] = await shell.json('key', 'add', 'programs', '--s3');
+  const browser = await ConsoleClient.logIn((await shell.run('console')).trim());
+  const member = await withClients(cluster, account, { shell, key, mountEnv: account.uid === 0 ? undefined : env });
+  return { ...member, clients: [...member.clients, browser] };
+}
+
+async function withClients(
+  cluster: LiveCluster,
+  account: Account,
+  {
+    shell,
+    key,
+    mountEnv,
+  }: {
+    readonly shell: ShellClient;
+    readonly key: Record<string, string>;
+    readonly mountEnv: Readonly<Record<string, string>> | undefined;
+  },
+): Promise<Member> {
+  const pair = { id: key['id'] ?? '', secret: key['secret'] ?? '' };
+  const s3 = new S3Client(new S3User(cluster.url('s3-1'), pair));
+  const mounts =
+    mountEnv === undefined || whyNoMount() !== undefined ? [] : [await MountClient.mount(cluster, pair.id, mountEnv)];
+  return {
+    account,
+    shell,
+    s3,
+    keyId: pair.id,
+    clients: [shell, s3, new DavClient(new DavUser(cluster.url('gateway-1'), pair)), ...mounts],
+    close: async () => void (await Promise.all([shell, ...mounts].map((each) => each.close()))),
+  };
+}

@@ -1,0 +1,362 @@
+// Random steps: which account does what through which interface. Each has its effect on the model and its request to the cluster.
+
+import { basename, dirname, relative } from 'node:path';
+import type { Client } from './clients/client.ts';
+import { LinkClient } from './clients/link.ts';
+import { assume, isAllowed, must, View } from './model/access.ts';
+import * as changes from './model/changes.ts';
+import { addByLink, type Link, makeLink } from './model/links.ts';
+import { deleteObject, getObject, lockedVersions, putObject } from './model/s3.ts';
+import { type Entry, entriesOf, entryAt, type Node, type State } from './model/tree.ts';
+import { pick, type Scene } from './scene.ts';
+import type { Actor } from './stage.ts';
+
+export interface Step {
+  /** The interface, and the kind of step. */
+  readonly kind: string;
+  readonly text: string;
+  /** What the step may have opened or closed. */
+  readonly path: string;
+  readonly vacated?: string;
+  /** Changes the state, or throws `Denied` or `Unspecified`. Returns false if the cluster may also refuse. */
+  predict(state: State): unknown;
+  run(): Promise<unknown>;
+}
+
+interface Draw {
+  readonly scene: Scene;
+  readonly actor: Actor;
+  readonly client: Client;
+  view(state: State): View;
+}
+
+type Drawn = Omit<Step, 'text'> & { readonly words: readonly unknown[] };
+
+const fileModes = [0o600, 0o640, 0o660, 0o644, 0o664, 0o666, 0o444, 0o604, 0o200];
+const folderModes = [0o700, 0o711, 0o750, 0o755, 0o777, 0o1777, 0o2770, 0o2775, 0o2775, 0o555, 0o733, 0o077];
+const oddTimes = [
+  '1965-05-05T05:05:05Z',
+  '1970-01-01T00:00:00Z',
+  '1999-12-31T23:59:59Z',
+  '2015-06-01T12:00:00Z',
+  '2106-02-08T00:00:00Z',
+].map(Date.parse);
+
+/** Each kind as often as it should be drawn. */
+const drawers = (
+  [
+    [write, 50],
+    [chmod, 45],
+    [rename, 40],
+    [share, 35],
+    [symlink, 30],
+    [restore, 30],
+    [remove, 20],
+    [mkdir, 15],
+    [copy, 15],
+    [tamper, 10],
+    [touch, 10],
+    [upload, 15],
+    [revoke, 1],
+  ] as const
+).flatMap(([drawer, weight]) => Array.from({ length: weight }, () => drawer));
+
+/** Throws `Unspecified` where the interface cannot take the step. */
+export function drawStep(scene: Scene): Step {
+  const { rng, stage, keys } = scene;
+  const actor = pick(rng, [...stage.users, ...stage.users, ...keys, ...keys, stage.root]);
+  const client = pick(rng, actor.clients);
+  const drawer = pick(rng, drawers);
+  const view = (state: State): View => new View(state, actor.account, client.name === 'mount' ? 'kernel' : 'cluster');
+  const { kind, words, ...step } = drawer({ scene, actor, client, view });
+  const who = kind === 'upload' ? 'a guest by a link' : `${actor.account.label} by ${client.name}`;
+  return {
+    ...step,
+    kind: `${kind === 'upload' ? 'link' : client.name} ${kind}`,
+    text: `${who}: ${kind} ${words.map((word) => JSON.stringify(word)).join(' ')}`,
+  };
+}
+
+/** A path that exists in the model, sometimes by way of a symbolic link. */
+export function somePath(scene: Scene, fits: (entry: Entry) => boolean = () => true): string {
+  const { rng, state, used, names } = scene;
+  const all = entriesOf(state).filter(({ node }) => !node.isShared);
+  const [link, fitting] = [
+    pick(
+      rng,
+      all.filter(({ node }) => node.kind === 'symlink'),
+    ),
+    all.filter(fits),
+  ];
+  if (link !== undefined && rng() < 0.15) return rng() < 0.5 ? link.path : `${link.path}/${pick(rng, names)}`;
+  const near = fitting.filter(({ path }) =>
+    used.some((each) => [path, dirname(path)].includes(each) || dirname(each) === path),
+  );
+  const entry = pick(rng, near.length > 0 && rng() < 0.6 ? near : fitting);
+  assume(entry !== undefined);
+  return entry.path;
+}
+
+/** A name in a folder; it may be taken. */
+function somePlace(scene: Scene, fits: (entry: Entry) => boolean = () => true): string {
+  const { rng, used, names } = scene;
+  if (rng() < 0.3) return pick(rng, used);
+  return `${somePath(scene, (entry) => entry.node.kind === 'directory' && fits(entry))}/${pick(rng, names)}`;
+}
+
+function someContent({ rng, seed, state }: Scene): string {
+  return `seed ${seed} step ${state.step} ${rng()}`.padEnd(pick(rng, [0, 0, 0, 2500, 4000, 70_000]), '.');
+}
+
+function isFile({ node }: Entry): boolean {
+  return node.kind === 'file';
+}
+
+function write(draw: Draw): Drawn {
+  const { scene, actor, client, view } = draw;
+  if (client.name === 's3') return put(draw);
+  const { rng } = scene;
+  const path = rng() < 0.3 ? somePath(scene, isFile) : somePlace(scene);
+  const isMount = client.name === 'mount';
+  // Root's `put` keeps the local owner, which is not part of the model.
+  assume(client.name !== 'shell' || actor.account.uid !== 0);
+  const upload = {
+    content: someContent(scene),
+    mode: client.name === 'shell' || isMount ? pick(rng, [0o600, 0o640, 0o644, 0o644]) : undefined,
+    mtimeMs: !isMount && rng() < 0.5 ? pick(rng, oddTimes) : undefined,
+  };
+  return {
+    kind: 'write',
+    words: [path, upload.content.length, upload.mode?.toString(8), upload.mtimeMs],
+    path,
+    predict: (state) => {
+      // The console makes missing folders.
+      if (client.name === 'console') assume(entriesOf(state).some((entry) => entry.path === dirname(path)));
+      changes.write(view(state), path, { ...upload, how: isMount ? 'open' : 'put' });
+      // On a mount the file is created or emptied before its bytes are refused.
+      if (isMount) assume(isAllowed(() => changes.mustKeepQuotas(scene.state, state)));
+    },
+    run: () => client.write(path, upload),
+  };
+}
+
+function put({ scene, actor, view }: Draw): Drawn {
+  const { rng, names } = scene;
+  const isInBucket = ({ path }: Entry): boolean => path.startsWith('/s3/');
+  const place =
+    rng() < 0.5 ? somePath(scene, (entry) => isFile(entry) && isInBucket(entry)) : somePlace(scene, isInBucket);
+  const path = rng() < 0.15 ? `${place}/${pick(rng, names)}` : place;
+  assume(path.startsWith('/s3/') && path.split('/').length > 3);
+  const object = {
+    content: someContent(scene),
+    isPublic: rng() < 0.3,
+    asksForLock: rng() < (path.startsWith('/s3/locks') ? 0.6 : 0.03),
+  };
+  const until = new Date(Date.now() + 86_400_000).toISOString();
+  const headers = object.asksForLock
+    ? { 'x-amz-object-lock-mode': 'COMPLIANCE', 'x-amz-object-lock-retain-until-date': until }
+    : {};
+  let node: Node | undefined;
+  return {
+    kind: 'write',
+    words: [path, { ...object, content: object.content.length }],
+    path,
+    predict: (state) => {
+      node = putObject(view(state), path, object);
+    },
+    run: async () => {
+      const versionId = await actor.s3.put(
+        path,
+        { content: object.content, mode: object.isPublic ? 0o664 : 0o660, mtimeMs: undefined },
+        headers,
+      );
+      if (node !== undefined) node.versionId = versionId;
+    },
+  };
+}
+
+function mkdir({ scene, client, view }: Draw): Drawn {
+  assume(client.mkdir);
+  const path = somePlace(scene);
+  const predict = (state: State): void =>
+    changes.makeDirectory(view(state), path, client.name === 'mount' ? 0o755 : undefined);
+  return { kind: 'mkdir', words: [path], path, predict, run: async () => client.mkdir?.(path) };
+}
+
+function rename({ scene, client, view }: Draw): Drawn {
+  assume(client.rename);
+  const [from, place] = [somePath(scene), scene.rng() < 0.2 ? somePath(scene, isFile) : somePlace(scene)];
+  const to =
+    client.name === 'console' && dirname(from) !== dirname(place) ? `${dirname(place)}/${basename(from)}` : place;
+  const over = client.name === 'console' ? 'never' : client.name === 'dav' ? 'keeps mode' : 'replaces';
+  return {
+    kind: 'rename',
+    words: [from, to],
+    vacated: from,
+    path: to,
+    predict: (state) => changes.rename(view(state), from, to, over),
+    run: async () => client.rename?.(from, to),
+  };
+}
+
+function remove({ scene, client, view }: Draw): Drawn {
+  const path = somePath(scene);
+  const predict = (state: State): void =>
+    client.name === 's3'
+      ? deleteObject(view(state), path)
+      : changes.remove(view(state), path, client.name === 'mount' ? 'one name' : 'tree');
+  assume(client.name !== 's3' || path.startsWith('/s3/'));
+  return { kind: 'remove', words: [path], path, predict, run: () => client.remove(path) };
+}
+
+function copy({ scene, actor, client, view }: Draw): Drawn {
+  assume(client.copy && actor.account.uid !== 0);
+  const [from, to] = [somePath(scene, isFile), somePlace(scene)];
+  assume(
+    client.name !== 's3' ||
+      (from !== to && [from, to].every((path) => path.startsWith('/s3/') && path.split('/').length > 3)),
+  );
+  const predict = (state: State): void => {
+    if (client.name !== 's3') changes.copy(view(state), from, to, client.name === 'shell' ? 'of the folder' : 'kept');
+    else
+      putObject(view(state), to, {
+        content: getObject(view(state), from, scene.stage.users[0].account),
+        isPublic: false,
+        asksForLock: false,
+      });
+  };
+  return { kind: 'copy', words: [from, to], path: to, predict, run: async () => client.copy?.(from, to) };
+}
+
+/** Targets are relative: on a mount an absolute one would lead out of the cluster. */
+function symlink({ scene, client, view }: Draw): Drawn {
+  assume(client.symlink);
+  const path = somePlace(scene);
+  const destination = scene.rng() < 0.8 ? somePath(scene) : somePlace(scene);
+  const target = `${relative(dirname(path), dirname(destination))}/${basename(destination)}`.replace(/^\//, '');
+  return {
+    kind: 'symlink',
+    words: [target, path],
+    path,
+    predict: (state) => changes.makeSymlink(view(state), target, path),
+    run: async () => client.symlink?.(target, path),
+  };
+}
+
+function chmod({ scene, client, view }: Draw): Drawn {
+  assume(client.chmod);
+  const wantsFile = scene.rng() < 0.5;
+  const path = somePath(scene, (entry) => isFile(entry) === wantsFile);
+  const mode = pick(scene.rng, wantsFile ? fileModes : folderModes);
+  const predict = (state: State): void => {
+    changes.chmod(view(state), path, mode);
+    assume((view(scene.state).entry(path, 'follow').node.kind === 'file') === wantsFile);
+  };
+  return { kind: 'chmod', words: [mode.toString(8), path], path, predict, run: async () => client.chmod?.(path, mode) };
+}
+
+function touch({ scene, client, view }: Draw): Drawn {
+  assume(client.touch);
+  const [path, mtimeMs] = [somePath(scene, isFile), pick(scene.rng, oddTimes)];
+  const predict = (state: State): void => {
+    // `touch -c` says nothing about a missing file.
+    assume(entryAt(state, path) !== undefined);
+    changes.touch(view(state), path, mtimeMs);
+  };
+  return { kind: 'touch', words: [path, mtimeMs], path, predict, run: async () => client.touch?.(path, mtimeMs) };
+}
+
+function restore({ scene, client, view }: Draw): Drawn {
+  assume(client.restore);
+  const { index, state: then } = pick(scene.rng, scene.past);
+  const path = somePath({ ...scene, state: then });
+  return {
+    kind: 'restore',
+    words: [path, `after step ${then.step}`],
+    path,
+    predict: (state) => changes.restore(view(state), path, then),
+    run: async () => client.restore?.(path, index),
+  };
+}
+
+function share({ scene, client, view }: Draw): Drawn {
+  assume(client.share && scene.links.length < 5);
+  const [path, use] = [somePath(scene), scene.rng() < 0.7 ? ('read' as const) : ('add' as const)];
+  let link: Link | undefined;
+  return {
+    kind: 'share',
+    words: [path, use],
+    path,
+    predict: (state) => {
+      assume(use === 'read' || entryAt(state, path)?.node.kind === 'directory');
+      link = makeLink(view(state), path, use);
+    },
+    run: async () => {
+      const url = await client.share?.(path, use);
+      if (link !== undefined && url !== undefined) scene.links.push({ link, guest: new LinkClient(url) });
+    },
+  };
+}
+
+function upload({ scene }: Draw): Drawn {
+  const { link, guest } = pick(scene.rng, scene.links) ?? {};
+  assume(link !== undefined && link.kind !== 'file' && guest !== undefined);
+  const [name, content] = [pick(scene.rng, scene.names), someContent(scene)];
+  const path = `${link.path}/${name}`;
+  return {
+    kind: 'upload',
+    words: [link.kind, link.maker.label, path, content.length],
+    path,
+    predict: (state) => addByLink(state, link, name, content),
+    run: () => guest.add(name, content),
+  };
+}
+
+/** Tries to make a version unreachable. Every such step is refused. */
+function tamper({ scene, actor, client }: Draw): Drawn {
+  const { rng, state } = scene;
+  const locked = pick(rng, lockedVersions(state));
+  assume(locked !== undefined);
+  const { bucket, key, node } = locked;
+  const [path, hidden] = [`${bucket}/${key}`, `${bucket}/.s3~versions`];
+  const isCurrent = entryAt(state, path)?.node.id === node.id;
+  const ways: Record<string, (() => Promise<void> | undefined) | undefined> =
+    client.name === 's3'
+      ? { 'delete the version': node.versionId === undefined ? undefined : () => actor.s3.remove(path, node.versionId) }
+      : isCurrent
+        ? {
+            'rename to a hidden name': () => client.rename?.(path, `${dirname(path)}/.s3~aside`),
+            'rename the bucket': () => client.rename?.(bucket, `${bucket}-moved`),
+          }
+        : {
+            'rename the older versions': () => client.rename?.(hidden, `${bucket}/older`),
+            'rename the versions of the key': () =>
+              client.rename?.(`${hidden}/${key}`, `${dirname(`${hidden}/${key}`)}/other`),
+            'remove the older versions': () => client.remove(hidden),
+          };
+  const [way, run] = pick(rng, Object.entries(ways));
+  assume(run !== undefined);
+  return {
+    kind: 'tamper',
+    words: [way, path],
+    path,
+    predict: () => must(false, 'the version is locked'),
+    run: async () => run(),
+  };
+}
+
+function revoke({ scene }: Draw): Drawn {
+  const key = pick(scene.rng, scene.keys);
+  const predict = (state: State): void => {
+    const scope = state.scopes.get(key.account.label);
+    assume(scope?.isRevoked === false);
+    scope.isRevoked = true;
+  };
+  return {
+    kind: 'revoke',
+    words: [key.account.label],
+    path: scene.state.scopes.get(key.account.label)?.lastPath ?? '',
+    predict,
+    run: () => scene.stage.root.shell.run('key', 'remove', key.keyId),
+  };
+}

@@ -1,0 +1,24 @@
+// The model of the interfaces as a detector. It needs a cluster of processes, so the bug is planted in a build of the executable.
+
+import { join, resolve } from 'node:path';
+import type { Plugin } from 'esbuild';
+import { bundle, outputFolder, planting } from './bundle.ts';
+import type { Detector } from './detector.ts';
+import { runProgram } from './run-program.ts';
+
+export const interfaces: Detector = async (bug, { firstSeed, seedsMax, secondsMax }) => {
+  const { build } = (await import(resolve('build.mjs'))) as {
+    build(folder: string, plugins: Plugin[]): Promise<unknown>;
+  };
+  // Tests run `dist/offshore` of their working directory.
+  const cwd = resolve(outputFolder, String(process.pid), bug?.id ?? `as-it-is-${firstSeed}`);
+  await build(join(cwd, 'dist'), bug === undefined ? [] : [planting(bug)]);
+  const model = resolve(await bundle('test/interfaces/main.ts', undefined));
+  const args = ['--first', String(firstSeed), '--seeds', String(seedsMax), '--stop'];
+  const { output, seconds } = await runProgram(model, args, { secondsMax, cwd });
+  const [, tried] = /^(\d+) seeds: /m.exec(output) ?? [];
+  const [, seed, says] = /^seed (\d+): (.*)/m.exec(output) ?? [];
+  if (tried === undefined) return { kind: 'no-verdict', why: `the model did not finish: ${output.slice(-500)}` };
+  if (says === undefined) return { kind: 'missed', tried: Number(tried), seconds };
+  return { kind: 'noticed', says, seed: Number(seed), tried: Number(tried), seconds };
+};
