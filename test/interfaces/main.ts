@@ -12,7 +12,7 @@ const options = toldOptions(
     first: whole(1, 'the first seed'),
     steps: whole(30, 'steps of each seed'),
     trace: flag('print each step before it is taken'),
- stop: flag('stop at the first difference'),
+    stop: flag('stop at the first difference'),
   },
 );
 const why = whyNoMount();
@@ -21,7 +21,7 @@ const { seeds, differences, done, refusedSteps, reads } = await play({
   ...options,
   afterDifference: options.stop ? 'stop' : 'continue',
   onStep: options.trace ? (text) => process.stdout.write(`${text}\n`) : undefined,
- onDifference: (report) => process.stdout.write(`${report}\n`),
+  onDifference: (report) => process.stdout.write(`${report}\n`),
 });
 const kinds = [...done].sort().map(([kind, count]) => `${kind} ${count}`);
 const doneSteps = [...done.values()].reduce((sum, count) => sum + count, 0);

@@ -4,7 +4,7 @@ import { statIfThere } from '../../src/client/stat-if-there.ts';
 import { pause, withCluster } from '../cluster/live-cluster.ts';
 import { Checks, Difference, type Tally } from './checks.ts';
 import { Refused } from './clients/client.ts';
-import { Denied, Unspecified } from './model/access.ts';
+import { assume, Denied, Unspecified } from './model/access.ts';
 import { mustKeepQuotas } from './model/changes.ts';
 import { entriesOf, type State } from './model/tree.ts';
 import { expiredKey, lifecycleRules, type Scene, setScene } from './scene.ts';
@@ -69,8 +69,7 @@ async function playOn(stage: Stage, options: PlayOptions): Promise<Played> {
     const scene = await setScene(stage, options.first + played.seeds);
     const story = [...scene.state.scopes].map(([label, { firstPath }]) => `${label} is limited to ${firstPath}`);
     played.seeds += 1;
-    if (await attempt(scene, story, () => playScene(scene, options, played, story)))
-      finished.push({ scene, story });
+    if (await attempt(scene, story, () => playScene(scene, options, played, story))) finished.push({ scene, story });
     await Promise.all(scene.keys.map((key) => key.close()));
     for (const key of scene.keys) await stage.root.shell.run('key', 'remove', key.keyId).catch(() => undefined);
   }
@@ -80,7 +79,8 @@ async function playOn(stage: Stage, options: PlayOptions): Promise<Played> {
 
 async function playScene(
   scene: Scene,
-  { steps, onStep }: PlayOptions, played: { done: Map<string, number>; refusedSteps: number; reads: Tally },
+  { steps, onStep }: PlayOptions,
+  played: { done: Map<string, number>; refusedSteps: number; reads: Tally },
   story: string[],
 ): Promise<void> {
   const checks = new Checks(scene, played.reads);
@@ -88,7 +88,7 @@ async function playScene(
   for (let at = 1; at <= steps; at += 1) {
     const { step, outcome } = planStep(scene, at);
     story.push(`${at}. ${step.text}`);
- onStep?.(`seed ${scene.seed}, step ${story.at(-1)}`);
+    onStep?.(`seed ${scene.seed}, step ${story.at(-1)}`);
     const refusal = await step.run().then(
       () => undefined,
       (error: Error) => {
@@ -135,6 +135,8 @@ export function planStep(scene: Scene, at: number): Planned {
     let step: Step | undefined;
     try {
       step = drawStep(scene);
+      // A seed begins with a link, for the later steps to work against.
+      assume(at > 1 || step.kind.endsWith('share'));
       const mayRefuse = step.predict(state) === false;
       mustKeepQuotas(scene.state, state);
       const entries = entriesOf(state);
@@ -143,7 +145,7 @@ export function planStep(scene: Scene, at: number): Planned {
       return { step, outcome: { state, mayRefuse } };
     } catch (error) {
       if (error instanceof Denied && step !== undefined) {
-        if (scene.rng() < (step.kind.endsWith('tamper') ? 1 : refusedShare)) return { step, outcome: error };
+        if (at > 1 && scene.rng() < (step.kind.endsWith('tamper') ? 1 : refusedShare)) return { step, outcome: error };
       } else if (!(error instanceof Unspecified)) throw error;
     }
   }

@@ -20,7 +20,7 @@ export interface Scene {
   readonly links: { readonly link: Link; readonly guest: LinkClient }[];
   /** The states after earlier steps, with their indexes in the log. */
   readonly past: { readonly index: number; readonly state: State }[];
-  /** Paths that steps have used. Later steps prefer them, so that a folder is swapped or restored under its link or key. */
+  /** Paths that steps have used. Later steps prefer them. */
   readonly used: string[];
   state: State;
 }
@@ -31,7 +31,6 @@ export const expiredKey = 'expired';
 const oddNames = [
   'c++',
   'mu\u0308ller',
-  'müller',
   'x y ',
   '100%25',
   'q?#&=',
@@ -140,6 +139,8 @@ function firstState(
   add(`${folder}/ben`, ben, blue, 0o775);
   add(`${folder}/ben/a`, ben, ben, 0o755);
   addFile(`${folder}/ben/a/c`, ben, blue);
+  add(`${folder}/ben/b`, ben, blue, 0o755);
+  addFile(`${folder}/ben/b/c`, ben, ben);
   add(`${folder}/cy`, cy, cy, pick(rng, [0o700, 0o711]));
   addFile(`${folder}/cy/c`, cy, cy);
   for (const [path, bucket] of Object.entries(buckets)) {

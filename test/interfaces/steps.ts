@@ -69,6 +69,8 @@ export function drawStep(scene: Scene): Step {
   const drawer = pick(rng, drawers);
   const view = (state: State): View => new View(state, actor.account, client.name === 'mount' ? 'kernel' : 'cluster');
   const { kind, words, ...step } = drawer({ scene, actor, client, view });
+  // WebDAV stores a new name in its composed form.
+  assume(client.name !== 'dav' || step.path === step.path.normalize() || entryAt(scene.state, step.path) !== undefined);
   const who = kind === 'upload' ? 'a guest by a link' : `${actor.account.label} by ${client.name}`;
   return {
     ...step,
@@ -89,9 +91,13 @@ export function somePath(scene: Scene, fits: (entry: Entry) => boolean = () => t
     all.filter(fits),
   ];
   if (link !== undefined && rng() < 0.15) return rng() < 0.5 ? link.path : `${link.path}/${pick(rng, names)}`;
-  const near = fitting.filter(({ path }) =>
-    used.some((each) => [path, dirname(path)].includes(each) || dirname(each) === path),
-  );
+  const granted = fitting.filter(({ path }) => grantedPaths(scene).includes(path));
+  const near =
+    granted.length > 0 && rng() < 0.3
+      ? granted
+      : fitting.filter(({ path }) =>
+          used.some((each) => [path, dirname(path)].includes(each) || dirname(each) === path),
+        );
   const entry = pick(rng, near.length > 0 && rng() < 0.6 ? near : fitting);
   assume(entry !== undefined);
   return entry.path;
@@ -100,8 +106,15 @@ export function somePath(scene: Scene, fits: (entry: Entry) => boolean = () => t
 /** A name in a folder; it may be taken. */
 function somePlace(scene: Scene, fits: (entry: Entry) => boolean = () => true): string {
   const { rng, used, names } = scene;
-  if (rng() < 0.3) return pick(rng, used);
+  const vacant = grantedPaths(scene).filter((path) => entryAt(scene.state, path) === undefined);
+  if (vacant.length > 0 && rng() < 0.4) return pick(rng, vacant);
+  if (rng() < 0.25) return pick(rng, used);
   return `${somePath(scene, (entry) => entry.node.kind === 'directory' && fits(entry))}/${pick(rng, names)}`;
+}
+
+/** Steps prefer the paths of links and limited keys, so that their folders are swapped and restored. */
+function grantedPaths({ links, state }: Scene): readonly string[] {
+  return [...links.map(({ link }) => link.path), ...[...state.scopes.values()].map(({ firstPath }) => firstPath)];
 }
 
 function someContent({ rng, seed, state }: Scene): string {
@@ -188,6 +201,13 @@ function rename({ scene, client, view }: Draw): Drawn {
   const [from, place] = [somePath(scene), scene.rng() < 0.2 ? somePath(scene, isFile) : somePlace(scene)];
   const to =
     client.name === 'console' && dirname(from) !== dirname(place) ? `${dirname(place)}/${basename(from)}` : place;
+  // WebDAV takes a move onto a name that was vacated a moment ago for a save, which depends on the time.
+  assume(
+    client.name !== 'dav' ||
+      entryAt(scene.state, to) !== undefined ||
+      entryAt(scene.state, from)?.node.kind !== 'file' ||
+      !scene.used.includes(to),
+  );
   const over = client.name === 'console' ? 'never' : client.name === 'dav' ? 'keeps mode' : 'replaces';
   return {
     kind: 'rename',

@@ -44,7 +44,8 @@ export function write(view: View, path: string, { content, mode, mtimeMs, how }:
   const before = old?.mode;
   // A file that replaces another user's file is no more open than that was.
   if (old !== undefined && !isInPlace) {
-    if (mode === undefined) Object.assign(node, { mode: old.mode & 0o777, gid: account.groups.includes(old.gid) ? old.gid : node.gid });
+    if (mode === undefined)
+      Object.assign(node, { mode: old.mode & 0o777, gid: account.groups.includes(old.gid) ? old.gid : node.gid });
     else if (!view.grants(place.way, 'read')) node.mode &= old.mode | 0o700;
   }
   if (isInPlace && how === 'put' && mode !== undefined && owns(account, old))

@@ -1,0 +1,100 @@
+// Planted bugs in access control, S3, WebDAV and links. Only the model of the interfaces is asked to notice them.
+
+import type { PlantedBug } from '../planted-bug.ts';
+
+const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
+  {
+    id: 'past-ignores-chmod',
+    what: 'The past of a file stays readable after chmod has closed the file.',
+    file: 'src/storage/meta/access/sight.ts',
+    find: "if (!may.has(node, 'r') || !may.has(await this.#last(node.ino), 'r')) return false;",
+    replace: "if (!may.has(node, 'r')) return false;",
+  },
+  {
+    id: 'planted-symlink-followed',
+    what: "Another user's symbolic link in a public sticky directory is followed.",
+    file: 'src/model/permission.ts',
+    find: 'return !isPublic || link.uid === uid || link.uid === directory.uid;',
+    replace: 'return true;',
+  },
+  {
+    id: 'key-rights-ignored',
+    what: 'A key that is limited to a folder has every right there.',
+    file: 'src/storage/meta/core/access/may.ts',
+    find: 'scope.rights.includes(right) && this.#covers(scope, place)',
+    replace: 'this.#covers(scope, place)',
+  },
+  {
+    id: 'restore-ends-keys',
+    what: 'A key loses its folder when the folder is restored.',
+    file: 'src/storage/meta/core/access/restored-keys.ts',
+    find: 'for (const id of draft.get(userTable, name)?.keys ?? []) rebindKey(context, id);',
+    replace: '',
+  },
+  {
+    id: 'deny-binds-only-s3',
+    what: 'A Deny of a bucket policy binds S3 and no other interface.',
+    file: 'src/storage/meta/core/access/may.ts',
+    find: ' && !isDeniedByPolicy(this.#rows, this, place, right)',
+    replace: '',
+  },
+  {
+    id: 's3-ignores-key-folders',
+    what: 'S3 lets a key that is limited to a folder use the whole bucket.',
+    file: 'src/s3/core/key-rights.ts',
+    find: 'there.filter((scope) => path.startsWith(within(scope)))',
+    replace: 'there',
+  },
+  {
+    id: 'locked-version-renamed',
+    what: 'Any interface may rename a locked version inside its bucket.',
+    file: 'src/storage/meta/core/s3/object-lock.ts',
+    find: "(context.level < 5 || (isS3(context.actor) && inode?.kind === 'file'))",
+    replace: 'true',
+  },
+  {
+    id: 'private-bucket-stays-open',
+    what: 'A file that another interface puts into a private bucket stays readable for all users.',
+    file: 'src/storage/meta/core/s3/rules.ts',
+    find: 'closeArrival(context, running.operation, arrival);',
+    replace: '',
+  },
+  {
+    id: 'old-times-expire-objects',
+    what: 'Lifecycle rules age an object by its modification time.',
+    file: 'src/roles/tracker/s3/due.ts',
+    find: 'expires(current, currentSinceMs(current))',
+    replace: 'expires(current, current.mtimeMs)',
+  },
+  {
+    id: 'dav-save-opens-file',
+    what: 'A WebDAV MOVE over a file drops the mode of that file.',
+    file: 'src/dav/changes.ts',
+    find: '...(await permissionsOfSave(call, transfer)),',
+    replace: '',
+  },
+  {
+    id: 'dav-put-ignores-team',
+    what: 'WebDAV creates files that the group of a team folder cannot write.',
+    file: 'src/dav/put.ts',
+    find: 'attributes: mtimeMs === undefined ? {} : { mtimeMs },',
+    replace:
+      'attributes: { ...(node === undefined ? { mode: 0o644 } : {}), ...(mtimeMs === undefined ? {} : { mtimeMs }) },',
+  },
+  {
+    id: 'link-follows-swap',
+    what: 'A link serves whatever its path leads to now.',
+    file: 'src/storage/meta/core/access/link-target.ts',
+    find: 'return target?.folder === link.target.folder && target.path === link.target.path ? scope : undefined;',
+    replace: 'return scope;',
+  },
+  {
+    id: 'link-lost-by-restore',
+    what: 'A link does not recognize its folder after a restore.',
+    file: 'src/storage/meta/core/access/link-target.ts',
+    find: 'folder: identityOf(rows, ino)',
+    replace: 'folder: ino',
+  },
+];
+
+export const interfaceBugs: readonly PlantedBug[] = bugs.map((bug) => ({ ...bug, detectors: ['interfaces'] }));
