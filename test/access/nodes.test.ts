@@ -37,6 +37,8 @@ async function order(verb: 'kill' | 'stop' | 'start', ...nodes: readonly string[
 const untilWhole = () => cluster.must(['repair', '--wait', '--quiet', '--timeout', '100s']);
 
 test('a machine with only an invitation joins; removed while it is off, it comes back and is refused', async () => {
+  // On a slow machine the new seeder would get partitions, and could not be removed.
+  await cluster.must(['config', 'set', 'balance', 'off']);
   const { stdout: invitation } = await cluster.must(['invite', 'seeder', 'attic']);
   const port = await freePorts(2);
   const machine = new Person(cluster, 'attic');
@@ -62,6 +64,7 @@ test('a machine with only an invitation joins; removed while it is off, it comes
   assert.is(back.code, 1, back.stderr);
   assert.match(back.stderr, 'member-removed');
   await cluster.must(['seeder', 'remove', 'attic', '--yes', '--force']);
+  await cluster.must(['config', 'set', 'balance', 'on']);
   await untilWhole();
   await mustWork();
 });
