@@ -43,7 +43,7 @@ export async function resolveWhen(text: string, session: ShellSession, signal: A
 }
 
 /** A moment as people typed it. */
-export function mustWhen(text: string, session: ShellSession): When {
+function mustWhen(text: string, session: ShellSession): When {
   const { clock, zone } = session.deps;
   const when = parseWhen(text, { nowMs: clock.wallMs(), zone });
   if (when === undefined) throw new UsageProblem(`${quoteName(text)} is not a time: write '10 min ago', yesterday, 2026-01-31T12:00, an index of the log, or a snapshot`);

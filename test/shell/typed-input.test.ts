@@ -89,6 +89,8 @@ test('--at yesterday is a time, unless a snapshot has that name', async () => {
   await world.clock.advance(25 * 3_600_000);
   await say(['put', '-', '/a'], 'new');
   assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'old');
+  await say(['restore', '--at', 'yesterday', '/a', '/b']);
+  assert.is((await say(['cat', '/b'])).stdout, 'old');
   await say(['snapshot', 'create', 'yesterday']);
   assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'new');
 });
