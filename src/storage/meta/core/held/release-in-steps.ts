@@ -9,7 +9,7 @@ import { countsFact } from '../records-facts.ts';
 export function releaseInSteps(context: Context, holder: number, pages: readonly StagedPage[]): void {
   const { draft } = context;
   const upload = freeUpload(context, holder);
-  pages.forEach((page, i) => draft.put(stagedTable, { upload, page: i }, page));
+  for (const [i, page] of pages.entries()) draft.put(stagedTable, { upload, page: i }, page);
   draft.put(uploadTable, upload, { state: 'closed', pages: pages.length, renewed: context.age });
   const counts = mustExist(draft.get(countsFact, 'only'), 'a founded state has counts');
   draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads + 1 });
