@@ -10,4 +10,6 @@ export interface HeldPart {
   readonly liveness: 'fresh' | 'live' | 'condemned';
   /** Wall time at which every byte was compared last; 0 when nobody knows. */
   readonly verifiedMs: number;
+  /** It was compared with its checksums only, by the first release. The seeder is going to hash it. */
+  readonly unhashed?: true;
 }

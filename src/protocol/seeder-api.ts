@@ -55,7 +55,7 @@ const verify = v.picklist(['nothing', 'bytes']);
 export const heldQuery = v.object({ class: className, after: v.optional(chunkId), through: v.optional(chunkId), verify: v.optional(verify, 'nothing') });
 
 export const heldAnswer = v.object({
-  held: v.array(objectOf<HeldPart>({ chunk: chunkId, shard: whole, bytes: whole, liveness: v.picklist(['fresh', 'live', 'condemned']), verifiedMs: finite })),
+  held: v.array(objectOf<HeldPart>({ chunk: chunkId, shard: whole, bytes: whole, liveness: v.picklist(['fresh', 'live', 'condemned']), verifiedMs: finite, unhashed: v.exactOptional(v.literal(true)) })),
   /** Copies that were read for this and are damaged: not held any more, and fetched again where they are live. */
   damaged: whole,
   /** Where to go on; absent at the end. */

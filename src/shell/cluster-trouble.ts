@@ -18,7 +18,9 @@ export interface TroubledCommand {
 }
 
 /** Headlines that explain why a command waits or fails; of others the user hears from `status`. */
-const explaining: readonly string[] = ['NO LEADER', 'NO SEEDER', 'FULL', 'NOT ALL READABLE'];
+const explaining: readonly string[] = ['NO SEEDER', 'READ-ONLY', 'FULL', 'NOT ALL READABLE'];
+
+const waitingText = 'Waiting for the cluster until --timeout; press Ctrl-C to stop';
 
 export class ClusterTrouble {
   readonly #contact: TrackerContact;
@@ -56,23 +58,23 @@ export class ClusterTrouble {
     if (found.kind === 'silent') return why === 'unavailable';
     const shortage = storageShortage(found.status)?.word;
     if (why === 'no-space') return shortage === 'FULL';
-    return shortage === 'NO SEEDER' || headlineOf(found.status).word === 'NO LEADER';
+    return shortage === 'NO SEEDER' || shortage === 'READ-ONLY' || headlineOf(found.status).word === 'NO LEADER';
   }
 
   async #watch(command: TroubledCommand, signal: AbortSignal): Promise<void> {
     while (!this.#isTold) {
       await sleep(limits.clusterLookRestMs, this.#clock, signal);
-      if (this.#contact.waitedMs >= limits.silenceToldMs) await this.#tell(command, signal);
+      if (this.#contact.waitedMs >= limits.silenceToldMs) await this.#tell(command, signal, waitingText);
     }
   }
 
-  async #tell(command: TroubledCommand, signal: AbortSignal): Promise<void> {
+  async #tell(command: TroubledCommand, signal: AbortSignal, next = ''): Promise<void> {
     if (this.#isTold) return;
     const found = await this.#contact.look(signal);
     const text = found === undefined ? undefined : troubleText(found, command.tells);
     if (text === undefined || this.#isTold) return;
     this.#isTold = true;
-    await command.say(text);
+    await command.say(next === '' ? text : `${text.replace(/\.$/, '')}. ${next}`);
   }
 }
 
@@ -84,6 +86,7 @@ export function troubleText(found: ClusterLook, told: TroubledCommand['tells'] =
   const shortage = storageShortage(found.status);
   // Whatever else is wrong: the seeders that are missing must be started or added.
   const { word, text } = headline.word !== 'NO LEADER' && shortage?.word === 'NO SEEDER' ? shortage : headline;
+  if (word === 'NO LEADER') return `the cluster is not available: ${text}`;
   return explaining.includes(word) ? `${word}: ${text}` : undefined;
 }
 

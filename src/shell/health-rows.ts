@@ -3,6 +3,7 @@
 import type { ExplainedChunk, LackingPlace } from '../client/health/explain.ts';
 import type { CheckResult } from '../client/health/fsck.ts';
 import type { LossResult } from '../client/health/what-if.ts';
+import type { WithheldState } from '../client/health/withheld-file.ts';
 import { minute, second } from '../base/limits.ts';
 import { formatDuration } from './core/format.ts';
 import { losses, size } from './health-text.ts';
@@ -70,6 +71,13 @@ function whereText({ places, seedersMin }: Group): string {
   return `${spread} ${names.join(', ')}${zones.size === 1 && places.size > 1 ? `, all in zone ${[...zones].join('')}` : ''}`;
 }
 
+/** Of a file whose chunk the trackers do not name to this user. */
+export function bundledText(state: WithheldState): string {
+  if (state === 'denied') return 'not checked: permission denied';
+  const now = state === 'readable' ? 'it can be read' : 'it cannot be read now (to see which seeders are down: status)';
+  return `on the seeders, in a chunk shared with other small files; ${now}. Only root can see its copies`;
+}
+
 export function standingText(chunk: Pick<ExplainedChunk, 'state' | 'losses'> & { readonly lossesPromised?: number }): string {
   switch (chunk.state) {
     case 'full': return `survives ${losses(chunk.losses)}`;
@@ -104,15 +112,17 @@ function lackingText({ seeder, why }: LackingPlace): string {
 }
 
 /** What a check found, worst first. */
-export function checkLines({ looked, troubles, elsewhere, unverifiedCopies, damagedCopies, strays, away, unremembered }: CheckResult): readonly string[] {
+export function checkLines({ looked, troubles, elsewhere, unverifiedCopies, unhashedCopies = 0, uncheckedFiles = 0, damagedCopies, strays, away, unremembered }: CheckResult): readonly string[] {
   const { short, unreadable, lost } = troubles;
   const lines: string[] = [];
   if (lost.chunks > 0) lines.push(`DATA LOST: ${count(lost.chunks, 'chunk')} (${size(lost.bytes)}) have no copy left on any seeder`);
   if (unreadable.chunks > 0) lines.push(`NOT ALL READABLE: ${count(unreadable.chunks, 'chunk')} (${size(unreadable.bytes)}) are only on seeders that are down`);
   if (short.chunks > 0) lines.push(`DEGRADED: ${count(short.chunks, 'chunk')} (${size(short.bytes)}) can be read, but have fewer copies than their storage class wants`);
-  if (unverifiedCopies > 0) lines.push(`${count(unverifiedCopies, 'copy', 'copies')} not verified since the seeder rebuilt its index. To verify them now: fsck --verify`);
+  if (unverifiedCopies > 0) lines.push(`${count(unverifiedCopies, 'copy', 'copies')} not verified yet. Seeders do that in the background after they rebuilt their index; to verify them now: fsck --verify`);
   if (lines.length === 0) lines.push(`OK: ${count(looked.chunks, 'chunk')} (${size(looked.bytes)}), each with all of its copies, verified`);
   else lines.push(`${count(looked.chunks, 'chunk')} (${size(looked.bytes)}) checked`);
+  if (unhashedCopies > 0) lines.push(`${count(unhashedCopies, 'copy', 'copies')} from before the upgrade passed their checksums; the seeders are hashing them in the background`);
+  if (uncheckedFiles > 0) lines.push(`${count(uncheckedFiles, 'file')} not checked: only root can check small files that share a chunk, and files that you cannot read`);
   if (away.length > 0) lines.push(`did not answer: ${away.join(', ')}`);
   if (damagedCopies > 0) lines.push(`${count(damagedCopies, 'copy', 'copies')} damaged; the seeders are replacing them`);
   if (elsewhere > 0) lines.push(`${count(elsewhere, 'chunk')} of these belong to older versions, removed files or unfinished uploads`);

@@ -8,7 +8,7 @@ import { lossesPromised, type Survival } from '../model/survival.ts';
 import type { ClassHealth, ClusterStatus, RepairQueue } from '../protocol/status-api.ts';
 import { formatDuration, formatSize, toTable } from './core/format.ts';
 import { exitStatus } from './failure.ts';
-import { missingSeeders, storageShortage } from './seeder-shortage.ts';
+import { blockedClasses, cureFor, missingSeeders, storageShortage } from './seeder-shortage.ts';
 
 export type Alarm = 'none' | 'look' | 'act';
 
@@ -24,18 +24,23 @@ export function headlineOf(status: ClusterStatus): Headline {
   if (status.leader === undefined) {
     return { alarm: 'act', word: 'NO LEADER', text: leaderless(status), exit: exitStatus.unavailable };
   }
-  const lost = bytesIn(status, 'lost');
-  if (lost > 0) return { alarm: 'act', word: 'DATA LOST', text: `${size(lost)} have no copy left on any seeder. To list the files: fsck`, exit: exitStatus.damaged };
-  const waiting = bytesIn(status, 'unreadable');
-  if (waiting > 0) return { alarm: 'act', word: 'NOT ALL READABLE', text: `${size(waiting)} are only on seeders that are down${listed(stoppedSeeders(status), ': start ')}. Nothing is lost yet`, exit: exitStatus.failed };
   const shortage = storageShortage(status);
-  if (shortage !== undefined) return { alarm: 'act', ...shortage, exit: exitStatus.failed };
+  const blocked = shortage === undefined ? listed(blockedClasses(status) ?? [], '. ') : '. New files cannot be stored';
+  const lost = bytesIn(status, 'lost');
+  if (lost > 0) return { alarm: 'act', word: 'DATA LOST', text: `${size(lost)} have no copy left on any seeder. To list the files: fsck${blocked}`, exit: exitStatus.damaged };
+  const waiting = bytesIn(status, 'unreadable');
+  if (waiting > 0) return { alarm: 'act', word: 'NOT ALL READABLE', text: `${size(waiting)} are only on seeders that are down${listed(cureFor(stoppedSeeders(status)), ': ')}. Nothing is lost yet${blocked}`, exit: exitStatus.failed };
   const below = status.classes.filter((each) => each.belowClass > 0);
-  if (below.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `everything can be read; ${below.map(shortfall).join(', ')}${listed(missingSeeders(below, status.seeders) ?? [], '. ')}${listed(stoppedSeeders(status), '. Not up: ')}`, exit: exitStatus.failed };
+  if (shortage !== undefined) {
+    const copies = shortage.word === 'READ-ONLY' && below.length > 0 ? `. Everything can be read; ${below.map(shortfall).join(', ')}` : '';
+    return { alarm: 'act', word: shortage.word, text: `${shortage.text}${copies}`, exit: exitStatus.failed };
+  }
+  const wiped = listed(cureFor(status.seeders.filter((each) => each.wiped === true)), '. ');
+  if (below.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `everything can be read; ${below.map(shortfall).join(', ')}${listed(missingSeeders(below, status.seeders) ?? [], '. ')}${listed(stoppedSeeders(status).map(({ name }) => name), '. Not up: ')}${wiped}${blocked}`, exit: exitStatus.failed };
   const away = [...awayTrackers(status), ...awaySeeders(status)];
   const exit = away.length > 0 ? exitStatus.failed : exitStatus.ok;
   if (status.classes.some((each) => !isProved(each))) return { alarm: 'look', word: 'CHECKING', text: `${waitingFor(status)}${listed(away, '. Nodes with a problem: ')}`, exit };
-  if (away.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `all data is safe, but these nodes have a problem: ${away.join(', ')}`, exit };
+  if (away.length > 0) return { alarm: 'look', word: 'DEGRADED', text: `all data is safe, but these nodes have a problem: ${away.join(', ')}${wiped}${blocked}`, exit };
   return { alarm: 'none', word: 'OK', text: 'every file has all its copies', exit: exitStatus.ok };
 }
 
@@ -45,9 +50,9 @@ function leaderless(status: ClusterStatus): string {
   const away = awayTrackers(status);
   const here = voters.map(({ name }) => name).filter((name) => !away.includes(name));
   const needed = Math.floor(voters.length / 2) + 1;
-  if (here.length >= needed) return `${here.join(', ')} answer, and are choosing a leader. That takes seconds; nothing is lost by it`;
+  if (here.length >= needed) return `${here.join(', ')} answer, and are choosing a leader. That takes a few seconds, and no data is lost`;
   const answering = here.length === 0 ? 'none answers' : `only ${here.join(', ')} ${here.length === 1 ? 'answers' : 'answer'}`;
-  return `${needed} of ${voters.length} trackers must be up, and ${answering}${listed(away, ': start ')}. Nothing is lost by that`;
+  return `${needed} of ${voters.length} trackers must be up, and ${answering}${listed(away, ': start ')}. No data is lost`;
 }
 
 function waitingFor({ classes }: ClusterStatus): string {
@@ -121,9 +126,9 @@ function awaySeeders({ seeders }: ClusterStatus): readonly string[] {
   return seeders.filter((each) => each.state === 'suspect' || each.state === 'down' || each.condition === 'closed').map(({ name }) => name);
 }
 
-/** Those that only need to be started, one that signed out among them. */
-function stoppedSeeders(status: ClusterStatus): readonly string[] {
-  return status.seeders.filter(({ name, state }) => state === 'maintenance' || awaySeeders(status).includes(name)).map(({ name }) => name);
+/** Those that do not work, one that signed out among them. */
+function stoppedSeeders(status: ClusterStatus): ClusterStatus['seeders'] {
+  return status.seeders.filter(({ name, state }) => state === 'maintenance' || awaySeeders(status).includes(name));
 }
 
 function listed(names: string | readonly string[], lead: string): string {

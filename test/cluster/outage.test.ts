@@ -17,7 +17,7 @@ test('without a seeder, and then without a majority of trackers, commands say wh
     ]);
     assert.is(
       text.stderr.match(
-        /NO LEADER: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2/g,
+        /the cluster is not available: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2/g,
       )?.length,
       1,
       text.stderr,

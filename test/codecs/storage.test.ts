@@ -79,7 +79,7 @@ function decodeRecord(head: Uint8Array): SegmentRecord {
 
 const isDeclared = (error: unknown): boolean => isOffshoreError(error, 'state-damaged');
 const mark: fc.Arbitrary<Mark> = fc.oneof(fc.constantFrom<Mark>({ kind: 'fresh' }, { kind: 'live' }), number.map((index) => ({ kind: 'condemned', at: index }) as Mark));
-const chunkRow = chunkBytes.chain((length) => plain<ChunkRow>({
+const chunkRow = chunkBytes.chain((length) => plain<Omit<ChunkRow, 'checksummedMs'>>({
   at: location, headBytes: number, bytes: fc.constant(length), stamp: number, stampSlot: fc.option(fc.nat(), { nil: undefined }), mark, verifiedMs: number, blockCrcs: crcsOf(length),
 }));
 const tally = plain<SliceTally>({ live: number, fresh: number, condemned: number, bytes: number, digest: fc.tuple(u32, u32, u32, u32) });

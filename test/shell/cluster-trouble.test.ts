@@ -61,7 +61,7 @@ test('a command that waits says within seconds which trackers answer, which do n
   assert.equal(said, []);
   await clock.advance(1500);
   const text =
-    'NO LEADER: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2. Nothing is lost by that';
+    'the cluster is not available: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2. No data is lost. Waiting for the cluster until --timeout; press Ctrl-C to stop';
   assert.equal(said, [text]);
   await clock.advance(30_000);
   assert.is(await running, 5);

@@ -50,7 +50,7 @@ test('bytes on seeders that are away are not lost; bytes that nobody has are, an
   const seeders = [{ name: 'seeder-2' as NodeName, url: 'http://s2', zone: 'z', state: 'down' as const }];
   const waiting = await statusOf({ seeders, classes: [health([{ state: 'unreadable', losses: 0, partitions: 1, bytes: MiB }], { whole: 1023, stale: 1, belowClass: 1 })] });
   assert.is(waiting.status, 1);
-  assert.match(waiting.stdout, /^NOT ALL READABLE: 1\.0M are only on seeders that are down: start seeder-2\. Nothing is lost yet\n/);
+  assert.match(waiting.stdout, /^NOT ALL READABLE: 1\.0M are only on seeders that are down: start seeder-2\. Nothing is lost yet\. New files cannot be stored\n/);
   const lost = await statusOf({ classes: [health([{ state: 'lost', losses: 0, partitions: 1, bytes: MiB }], { whole: 1023, behind: 1, belowClass: 1 })] });
   assert.is(lost.status, 9);
   assert.match(lost.stdout, /^DATA LOST: .*fsck/);
@@ -80,13 +80,24 @@ test('without a seeder that takes files it says so, and how there will be one', 
     [[], /^NO SEEDER: there is no seeder yet, so files cannot be stored\. Add one: offshore --role=seeder .*--trackers=http:.*,http:/],
     [[seeder('s1', { state: 'down' }), seeder('s2', { state: 'maintenance' })], /^NO SEEDER: no seeder is up, so files cannot be stored: start s1, s2\n/],
     [[seeder('s1', { condition: 'full' }), seeder('s2', { state: 'down' })], /^FULL: every seeder is full, so files cannot be stored: remove files or add a seeder\n/],
-    [[seeder('s1', { condition: 'full' }), seeder('s2', {})], /^OK: every file has all its copies\n/],
+    [[seeder('s1', { state: 'down' }), seeder('s2', { state: 'suspect' }), seeder('s3', {})], /^READ-ONLY: files cannot be stored: only s3 can write, and each file needs two seeders: start s1, s2\n/],
+    [[seeder('s1', { condition: 'closed' }), seeder('s2', {})], /^READ-ONLY: .*: s1 had a disk error \(check the disk, then restart it\)\n/],
+    [[seeder('s1', { state: 'down', wiped: true }), seeder('s2', {})], /^READ-ONLY: .*: s1 runs with an empty disk \(mount its disk, or: seeder replace s1\)\n[^]*\ns1 +wiped /],
+    [[seeder('s1', { condition: 'full' }), seeder('s2', { condition: 'full' }), seeder('s3', {})], /^FULL: only s3 has free space, and each file needs two seeders, so files cannot be stored/],
+    [[seeder('s1', { condition: 'full' }), seeder('s2', {}), seeder('s3', {})], /^OK: every file has all its copies\n/],
   ];
   for (const [seeders, headline] of cases) {
     const { status, stdout } = await statusOf({ seeders });
     assert.match(stdout, headline);
     assert.is(status, stdout.startsWith('OK') ? 0 : 1);
   }
+});
+
+test('the first line names a class that cannot be written although others can', async () => {
+  const seeders = (['up', 'up', 'down'] as const).map((state, i) => ({ name: `s${i}` as NodeName, url: `http://s${i}`, zone: 'z', state }));
+  const short: Survival = { state: 'readable', losses: 0, partitions: 1024, bytes: MiB };
+  const { stdout } = await statusOf({ seeders, classes: [health([short], { storageClass: 'ec=2+1', belowClass: 1024 })] });
+  assert.match(stdout, /^DEGRADED: .*Not up: s2\. Files of class ec=2\+1 cannot be stored\n/);
 });
 
 test('a class that wants more seeders than there are says how many to add', async () => {

@@ -20,6 +20,7 @@ import type { RelayLines } from '../../src/platform/relays/relay-lines.ts';
 import { createApi } from '../../src/roles/http/api.ts';
 import { mountChunkApi } from '../../src/roles/seeder/api/chunks.ts';
 import { AbandonedChunks } from '../../src/roles/seeder/abandoned-chunks.ts';
+import { StampGuard } from '../../src/roles/seeder/stamp-guard.ts';
 import { UnnamedChunks } from '../../src/roles/seeder/unnamed-chunks.ts';
 import { Coordinator } from '../../src/roles/seeder/coordinator.ts';
 import { LayoutView, shardToHold } from '../../src/roles/seeder/layout-view.ts';
@@ -112,6 +113,7 @@ export interface WorldSeeder<Store extends ChunkStore = MemoryChunkStore> {
   readonly id: SeederId;
   readonly store: Store;
   readonly coordinator: Coordinator;
+  readonly stamps: StampGuard;
   readonly unnamed: UnnamedChunks;
   readonly abandoned: AbandonedChunks;
   readonly layout: LayoutView;
@@ -170,7 +172,7 @@ export class SeederWorld {
     } });
     const coordinator = new Coordinator({ id: () => self, name: `s${id}` as NodeName, cluster: () => cluster }, { store, layout, hasher: plainHasher, send, clock, log: silentLog, stopping: stopping.signal, ...(relays === undefined ? {} : { relays }) });
     const app = createApi({ log: silentLog, clock, metrics: noMetrics, cluster: () => cluster, onBug: (error) => { throw error; } });
-    const station = { store, coordinator, layout, unnamed: new UnnamedChunks({ store }), abandoned: new AbandonedChunks({ clock }) };
+    const station = { store, coordinator, layout, unnamed: new UnnamedChunks({ store }), abandoned: new AbandonedChunks({ clock }), stamps: new StampGuard({ cursor: () => store.cursor(), readIndex: async () => this.layout.version }) };
     mountChunkApi(app, { station: () => station, hasher: plainHasher, self: () => self, ...(invited === undefined ? {} : { invited }) });
     this.network.connect(`http://s${id}`, app);
     return { id: self, ...station, app };

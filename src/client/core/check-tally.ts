@@ -32,6 +32,9 @@ export class CheckTally {
   suspects: Trouble[] = [];
   looked: Amount = { chunks: 0, bytes: 0 };
   unverifiedCopies = 0;
+  unhashedCopies = 0;
+  /** Files whose chunks the trackers do not name to this user. */
+  uncheckedFiles = 0;
   /** Troubles beyond those that are remembered. */
   unremembered = 0;
 
@@ -45,6 +48,7 @@ export class CheckTally {
       const standing = judgeChunk(ref, parts.get(ref.chunk) ?? [], this.#by);
       this.looked = { chunks: this.looked.chunks + 1, bytes: this.looked.bytes + ref.bytes };
       this.unverifiedCopies += standing.parts.filter(({ verifiedMs }) => verifiedMs === 0).length;
+      this.unhashedCopies += standing.parts.filter(({ unhashed }) => unhashed === true).length;
       if (standing.state === 'full') continue;
       const trouble = { ...ref, state: standing.state, losses: standing.losses };
       if (standing.away.length > 0) this.#remember(trouble);

@@ -11,6 +11,7 @@ import { judgeChunk, type ChunkRef, type ChunkStanding, type FoundPart } from '.
 import { filesBelow } from './file-chunks.ts';
 import type { CheckDeps } from './fsck.ts';
 import { SeederSurvey } from './seeder-survey.ts';
+import { probeWithheld } from './withheld-file.ts';
 
 export interface PartPlace {
   readonly seeder: NodeName;
@@ -40,6 +41,8 @@ export interface ExplainedChunk extends Pick<ChunkStanding, 'state' | 'losses'> 
 export type ExplainEvent =
   /** First; a file without a chunk lives at the trackers, or is empty. */
   | { readonly kind: 'file'; readonly path: string; readonly node: NodeInfo }
+  /** In place of its chunk, for a small file that shares it with files of other users. */
+  | { readonly kind: 'bundled'; readonly state: 'readable' | 'unreadable' }
   | ExplainedChunk;
 
 export async function* explain(path: string, deps: CheckDeps, signal: AbortSignal): AsyncGenerator<ExplainEvent, void, undefined> {
@@ -47,7 +50,10 @@ export async function* explain(path: string, deps: CheckDeps, signal: AbortSigna
   const { node } = await deps.trackers.read('node', { path, follow: 'final-symlink' }, nodeAnswer, signal);
   if (node.kind === 'directory') throw new OffshoreError('is-a-directory', { path });
   for await (const file of filesBelow(path, deps.trackers, signal)) {
+    const state = file.isWithheld ? await probeWithheld(path, deps, signal) : undefined;
+    if (state === 'denied') throw new OffshoreError('permission-denied', { path });
     yield { kind: 'file', path, node: file.node };
+    if (state !== undefined) yield { kind: 'bundled', state };
     const layout = await deps.layouts.refresh(signal);
     for await (const refs of file.chunks(signal)) {
       const parts = await survey.find(refs, layout, signal);

@@ -14,6 +14,8 @@ import type { TrackerClient } from '../../rpc/tracker-client.ts';
 export interface FileChunks {
   readonly path: string;
   readonly node: NodeInfo;
+  /** Seeders store it, but the trackers do not name its chunks to this user (`withheld-file.ts`). */
+  readonly isWithheld: boolean;
   /** Page by page, holes left out; none for files that live at the trackers. */
   chunks(signal: AbortSignal): AsyncIterable<readonly ChunkRef[]>;
 }
@@ -57,7 +59,7 @@ async function* withManifests(files: readonly { readonly path: string; readonly 
     const listed = new Map<Ino, ListedManifest>(answer.files.map((file) => [file.ino, file]));
     for (const file of files.slice(at, at + answer.done)) {
       const manifest = listed.get(file.node.ino);
-      yield { ...file, chunks: (inner) => (manifest === undefined ? noChunks() : chunksOf(file.path, manifest, trackers, inner)) };
+      yield { ...file, isWithheld: manifest === undefined && file.node.storageClass !== undefined, chunks: (inner) => (manifest === undefined ? noChunks() : chunksOf(file.path, manifest, trackers, inner)) };
     }
     at += Math.max(1, answer.done);
   }

@@ -37,6 +37,10 @@ export interface CheckResult {
   readonly elsewhere: number;
   readonly files: number;
   readonly unverifiedCopies: number;
+  /** Copies of the first release that passed its checksums, and that their seeder has not hashed yet. Absent when there are none. */
+  readonly unhashedCopies?: number;
+  /** Files that the user may not read, or that share a chunk with files of others. Absent when there are none. */
+  readonly uncheckedFiles?: number;
   /** Copies that were read now and are damaged; they are being replaced. */
   readonly damagedCopies: number;
   /** Only of a whole check. */
@@ -113,6 +117,7 @@ async function* lookBelow(path: string, { layout, survey, tally, deps, signal }:
     tally.add(refs, await survey.find(refs, layout, signal));
   };
   for await (const file of filesBelow(path, deps.trackers, signal)) {
+    if (file.isWithheld) tally.uncheckedFiles += 1;
     for await (const refs of file.chunks(signal)) {
       for (const ref of refs) {
         if (seen.has(troubleKey(ref))) continue;
@@ -199,6 +204,7 @@ function toResult({ survey, tally }: Run, named: { readonly files: number; reado
   return {
     looked: tally.looked, troubles, files: named.files, elsewhere: tally.troubles.size - named.seen.size, unverifiedCopies: tally.unverifiedCopies,
     damagedCopies: survey.damaged, ...strays, away: survey.away, unremembered: tally.unremembered,
+    ...(tally.unhashedCopies === 0 ? {} : { unhashedCopies: tally.unhashedCopies }), ...(tally.uncheckedFiles === 0 ? {} : { uncheckedFiles: tally.uncheckedFiles }),
   };
 }
 

@@ -11,6 +11,7 @@ import { troubleKey } from '../core/check-tally.ts';
 import { filesBelow } from './file-chunks.ts';
 import type { CheckDeps } from './fsck.ts';
 import { SeederSurvey } from './seeder-survey.ts';
+import { probeWithheld, type WithheldState } from './withheld-file.ts';
 
 /** What one seeder has of a file, in chunks or shards of them. */
 export interface CopyVerdict {
@@ -27,6 +28,8 @@ export interface VerifiedFile extends Pick<ChunkStanding, 'state' | 'losses'> {
   /** None: the file lives at the trackers. */
   readonly chunks: number;
   readonly copies: readonly CopyVerdict[];
+  /** Of a file whose chunks the trackers do not name to this user: at most one copy was read. */
+  readonly withheld?: WithheldState;
 }
 
 /** Every file at and below the path, in the order of the tree. */
@@ -44,7 +47,7 @@ export async function* verify(path: string, deps: CheckDeps, signal: AbortSignal
   };
   let files: FileUnderTest[] = [];
   for await (const found of filesBelow(path, deps.trackers, signal)) {
-    const file = new FileUnderTest(found);
+    const file = new FileUnderTest(found, found.isWithheld ? await probeWithheld(found.path, deps, signal) : undefined);
     files.push(file);
     for await (const refs of found.chunks(signal)) {
       for (const ref of refs) waiting.push({ ref, file });
@@ -64,9 +67,11 @@ class FileUnderTest {
   readonly #copies = new Map<SeederId, { seeder: NodeName; right: number; damaged: number; missing: number }>();
   #worst: Pick<ChunkStanding, 'state' | 'losses'> | undefined;
   #chunks = 0;
+  readonly #withheld: WithheldState | undefined;
 
-  constructor(found: { readonly path: string; readonly node: NodeInfo }) {
+  constructor(found: { readonly path: string; readonly node: NodeInfo }, withheld: WithheldState | undefined) {
     this.#found = found;
+    this.#withheld = withheld;
   }
 
   add(ref: ChunkRef, parts: { readonly held: readonly FoundPart[]; readonly right: readonly FoundPart[] }, by: { readonly layout: Layout; readonly isAway: (seeder: SeederId) => boolean }): void {
@@ -86,8 +91,8 @@ class FileUnderTest {
 
   get verdict(): VerifiedFile {
     const { path, node } = this.#found;
-    const { state, losses } = this.#worst ?? { state: 'full', losses: 0 };
-    return { path, node, chunks: this.#chunks, state, losses, copies: [...this.#copies.values()].sort((left, right) => (left.seeder < right.seeder ? -1 : 1)) };
+    const { state, losses } = this.#worst ?? { state: this.#withheld === 'unreadable' ? 'unreadable' : 'full', losses: 0 };
+    return { path, node, ...(this.#withheld === undefined ? {} : { withheld: this.#withheld }), chunks: this.#chunks, state, losses, copies: [...this.#copies.values()].sort((left, right) => (left.seeder < right.seeder ? -1 : 1)) };
   }
 
   #copyAt(id: SeederId, layout: Layout): { right: number; damaged: number; missing: number } {

@@ -31,6 +31,7 @@ export async function awaitDurability(receipt: Receipt, wish: DurabilityWish, de
   try {
     await within(signal, wish.timeoutMs, deps.clock, async (inner) => {
       const chunks = await chunksOf(receipt, deps, inner);
+      if (chunks === undefined) return;
       for (;;) {
         const { reach, state } = chunks.length === 0 ? await lookAtTrackers(receipt, deps, inner) : await lookAtSeeders(chunks, wish, deps, inner);
         ({ copies, lossesSurvived } = reach);
@@ -45,9 +46,11 @@ export async function awaitDurability(receipt: Receipt, wish: DurabilityWish, de
   return { ...receipt, copies, lossesSurvived };
 }
 
-async function chunksOf(receipt: Receipt, deps: CheckDeps, signal: AbortSignal): Promise<readonly ChunkRef[]> {
+/** Undefined when the trackers do not name them to this user: the copies on the trackers must not be counted instead. */
+async function chunksOf(receipt: Receipt, deps: CheckDeps, signal: AbortSignal): Promise<readonly ChunkRef[] | undefined> {
   const chunks: ChunkRef[] = [];
   for await (const file of filesBelow(receipt.path, deps.trackers, signal)) {
+    if (file.isWithheld) return undefined;
     for await (const refs of file.chunks(signal)) chunks.push(...refs);
   }
   return chunks;

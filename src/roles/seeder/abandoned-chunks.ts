@@ -4,6 +4,7 @@
 
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
+import type { FeedPage } from '../../model/feed.ts';
 import { type ChunkName, nameText } from './unnamed-chunks.ts';
 
 export type Abandonment = 'abandoned' | 'rescued';
@@ -31,6 +32,12 @@ export class AbandonedChunks {
   rescue(name: ChunkName): void {
     const mark = this.#marks.get(nameText(name));
     if (mark !== undefined) mark.state = 'rescued';
+  }
+
+  /** A chunk that a file has named is an ordinary one again. */
+  follow({ events }: FeedPage): void {
+    if (this.#marks.size === 0) return;
+    for (const event of events) if (event.liveness === 'live') this.#marks.delete(nameText(event));
   }
 
   /** For a chunk that the log has condemned. A mark applies to one condemnation. */

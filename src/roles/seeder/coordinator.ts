@@ -21,6 +21,7 @@ import type { RelayLines } from '../../platform/relays/relay-lines.ts';
 import type { ChunkStore, ChunkToStore } from '../../storage/chunks/chunk-store.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import { standingOf, type LayoutView, type Standing } from './layout-view.ts';
+import { PutQueue } from './put-queue.ts';
 import { bodiesOf } from './stored-body.ts';
 
 export interface WriteRequest {
@@ -62,6 +63,7 @@ interface Relay {
 export class Coordinator {
   readonly #self: { readonly id: () => SeederId; readonly name: NodeName; readonly cluster: () => ClusterId };
   readonly #store: ChunkStore;
+  readonly #puts: PutQueue;
   readonly #layout: LayoutView;
   readonly #hasher: ChunkHasher;
   readonly #send: Send;
@@ -81,6 +83,7 @@ export class Coordinator {
   ) {
     this.#self = options;
     this.#store = deps.store;
+    this.#puts = new PutQueue(deps);
     this.#layout = deps.layout;
     this.#hasher = deps.hasher;
     this.#send = deps.send;
@@ -160,7 +163,8 @@ export class Coordinator {
 
   async #put(bodies: readonly ChunkToStore[], { reach }: WriteRequest): Promise<void> {
     // What must be everywhere takes the place of chunks that are given up afterwards.
-    await this.#store.put(bodies, reach === 'everywhere' ? 'reserve-too' : 'ordinary');
+    const bytes = bodies.reduce((sum, { parts }) => sum + totalBytes(parts) + limits.unnamedOverheadBytes, 0);
+    await this.#puts.run(bytes, () => this.#store.put(bodies, reach === 'everywhere' ? 'reserve-too' : 'ordinary'));
     if (reach === undefined) return;
     for (const { key, parts } of bodies) {
       if (!equalBytes(await this.#store.read(key), concatBytes(parts))) throw new OffshoreError('chunk-corrupt', { chunk: key.chunk, node: this.#self.name });

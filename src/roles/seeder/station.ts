@@ -31,11 +31,13 @@ import { SecondLook } from './duties/look-again.ts';
 import { Releaser } from './duties/release.ts';
 import { WantedFetcher } from './duties/fetch-wanted.ts';
 import { Scrubber } from './duties/scrub.ts';
+import { UnhashedVerifier } from './duties/verify-unhashed.ts';
 import type { SeederIdentity } from './identity.ts';
 import { LayoutView, shardToHold } from './layout-view.ts';
 import { openStore, type StoreSizes } from './open-store.ts';
 import { Pace } from './pace.ts';
 import { PartitionLedger } from './partition-ledger.ts';
+import { StampGuard } from './stamp-guard.ts';
 import type { Trackers } from './trackers.ts';
 import { UnnamedChunks } from './unnamed-chunks.ts';
 import { Upkeep } from './upkeep.ts';
@@ -88,12 +90,14 @@ export class Station {
   readonly unnamed: UnnamedChunks;
   readonly abandoned: AbandonedChunks;
   readonly collector: Collector;
+  readonly stamps: StampGuard;
   readonly #deps: StationDeps;
   readonly #follower: FeedFollower;
   readonly #heartbeat: Heartbeat;
   readonly #fetcher: WantedFetcher;
   readonly #releaser: Releaser;
   readonly #scrubber: Scrubber;
+  readonly #verifier: UnhashedVerifier;
   readonly #goodbye = new AbortController();
   readonly #rests: Rests;
   #beating: Promise<void> = Promise.resolve();
@@ -128,7 +132,8 @@ export class Station {
     this.pace = new Pace({ clock: deps.clock, upkeep: this.upkeep });
     const common = { ...deps, store, layout, upkeep: this.upkeep, pace: this.pace };
     this.coordinator = new Coordinator({ id: self, name: identity.name, cluster }, common);
-    this.#follower = new FeedFollower({ self }, { ...common, ledger });
+    this.abandoned = new AbandonedChunks(deps);
+    this.#follower = new FeedFollower({ self }, { ...common, ledger, onPage: (page) => this.abandoned.follow(page) });
     this.#heartbeat = new Heartbeat({ self, incarnation: identity.incarnation }, { ...common, follower: this.#follower });
     const source = new ChunkSource({ self, cluster }, common);
     this.#fetcher = new WantedFetcher({ self }, { ...common, source });
@@ -138,7 +143,8 @@ export class Station {
     this.#releaser = new Releaser({ self, incarnation: identity.incarnation }, common);
     this.#scrubber = new Scrubber({ path: `${options.folder}/scrub` }, common);
     this.unnamed = new UnnamedChunks({ store });
-    this.abandoned = new AbandonedChunks(deps);
+    this.stamps = new StampGuard({ cursor: () => store.cursor(), readIndex: (signal) => deps.trackers.index(layout.current()?.version ?? (0 as LogIndex), signal) });
+    this.#verifier = new UnhashedVerifier(common);
     this.collector = new Collector({ self, incarnation: identity.incarnation }, { ...common, abandoned: this.abandoned });
   }
 
@@ -166,10 +172,11 @@ export class Station {
     const releasing = this.#watch('release', limits.releaseRestMs, (signal) => this.#releaser.round(signal));
     const lookingAgain = this.#watch('look-again', limits.dutyRestMs, (signal) => this.secondLook.round(signal));
     const scrubbing = this.#watch('scrub', limits.dutyRestMs, (signal) => this.#scrubber.round(signal));
+    const verifying = this.#watch('verify-unhashed', limits.dutyRestMs, (signal) => this.#verifier.round(signal), () => String(this.layout.current()?.version));
     const collecting = this.#watch('collect', limits.dutyRestMs, (signal) => this.collector.round(signal));
     // It also tells how far everything was collected.
     const maintaining = this.#watch('maintain', limits.dutyRestMs, (signal) => this.#maintain(signal), () => `${this.#present()} ${this.collector.collectedThrough}`);
-    this.#running = Promise.all([this.#beating, following, repairing, releasing, lookingAgain, scrubbing, collecting, maintaining]);
+    this.#running = Promise.all([this.#beating, following, repairing, releasing, lookingAgain, scrubbing, verifying, collecting, maintaining]);
     await Promise.race([first, this.#running]);
   }
 

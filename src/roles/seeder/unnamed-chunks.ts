@@ -24,7 +24,8 @@ export type Sender = string | undefined;
 interface Entry extends ChunkName {
   readonly account: Account;
   bytes: number;
-  isWriting: boolean;
+  /** Settles when the write has ended; undefined from then on. */
+  writing: Promise<void> | undefined;
   /** Another upload has sent or touched it too, and may rely on it. */
   isShared: boolean;
 }
@@ -33,6 +34,8 @@ interface Account {
   readonly sender: Sender;
   /** Oldest first. */
   readonly entries: Set<Entry>;
+  /** Yields the oldest entry, which must then be deleted. A new iterator would have to skip all deleted ones first. */
+  readonly oldest: Iterator<Entry>;
   bytes: number;
 }
 
@@ -58,13 +61,18 @@ export class UnnamedChunks {
     this.#unmeasuredBytes += sentBytes;
     if (sender !== undefined) await this.#mustHaveRoom(sender, sent.length);
     // They are charged before the write, because one that fails may still leave its chunks here.
-    const entries = sent.flatMap((chunk) => this.#charge(sender, chunk) ?? []);
+    let onEnd = (): void => undefined;
+    const writing = new Promise<void>((resolve) => {
+      onEnd = resolve;
+    });
+    const entries = sent.flatMap((chunk) => this.#charge(sender, chunk, writing) ?? []);
     this.#writingBytes += sentBytes;
     try {
       return await write();
     } finally {
       this.#writingBytes -= sentBytes;
-      for (const entry of entries) entry.isWriting = false;
+      for (const entry of entries) entry.writing = undefined;
+      onEnd();
     }
   }
 
@@ -74,10 +82,29 @@ export class UnnamedChunks {
     if (entry !== undefined) entry.isShared = true;
   }
 
+  /** Waits for the writes of these chunks that are under way. */
+  async written(names: readonly ChunkName[]): Promise<void> {
+    await Promise.all(names.map((name) => this.#entries.get(nameText(name))?.writing));
+  }
+
   /** The chunk, if this sender sent it, no other upload has used it, and no file names it. */
   exclusive(sender: Sender, name: ChunkName): ChunkInfo | undefined {
     const entry = this.#entries.get(nameText(name));
-    return entry !== undefined && entry.account.sender === sender && !entry.isShared ? this.#fresh(name) : undefined;
+    return entry !== undefined && entry.account.sender === sender && !entry.isShared
+      ? this.#find(name, 'fresh')
+      : undefined;
+  }
+
+  isLive(name: ChunkName): boolean {
+    return this.#find(name, 'live') !== undefined;
+  }
+
+  #find({ classCode, chunk }: ChunkName, liveness: ChunkInfo['liveness']): ChunkInfo | undefined {
+    for (let shard = 0; shard < slotsOf(fromClassCode(classCode)); shard += 1) {
+      const info = this.#store.lookup({ classCode, chunk, shard });
+      if (info?.liveness === liveness) return info;
+    }
+    return undefined;
   }
 
   async #mustHaveRoom(user: string, chunks: number): Promise<void> {
@@ -101,19 +128,19 @@ export class UnnamedChunks {
     }
   }
 
-  #charge(sender: Sender, { bytes, ...name }: SentChunk): Entry | undefined {
+  #charge(sender: Sender, { bytes, ...name }: SentChunk, writing: Promise<void>): Entry | undefined {
     const known = this.#entries.get(nameText(name));
-    if (known !== undefined && (known.isWriting || this.#fresh(name) !== undefined)) {
+    if (known !== undefined && this.#isUnnamed(known)) {
       known.isShared = true;
       return undefined;
     }
     if (known !== undefined) this.#drop(known);
-    const account = this.#accounts.get(sender) ?? { sender, entries: new Set<Entry>(), bytes: 0 };
+    const account = this.#accounts.get(sender) ?? newAccount(sender);
     // A copy that is here already came by a relay, or before a restart: its sender is unknown.
-    const isShared = this.#fresh(name) !== undefined;
-    const entry = { ...name, account, bytes: bytes + limits.unnamedOverheadBytes, isWriting: true, isShared };
-    const [oldest] = account.entries;
-    if (oldest !== undefined && account.entries.size >= limits.unnamedTrackedMax) {
+    const isShared = this.#find(name, 'fresh') !== undefined;
+    const entry = { ...name, account, bytes: bytes + limits.unnamedOverheadBytes, writing, isShared };
+    if (account.entries.size >= limits.unnamedTrackedMax) {
+      const oldest: Entry = account.oldest.next().value;
       if (sender !== undefined && this.#isUnnamed(oldest)) entry.bytes += oldest.bytes;
       this.#drop(oldest);
     }
@@ -127,10 +154,8 @@ export class UnnamedChunks {
   /** Drops chunks that were named or deleted, and returns how many. The others go to the end, so that the next sweep finds new ones. */
   #sweep(account: Account, lookups: number): number {
     const before = account.entries.size;
-    let left = Math.min(lookups, before);
-    for (const entry of account.entries) {
-      if (left === 0) break;
-      left -= 1;
+    for (let left = Math.min(lookups, before); left > 0; left -= 1) {
+      const entry: Entry = account.oldest.next().value;
       if (this.#isUnnamed(entry)) {
         account.entries.delete(entry);
         account.entries.add(entry);
@@ -157,16 +182,13 @@ export class UnnamedChunks {
   }
 
   #isUnnamed(entry: Entry): boolean {
-    return entry.isWriting || this.#fresh(entry) !== undefined;
+    return entry.writing !== undefined || this.#find(entry, 'fresh') !== undefined;
   }
+}
 
-  #fresh({ classCode, chunk }: ChunkName): ChunkInfo | undefined {
-    for (let shard = 0; shard < slotsOf(fromClassCode(classCode)); shard += 1) {
-      const info = this.#store.lookup({ classCode, chunk, shard });
-      if (info?.liveness === 'fresh') return info;
-    }
-    return undefined;
-  }
+function newAccount(sender: Sender): Account {
+  const entries = new Set<Entry>();
+  return { sender, entries, oldest: entries.values(), bytes: 0 };
 }
 
 export function nameText({ classCode, chunk }: ChunkName): string {

@@ -138,7 +138,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const strays = new StrayWatch({ proposer });
   const rebalancer = new Rebalancer({ raft, proposer, layouts, roster, clock, log }, options.layout);
   const roomMaker = new RoomMaker({ raft, proposer, roster, clock, log });
-  const bundler = new Bundler({ ...deps, raft, proposer, layouts, room: roomMaker });
+  const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, room: roomMaker });
   const consoleFolders = new ConsoleFolders({ ...deps, raft, proposer, recalls });
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),

@@ -228,7 +228,7 @@ export class ChunkIndex {
 
   #decode(value: Uint8Array): ChunkRow {
     const row = decodeChunkRow(value);
-    return row.verifiedMs < this.#hashedSinceMs ? { ...row, verifiedMs: 0 } : row;
+    return row.verifiedMs > 0 && row.verifiedMs < this.#hashedSinceMs ? { ...row, verifiedMs: 0, checksummedMs: row.verifiedMs } : row;
   }
 
   #unlessLost(key: ChunkKey, row: ChunkRow | undefined): ChunkRow | undefined {

@@ -111,7 +111,7 @@ export class ChunkReads {
   }
 
   #note({ key, row }: HeldChunk): void {
-    if (this.#deps.clock.wallMs() - row.verifiedMs < limits.chunkVerifyAgeMs / 2 || this.#notes.size >= limits.verifiedNotesMax) return;
+    if (this.#deps.clock.wallMs() - row.verifiedMs < limits.chunkVerifyAgeMs / 2 || (row.verifiedMs > 0 && this.#notes.size >= limits.verifiedNotesMax)) return;
     this.#notes.set(keyText(key), { key, at: row.at });
   }
 }

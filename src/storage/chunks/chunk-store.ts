@@ -27,6 +27,8 @@ export interface ChunkInfo {
   readonly condemnedAt?: LogIndex;
   /** Wall time of the last read that compared every byte; 0 for a copy that was never hashed here. */
   readonly verifiedMs: number;
+  /** Of a copy that was never hashed here: when the first release compared its checksums. */
+  readonly checksummedMs?: number;
 }
 
 export interface StoreSpace {

@@ -112,7 +112,7 @@ export function moveTask(chunk: HeldChunk, body: Uint8Array, wallMs: number): Wr
   const decide = (change: IndexChange): ReturnType<WriteTask<void>['decide']> => {
     const row = change.chunk(key);
     if (row === undefined || !sameLocation(row.at, chunk.row.at)) return { answer: undefined };
-    return { answer: undefined, record: { kind: 'put', key, stamp: row.stamp, wallMs: row.verifiedMs === 0 ? 0 : wallMs, bytes: row.bytes, blockCrcs: row.blockCrcs }, body: [body] };
+    return { answer: undefined, record: { kind: 'put', key, stamp: row.stamp, wallMs: row.verifiedMs === 0 ? row.checksummedMs ?? 0 : wallMs, bytes: row.bytes, blockCrcs: row.blockCrcs }, body: [body] };
   };
   return { purpose: 'upkeep', bytes: body.length, keys: [key], decide };
 }

@@ -191,6 +191,7 @@ test('copies of the first release, which took relays on checksums alone, count a
   const old = await disk.open();
   const [good, planted, filler] = [makeChunk(1), makeChunk(2), many(40, 2000, 100)];
   await old.put([toStore(good, 5), { ...toStore(makeChunk(3), 5), key: planted.key }, ...filler.map((chunk) => toStore(chunk, 1))]);
+  const storedMs = disk.clock.wallMs();
   await old.close();
   await disk.becomeFirstRelease();
   await disk.clock.advance(1000);
@@ -205,6 +206,7 @@ test('copies of the first release, which took relays on checksums alone, count a
   await store.put(many(30, 2000, 500).map((chunk) => toStore(chunk, 1)));
   await idle(store);
   assert.equal(verifiedMs(), [0, 0]);
+  assert.is(store.lookup(good.key)?.checksummedMs, storedMs, 'when the first release checked it stays known');
 
   assert.equal(await store.touch([good.key, planted.key], at(6)), [true, false]);
   assert.equal(verifiedMs(), [disk.clock.wallMs(), undefined]);

@@ -155,8 +155,12 @@ export class SegmentChunkStore implements ChunkStore {
     return this.#parts.reads.read(key, range);
   }
 
-  verify(key: ChunkKey): Promise<'intact' | 'damaged' | 'missing'> {
-    return this.#parts.reads.verify(key);
+  async verify(key: ChunkKey): Promise<'intact' | 'damaged' | 'missing'> {
+    const { index, reads, writer } = this.#parts;
+    const found = await reads.verify(key);
+    // A first verification is written at once: notes wait for the next upkeep, and are dropped when there are many.
+    if (found === 'intact' && index.get(key)?.verifiedMs === 0 && writer.state === 'open') await writer.alone(0, () => reads.writeNotes());
+    return found;
   }
 
   scrub(place: string | undefined): Promise<ScrubStep> {
@@ -271,6 +275,6 @@ export class SegmentChunkStore implements ChunkStore {
 }
 
 function toInfo({ key, row }: HeldChunk): ChunkInfo {
-  const { bytes, blockCrcs, stamp, mark, verifiedMs } = row;
-  return { key, bytes, blockCrcs, stamp, liveness: mark.kind, verifiedMs, ...(mark.kind === 'condemned' ? { condemnedAt: mark.at } : {}) };
+  const { bytes, blockCrcs, stamp, mark, verifiedMs, checksummedMs } = row;
+  return { key, bytes, blockCrcs, stamp, liveness: mark.kind, verifiedMs, ...(checksummedMs === undefined ? {} : { checksummedMs }), ...(mark.kind === 'condemned' ? { condemnedAt: mark.at } : {}) };
 }

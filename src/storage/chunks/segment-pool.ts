@@ -5,7 +5,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { DiskSpace, FileHandle, FileIo } from '../file-io.ts';
 import { encodeMeta, encodeRecordHead, recordBytes, type SegmentRecord } from './core/record-format.ts';
-import { offeredSpace, segmentsCreatable } from './core/segment-plan.ts';
+import { offeredSpace, segmentsCreatable, type StoreRoom } from './core/segment-plan.ts';
 
 /** `put` stops at the reserve. `rewrite`, which gives more back than it takes, leaves one segment of it for compaction; `upkeep` (stamps, deletions, compaction) may use it up. */
 export type Purpose = 'put' | 'rewrite' | 'upkeep';
@@ -93,8 +93,8 @@ export class SegmentPool {
     return Math.max(0, this.available - limits.segmentsReserved) * this.#options.segmentBytes;
   }
 
-  /** `scarce`: puts may soon be refused. */
-  get room(): 'ample' | 'scarce' {
+  get room(): StoreRoom {
+    if (this.available <= limits.segmentsReserved + 1) return 'exhausted';
     return this.available > 2 * limits.segmentsReserved ? 'ample' : 'scarce';
   }
 
@@ -121,7 +121,7 @@ export class SegmentPool {
 
   /** Cuts off everything in the file and offers it for use. Whoever knew chunks there must have forgotten them durably. A file of a smaller size goes. */
   async recycle(slot: number): Promise<void> {
-    if (this.sizeOf(slot) < this.#options.segmentBytes) return this.#remove(slot);
+    if (this.sizeOf(slot) < this.#smallestKept) return this.#remove(slot);
     const handle = await this.#io.open(segmentPath(this.#options.folder, slot), 'update');
     try {
       await handle.truncate(0);
@@ -160,6 +160,12 @@ export class SegmentPool {
   /** Resolves when nothing is being made any more. */
   async close(): Promise<void> {
     await this.#making;
+  }
+
+  /** Earlier releases made segments without headroom. On a full disk one that is removed could not be made again. */
+  get #smallestKept(): number {
+    const { segmentBytes } = this.#options;
+    return segmentBytes > limits.segmentBytesMin ? segmentBytes - limits.segmentHeadroomBytes : segmentBytes;
   }
 
   async #remove(slot: number): Promise<void> {

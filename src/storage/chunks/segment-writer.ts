@@ -206,6 +206,8 @@ export class SegmentWriter {
       await pool.refresh();
       if (!pool.putsAllowed) return 'full';
     }
+    // Compaction needs the last segment for itself: without room to finish in, it could never free another one.
+    if (purpose === 'rewrite' && pool.available === 0) return 'full';
     if (this.#active !== undefined && bytes <= this.#active.roomBytes) return this.#active;
     if (pending === 'group') return 'next-group';
     const slot = await pool.take(purpose);

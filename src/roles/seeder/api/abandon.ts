@@ -2,6 +2,7 @@
 // leader, the log condemns those that no file names, and the collector deletes them.
 
 import type { Hono } from 'hono';
+import { orAborted } from '../../../async/abort.ts';
 import { limits } from '../../../base/limits.ts';
 import { abandonRequest } from '../../../protocol/seeder-api.ts';
 import { answerJson, mount, readJson } from '../../http/exchange.ts';
@@ -20,7 +21,9 @@ export function mountAbandonApi(app: Hono, deps: AbandonApiDeps): void {
     const classCode = parseClass(storageClass);
     const { unnamed, abandoned, collector } = deps.station();
     const names = chunks.map((chunk) => ({ classCode, chunk }));
-    for (const name of names) abandoned.abandon(name);
+    for (const name of names) if (!unnamed.isLive(name)) abandoned.abandon(name);
+    // The last chunks of an upload that was cut off may still be on their way to the disk.
+    await orAborted(unnamed.written(names), signal);
     const own = names.flatMap((name) => unnamed.exclusive(senderOf(c), name) ?? []);
     await collector.reportAbandoned(own, signal);
     return answerJson(c, {});

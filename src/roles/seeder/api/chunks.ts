@@ -25,7 +25,7 @@ import type { Sender } from '../unnamed-chunks.ts';
 
 export interface ChunkApiDeps {
   /** Throws `starting` until the store is open. */
-  readonly station: () => Pick<Station, 'store' | 'coordinator' | 'layout' | 'unnamed' | 'abandoned'>;
+  readonly station: () => Pick<Station, 'store' | 'coordinator' | 'layout' | 'unnamed' | 'abandoned' | 'stamps'>;
   readonly hasher: ChunkHasher;
   readonly self: () => SeederId;
   /** Told of a coordinator that offers a connection for its relays (`relays/relay-intake.ts`). */
@@ -87,7 +87,8 @@ async function writeFor(packed: readonly PackedChunk[], to: WriteTo, c: Context,
   const { classCode: code, known } = to.request;
   const sender = senderOf(c);
   if (relayOf(c) === 'none' && sender === undefined) return write(packed, to, c, deps, signal);
-  const { unnamed, abandoned, layout } = deps.station();
+  const { unnamed, abandoned, layout, stamps } = deps.station();
+  if (sender !== undefined) await stamps.mustBelieve(to.request.stamp, signal);
   const current = await layout.atLeast(known, signal);
   const storageClass = fromClassCode(code);
   const sent = packed.map(({ chunk, bytes }) => {
@@ -215,7 +216,8 @@ async function touchChunks(c: Context, deps: ChunkApiDeps, signal: AbortSignal):
   const request = await readJson(c, touchRequest, limits.jsonBodyBytesMax, signal);
   const code = parseClass(request.storageClass);
   const known = parseIndex(c, headerNames.layout);
-  const { coordinator, store, unnamed, abandoned } = deps.station();
+  const { coordinator, store, unnamed, abandoned, stamps } = deps.station();
+  if (senderOf(c) !== undefined) await stamps.mustBelieve(request.stamp, signal);
   const keys: ChunkKey[] = [];
   for (const chunk of request.chunks) {
     const name = { classCode: code, chunk };

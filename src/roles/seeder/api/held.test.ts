@@ -13,15 +13,16 @@ import type { Answer } from '../../../protocol/send.ts';
 import { fits } from '../../../protocol/schema/fits.ts';
 import { MemoryChunkStore } from '../../../storage/chunks/memory-chunk-store.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
-import { ManualClock } from '../../../../test/support/manual-clock.ts';
+import { ManualClock, settle } from '../../../../test/support/manual-clock.ts';
 import { bodyOf, cluster, keyOf, never, sha256, toStore, type Body } from '../../../../test/support/seeder-world.ts';
 import { createApi } from '../../http/api.ts';
+import type { Gate } from '../../http/gate.ts';
 import { mountHeldApi } from './held.ts';
 
-function desk() {
+function desk(gate?: Gate) {
   const clock = new ManualClock({ wallMs: 1000 });
   const store = new MemoryChunkStore({ cluster }, { clock, sha256 });
-  const app = createApi({ log: silentLog, clock, metrics: noMetrics, cluster: () => cluster, onBug: (error) => { throw error; } });
+  const app = createApi({ log: silentLog, clock, metrics: noMetrics, cluster: () => cluster, gate, onBug: (error) => { throw error; } });
   mountHeldApi(app, { station: () => ({ store }), clock });
   const network = new InProcessNetwork();
   network.connect('http://s', app);
@@ -82,6 +83,38 @@ test('nonsense is refused', async () => {
   assert.is((await send('GET', '/v1/chunks/held?class=copies%3D99')).status, 400);
   assert.is((await send('GET', `${held}&after=xyz`)).status, 400);
   assert.is((await send('POST', '/v1/chunks/find', { storageClass: 'copies=3', chunks: [], verify: 'nothing' })).status, 400);
+});
+
+test('a copy of the first release is listed as verified when that release checked it, so that no fsck fails after an upgrade', async () => {
+  const { store, ask } = desk();
+  const body = bodyOf('old');
+  await store.put([toStore(body, 3)]);
+  const [info] = await store.held({ classCode: keyOf(body).classCode, partition: 0, of: 1 }, undefined, 1);
+  store.held = async () => (info === undefined ? [] : [{ ...info, verifiedMs: 0, checksummedMs: 500 }]);
+
+  assert.equal((await ask('GET', held)).held.map(({ verifiedMs, unhashed }) => [verifiedMs, unhashed]), [[500, true]]);
+});
+
+test('one user has a seeder read chunks for one request at a time, and the request of another does not wait for them', async () => {
+  let user = 'bob';
+  const { store, ask } = desk({ isClosed: () => false, identify: () => ({ parties: [], user }) });
+  const body = bodyOf('read again and again');
+  await store.put([toStore(body, 3)]);
+  const reads: (() => void)[] = [];
+  store.verify = () => new Promise((resolve) => reads.push(() => resolve('intact')));
+  const verify = (): Promise<HeldAnswer> => ask('POST', '/v1/chunks/find', { storageClass: 'copies=3', chunks: [body.chunk], verify: 'bytes' });
+  const bobs = Array.from({ length: 10 }, verify);
+  while (reads.length < 1) await settle();
+  user = 'anna';
+  const annas = verify();
+  while (reads.length < 2) await settle();
+  store.verify = async () => 'intact';
+  reads[1]?.();
+
+  assert.is((await annas).held.length, 1);
+  assert.is(reads.length, 2);
+  reads[0]?.();
+  await Promise.all(bobs);
 });
 
 test.run();

@@ -2,6 +2,7 @@
 // out damaged when it is read is missing from then on, as with any read.
 
 import type { Context, Hono } from 'hono';
+import { Mutex } from '../../../async/mutex.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
@@ -10,7 +11,8 @@ import type { HeldPart } from '../../../model/held-part.ts';
 import { findHeldRequest, type HeldAnswer, heldQuery } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { answerJson, mount, readJson, readQuery } from '../../http/exchange.ts';
-import { parseClass } from './chunks.ts';
+import type { Sender } from '../unnamed-chunks.ts';
+import { parseClass, senderOf } from './chunks.ts';
 
 export interface HeldApiDeps {
   /** Throws `starting` until the store is open. */
@@ -20,7 +22,8 @@ export interface HeldApiDeps {
 
 export function mountHeldApi(app: Hono, deps: HeldApiDeps): void {
   mount(app, 'held', (c, signal) => held(c, deps, signal));
-  mount(app, 'findHeld', (c, signal) => findHeld(c, deps, signal));
+  const turns = new Map<Sender, Mutex>();
+  mount(app, 'findHeld', (c, signal) => findHeld(c, { ...deps, turns }, signal));
 }
 
 async function held(c: Context, deps: HeldApiDeps, signal: AbortSignal): Promise<Response> {
@@ -38,14 +41,23 @@ async function held(c: Context, deps: HeldApiDeps, signal: AbortSignal): Promise
   return answerJson(c, { ...(await toAnswer(shown, query.verify, deps, signal)), ...(next === undefined ? {} : { next }) } satisfies HeldAnswer);
 }
 
-async function findHeld(c: Context, deps: HeldApiDeps, signal: AbortSignal): Promise<Response> {
+async function findHeld(c: Context, deps: HeldApiDeps & { readonly turns: Map<Sender, Mutex> }, signal: AbortSignal): Promise<Response> {
   const { storageClass, chunks, verify } = await readJson(c, findHeldRequest, limits.jsonBodyBytesMax, signal);
   const code = parseClass(storageClass);
   const { store } = deps.station();
   const shards = Array.from({ length: slotsOf(fromClassCode(code)) }, (_, shard) => shard);
   const found = chunks.flatMap((chunk) => shards.flatMap((shard) => store.lookup({ classCode: code, chunk, shard }) ?? []));
   if (verify === 'bytes' && affordable(found).length < found.length) throw new OffshoreError('bad-request', { field: 'chunks', problem: `are at most ${limits.verifyBytesMax} bytes when they are read` });
-  return answerJson(c, await toAnswer(found, verify, deps, signal));
+  const sender = senderOf(c);
+  if (verify === 'nothing' || sender === undefined) return answerJson(c, await toAnswer(found, verify, deps, signal));
+  // A request of a few bytes has the seeder read and hash megabytes, so each user gets one at a time.
+  const turn = deps.turns.get(sender) ?? new Mutex({ waitersMax: limits.verifyWaitersMax });
+  deps.turns.set(sender, turn);
+  try {
+    return answerJson(c, await turn.run(signal, () => toAnswer(found, verify, deps, signal)));
+  } finally {
+    if (!turn.locked) deps.turns.delete(sender);
+  }
 }
 
 /** As many as one request may have read, and always the first chunk; never a part of a chunk's shards. */
@@ -59,7 +71,7 @@ function affordable(infos: readonly ChunkInfo[]): readonly ChunkInfo[] {
 }
 
 async function toAnswer(infos: readonly ChunkInfo[], verify: 'nothing' | 'bytes', deps: HeldApiDeps, signal: AbortSignal): Promise<HeldAnswer> {
-  if (verify === 'nothing') return { held: infos.map((info) => toPart(info, info.verifiedMs)), damaged: 0 };
+  if (verify === 'nothing') return { held: infos.map(toListedPart), damaged: 0 };
   const { store } = deps.station();
   const parts: HeldPart[] = [];
   let damaged = 0;
@@ -70,6 +82,11 @@ async function toAnswer(infos: readonly ChunkInfo[], verify: 'nothing' | 'bytes'
     if (state === 'damaged') damaged += 1;
   }
   return { held: parts, damaged };
+}
+
+/** A copy of the first release keeps the time at which that release checked it, so that an upgrade makes no `fsck` fail. */
+function toListedPart(info: ChunkInfo): HeldPart {
+  return info.checksummedMs === undefined ? toPart(info, info.verifiedMs) : { ...toPart(info, info.checksummedMs), unhashed: true };
 }
 
 function toPart({ key, bytes, liveness }: ChunkInfo, verifiedMs: number): HeldPart {

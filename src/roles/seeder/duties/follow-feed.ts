@@ -57,6 +57,7 @@ export class FeedFollower {
   readonly #layout: LayoutView;
   readonly #trackers: Trackers;
   readonly #log: Logger;
+  readonly #onPage: ((page: FeedPage) => void) | undefined;
   /** By partition; only own ones come in the feed, so it stays as small as the ledger. */
   readonly #touchedAt = new Map<string, LogIndex>();
   readonly #doubts = new Set<string>();
@@ -66,7 +67,7 @@ export class FeedFollower {
 
   constructor(
     options: { readonly self: () => SeederId },
-    deps: { readonly store: ChunkStore; readonly ledger: PartitionLedger; readonly layout: LayoutView; readonly trackers: Trackers; readonly log: Logger },
+    deps: { readonly store: ChunkStore; readonly ledger: PartitionLedger; readonly layout: LayoutView; readonly trackers: Trackers; readonly log: Logger; readonly onPage?: (page: FeedPage) => void },
   ) {
     this.#self = options.self;
     this.#store = deps.store;
@@ -74,6 +75,7 @@ export class FeedFollower {
     this.#layout = deps.layout;
     this.#trackers = deps.trackers;
     this.#log = deps.log;
+    this.#onPage = deps.onPage;
   }
 
   /** One round: afterwards every own partition is listed, and the cursor is at least where the trackers were when following began. */
@@ -233,6 +235,7 @@ export class FeedFollower {
 
   async #apply({ after, index, events }: FeedPage): Promise<void> {
     await this.#store.follow({ after, index, events });
+    this.#onPage?.({ after, index, events });
     this.#note(events);
   }
 

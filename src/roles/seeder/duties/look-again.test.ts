@@ -60,6 +60,15 @@ test('more doubts than a seeder remembers are forgotten, and one is looked at on
   assert.is(reads, limits.doubtsMax);
 });
 
+test('one user with many doubts neither pushes out nor delays the doubt of another', async () => {
+  const { look, hurried } = desk();
+  for (let i = 0; i < limits.doubtsMax + 100; i += 1) look.doubt({ ...doubted, chunk: bodyOf(`doubt ${i}`).chunk }, 'bob');
+  look.doubt(doubted, 'anna');
+  await look.round(never);
+
+  assert.equal(hurried[1], doubted);
+});
+
 test('a doubt that comes right after a round is news, although as many wait as before it', async () => {
   const { look } = desk();
   look.doubt(doubted);

@@ -1,6 +1,7 @@
 // Duty: read again what somebody doubts (read-repair). A reader's word deletes nothing: the store compares the copy with its name, and drops it
 // only when it is damaged. What is missing here already is fetched sooner. Doubts beyond the bound are forgotten, scrubbing finds the rest.
 
+import { mustExist } from '../../../base/assert.ts';
 import type { ChunkId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { sleep } from '../../../async/sleep.ts';
@@ -26,7 +27,8 @@ export interface SecondLookDeps {
 
 export class SecondLook {
   readonly #deps: SecondLookDeps;
-  readonly #doubted = new Map<string, DoubtedChunk>();
+  /** By user. Users take turns, so that one cannot push out or delay the doubts of others. */
+  readonly #doubted = new Map<string, Map<string, DoubtedChunk>>();
   #doubts = 0;
 
   constructor(deps: SecondLookDeps) {
@@ -38,17 +40,21 @@ export class SecondLook {
     return this.#doubts;
   }
 
-  doubt(doubted: DoubtedChunk): void {
-    if (this.#doubted.size >= limits.doubtsMax) return;
-    this.#doubted.set(`${doubted.classCode}/${doubted.chunk}`, doubted);
+  doubt(doubted: DoubtedChunk, user = ''): void {
+    const own = this.#doubted.get(user) ?? new Map<string, DoubtedChunk>();
+    if (own.size >= limits.doubtsMax || (own.size === 0 && this.#doubted.size >= limits.doubtersMax)) return;
+    this.#doubted.set(user, own.set(`${doubted.classCode}/${doubted.chunk}`, doubted));
     this.#doubts += 1;
   }
 
   async round(signal: AbortSignal): Promise<void> {
     const { store, pace, clock } = this.#deps;
-    for (const [name, doubted] of this.#doubted) {
+    for (const [user, own] of this.#doubted) {
       if (store.condition() === 'closed') return;
-      this.#doubted.delete(name);
+      const [name, doubted] = mustExist(own.entries().next().value, 'a user is kept only with a doubt');
+      own.delete(name);
+      this.#doubted.delete(user);
+      if (own.size > 0) this.#doubted.set(user, own);
       const endStep = pace.beginStep();
       await this.#look(doubted);
       const restMs = endStep();

@@ -1,4 +1,4 @@
-// Duty of the leader: rewrites bundles that must lose the bytes of deleted files, and those of which less than half is in use (nearly all, when disks are full).
+// Duty of the leader: rewrites bundles that must lose the bytes of deleted files, and those of which less than half is in use (all, when disks are full).
 // Also moves small files that have chunks of their own into bundles, once nobody has written them for a while. It rests after each in proportion to the work.
 
 import { sleep } from '../../../async/sleep.ts';
@@ -13,6 +13,7 @@ import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { SmallFile } from '../../../storage/meta/query-bundles.ts';
 import { BundleMaker, type BundleMakerDeps } from '../bundle-maker.ts';
 import type { Proposer } from '../proposer.ts';
+import type { Roster } from '../roster.ts';
 import { readLocal } from '../tracker-raft.ts';
 import type { Duty } from './duty.ts';
 import type { RoomMaker } from './make-room.ts';
@@ -20,6 +21,7 @@ import type { RoomMaker } from './make-room.ts';
 export type BundlerDeps = BundleMakerDeps & {
   readonly proposer: Pick<Proposer, 'propose' | 'clusterAge'>;
   readonly log: Logger;
+  readonly roster: Pick<Roster, 'isAlive' | 'space'>;
   readonly room: Pick<RoomMaker, 'standing'>;
 };
 
@@ -136,7 +138,11 @@ export class Bundler implements Duty {
 
   async #findEmptying(queries: MetaQueries, nowMs: number): Promise<Found | undefined> {
     const isRoomNeeded = this.#deps.room.standing === 'history-gone';
-    const inUseMax = isRoomNeeded ? limits.bundleInUseMaxWhenFull : limits.bundleInUseMax;
+    const inUseMax = (await this.#isNearlyFull(queries))
+      ? 1
+      : isRoomNeeded
+        ? limits.bundleInUseMaxWhenFull
+        : limits.bundleInUseMax;
     if (this.#searchedTo !== inUseMax) {
       this.#searchedTo = inUseMax;
       this.#searchMs = nowMs;
@@ -151,6 +157,19 @@ export class Bundler implements Duty {
     const restMs = isRoomNeeded ? limits.bundleSearchRestMsWhenFull : limits.bundleSearchRestMs;
     if (next === undefined) this.#searchMs = nowMs + restMs;
     return undefined;
+  }
+
+  /** Then a single removed file is worth the rewriting of its bundle: the alternative is to refuse writes. */
+  async #isNearlyFull(queries: MetaQueries): Promise<boolean> {
+    const { room, roster } = this.#deps;
+    if (room.standing !== 'history-gone') return false;
+    return (await queries.seeders()).some(({ id }) => {
+      const space = roster.isAlive(id) ? roster.space(id) : undefined;
+      return (
+        space !== undefined &&
+        (space.condition === 'full' || space.freeBytes < space.totalBytes * limits.bundleFreeShareMin)
+      );
+    });
   }
 
   /** Files that were published together have neighbouring numbers, and are read together. One that is alone among larger ones stays as it is. */

@@ -3,7 +3,7 @@
 import type { ExplainedChunk, ExplainEvent } from '../../../client/health/explain.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
 import { exitStatus } from '../../failure.ts';
-import { ExplainedGroups, standingText } from '../../health-rows.ts';
+import { bundledText, ExplainedGroups, standingText } from '../../health-rows.ts';
 import { size } from '../../health-text.ts';
 import { findNamed } from '../../remote-open.ts';
 
@@ -28,14 +28,17 @@ Exit 0: all copies exist. 1: some are missing. 9: data is lost.`,
       const path = await findNamed(remote, { typed: operand.typed, cwd: this.session.cwd }, this.signal);
       const groups = new ExplainedGroups();
       let fileBytes = Infinity;
+      let isBundled = false;
       for await (const event of remote.checks.explain(path, this.signal)) {
         if (event.kind === 'chunk') groups.add(event);
-        else fileBytes = event.node.bytes;
+        if (event.kind === 'file') fileBytes = event.node.bytes;
+        if (event.kind === 'bundled') isBundled = true;
+        if (event.kind === 'bundled' && event.state === 'unreadable') found.add('unreadable');
         if (this.json) await this.jsonLine({ type: event.kind, ...event });
         else await this.#show(event);
       }
       found.add(groups.worst);
-      if (!this.json) for (const line of groups.lines({ nowMs: this.session.deps.clock.wallMs(), fileBytes })) await this.line(line);
+      if (!this.json && !isBundled) for (const line of groups.lines({ nowMs: this.session.deps.clock.wallMs(), fileBytes })) await this.line(line);
     });
     if (status !== exitStatus.ok) return status;
     return found.has('lost') ? exitStatus.damaged : found.has('short') || found.has('unreadable') ? exitStatus.failed : exitStatus.ok;
@@ -43,6 +46,7 @@ Exit 0: all copies exist. 1: some are missing. 9: data is lost.`,
 
   async #show(event: ExplainEvent): Promise<void> {
     if (event.kind === 'file') return this.line(`${this.safe(event.path)}: ${size(event.node.bytes)}${event.node.storageClass === undefined ? '' : `, ${event.node.storageClass}`}`);
+    if (event.kind === 'bundled') return this.line(bundledText(event.state));
     if (this.verbose > 0) await this.line(`${event.chunk.slice(0, 12)}  ${size(event.bytes)}  ${event.parts.map(({ seeder }) => seeder).join(' ')}  ${standingText(event)}`);
   }
 }

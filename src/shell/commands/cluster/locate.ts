@@ -18,10 +18,13 @@ export class Locate extends ShellCommand {
     const remote = await this.remote();
     await this.each(await this.remoteOperands(this.operands), 'cannot locate', async (operand) => {
       const path = await findNamed(remote, { typed: operand.typed, cwd: this.session.cwd }, this.signal);
+      let places = 0;
       for await (const place of remote.places(path, this.signal)) {
+        places += 1;
         if (this.json) await this.jsonLine({ type: 'chunk', path, ...place });
         else await this.line(`${place.chunk.slice(0, 12)}  ${formatSize(place.bytes, 'binary').padStart(6)}  ${place.seeders.map((seeder, i) => `${seeder}${place.shards === undefined ? '' : `:${place.shards[i]}`}`).join(' ')}`);
       }
+      if (places === 0 && !this.json) await this.note(`${this.safe(path)}: no chunks to show; \`explain\` says where it is stored`);
     });
     return this.statusFor(this.operands.length);
   }

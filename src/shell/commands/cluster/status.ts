@@ -59,7 +59,7 @@ Exit 0: all is well. 1: a node is not up, or data has fewer copies than its stor
     await this.line(`cluster ${status.cluster.slice(0, 12)}  leader ${status.leader ?? this.paint('none', 'red')}  index ${status.index}`);
     const trackers = [...status.trackers].sort(byName).map(trackerRow);
     const seeders = [...status.seeders].sort(byName).map((seeder) => [
-      String(seeder.name), seeder.state, seeder.condition ?? '-', `${seeder.chunks ?? '-'} chunks`,
+      String(seeder.name), seeder.wiped === true ? 'wiped' : seeder.state, seeder.condition ?? '-', `${seeder.chunks ?? '-'} chunks`,
       seeder.freeBytes === undefined ? '' : `${formatSize(seeder.freeBytes, 'binary')} free`, `${seeder.url} zone ${seeder.zone}`,
     ]);
     // Without applied, term and commit; without chunks.

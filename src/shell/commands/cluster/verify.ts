@@ -4,7 +4,7 @@ import type { CopyVerdict, VerifiedFile } from '../../../client/health/verify.ts
 import { Option, ShellCommand } from '../../base-command.ts';
 import { counted } from '../../core/format.ts';
 import { exitStatus } from '../../failure.ts';
-import { standingText } from '../../health-rows.ts';
+import { bundledText, standingText } from '../../health-rows.ts';
 import { size } from '../../health-text.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { findNamed } from '../../remote-open.ts';
@@ -27,31 +27,34 @@ Exit 0: every copy is right. 1: some are damaged or missing. 9: data is lost.`,
 
   async execute(): Promise<number> {
     const remote = await this.remote();
-    const tally = { files: 0, bytes: 0, wrong: 0, lost: 0 };
+    const tally = { files: 0, bytes: 0, wrong: 0, lost: 0, withheld: 0 };
     const status = await this.each(await this.remoteOperands(this.operands), 'cannot verify', async (operand) => {
       const path = await findNamed(remote, { typed: operand.typed, cwd: this.session.cwd }, this.signal);
       const isTree = (await remote.stat(path, 'final-symlink', this.signal)).kind === 'directory';
       if (isTree && !this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. To include everything below it, add -r' });
       for await (const file of remote.checks.verify(path, this.signal)) {
         const isRight = file.copies.every(({ damaged, missing }) => damaged + missing === 0) && file.state === 'full';
+        if (file.withheld === 'denied' && !isTree) throw new OffshoreError('permission-denied', { path });
+        tally.withheld += file.withheld === undefined ? 0 : 1;
         tally.files += 1;
         tally.bytes += file.node.bytes;
         tally.wrong += isRight ? 0 : 1;
         tally.lost += file.state === 'lost' ? 1 : 0;
-        if (this.json) await this.jsonLine({ type: 'file', path: file.path, bytes: file.node.bytes, contentId: file.node.contentId, chunks: file.chunks, state: file.state, losses: file.losses, copies: file.copies });
+        if (this.json) await this.jsonLine({ type: 'file', path: file.path, bytes: file.node.bytes, contentId: file.node.contentId, chunks: file.chunks, state: file.state, losses: file.losses, copies: file.copies, withheld: file.withheld });
         else if (!isRight || !isTree || this.verbose > 0) await this.#show(file);
       }
     });
-    const { files, bytes, wrong, lost } = tally;
+    const { files, bytes, wrong, lost, withheld } = tally;
+    const right = withheld === 0 ? 'every copy is right' : `no damage found, but only root can check all copies of ${withheld} of them`;
     if (this.json) await this.jsonLine({ type: 'result', files, bytes, wrong, lost });
-    else if (files > 0) await this.note(`${counted(files, 'file', 'files')}, ${size(bytes)}: ${wrong === 0 ? 'every copy is right' : `${wrong} with a damaged or missing copy${lost > 0 ? `, ${lost} of them lost` : ''}`}`);
+    else if (files > 0) await this.note(`${counted(files, 'file', 'files')}, ${size(bytes)}: ${wrong === 0 ? right : `${wrong} with a damaged or missing copy${lost > 0 ? `, ${lost} of them lost` : ''}`}`);
     if (status !== exitStatus.ok) return status;
     return lost > 0 ? exitStatus.damaged : wrong > 0 ? exitStatus.failed : exitStatus.ok;
   }
 
   async #show(file: VerifiedFile): Promise<void> {
     if (this.quiet) return;
-    const where = file.chunks === 0 ? 'kept by the trackers' : `${counted(file.chunks, 'chunk', 'chunks')}, ${standingText(file)}`;
+    const where = file.withheld !== undefined ? bundledText(file.withheld) : file.chunks === 0 ? 'kept by the trackers' : `${counted(file.chunks, 'chunk', 'chunks')}, ${standingText(file)}`;
     await this.line(`${this.safe(file.path)}: ${size(file.node.bytes)}, ${where}`);
     for (const copy of file.copies) await this.line(`  ${copy.seeder}  ${verdictText(copy)}`);
   }

@@ -25,6 +25,8 @@ export interface ChunkRow {
   readonly mark: Mark;
   /** Wall time of the last read that found every byte as it was hashed here; 0: it was never hashed here. */
   readonly verifiedMs: number;
+  /** Of a copy that was never hashed here: when the first release compared its checksums. It is stored in the place of `verifiedMs`. */
+  readonly checksummedMs?: number;
   readonly blockCrcs: Uint32Array;
 }
 
@@ -124,7 +126,7 @@ export function encodeChunkRow(row: ChunkRow): Uint8Array {
   const writer = new ByteWriter(64 + row.blockCrcs.length * 4);
   writeMark(writer, row.mark);
   writeLocation(writer, row.at).varint(row.headBytes).varint(row.bytes).varint(row.stamp)
-    .varint(row.stampSlot === undefined ? 0 : row.stampSlot + 1).varint(row.verifiedMs);
+    .varint(row.stampSlot === undefined ? 0 : row.stampSlot + 1).varint(row.verifiedMs === 0 ? row.checksummedMs ?? 0 : row.verifiedMs);
   for (const crc of row.blockCrcs) writer.u32(crc);
   return writer.finish();
 }

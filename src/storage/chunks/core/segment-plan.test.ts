@@ -8,8 +8,8 @@ function segment(slot: number, heldBytes: number, quarantinedBytes = 0): Segment
 }
 
 test('segments are a 32nd of the disk, within bounds', () => {
-  assert.is(segmentBytesFor(64 * MiB), limits.segmentBytesMin);
-  assert.is(segmentBytesFor(1 * GiB), 32 * MiB);
+  assert.is(segmentBytesFor(64 * MiB), limits.segmentBytesMin + limits.segmentHeadroomBytes);
+  assert.is(segmentBytesFor(1 * GiB), 32 * MiB + limits.segmentHeadroomBytes);
   assert.is(segmentBytesFor(1000 * GiB), limits.segmentBytes);
 });
 
@@ -42,6 +42,13 @@ test('with little room left an eighth of dead bytes is worth a rewriting, but no
   assert.is(segmentToCompact([segment(1, 900), segment(2, 860), segment(3, 700, 100)], 'scarce')?.slot, 2);
   assert.is(segmentToCompact([segment(1, 900), segment(3, 700, 100)], 'scarce'), undefined);
   assert.is(segmentToCompact([{ ...segment(1, 600), tail: 610 }], 'scarce'), undefined, 'room at the end is not dead');
+});
+
+test('with next to no room left a few dead chunks in a segment are worth a rewriting', () => {
+  const sealed = (deadBytes: number) => [{ ...segment(1, 256 * MiB - deadBytes), bytes: 256 * MiB, tail: 256 * MiB }];
+  assert.is(segmentToCompact(sealed(4 * MiB), 'scarce'), undefined);
+  assert.is(segmentToCompact(sealed(4 * MiB), 'exhausted')?.slot, 1);
+  assert.is(segmentToCompact(sealed(MiB / 2), 'exhausted'), undefined);
 });
 
 test('a segment with nothing to move is left to recycling', () => {

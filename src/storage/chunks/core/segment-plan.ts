@@ -2,10 +2,10 @@
 
 import { limits, MiB } from '../../../base/limits.ts';
 
-/** Segment size for a disk: a 32nd of it, within bounds, in whole MiB. */
+/** Segment size for a disk: a 32nd of it, within bounds, in whole MiB. Small ones get room for headers on top, or 8 MiB would hold only one full chunk. */
 export function segmentBytesFor(totalBytes: number): number {
   const share = Math.floor(totalBytes / limits.segmentsPerDisk / MiB) * MiB;
-  return Math.min(limits.segmentBytes, Math.max(limits.segmentBytesMin, share));
+  return Math.min(limits.segmentBytes, Math.max(limits.segmentBytesMin, share) + limits.segmentHeadroomBytes);
 }
 
 /** Bytes of the disk that segments never take: the index, and whoever else writes there, live on them. */
@@ -25,6 +25,9 @@ export function segmentsCreatable(disk: { readonly freeBytes: number; readonly f
   return Math.max(0, Math.floor((disk.freeBytes - disk.floorBytes) / disk.segmentBytes));
 }
 
+/** `scarce`: puts may soon be refused. `exhausted`: at most one segment is left for them. */
+export type StoreRoom = 'ample' | 'scarce' | 'exhausted';
+
 export interface SegmentUse {
   readonly slot: number;
   readonly generation: number;
@@ -40,15 +43,21 @@ export interface SegmentUse {
  * they are; a segment that has only those is not chosen, it is recycled when quarantine is emptied.
  *
  * With little room left any segment is worth it that is an eighth dead: else a disk on which a third of every segment was deleted would
- * stay full. It ends, because each rewriting leaves fewer dead bytes; what is quarantined would only be joined by a second copy of the rest.
+ * stay full. With next to none left far less is worth it, or the space of a few deleted chunks in every segment would never come back.
+ * It ends, because each rewriting leaves fewer dead bytes; what is quarantined would only be joined by a second copy of the rest.
  */
-export function segmentToCompact(sealed: readonly SegmentUse[], room: 'ample' | 'scarce'): SegmentUse | undefined {
+export function segmentToCompact(sealed: readonly SegmentUse[], room: StoreRoom): SegmentUse | undefined {
   let best: SegmentUse | undefined;
   for (const each of sealed) {
     const used = each.heldBytes + each.quarantinedBytes;
     if (each.heldBytes === 0) continue;
-    if (used * 2 >= each.bytes && (room === 'ample' || each.quarantinedBytes > 0 || (each.tail - used) * 8 < each.bytes)) continue;
+    if (used * 2 >= each.bytes && (room === 'ample' || each.quarantinedBytes > 0 || each.tail - used < deadBytesMin(each.bytes, room))) continue;
     if (best === undefined || used < best.heldBytes + best.quarantinedBytes) best = each;
   }
   return best;
+}
+
+function deadBytesMin(segmentBytes: number, room: StoreRoom): number {
+  const eighth = segmentBytes / 8;
+  return room === 'exhausted' ? Math.min(eighth, Math.max(limits.compactDeadBytesMin, segmentBytes * limits.compactDeadShareWhenFull)) : eighth;
 }

@@ -1,0 +1,31 @@
+// Refuses stamps from the future. A chunk is never deleted while its stamp is later than the decision, so with such a stamp a user could
+// keep any chunk on the disks forever. A stamp close to what this seeder knows of the log is believed, so that writes wait for no tracker.
+
+import { OffshoreError } from '../../base/errors.ts';
+import type { LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+
+export interface StampGuardDeps {
+  /** How far the seeder has followed the feed. */
+  readonly cursor: () => LogIndex;
+  /** How far the log is; a linearizable read. */
+  readonly readIndex: (signal: AbortSignal) => Promise<LogIndex>;
+}
+
+export class StampGuard {
+  readonly #deps: StampGuardDeps;
+  #index = 0;
+
+  constructor(deps: StampGuardDeps) {
+    this.#deps = deps;
+  }
+
+  async mustBelieve(stamp: LogIndex, signal: AbortSignal): Promise<void> {
+    const isBelieved = (): boolean => stamp <= Math.max(this.#index, this.#deps.cursor()) + limits.stampAheadMax;
+    if (isBelieved()) return;
+    const index = await this.#deps.readIndex(signal);
+    this.#index = Math.max(this.#index, index);
+    if (!isBelieved())
+      throw new OffshoreError('bad-request', { field: 'stamp', problem: 'must not be later than the log' });
+  }
+}

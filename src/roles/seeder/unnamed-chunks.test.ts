@@ -1,0 +1,89 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { isOffshoreError } from '../../base/errors.ts';
+import type { ChunkId } from '../../base/ids.ts';
+import { GiB, limits, MiB } from '../../base/limits.ts';
+import type { ChunkKey } from '../../model/chunk.ts';
+import { classCode, defaultClass } from '../../model/storage-class.ts';
+import type { ChunkInfo } from '../../storage/chunks/chunk-store.ts';
+import { type ChunkName, type Sender, UnnamedChunks } from './unnamed-chunks.ts';
+
+const nameOf = (number: number): ChunkName => ({
+  classCode: classCode(defaultClass),
+  chunk: String(number) as ChunkId,
+});
+
+/** A disk that only counts. */
+class Disk {
+  readonly unnamed = new UnnamedChunks({ store: this });
+  readonly held = new Map<ChunkId, ChunkInfo['liveness']>();
+  readonly totalBytes: number;
+  freeBytes: number;
+
+  constructor(totalBytes: number) {
+    this.totalBytes = totalBytes;
+    this.freeBytes = totalBytes;
+  }
+
+  lookup(key: ChunkKey): ChunkInfo | undefined {
+    const liveness = this.held.get(key.chunk);
+    return liveness && ({ key, liveness } as ChunkInfo);
+  }
+
+  async space(): Promise<{ totalBytes: number; freeBytes: number; chunkBytes: number; chunks: number }> {
+    return { totalBytes: this.totalBytes, freeBytes: this.freeBytes, chunkBytes: 0, chunks: 0 };
+  }
+
+  /** Sends new chunks until one is refused, and returns how many were stored. */
+  async send(sender: Sender, count: number, bytes = 4 * MiB): Promise<number> {
+    for (let sent = 0; sent < count; sent += 1) {
+      const name = nameOf(this.held.size);
+      try {
+        await this.unnamed.admit(sender, [{ ...name, bytes }], async () => {
+          this.held.set(name.chunk, 'fresh');
+          this.freeBytes -= bytes;
+        });
+      } catch (error) {
+        assert.ok(isOffshoreError(error, 'disk-full'));
+        return sent;
+      }
+    }
+    return count;
+  }
+
+  nameAll(): void {
+    for (const chunk of this.held.keys()) this.held.set(chunk, 'live');
+  }
+}
+
+test('a file of 420 GiB and 107,520 chunks is stored on a disk of 600 GiB, and the next one after its publish', async () => {
+  const disk = new Disk(600 * GiB);
+  assert.is(await disk.send('anna', 107_520), 107_520);
+  disk.nameAll();
+  assert.is(await disk.send('anna', 30_000), 30_000);
+});
+
+test('a user who never names chunks leaves a tenth of the free space, however many chunks there are', async () => {
+  for (const bytes of [4 * MiB, 32 * 1024]) {
+    const disk = new Disk(GiB);
+    await disk.send('bob', 2 * limits.unnamedTrackedMax, bytes);
+    assert.ok(Math.abs(disk.freeBytes / GiB - 0.1) < 0.01, `${disk.freeBytes} bytes are free`);
+    assert.is(await disk.send('anna', 10), 10);
+    assert.is(await disk.send('bob', 1), 0);
+    assert.is(await disk.send(undefined, 10), 10, 'root has no limit');
+  }
+});
+
+test('only its one sender can give a chunk up, and not after another upload has used it or a file names it', async () => {
+  const disk = new Disk(GiB);
+  await disk.send('anna', 4);
+  disk.unnamed.share(nameOf(1));
+  await disk.unnamed.admit('anna', [{ ...nameOf(2), bytes: MiB }], async () => undefined);
+  disk.held.set(nameOf(3).chunk, 'live');
+  const exclusive = (sender: Sender): number[] =>
+    [0, 1, 2, 3].filter((number) => disk.unnamed.exclusive(sender, nameOf(number)) !== undefined);
+
+  assert.equal([exclusive('anna'), exclusive('bob'), exclusive(undefined)], [[0], [], []]);
+});
+
+test.run();

@@ -1,0 +1,81 @@
+// What the store's upkeep must achieve: space on a full disk, and verifications that last.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { StoreDisk } from '../../../test/contract/chunk-store-disk.ts';
+import { at, codeOf, makeChunk, type TestChunk, toStore } from '../../../test/contract/chunk-store-kit.ts';
+import { settle } from '../../../test/support/manual-clock.ts';
+import { KiB, MiB } from '../../base/limits.ts';
+import type { SegmentChunkStore } from './segment-chunk-store.ts';
+
+/** Puts one after another until one is refused; answers those that were stored. */
+async function fill(store: SegmentChunkStore, seed = 1, bytes = 8000): Promise<TestChunk[]> {
+  const stored: TestChunk[] = [];
+  for (;;) {
+    const chunk = makeChunk(seed + stored.length, bytes);
+    const code = await codeOf(store.put([toStore(chunk, 5)]));
+    if (code === 'disk-full') return stored;
+    assert.is(code, 'none');
+    stored.push(chunk);
+  }
+}
+
+async function idle(store: SegmentChunkStore): Promise<void> {
+  while ((await store.maintain()) === 'worked');
+}
+
+test('space comes back also where only a twentieth of every segment was deleted', async () => {
+  const store = await new StoreDisk({ capacityBytes: 8 * 6 * MiB }).open({ segmentBytes: 6 * MiB });
+  const stored = await fill(store, 1, 100_000);
+  const going = stored.filter((_, i) => i % 20 === 0);
+  await store.quarantine(
+    going.map(({ key }) => key),
+    at(9),
+  );
+  await idle(store);
+
+  assert.ok((await fill(store, 5000, 100_000)).length >= going.length - 3);
+  for (const [i, { key }] of stored.entries()) assert.is(await store.verify(key), i % 20 === 0 ? 'missing' : 'intact');
+});
+
+test('rewritten bundles never take the room that compaction needs to finish', async () => {
+  const store = await new StoreDisk({ capacityBytes: 12 * 64 * KiB }).open();
+  const stored = await fill(store);
+  let seed = 9000;
+  const rewrite = async (): Promise<void> => {
+    while ((await codeOf(store.put([toStore(makeChunk(seed, 8000), 5)], 'reserve-too'))) === 'none') seed += 1;
+  };
+  await rewrite();
+  const going = stored.filter((_, i) => i % 4 === 0);
+  await store.quarantine(
+    going.map(({ key }) => key),
+    at(9),
+  );
+  for (let step = 0; step < 4; step += 1) {
+    let isCompacting = true;
+    const compacting = store.maintain().finally(() => (isCompacting = false));
+    compacting.catch(() => undefined);
+    while (isCompacting) await rewrite().then(settle);
+    await compacting;
+  }
+  await idle(store);
+});
+
+test('a copy that was verified for the first time stays verified, without waiting for upkeep', async () => {
+  const disk = new StoreDisk();
+  const old = await disk.open();
+  const chunk = makeChunk(1);
+  await old.put([toStore(chunk, 5)]);
+  await old.close();
+  await disk.becomeFirstRelease();
+  await disk.clock.advance(1000);
+  const store = await disk.open();
+
+  assert.is(await store.verify(chunk.key), 'intact');
+  assert.equal(
+    [store.lookup(chunk.key)?.verifiedMs, store.lookup(chunk.key)?.checksummedMs],
+    [disk.clock.wallMs(), undefined],
+  );
+});
+
+test.run();

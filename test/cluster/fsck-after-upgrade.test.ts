@@ -1,0 +1,25 @@
+// The first release did not hash relayed copies. Its disks pass `fsck` all the same, and their seeder hashes them by itself.
+
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withCluster } from './live-cluster.ts';
+import { fixturesFolder, partsOf, shape, unpack } from '../compat/fixture.ts';
+
+test('fsck passes right after an upgrade from the first release, and the copies are hashed without a command', async () => {
+  const { disks } = partsOf(join(fixturesFolder, 'v0.1.0-level-1'));
+  // Its files want three copies.
+  await withCluster({ ...shape, seeders: 3, prepare: (dir) => unpack(disks, dir) }, async (cluster) => {
+    const result = async (): Promise<{ readonly unverifiedCopies: number; readonly unhashedCopies?: number }> =>
+      JSON.parse((await cluster.run(['fsck', '--json'])).stdout.trim().split('\n').at(-1) ?? '');
+    assert.is((await result()).unverifiedCopies, 0);
+
+    await cluster.comesToSay(['fsck'], 0, /^OK: [1-9]\d* chunks(?!.*before the upgrade)/s);
+    await cluster.cluster('stop', 'seeder-1');
+    await cluster.cluster('start', 'seeder-1');
+    const { unverifiedCopies, unhashedCopies } = await result();
+    assert.equal([unverifiedCopies, unhashedCopies], [0, undefined]);
+  });
+});
+
+test.run();

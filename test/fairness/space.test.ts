@@ -1,0 +1,329 @@
+// The space of the seeders, on small disks: an ordinary user stores a large file by every interface, what cannot be stored is refused
+// before it is sent, and a user who sends chunks without naming them leaves room for others.
+
+import { hash, randomBytes } from 'node:crypto';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { request } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { isOffshoreError } from '../../src/base/errors.ts';
+import { MiB } from '../../src/base/limits.ts';
+import type { RemoteFiles, UploadSource } from '../../src/client/remote-files.ts';
+import { inMemory } from '../../src/client/write/joined-source.ts';
+import { headerNames } from '../../src/protocol/headers.ts';
+import type { Message, Send } from '../../src/protocol/send.ts';
+import type { SeederStatus } from '../../src/protocol/status-api.ts';
+import { Person } from '../access/people.ts';
+import { LiveCluster } from '../cluster/live-cluster.ts';
+import { DavUser } from '../dav/dav-user.ts';
+import { addS3Key, S3User } from '../s3/s3-user.ts';
+import { readAll } from '../support/fake-client.ts';
+import { whyNoMount } from '../support/mounted-cluster.ts';
+import { type ProcessClient, processClient } from '../support/process-client.ts';
+
+const { signal } = new AbortController();
+const clients: ProcessClient[] = [];
+let cluster: LiveCluster;
+let anna: Person;
+let bob: Person;
+let root: RemoteFiles;
+let dav: DavUser;
+let s3: S3User;
+let emptyFreeBytes: number;
+
+function clientOf(person: Person | undefined, through?: (send: Send) => Send): RemoteFiles {
+  const client = processClient(cluster.trackerUrls, { credential: person?.credential }, through);
+  clients.push(client);
+  return client.files;
+}
+
+const freeBytesOf = (seeders: readonly SeederStatus[]): number =>
+  Math.min(...seeders.map(({ freeBytes = 0 }) => freeBytes));
+const chunksOf = (seeders: readonly SeederStatus[]): number => Math.max(...seeders.map(({ chunks = 0 }) => chunks));
+
+/** Seeders report with their heartbeats. */
+async function seedersWhen(isSo: (seeders: readonly SeederStatus[]) => boolean): Promise<readonly SeederStatus[]> {
+  for (const endMs = Date.now() + 60_000; ; await pause(200)) {
+    const { seeders } = await root.status(signal);
+    if (isSo(seeders)) return seeders;
+    assert.ok(Date.now() < endMs, JSON.stringify(seeders));
+  }
+}
+
+const emptied = (): Promise<unknown> =>
+  seedersWhen((seeders) => chunksOf(seeders) === 0 && freeBytesOf(seeders) >= emptyFreeBytes - 9 * MiB);
+
+async function removeAll(...paths: readonly string[]): Promise<void> {
+  await seedersWhen((seeders) => chunksOf(seeders) > 0);
+  const lines = [...paths.map((path) => `rm ${path}`), 'trash empty --yes', 'gc run --now'];
+  await cluster.must(['shell', '--fail-fast'], { stdin: lines.join('\n') });
+  await emptied();
+}
+
+async function storesLargeFile(path: string, store: (bytes: Buffer) => Promise<unknown>): Promise<void> {
+  const bytes = randomBytes(Math.ceil(0.7 * emptyFreeBytes));
+  await store(bytes);
+  assert.is(hash('sha256', await readAll(root, path)), hash('sha256', bytes));
+  await removeAll(path);
+}
+
+function slices(bytes: Buffer, sliceBytes: number): Buffer[] {
+  const count = Math.ceil(bytes.length / sliceBytes);
+  return Array.from({ length: count }, (_, at) => bytes.subarray(at * sliceBytes, (at + 1) * sliceBytes));
+}
+
+async function codeOf(work: Promise<unknown>): Promise<string> {
+  return work.then(
+    () => 'stored',
+    (error: unknown) => (isOffshoreError(error) ? error.code : Promise.reject(error)),
+  );
+}
+
+/** An endless stream of new bytes, which counts what was read of it. */
+function endless(announced?: number): UploadSource & { readonly read: { bytes: number } } {
+  const read = { bytes: 0 };
+  async function* stream(): AsyncGenerator<Uint8Array> {
+    for (;;) {
+      read.bytes += MiB;
+      yield randomBytes(MiB);
+    }
+  }
+  return { kind: 'stream', stream: stream(), bytes: announced, read };
+}
+
+/** The status of a PUT that waits for `100 Continue`, or 100 when the server asks for the body. */
+function announce(url: string, path: string, bytes: number, headers: Record<string, string>): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const all = { ...headers, 'content-length': String(bytes), expect: '100-continue' };
+    const sent = request(url, { method: 'PUT', path, headers: all, agent: false });
+    const end = (status: number): void => {
+      resolve(status);
+      sent.destroy();
+    };
+    sent.on('continue', () => end(100)).on('response', ({ statusCode = 0 }) => end(statusCode));
+    sent.on('error', reject).flushHeaders();
+  });
+}
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, seeders: 3, gateways: 1, s3: 1, capacity: '128M' });
+  [anna, bob] = await Promise.all([Person.add(cluster, 'anna'), Person.add(cluster, 'bob')]);
+  root = clientOf(undefined);
+  s3 = new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', 'anna'));
+  dav = await DavUser.withKey(cluster, '--user', 'anna');
+  await s3.must('PUT', '/films');
+  await anna.must(['mkdir', '/home/anna/small']);
+  await cluster.must(['quota', 'set', '/home/anna/small', '--space', '10M']);
+  emptyFreeBytes = freeBytesOf(await seedersWhen((seeders) => freeBytesOf(seeders) > 0));
+});
+
+test.after(async () => {
+  await Promise.all(clients.map((client) => client.close()));
+  await cluster?.down();
+});
+
+test('a user stores a file of 70 % of the free space with the shell', () =>
+  storesLargeFile('/home/anna/film', async (bytes) => {
+    await writeFile(cluster.path('film'), bytes);
+    await anna.must(['put', cluster.path('film'), '/home/anna/film']);
+  }));
+
+test('a user stores a file of 70 % of the free space through a mount', () =>
+  storesLargeFile('/home/anna/film', async (bytes) => {
+    if (whyNoMount() === undefined) {
+      await mkdir(cluster.path('mnt'));
+      await anna.must(['mount', '--detach', cluster.path('mnt')]);
+      try {
+        return await writeFile(cluster.path('mnt/home/anna/film'), bytes);
+      } finally {
+        await cluster.must(['umount', cluster.path('mnt')]);
+      }
+    }
+    process.stderr.write(`WITHOUT THE KERNEL (${whyNoMount()}): the file is written as a mount writes it\n`);
+    const draft = await draftOf(clientOf(anna), '/home/anna/film');
+    for (const part of slices(bytes, MiB)) await draft.write('end', part);
+    await draft.publish('/home/anna/film', { signal });
+  }));
+
+async function draftOf(files: RemoteFiles, path: string): ReturnType<RemoteFiles['draft']> {
+  await files.upload(inMemory(new Uint8Array(0)), path, { signal });
+  return files.draft(path, { ino: (await files.stat(path, 'never', signal)).ino, from: { kind: 'present' } }, signal);
+}
+
+test('a user stores a file of 70 % of the free space with one S3 PUT', () =>
+  storesLargeFile('/s3/films/one', (body) => s3.must('PUT', '/films/one', { body })));
+
+test('a user stores a file of 70 % of the free space in S3 parts', () =>
+  storesLargeFile('/s3/films/parts', async (bytes) => {
+    const { id, body } = await s3.uploadParts('/films/parts', slices(bytes, 8 * MiB));
+    await s3.must('POST', `/films/parts?uploadId=${id}`, { body });
+  }));
+
+test('a user stores a file of 70 % of the free space by WebDAV', () =>
+  storesLargeFile('/home/anna/film', (bytes) => dav.gets(201, 'PUT', '/dav/home/anna/film', {}, bytes)));
+
+test('a user stores a file of 70 % of the free space in the console', () =>
+  storesLargeFile('/home/anna/film', async (bytes) => {
+    const page = new DavUser(dav.url);
+    const origin = page.url;
+    const code = new URL((await anna.must(['console'])).stdout.trim()).hash.slice(1);
+    const cookie = String((await page.ask('POST', '/api/login', { origin }, code)).headers['set-cookie']);
+    const call = async (name: string, body: string | Uint8Array): Promise<void> =>
+      assert.not.match((await page.ask('POST', `/api/${name}`, { cookie, origin }, body)).text, '"problem"');
+    const [upload, path, pieces] = ['ab'.repeat(16), '/home/anna/film', slices(bytes, 16 * MiB)];
+    await call('pieces', JSON.stringify({ upload, path, bytes: bytes.length }));
+    for (const [number, piece] of pieces.entries()) await call(`piece?upload=${upload}&number=${number}`, piece);
+    const file = { path, bytes: bytes.length, mtimeMs: 0 };
+    await call('publish', JSON.stringify({ upload, operation: upload, pieces: pieces.length, ...file }));
+  }));
+
+test('a stream of known length is refused before it is read: over the quota, without room, without permission', async () => {
+  const files = clientOf(anna);
+  for (const [path, bytes, code] of [
+    ['/home/anna/small/film', 11 * MiB, 'quota-exceeded'],
+    ['/home/anna/film', 200 * MiB, 'disk-full'],
+    ['/home/bob/film', 11 * MiB, 'permission-denied'],
+    ['/home/anna/missing/film', 11 * MiB, 'not-found'],
+  ] as const) {
+    const source = endless(bytes);
+    assert.equal([await codeOf(files.upload(source, path, { signal })), source.read.bytes], [code, 0], path);
+  }
+});
+
+test('WebDAV, S3 and links refuse an upload that cannot be stored before they ask for its body', async () => {
+  await cluster.must(['quota', 'set', '/s3/films', '--space', '10M']);
+  const authorization = `Basic ${btoa(`${dav.key?.id}:${dav.key?.secret}`)}`;
+  const link = new URL((await anna.must(['share', '--method', 'PUT', '/home/anna/small'])).stdout.trim());
+  const signed = (path: string): Record<string, string> =>
+    s3.signed('PUT', path, { headers: { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' } }).headers;
+  const part = `/films/film?partNumber=1&uploadId=${(await s3.uploadParts('/films/film', [])).id}`;
+  const statuses = async (bytes: number): Promise<readonly number[]> => [
+    await announce(dav.url, '/dav/home/anna/small/film', bytes, { authorization }),
+    await announce(link.origin, `${link.pathname.replace(/\/$/, '')}/film`, bytes, {}),
+    await announce(s3.url, '/films/film', bytes, signed('/films/film')),
+    await announce(s3.url, part, bytes, signed(part)),
+  ];
+  const refused = await statuses(11 * MiB);
+  assert.ok(
+    refused.every((status) => status >= 400),
+    String(refused),
+  );
+  assert.equal(await statuses(9 * MiB), [100, 100, 100, 100]);
+});
+
+test('a file is refused before a chunk is sent, unless its holes and known chunks make it fit; small uploads are not checked', async () => {
+  const paths: string[] = [];
+  const files = clientOf(anna, (send) => (message, inner) => {
+    paths.push(`${message.method} ${message.path}`);
+    return send(message, inner);
+  });
+  const source = (read: (length: number) => Uint8Array): UploadSource => ({
+    kind: 'file',
+    bytes: 160 * MiB,
+    read: async (_offset, length) => read(length),
+  });
+  assert.is(await codeOf(files.upload(source(randomBytes), '/home/anna/small/film', { signal })), 'quota-exceeded');
+  assert.is(await codeOf(files.upload(source(randomBytes), '/home/anna/film', { signal })), 'disk-full');
+  assert.equal(
+    paths.filter((path) => path.startsWith('PUT')),
+    [],
+  );
+  await files.upload(
+    source((length) => new Uint8Array(length)),
+    '/home/anna/sparse',
+    { signal },
+  );
+  await files.run([{ kind: 'remove', path: '/home/anna/sparse', what: 'tree' }], { signal });
+
+  paths.length = 0;
+  await files.upload(inMemory(randomBytes(4 * MiB)), '/home/anna/small/photo', { signal });
+  assert.not.ok(paths.some((path) => path.includes('upload-check')));
+  // The file that is replaced makes room for its successor.
+  await files.upload(inMemory(randomBytes(9 * MiB)), '/home/anna/small/photo', { signal });
+  await removeAll('/home/anna/small/photo');
+});
+
+test('a stream, an append and a draft of unknown length stop at the quota, and their chunks are freed without a quarantine', async () => {
+  const files = clientOf(anna);
+  const path = '/home/anna/small/film';
+  const [uploaded, appended] = [endless(), endless()];
+  assert.is(await codeOf(files.upload(uploaded, path, { signal })), 'quota-exceeded');
+  assert.is(uploaded.read.bytes, 12 * MiB);
+  assert.is(
+    await codeOf(files.edit(path, { kind: 'write', at: 'end', source: appended }, { signal })),
+    'quota-exceeded',
+  );
+  assert.ok(appended.read.bytes <= 48 * MiB);
+  const draft = await draftOf(files, path);
+  for (let written = 0; written < 10; written += 1) await draft.write('end', randomBytes(MiB));
+  assert.is(await codeOf(draft.write('end', randomBytes(1))), 'quota-exceeded');
+  draft.drop();
+
+  // Too short to be checked first: it is refused by the publish.
+  const { index } = await files.edit(path, { kind: 'resize', to: 10 * MiB }, { signal });
+  const late = files.upload(inMemory(randomBytes(3 * MiB)), '/home/anna/small/photo', { signal });
+  assert.is(await codeOf(late), 'quota-exceeded');
+  // Of about 30 MiB only the last copies, whose requests were cut off, may arrive too late to be freed.
+  await seedersWhen((seeders) => seeders.every(({ upkeep }) => (upkeep?.collectedThrough ?? 0) >= index));
+  await seedersWhen((seeders) =>
+    seeders.every(({ chunkBytes = 0, upkeep }) => chunkBytes <= 8 * MiB && upkeep?.quarantinedChunks === 0),
+  );
+  await files.upload(inMemory(randomBytes(5000)), '/home/anna/marker', { signal });
+  await removeAll(path, '/home/anna/marker');
+});
+
+test('a failed upload frees no chunk that another running upload relies on', async () => {
+  const [first, second] = [randomBytes(4 * MiB), randomBytes(4 * MiB)];
+  const stored = (count: number) => {
+    let reached = (): void => undefined;
+    const when = new Promise<void>((resolve) => (reached = resolve));
+    return { when, onProgress: ({ chunksDone }: { chunksDone: number }) => void (chunksDone >= count && reached()) };
+  };
+  const [annas, bobs] = [stored(2), stored(1)];
+  async function* breaking(): AsyncGenerator<Uint8Array> {
+    yield* [first, second];
+    await bobs.when;
+    throw new Error('connection lost');
+  }
+  const broken = clientOf(anna)
+    .upload({ kind: 'stream', stream: breaking() }, '/home/anna/film', { signal, onProgress: annas.onProgress })
+    .catch((error: Error) => error.message);
+  await annas.when;
+  // It uses the first chunk before the other upload fails, and the second one right after that.
+  async function* following(): AsyncGenerator<Uint8Array> {
+    yield first;
+    assert.is(await broken, 'connection lost');
+    yield second;
+    await pause(2000);
+  }
+  const source = { kind: 'stream', stream: following() } as const;
+  await clientOf(bob).upload(source, '/home/bob/film', { signal, onProgress: bobs.onProgress });
+  assert.ok(Buffer.concat([first, second]).equals(await readAll(root, '/home/bob/film')));
+  await removeAll('/home/bob/film');
+});
+
+test('a stamp from the future, which would keep a chunk forever, is refused', async () => {
+  const later = (message: Message): Message =>
+    message.method === 'PUT'
+      ? { ...message, headers: { ...message.headers, [headerNames.stamp]: String(2 ** 50) } }
+      : message;
+  const files = clientOf(bob, (send) => (message, inner) => send(later(message), inner));
+  assert.is(await codeOf(files.upload(inMemory(randomBytes(5000)), '/home/bob/pinned', { signal })), 'bad-request');
+});
+
+test('a user who sends chunks and never names them leaves room for others', async () => {
+  const keepsAll =
+    (send: Send): Send =>
+    (message, inner) =>
+      message.path.endsWith('/abandon')
+        ? Promise.resolve({ status: 200, headers: {}, body: [] })
+        : send(message, inner);
+  const options = { signal, chunkBytes: MiB };
+  assert.is(await codeOf(clientOf(bob, keepsAll).upload(endless(), '/home/bob/junk', options)), 'disk-full');
+  const bytes = randomBytes(2 * MiB);
+  await dav.gets(201, 'PUT', '/dav/home/anna/photo', {}, bytes);
+  assert.ok(bytes.equals(await readAll(root, '/home/anna/photo')));
+});
+
+test.run();
