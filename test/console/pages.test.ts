@@ -74,6 +74,8 @@ function pages(): void {
     await press('Paste');
     await inGrid('Moved', 'Budget', 'Delete');
     await window.sees('Deleted “Budget 2026.ods”.');
+    // A row that is still on screen could be selected, and would lose the selection when it goes.
+    await window.sees('Nothing here yet');
     await window.keys('Control+z');
     await inGrid('Moved', 'Budget', 'Space');
     await press('Share');

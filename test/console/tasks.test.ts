@@ -137,7 +137,7 @@ function tasks(): void {
   test('by plain HTTP in the house an upload waits for a new login, and asks about a name that is taken', async () => {
     const house = await Window.open(browser, window.base.replace('127.0.0.1', houseHost));
     await house.page.goto('/');
-    await house.sees('Keys do not travel without TLS');
+    await house.sees('HTTPS is required');
     await cluster.must(['config', 'set', 'console-http', 'on']);
     await house.sees('There are no passwords');
     await house.logIn(anna);
