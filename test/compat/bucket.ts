@@ -1,5 +1,6 @@
 // What a fixture holds of S3: a user's key, and a bucket with versions, a lock and a policy.
 
+import { hash } from 'node:crypto';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 import { addS3Key, type S3Key, S3User, textsIn } from '../s3/s3-user.ts';
 
@@ -16,6 +17,23 @@ export async function fillBucket(
   await alice.must('PUT', '/kept/a//b', { body: 'below' });
   await alice.must('DELETE', '/kept/gone');
   return { key, answers: await readBucket(cluster, key) };
+}
+
+/** What level 5 adds: a Deny, a newer checksum, and a file that the shell writes under a default retention. */
+export async function fillDenyingBucket(cluster: LiveCluster, key: S3Key): Promise<void> {
+  const alice = new S3User(cluster.url('s3-1'), key);
+  await alice.must('PUT', '/denying', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
+  const rule = '<Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention></Rule>';
+  await alice.must('PUT', '/denying?object-lock', {
+    body: `<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>${rule}</ObjectLockConfiguration>`,
+  });
+  await alice.must('PUT', '/denying/denied', {
+    body: 'denied',
+    headers: { 'x-amz-checksum-sha512': hash('sha512', 'denied', 'base64') },
+  });
+  const statement = { Effect: 'Deny', Principal: '*', Action: 's3:GetObject', Resource: 'arn:aws:s3:::denying/denied' };
+  await alice.must('PUT', '/denying?policy', { body: JSON.stringify({ Statement: statement }) });
+  await cluster.must(['put', '-', '/s3/denying/by-shell'], { stdin: 'by the shell\n' });
 }
 
 export async function readBucket(cluster: LiveCluster, key: S3Key): Promise<readonly string[]> {

@@ -9,7 +9,7 @@ import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
 import { LastingHolder } from './lasting-holder.ts';
-import { fillBucket } from './bucket.ts';
+import { fillBucket, fillDenyingBucket } from './bucket.ts';
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8')) as { version: string };
 const fixture = join(fixturesFolder, `v${version}-level-${supportedLevel}`);
@@ -51,6 +51,15 @@ user off bob
 chown alice:staff /tree/copied
 config set gateway http://127.0.0.1:1
 share /tree/small
+mkdir -p /brief /granted/deep
+retention set /brief --age 1d --yes
+echo carried > offshore:/tree/carried
+mv /tree/carried /brief/carried
+key add granted --path /granted/deep
+share --expires 30d /granted
+snapshot create granted
+rm -r /granted/deep
+restore /granted --at granted
 secret rotate --yes
 `;
 
@@ -94,6 +103,10 @@ cat /tree/together/7
 user ls | grep -v root
 stat -c '%n %U:%G %a' /home/alice /tree/copied
 s3 ls
+cat /brief/carried
+find /granted
+cat /s3/denying/by-shell
+xattr ls /s3/denying/by-shell
 cat /told/told
 stat -c '%n %i %Y' /told /told/told
 `;
@@ -112,6 +125,7 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   await close();
   if (done?.ok !== true) throw new Error(JSON.stringify(done));
   const s3 = await fillBucket(cluster);
+  await fillDenyingBucket(cluster, s3.key);
   const holder = new LastingHolder(cluster.trackerUrls);
   const told = await holder.take('/told');
   await holder.tell(told, 'told', Date.now());

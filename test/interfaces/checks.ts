@@ -60,8 +60,8 @@ export class Checks {
     return stage.files.history.indexOf({ kind: 'now' }, signal);
   }
 
-  /** Every account through every interface at `path`, and one account at another place and in the past. */
-  async reads(path: string): Promise<void> {
+  /** Through every interface: at `path`, and one account at another place and in the past. A step that changed nothing needs one account only. */
+  async reads(path: string, readers: 'every account' | 'one account'): Promise<void> {
     const { rng, stage, keys, state, past } = this.#scene;
     const actors = [...stage.users, ...keys, stage.anonymous];
     const entries = entriesOf(state).filter(({ node }) => !node.isShared);
@@ -80,7 +80,9 @@ export class Checks {
     const old = oldFiles.find((entry) => entry.path === near) ?? pick(rng, oldFiles);
     const [visitor, historian] = [pick(rng, actors), pick(rng, stage.users)];
     await settle([
-      ...actors.flatMap((actor) => actor.clients.map((client) => this.#read(actor, client, near))),
+      ...(readers === 'every account' ? actors : []).flatMap((actor) =>
+        actor.clients.map((client) => this.#read(actor, client, near)),
+      ),
       ...visitor.clients.map((client) => this.#read(visitor, client, through)),
       ...historian.clients.map((client) => this.#readPast(historian, client, old?.path ?? near, then)),
       ...this.#links(near),

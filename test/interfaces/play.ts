@@ -110,7 +110,7 @@ async function playScene(
     }
     scene.past.push({ index: await checks.tree(), state: scene.state });
     await checks.lockedVersions();
-    await checks.reads(step.path);
+    await checks.reads(step.path, refusal === undefined ? 'every account' : 'one account');
   }
   // A change of the rules has the leader apply them soon, to the files with old times too.
   const [, bucket = ''] = scene.tops;
