@@ -32,7 +32,7 @@ const otherNames = {
   convertChunk: ['convertRequest', 'storedChunk'],
   putChunk: ['', 'storedChunk'],
   findHeld: ['findHeldRequest', 'heldAnswer'],
-  changeUser: ['userChangeRequest', 'empty'],
+  changeUser: ['userChangeRequest', 'userChangeAnswer'],
   joinNode: ['joinRequest', 'joinAnswer'],
   rotateSecret: ['rotateRequest', 'secretAnswer'],
   doubt: ['doubtRequest', 'empty'],
