@@ -150,7 +150,8 @@ function pages(): void {
 
   test('with two of three seeders down the banner says that nothing can be stored', async () => {
     await cluster.cluster('kill', 'seeder-1', 'seeder-3');
-    await window.sees(/New files cannot be stored.*seeder-1 and seeder-3 do not answer/);
+    await window.sees('seeder-1 and seeder-3 do not answer');
+    assert.match(await window.page.locator('.waterline').innerText(), 'New files cannot be stored');
     await window.close();
     assert.equal(strays, []);
   });

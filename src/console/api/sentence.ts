@@ -34,7 +34,7 @@ function mainSentence(status: ClusterStatus, { alarm, word, text }: Verdict): Se
     .filter(({ name, condition, wiped }) => condition === 'closed' && wiped !== true && !seeders.includes(name))
     .map(({ name }) => name);
   const advise = (names: readonly string[], one: string, many: string): string =>
-    names.length === 0 ? '' : ` ${listText(names)} ${names.length === 1 ? one : many}.`;
+    names.length === 0 ? '' : ` ${listText(names.toSorted())} ${names.length === 1 ? one : many}.`;
   const start =
     advise([...seeders, ...trackers], 'does not answer. Start it', 'do not answer. Start them') +
     advise(emptied, 'has an empty disk. Replace it under Cluster', 'have empty disks. Replace them under Cluster') +
