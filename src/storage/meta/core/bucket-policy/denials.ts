@@ -51,7 +51,7 @@ export function isDeniedByPolicy(rows: Rows, may: Authorizer, place: Place, righ
   // A symbolic link is not an object. What it leads to is authorized at its own place.
   if (right === 'read' && kind === 'symlink' && place.ino !== undefined) return false;
   const isFolder = kind === 'directory';
-  const hasEntries = isFolder && (rows.get(standingTable, ino)?.tally?.children ?? 0) > 0;
+  const hasEntries = isFolder && ino !== undefined && (rows.get(standingTable, ino)?.tally?.children ?? 0) > 0;
   const own = isFolder ? prefix : key;
   if (right === 'list') return at(isOlder ? 'ListBucketVersions' : 'ListBucket', '');
   // A lease requires `read` on its folder, and its holder must not acknowledge changes that the trackers then refuse.
