@@ -272,6 +272,7 @@ export class MemoryNamespace<C extends StoredContent> {
     checkExpect(operation.expect, moved, operation.from);
     if (moved === replaced) return made(moved);
     const isExchange = operation.replace === 'exchange';
+    if (isExchange) mustBeThere(replaced, operation.to);
     if (`${operation.to}/`.startsWith(`${operation.from}/`) || (isExchange && operation.from.startsWith(`${operation.to}/`))) throw new OffshoreError('into-itself', { path: operation.to });
     if (!isExchange && replaced !== undefined) checkReplace(moved, replaced, operation);
     if (isExchange) this.#add(from, mustBeThere(replaced, operation.to));

@@ -29,4 +29,15 @@ test('an operation that needs a higher level works as soon as the owner has rais
   assert.is(await level.reaches(2, signal), true);
 });
 
+test('mkdir asks to inherit the rights of the group at every level', async () => {
+  const layouts = { level: 1, refresh: async () => undefined };
+  const level = new ClusterLevel({ layouts, clock: new ManualClock() } as never);
+  const mkdir = { kind: 'make-directory', path: '/a', mode: 0o755, parents: 'must-exist', inherit: 'group' } as const;
+  await level.mustTake([mkdir], signal);
+  const refusal: unknown = await level
+    .mustTake([{ kind: 'together', operations: [mkdir] }], signal)
+    .catch((error: unknown) => error);
+  assert.ok(isOffshoreError(refusal, 'version-unsupported') && refusal.details['needed'] === 2);
+});
+
 test.run();

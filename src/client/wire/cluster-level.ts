@@ -3,7 +3,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { levelOfOperation, type Operation } from '../../model/operation.ts';
+import { forLevel, levelOfOperation, type Operation } from '../../model/operation.ts';
 import type { LayoutCache } from './layout-cache.ts';
 
 export class ClusterLevel {
@@ -45,7 +45,11 @@ export class ClusterLevel {
   }
 
   mustTake(operations: readonly Operation[], signal: AbortSignal): Promise<void> {
-    const needed = operations.reduce((highest, operation) => Math.max(highest, levelOfOperation(operation)), 1);
+    // Below level 5 the leader ignores `inherit`, so that alone requires no level.
+    const needed = operations.reduce(
+      (highest, operation) => Math.max(highest, levelOfOperation(forLevel(operation, 4))),
+      1,
+    );
     return this.mustReach(needed, signal);
   }
 }
