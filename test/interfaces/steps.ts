@@ -198,7 +198,10 @@ function mkdir({ scene, client, view }: Draw): Drawn {
 
 function rename({ scene, client, view }: Draw): Drawn {
   assume(client.rename);
-  const [from, place] = [somePath(scene), scene.rng() < 0.2 ? somePath(scene, isFile) : somePlace(scene)];
+  const isSave = scene.rng() < (client.name === 'dav' ? 0.6 : 0.15);
+  const [from, place] = isSave
+    ? [somePath(scene, isFile), somePath(scene, isFile)]
+    : [somePath(scene), scene.rng() < 0.1 ? somePath(scene, isFile) : somePlace(scene)];
   const to =
     client.name === 'console' && dirname(from) !== dirname(place) ? `${dirname(place)}/${basename(from)}` : place;
   // WebDAV takes a move onto a name that was vacated a moment ago for a save, which depends on the time.
@@ -251,7 +254,7 @@ function copy({ scene, actor, client, view }: Draw): Drawn {
 /** Targets are relative: on a mount an absolute one would lead out of the cluster. */
 function symlink({ scene, client, view }: Draw): Drawn {
   assume(client.symlink);
-  const path = somePlace(scene);
+  const path = somePlace(scene, scene.rng() < 0.4 ? ({ node }) => node.mode === 0o1777 : undefined);
   const destination = scene.rng() < 0.8 ? somePath(scene) : somePlace(scene);
   const target = `${relative(dirname(path), dirname(destination))}/${basename(destination)}`.replace(/^\//, '');
   return {
