@@ -30,7 +30,7 @@ if (why === undefined) {
       await mounted.cluster.must(['mkdir', '-p', '/shared/a/b']);
       await mounted.cluster.must(['shell', '-c', 'echo text > offshore:/shared/a/b/f']);
       const { stdout } = await bash("stat -c '%n %a %g' shared/a shared/a/b shared/a/b/f; rm -r shared", mnt);
-      assert.is(stdout, 'shared/a 2755 2000\nshared/a/b 2755 2000\nshared/a/b/f 644 2000\n');
+      assert.is(stdout, 'shared/a 2775 2000\nshared/a/b 2775 2000\nshared/a/b/f 664 2000\n');
     });
   });
 
