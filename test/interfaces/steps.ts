@@ -348,6 +348,7 @@ function tamper({ scene, actor, client }: Draw): Drawn {
       ? { 'delete the version': node.versionId === undefined ? undefined : () => actor.s3.remove(path, node.versionId) }
       : isCurrent
         ? {
+                        'rename to another key': () => client.rename?.(path, `${dirname(path)}/aside`),
             'rename to a hidden name': () => client.rename?.(path, `${dirname(path)}/.s3~aside`),
             'rename the bucket': () => client.rename?.(bucket, `${bucket}-moved`),
           }

@@ -56,7 +56,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'private-bucket-stays-open',
     what: 'A file that another interface puts into a private bucket stays readable for all users.',
     file: 'src/storage/meta/core/s3/rules.ts',
-    find: 'closeArrival(context, running.operation, arrival);',
+    find: 'closeArrival(context, running, arrival);',
     replace: '',
   },
   {
