@@ -20,7 +20,7 @@ export const collectionBugs: readonly PlantedBug[] = [
   {
     id: 'live-again-and-deleted', what: 'A chunk is deleted although the feed called it live again meanwhile, and nobody misses it.',
     file: 'src/storage/chunks/chunk-tasks.ts',
-    find: " || (why === 'condemned' && row.mark.kind !== 'condemned')",
+    find: " || (why !== 'released' && row.mark.kind !== 'condemned')",
     replace: '',
     detectors: ['test/contract/chunk-store.test.ts'],
   },
