@@ -176,7 +176,7 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
   const figures = `listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`;
   console.log(figures);
   // The test runner shows the output of failed tests only.
-  await writeFile('dist/fairness.txt', `${figures}\n`);
+  await writeFile('.build/fairness.txt', `${figures}\n`);
   // A chunk for each of the gateway's 300 downloads would take 1,200 MiB.
   assert.ok(Math.max(...peaks) < 900, `peak memory: ${peaks} MiB`);
 });
