@@ -71,12 +71,20 @@ export function drawStep(scene: Scene): Step {
   const { kind, words, ...step } = drawer({ scene, actor, client, view });
   // WebDAV stores a new name in its composed form.
   assume(client.name !== 'dav' || step.path === step.path.normalize() || entryAt(scene.state, step.path) !== undefined);
+  // WebDAV shows a symbolic link as its target, so it cannot name one whose target it cannot reach.
+  if (client.name === 'dav' && (kind === 'remove' || kind === 'rename'))
+    assume([step.path, step.vacated ?? step.path].every((path) => !isDeadEnd(view(scene.state), path)));
   const who = kind === 'upload' ? 'a guest by a link' : `${actor.account.label} by ${client.name}`;
   return {
     ...step,
     kind: `${kind === 'upload' ? 'link' : client.name} ${kind}`,
     text: `${who}: ${kind} ${words.map((word) => JSON.stringify(word)).join(' ')}`,
   };
+}
+
+function isDeadEnd(view: View, path: string): boolean {
+  const isLink = isAllowed(() => must(view.entry(path, 'keep').node.kind === 'symlink', 'not a symbolic link'));
+  return isLink && !isAllowed(() => view.entry(path, 'follow'));
 }
 
 /** A path that exists in the model, sometimes by way of a symbolic link. */
@@ -348,7 +356,7 @@ function tamper({ scene, actor, client }: Draw): Drawn {
       ? { 'delete the version': node.versionId === undefined ? undefined : () => actor.s3.remove(path, node.versionId) }
       : isCurrent
         ? {
-                        'rename to another key': () => client.rename?.(path, `${dirname(path)}/aside`),
+            'rename to another key': () => client.rename?.(path, `${dirname(path)}/aside`),
             'rename to a hidden name': () => client.rename?.(path, `${dirname(path)}/.s3~aside`),
             'rename the bucket': () => client.rename?.(bucket, `${bucket}-moved`),
           }

@@ -272,11 +272,13 @@ function arrive(
   // Others may pass through a new folder, but not into a tree that brings its modes along.
   const kept = node.children.size > 0 ? (former < 4 ? 0 : former) : former | (node.kind === 'directory' ? 1 : 0);
   if ((others & ~kept) === 0) return;
-  node.mode &= ~7 | kept;
+  const inherited = node.kind === 'directory' ? top.mode & setGid : 0;
+  node.mode = (node.mode & (~7 | kept)) | inherited;
+
   if (node.gid === top.gid || (node.gid === place.parent.gid && (place.parent.mode & setGid) !== 0)) return;
   // The members of the bucket were among the others, and keep what they had.
   node.gid = top.gid;
-  node.mode = (node.mode & ~0o2070) | (others << 3) | (node.kind === 'directory' ? top.mode & setGid : 0);
+  node.mode = (node.mode & ~0o2070) | (others << 3) | inherited;
 }
 
 /** A key whose folder is gone covers the restored folder with the same identity, at the path that it had last or first. */
