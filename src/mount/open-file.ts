@@ -252,8 +252,13 @@ export class OpenFile {
 
   async #writable(from: DraftStart['from']): Promise<MountDraft> {
     if (this.#draft !== undefined) return this.#draft;
-    const signal = this.#context.forever;
-    return (this.#draft = await this.#context.deps.remote.draft(this.#context.pathOf(this.node), { ino: this.node.ino, from }, signal));
+        const { deps, forever } = this.#context;
+    const begin = (start: DraftStart['from']): Promise<MountDraft> => deps.remote.draft(this.#context.pathOf(this.node), { ino: this.node.ino, from: start }, forever);
+    return (this.#draft = await begin(from).catch((error: unknown) => {
+      // A user who may write but not read can still fill an empty file.
+      if (!isOffshoreError(error, 'permission-denied') || this.node.info.bytes > 0) throw error;
+      return begin({ kind: 'nothing', version: this.node.info.version });
+    }));
   }
 
   #note(standing: 'emptied' | 'written'): void {
