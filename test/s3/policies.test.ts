@@ -5,6 +5,8 @@ import * as assert from 'uvu/assert';
 import { Person } from '../access/people.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
+import { MountClient } from '../interfaces/clients/mount.ts';
+import { whyNoMount } from '../support/mounted-cluster.ts';
 import { savedForms } from '../support/saved-forms.ts';
 import { addS3Key, S3User, textsIn } from './s3-user.ts';
 
@@ -285,6 +287,41 @@ test('a Deny holds through WebDAV, the shell and links, and only for its user an
   }).must(['s3', 'etag', 'team', 'fast']);
   await cluster.must(['rm', '/s3/team/fixed/c']);
 });
+
+test('a Deny covers the past of its keys, also after a file or folder has been moved away', async () => {
+  await makeBucket('past', ['hr/a', 'hr/pay/b', 'open/c']);
+  await cluster.must(['chgrp', '-R', 'staff', '/s3/past']);
+  await setPolicy(
+    'past',
+    statement('Deny', 'bob', 's3:GetObject', 'past/hr/*'),
+    statement('Deny', 'bob', 's3:ListBucket', 'past', { StringLike: { 's3:prefix': 'hr/*' } }),
+  );
+  await cluster.must(['shell', '-c', 'snapshot create then; mv /s3/past/hr/a /s3/past/hr/pay /s3/past/open/']);
+
+  await bobsShell.must(['cat', '/s3/past/open/a', '/s3/past/open/pay/b']);
+  await bobsShell.must(['cat', '/s3/past/open/c', '--at', 'then']);
+  for (const line of ['cat /s3/past/hr/a', 'cat /s3/past/hr/pay/b', 'ls /s3/past/hr/pay'])
+    assert.match((await bobsShell.run([...line.split(' '), '--at', 'then'])).stderr, 'Permission denied', line);
+});
+
+const noMount = whyNoMount();
+test(
+  noMount === undefined ? 'a mount stores a new file that its user may not read' : `SKIPPED: ${noMount}`,
+  async () => {
+    if (noMount !== undefined) return;
+    await makeBucket('inbox', []);
+    await cluster.must(['chgrp', 'staff', '/s3/inbox']);
+    await setPolicy('inbox', statement('Deny', 'bob', 's3:GetObject', 'inbox/*'));
+    const mount = await MountClient.mount(cluster, 'bob', bobsShell.env);
+    try {
+      await mount.write('/s3/inbox/report', { content: 'from bob', mode: 0o644, mtimeMs: undefined });
+      assert.is(await mount.read('/s3/inbox/report').catch((error: Error) => error.message), 'EACCES');
+    } finally {
+      await mount.close();
+    }
+    assert.is((await cluster.must(['cat', '/s3/inbox/report'])).stdout, 'from bob');
+  },
+);
 
 test('a key follows its folder at once when it is renamed, and does not reach the folder that takes its name', async () => {
   await makeBucket('scoped', ['mine/k', 'theirs/k']);

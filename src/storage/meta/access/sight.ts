@@ -9,8 +9,9 @@ import type { Follow } from '../../../model/operation.ts';
 import { owns } from '../../../model/permission.ts';
 import { lastPathOf } from '../core/access/folders.ts';
 import { denied, May, type Place } from '../core/access/may.ts';
+import { isDeniedByPolicy } from '../core/bucket-policy/denials.ts';
 import type { ChangeRow } from '../core/records-change.ts';
-import { historyPrefix, historyTable, type Inode, inodeTable } from '../core/records-names.ts';
+import { type DirentName, historyPrefix, historyTable, type Inode, inodeTable } from '../core/records-names.ts';
 import { snapshotsFact } from '../core/records-snapshots.ts';
 import { rootIno } from '../core/resolve.ts';
 import { below, mustInodeAt, type PastView, pastView, resolveAt } from '../past-view.ts';
@@ -40,16 +41,24 @@ export class Sight {
       : withoutContents(node);
   }
 
-  /** Walks the path as it was. Throws `permission-denied` where it is closed then or now. */
-  async reachAt(past: PastView, path: string, follow: Follow): Promise<Ino> {
+  /**
+   * Walks the path as it was. Throws `permission-denied` where it is closed then or now, and where a bucket policy denies `right` at that path,
+   * even if the node has moved out of the policy's reach since.
+   */
+  async reachAt(past: PastView, path: string, follow: Follow, right?: Right): Promise<Ino> {
     const { may } = this;
+    const oldNames = new Map<Ino, readonly DirentName[]>();
     const ino = await resolveAt(past, path, follow, async (parent, name, found) => {
+      if (found !== undefined) oldNames.set(found, [{ parent, name }]);
       const isOpen = may.has((await mustInodeAt(past, parent)).row, 'x') && may.has(await this.#last(parent), 'x');
       const isOpenNow = may.inode(parent) === undefined || may.canEnter(parent);
       if (!isOpen || !isOpenNow || !may.sees({ parent, name, ...(found === undefined ? {} : { ino: found }) }))
         throw denied(path);
     });
     if (may.inode(ino) !== undefined && !may.canReach(ino)) throw denied(path);
+    const then = { actor: may.actor, namesOf: (each: Ino) => oldNames.get(each) ?? [] };
+    if (right !== undefined && isDeniedByPolicy(this.#view, then, { ...then.namesOf(ino)[0], ino }, right))
+      throw denied(path);
     return ino;
   }
 

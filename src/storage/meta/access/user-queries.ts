@@ -95,7 +95,7 @@ export class UserQueries {
           })),
         };
       }
-      await sight.reachAt(pastView(view, at), path, follow);
+      await sight.reachAt(pastView(view, at), path, follow, 'list');
       const listing = await past.list(pastView(view, at), path, page);
       if (!may.has(listing.directory, 'x') || !(await sight.canReadOld(listing.directory))) throw denied(path);
       const entries: DirectoryEntry[] = [];
@@ -115,7 +115,9 @@ export class UserQueries {
       const follow = target.kind === 'path' ? (target.follow ?? 'final-symlink') : 'never';
       if (target.kind === 'ino' && (at !== undefined || !sight.may.canReach(target.ino))) throw denied(path);
       if (target.kind === 'path')
-        await (at === undefined ? sight.may.reach(path, follow) : sight.reachAt(pastView(view, at), path, follow));
+        await (at === undefined
+          ? sight.may.reach(path, follow)
+          : sight.reachAt(pastView(view, at), path, follow, 'read'));
       const manifest = await read();
       const { node } = manifest;
       if (!(await sight.canReadOld(node))) throw denied(path);
