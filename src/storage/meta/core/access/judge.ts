@@ -174,10 +174,13 @@ function mayRename({ level }: Context, may: May, { from, to, follow, replace }: 
   if (target.kind === 'entry' && target.dirent.ino === source.dirent.ino) return true;
   const mayLeave = (entry: typeof source, there: typeof target): boolean => {
     const { ino } = entry.dirent;
-    // A key that may not read a file must not move it to a scope where it may, or to where more users may.
+        const [before, after] = [placeOf(entry), { parent: there.parent, name: there.name }];
+    // A key that may not read a file must not move it to where it may, or its user's other keys, or more users.
     const gains =
-      !may.grants(placeOf(entry), 'read') &&
-      (may.grants({ parent: there.parent, name: there.name }, 'read') ||
+      !may.grants(before, 'read') &&
+      (may.grants(after, 'read') ||
+        (may.isDenied(before, 'read') && !may.isDenied(after, 'read')) ||
+
         (level >= 5 && may.isMoreOpen({ from: entry.parent, to: there.parent })));
     return (
       !gains && (entry.parent === there.parent ? may.canUnlink(entry, ino, 'remove') : may.canMoveAway(entry, ino))
