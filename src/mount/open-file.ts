@@ -252,7 +252,7 @@ export class OpenFile {
 
   async #writable(from: DraftStart['from']): Promise<MountDraft> {
     if (this.#draft !== undefined) return this.#draft;
-        const { deps, forever } = this.#context;
+    const { deps, forever } = this.#context;
     const begin = (start: DraftStart['from']): Promise<MountDraft> => deps.remote.draft(this.#context.pathOf(this.node), { ino: this.node.ino, from: start }, forever);
     return (this.#draft = await begin(from).catch((error: unknown) => {
       // A user who may write but not read can still fill an empty file.

@@ -276,7 +276,7 @@ test('a Deny holds through WebDAV, the shell and links, and only for its user an
       ...(method === 'PROPFIND' ? { depth: '1' } : {}),
       ...(destination === undefined ? {} : { destination: `/dav/s3/team/${destination}` }),
     });
-    const blind = await DavUser.withKey(cluster, '--user', 'bob', '--path', '/s3/team', '--rights', 'list,write,remove');
+  const blind = await DavUser.withKey(cluster, '--user', 'bob', '--path', '/s3/team', '--rights', 'list,write,remove');
   await blind.gets(403, 'MOVE', '/dav/s3/team/hr/pay/b', { destination: '/dav/s3/team/renamed/b' });
   await blind.gets(201, 'MOVE', '/dav/s3/team/renamed/new', { destination: '/dav/s3/team/new' });
   for (const line of ['cat /s3/team/hr/pay/b', 'ln /s3/team/hr/pay/b /home/bob/b', 'rm -r /s3/team/fixed'])

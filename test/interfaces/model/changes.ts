@@ -96,7 +96,7 @@ export function rename(view: View, from: string, to: string, over: 'never' | 're
     node.kind !== 'directory' || source.parent === target.parent || has(account, node, 'w'),
     'no w on the directory',
   );
-    mustLeave(view, source);
+  mustLeave(view, source);
   // An empty folder in which a key would be denied can move only to some places.
   assume(node.kind !== 'directory' || !view.isDeniedByPolicy({ way: [...source.way, node], path: `${source.path}/` }));
   if (target.node === undefined) mustCreate(view, target);

@@ -35,7 +35,7 @@ const bugs: readonly Omit<PlantedBug, 'detectors'>[] = [
     id: 'deny-binds-only-s3',
     what: 'A Deny of a bucket policy binds S3 and no other interface.',
     file: 'src/storage/meta/core/access/may.ts',
-        find: 'return isDeniedByPolicy(this.#rows, this, place, right);',
+    find: 'return isDeniedByPolicy(this.#rows, this, place, right);',
     replace: 'return false;',
   },
   {

@@ -174,13 +174,12 @@ function mayRename({ level }: Context, may: May, { from, to, follow, replace }: 
   if (target.kind === 'entry' && target.dirent.ino === source.dirent.ino) return true;
   const mayLeave = (entry: typeof source, there: typeof target): boolean => {
     const { ino } = entry.dirent;
-        const [before, after] = [placeOf(entry), { parent: there.parent, name: there.name }];
+    const [before, after] = [placeOf(entry), { parent: there.parent, name: there.name }];
     // A key that may not read a file must not move it to where it may, or its user's other keys, or more users.
     const gains =
       !may.grants(before, 'read') &&
       (may.grants(after, 'read') ||
         (may.isDenied(before, 'read') && !may.isDenied(after, 'read')) ||
-
         (level >= 5 && may.isMoreOpen({ from: entry.parent, to: there.parent })));
     return (
       !gains && (entry.parent === there.parent ? may.canUnlink(entry, ino, 'remove') : may.canMoveAway(entry, ino))

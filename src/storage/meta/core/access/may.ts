@@ -81,14 +81,13 @@ export class May {
   }
 
   grants(place: Place, right: Right): boolean {
-        return this.scopesGrant(place, right) && !this.isDenied(place, right);
+    return this.scopesGrant(place, right) && !this.isDenied(place, right);
   }
 
   /** By a bucket policy, which binds the user with every key. */
   isDenied(place: Place, right: Right): boolean {
     return isDeniedByPolicy(this.#rows, this, place, right);
   }
-
 
   /** Whether the scopes give the right there. A scope covers its own directory only where `place` names that directory's inode. */
   scopesGrant(place: Place, right: Right): boolean {
