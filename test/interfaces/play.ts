@@ -4,9 +4,9 @@ import { statIfThere } from '../../src/client/stat-if-there.ts';
 import { pause, withCluster } from '../cluster/live-cluster.ts';
 import { Checks, Difference, type Tally } from './checks.ts';
 import { Refused } from './clients/client.ts';
-import { assume, Denied, Unspecified } from './model/access.ts';
+import { assume, Denied, has, Unspecified } from './model/access.ts';
 import { mustKeepQuotas } from './model/changes.ts';
-import { entriesOf, type State } from './model/tree.ts';
+import { entriesOf, entryAt, type State } from './model/tree.ts';
 import { expiredKey, lifecycleRules, type Scene, setScene } from './scene.ts';
 import { type Stage, withStage } from './stage.ts';
 import { drawStep, type Step } from './steps.ts';
@@ -114,6 +114,9 @@ async function playScene(
   }
   // A change of the rules has the leader apply them soon, to the files with old times too.
   const [, bucket = ''] = scene.tops;
+  const top = entryAt(scene.state, bucket)?.node;
+  // The rules run as the owner, and remove nothing where the owner could not.
+  if (top === undefined || !has(scene.stage.users[0].account, top, 'rwx')) return;
   await scene.stage.files.run(
     [
       {
