@@ -39,7 +39,7 @@ export async function mkcol(call: DavCall): Promise<HttpReply> {
     await call.run(
       [
         ...guards,
-        call.heed(path, 'name'),
+        call.checkLocks(path, 'name'),
         { kind: 'make-directory', path, mode: 0o755, inherit: 'group', parents: 'must-exist' },
         ...(properties?.operations ?? []),
         ...time,
@@ -134,7 +134,7 @@ async function planTransfer(call: DavCall): Promise<Transfer> {
   // A program that saves by MOVE keeps its lock on the name.
   const clearing: readonly GroupedOperation[] =
     to.node === undefined || isFileOverFile
-      ? [call.heed(to.path, 'name')]
+      ? [call.checkLocks(to.path, 'name')]
       : [...(await call.leaving(to.path)), { kind: 'remove', path: to.path, what: 'tree' }];
   return { from, to, replace: isFileOverFile ? 'allowed' : 'never', guards, clearing };
 }

@@ -150,7 +150,7 @@ export class DavCall {
     return guards;
   }
 
-  heed(path: string, change: 'node' | 'name'): GroupedOperation {
+  checkLocks(path: string, change: 'node' | 'name'): GroupedOperation {
     return { kind: 'edit-lock', path, step: { kind: 'heed', change, tokens: this.tokens } };
   }
 
@@ -161,7 +161,7 @@ export class DavCall {
     const other = inside.find((lock) => lock.leftMs > 0 && !own.some((each) => each.path === lock.path));
     if (other !== undefined) throw new OffshoreError('locked', { path: other.path });
     return [
-      this.heed(path, 'name'),
+      this.checkLocks(path, 'name'),
       ...own.map(
         (lock) => ({ kind: 'edit-lock', path: lock.path, step: { kind: 'drop', token: lock.token } }) as const,
       ),

@@ -53,7 +53,7 @@ export async function lock(call: DavCall): Promise<HttpReply> {
   const isNew = node === undefined && renewed === undefined;
   mustSucceed(
     await (isNew
-      ? call.run([call.heed(path, 'name'), empty, take], deps.recent.operationId('add', path))
+      ? call.run([call.checkLocks(path, 'name'), empty, take], deps.recent.operationId('add', path))
       : call.run([take])),
     423,
   );

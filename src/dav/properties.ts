@@ -156,7 +156,7 @@ export async function proppatch(call: DavCall): Promise<HttpReply> {
     const { path, node } = await call.mustFind();
     const guards = await call.guards({ path, node });
     const plan = planProperties(call, update, path, node);
-    const operations = [...guards, call.heed(path, 'node'), ...plan.operations];
+    const operations = [...guards, call.checkLocks(path, 'node'), ...plan.operations];
     const outcome = await call.run(operations, call.deps.recent.operationId('add', path));
     if (mustRetry(outcome, tries)) continue;
     // Only the owner sets a time. Explorer tries after each save, and takes a 403 for the whole request as a failed save.

@@ -61,7 +61,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
       };
       // Explorer and Finder write an empty file first.
       const outcome = await call.run(
-        [...(await call.unchanged(consulted)), call.heed(path, node === undefined ? 'name' : 'node'), file],
+        [...(await call.unchanged(consulted)), call.checkLocks(path, node === undefined ? 'name' : 'node'), file],
         recent.operationId((node?.bytes ?? 0) === 0 ? 'add' : 'alone', path),
       );
       if (outcome.ok || outcome.code === 'reupload') return outcome;
