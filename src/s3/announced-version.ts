@@ -9,7 +9,7 @@ import { newVersionName, versionIdOf } from './core/versions.ts';
 
 export class AnnouncedVersion {
   readonly #entered: { readonly state: KeyState };
-  /** What the version's name is made of: that of the last plan, which may be committing, until it is announced. */
+  /** The inputs of the version's name. Until it is announced, they are those of the last plan, which may be committing. */
   #seed: { readonly index: number; readonly random: string };
   #id: string | undefined;
 

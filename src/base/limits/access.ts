@@ -24,7 +24,7 @@ export const accessLimits = {
   deedsMax: 100_000,
   deedsPerUserMax: 2000,
   deedTextMax: 1024,
-  /** The same deed within this time is written once. */
+  /** The same audit record within this time is written once. */
   deedRepeatMs: 1 * minute,
   nodeInvitationMsDefault: 1 * hour,
   userInvitationMsDefault: 1 * day,

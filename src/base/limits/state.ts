@@ -32,7 +32,7 @@ export const stateLimits = {
   /** A holder that does not renew its lock so long has lost it. */
   lockLeaseMs: 30 * second,
   lockRenewMs: 10 * second,
-  /** How often whoever waits for a lock looks whether it is free. */
+  /** How often a client that waits for a lock checks whether it is free. */
   lockPollMs: 500,
 
   // leases on trees (`locked` when there are too many)

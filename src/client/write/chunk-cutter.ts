@@ -1,5 +1,5 @@
 // Cuts a source into chunks, in order, one buffer each. It takes the bytes of a chunk from the upload's budget, of a file before it
-// reads them and of a stream once they have arrived; whoever gets the piece gives them back. A piece shorter than `chunkBytes` is the last one.
+// reads them and of a stream once they have arrived; the consumer of the piece releases them. A piece shorter than `chunkBytes` is the last one.
 
 import type { Release } from '../../async/semaphore.ts';
 import { emptyBytes } from '../../base/bytes.ts';

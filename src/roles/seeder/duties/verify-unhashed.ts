@@ -1,4 +1,4 @@
-// Duty: hash every copy that was never hashed here, because the first release stored it or the index was rebuilt. It passes over the
+// Duty: hash every copy that was never hashed here, because the first release stored it or the index was rebuilt. It scans the
 // index once after each start, paced like other background work. Later copies are hashed when they are stored.
 
 import { sleep } from '../../../async/sleep.ts';

@@ -1,4 +1,4 @@
-// Whoever may replace a key may keep its older version or upload it in parts, whatever the modes of the bucket's top and of its hidden directories are.
+// A user who may replace a key may keep its older version or upload it in parts, regardless of the modes of the bucket and its hidden directories.
 // So from format level 5 on, S3's steps there are authorized against modes that let them through.
 
 import type { Ino } from '../../../../base/ids.ts';
