@@ -90,7 +90,7 @@ export class RoomMaker implements Duty {
     // Changes at once: one large file is enough, and of small ones many are needed.
     let portion = 1;
     let last: Command['kind'] | undefined;
-    let standing: RoomStanding = 'short';
+    let standing = this.#standing;
     for (let turn = 0; turn < limits.yieldTurnsMax && freedBytes < needed; turn += 1) {
       const missingBytes = needed - freedBytes;
       const { commands, bytes } = await readLocal(raft, (queries) =>
@@ -103,6 +103,8 @@ export class RoomMaker implements Duty {
       const kind = commands[0]?.kind;
       const isSlow = kind === 'condemn' ? bytes * 4 < missingBytes : kind === 'prune' && last === 'prune';
       if (isSlow) portion = Math.min(limits.yieldItemsMax, portion * 2);
+      // Condemning chunks that no file needs, such as rewritten bundles, says nothing about history.
+      if (kind !== 'condemn') standing = 'short';
       // A removed tree that is reaped gives as little as the change that showed it.
       if (kind !== 'reap') last = kind;
       const done = await proposer.propose(commands, signal, 'frees');
@@ -174,7 +176,9 @@ export class RoomMaker implements Duty {
     if (waitedMs < limits.yieldWaitMsMin && this.#standing !== 'history-gone') return Number.POSITIVE_INFINITY;
     const gainedBytes = Math.max(0, freeBytes - this.#wave.freeBytes);
     const isDeleted = seeders.every(({ collectedThrough }) => collectedThrough >= index);
-    if (waitedMs >= limits.yieldWaitMsMax || (isDeleted && gainedBytes * 2 >= freedBytes)) return 0;
+    // A rewritten bundle frees little more than its successor took, so its gain would never show.
+    const hasShown = this.#standing === 'history-gone' || gainedBytes * 2 >= freedBytes;
+    if (waitedMs >= limits.yieldWaitMsMax || (isDeleted && hasShown)) return 0;
     return Math.max(0, freedBytes - gainedBytes);
   }
 
