@@ -4,7 +4,7 @@
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { Metrics } from '../observe/metrics.ts';
-import { accountsOf, FairPool } from './fair-pool.ts';
+import { accountsOf, FairPool } from '../async/fair-pool.ts';
 import { chargedBody, pacedRead } from './pacing.ts';
 import type { HttpReply } from './reply.ts';
 import type { HttpRequest } from './request.ts';

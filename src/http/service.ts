@@ -1,6 +1,6 @@
 // What the frame and an interface (S3, WebDAV, the console, links) know of each other.
 
-import type { FairPool } from './fair-pool.ts';
+import type { FairPool } from '../async/fair-pool.ts';
 import type { HttpReply } from './reply.ts';
 import type { HttpRequest } from './request.ts';
 

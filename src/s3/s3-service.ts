@@ -7,7 +7,7 @@ import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { randomId } from '../base/random-id.ts';
 import type { Rng } from '../base/rng.ts';
-import { FairPool } from '../http/fair-pool.ts';
+import { FairPool } from '../async/fair-pool.ts';
 import type { HttpReply } from '../http/reply.ts';
 import type { HttpExchange, HttpService } from '../http/service.ts';
 import { isBucketName } from '../model/s3.ts';

@@ -13,7 +13,7 @@ import { SweepTurns } from '../../src/roles/tracker/s3/sweep-turns.ts';
 import type { Call } from '../../src/s3/call.ts';
 import { label } from '../../src/s3/core/changes.ts';
 import type { Entered } from '../../src/s3/entered.ts';
-import { checkUploadShare } from '../../src/s3/operations/buckets.ts';
+import { checkUploadShare } from '../../src/s3/operations/open-uploads.ts';
 import { May } from '../../src/storage/meta/core/access/may.ts';
 import type { Rows } from '../../src/storage/meta/core/tables.ts';
 import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';

@@ -8,7 +8,7 @@ import type { ByteRange } from '../../src/base/byte-range.ts';
 import { KiB, limits, MiB, second } from '../../src/base/limits.ts';
 import type { RemoteFile, RemoteFiles } from '../../src/client/remote-files.ts';
 import { FairCache } from '../../src/http/fair-cache.ts';
-import { accountsOf, FairPool } from '../../src/http/fair-pool.ts';
+import { accountsOf, FairPool } from '../../src/async/fair-pool.ts';
 import { HttpFrame } from '../../src/http/frame.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
 import { type LogRecord, openLog } from '../../src/observe/log.ts';

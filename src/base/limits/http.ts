@@ -3,7 +3,7 @@
 import { GiB, KiB, MiB, minute, second } from './measures.ts';
 
 export const httpLimits = {
-  // Pools with fair shares (src/http/fair-pool.ts): one address gets half, one key or link two thirds, one user three quarters.
+  // Pools with fair shares (src/async/fair-pool.ts): one address gets half, one key or link two thirds, one user three quarters.
   /** Requests in progress, for each interface. Beyond its share a caller gets 503 (`overloaded`, `SlowDown`). */
   s3RequestsMax: 4000,
   davRequestsMax: 2000,

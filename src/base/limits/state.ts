@@ -4,7 +4,7 @@
 import { day, hour, KiB, minute, second } from './measures.ts';
 
 export const stateLimits = {
-  /** Of leases, snapshots, watches and searches, a user gets no more once it holds so many times as many as are free; the same for one key. */
+  /** Of leases, snapshots and the places of a `FairPool`, a user gets no more once it holds so many times as many as are free; the same for one key. */
   userShareOfFree: 3,
   keyShareOfFree: 2,
 

@@ -11,7 +11,7 @@ import type { Caller } from '../../console/api/call.ts';
 import { fileBytes } from '../../console/api/file-bytes.ts';
 import { Newsroom, type Watching } from '../../console/api/news.ts';
 import { whenNamed } from '../../gateway/when-named.ts';
-import { FairPool } from '../../http/fair-pool.ts';
+import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { type HttpRequest, wholeBody } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';

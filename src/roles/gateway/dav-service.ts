@@ -5,7 +5,7 @@ import { limits } from '../../base/limits.ts';
 import { answerDav, davOptions, folderOf, isDavPath } from '../../dav/answer-dav.ts';
 import { DavError, davRefusal } from '../../dav/dav-error.ts';
 import { RecentChanges } from '../../dav/recent-changes.ts';
-import { FairPool } from '../../http/fair-pool.ts';
+import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
 import type { RoleDeps } from '../role.ts';

@@ -7,7 +7,7 @@ import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import { answerShared, linkMethods, refuseShared } from '../../gateway/answer-shared.ts';
 import { readNames } from '../../http/core/names-in-url.ts';
-import { FairPool } from '../../http/fair-pool.ts';
+import { FairPool } from '../../async/fair-pool.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { pathOfNames } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';

@@ -3,7 +3,7 @@
 
 import { AssertionError } from '../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
-import type { FairPool } from '../../http/fair-pool.ts';
+import type { FairPool } from '../../async/fair-pool.ts';
 import type { HttpRequest } from '../../http/request.ts';
 import type { HttpExchange } from '../../http/service.ts';
 import type { KeyPair } from '../../model/access-strings.ts';

@@ -1,11 +1,10 @@
-// Making, listing and deleting buckets, their ACL, and each user's share of their open uploads. A bucket is a directory in `/s3`.
+// Making, listing and deleting buckets, and their ACL. A bucket is a directory in `/s3`.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { partsOf } from '../../base/parts.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { HttpReply } from '../../http/reply.ts';
-import { nobody } from '../../model/access.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { GroupedOperation, Operation } from '../../model/operation.ts';
 import { owns } from '../../model/permission.ts';
@@ -18,7 +17,7 @@ import {
   reserved,
   s3Attributes,
 } from '../../model/s3.ts';
-import { bucketRecordOf, objectRecordOf, type S3KeysAnswer, type S3Ticket } from '../../protocol/s3-api.ts';
+import { bucketRecordOf, type S3KeysAnswer, type S3Ticket } from '../../protocol/s3-api.ts';
 import { type Call, clientFor, noContent, smallBody, xmlReply } from '../call.ts';
 import { aclInHeaders, aclInXml, aclOf, directoryMode, mustAllowAcl, person, toAclXml } from '../core/acl.ts';
 import { label, same } from '../core/changes.ts';
@@ -210,39 +209,6 @@ export async function putBucketAcl(call: Call): Promise<HttpReply> {
       changes.push(chmod(path));
   await runAll(call, entered, changes);
   return { status: 200 };
-}
-
-/** Who starts an upload. Users that a policy lets in all act as the bucket's owner, so the uid does not tell them apart. */
-export function initiatorOf({ ticket }: Call): string {
-  return ticket?.user.name ?? nobody.name;
-}
-
-/** `all`: the bucket's directory of uploads. A user may open one more while holding fewer than remain free, so there is always room for the next user. */
-export async function checkUploadShare(call: Call, entered: Entered, all: NodeInfo | undefined): Promise<void> {
-  const open = all?.children ?? 0;
-  const free = limits.s3UploadsMax - open;
-  if (open < free) return;
-  let own = 0;
-  for await (const { node } of uploadsIn(call, entered)) {
-    const { writer } = objectRecordOf(node) ?? {};
-    if (writer === undefined ? node.uid === entered.user.uid : writer === initiatorOf(call)) own += 1;
-  }
-  if (own >= free)
-    throw new S3Error(
-      'QuotaExceeded',
-      `You have ${own} open uploads in this bucket and cannot start more. Complete or abort some`,
-    );
-}
-
-export async function* uploadsIn(
-  { request, signal }: Call,
-  { client }: Entered,
-): AsyncGenerator<DirectoryEntry, void, undefined> {
-  try {
-    yield* client.files.list(pathIn(request.bucket, [reserved.uploads]), signal, undefined, 'none');
-  } catch (error) {
-    if (!isOffshoreError(error, 'not-found')) throw error;
-  }
 }
 
 function mustSign({ ticket }: Call): S3Ticket {

@@ -10,7 +10,7 @@ import { isKey } from '../core/keys.ts';
 import { countIn } from '../core/request.ts';
 import { type Element, timeText } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
-import { uploadsIn } from './buckets.ts';
+import { uploadsIn } from './open-uploads.ts';
 import { checksumElements } from './copy-object.ts';
 import { listOptions, pageSize } from './list-objects.ts';
 import { mustUpload } from './uploads.ts';

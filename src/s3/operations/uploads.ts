@@ -24,7 +24,7 @@ import { labelsIn } from '../core/labels.ts';
 import { lockOfNew } from '../core/lock-rules.ts';
 import { timeText } from '../core/xml.ts';
 import { type Entered, enter } from '../entered.ts';
-import { checkUploadShare, initiatorOf } from './buckets.ts';
+import { checkUploadShare, initiatorOf } from './open-uploads.ts';
 import { checksumElements, checksumOf, openSource, rangeOf } from './copy-object.ts';
 import { enterToCreate } from './new-object.ts';
 import { sourceOf } from './store.ts';

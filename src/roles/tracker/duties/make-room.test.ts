@@ -4,6 +4,7 @@ import { chunkedFile, entriesOf } from '../../../../test/meta/state-world.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { limits, second } from '../../../base/limits.ts';
+import { noUpkeep } from '../../../model/upkeep.ts';
 import { silentLog } from '../../../observe/log.ts';
 import { roomNeeded } from '../core/room.ts';
 import { RoomMaker } from './make-room.ts';
@@ -62,6 +63,30 @@ test('what a directory asks for does not give way', async () => {
   const { round, left } = await removedFiles('/kept');
   await round(0);
   assert.equal(await left(), ['/kept/a', '/kept/b', '/kept/c']);
+});
+
+test('once history is gone, an unused chunk is condemned as soon as seeders have deleted the one before', async () => {
+  const world = await TrackerWorld.ready();
+  const { raft, proposer, roster, clock, state } = world;
+  const { queries } = state.machine;
+  const duty = new RoomMaker({ raft, proposer, roster, clock, log: silentLog });
+  const round = async (): Promise<void> => {
+    const upkeep = { ...noUpkeep, collectedThrough: state.index };
+    for (const seeder of [1, 2, 3]) world.beat(seeder, { totalBytes: 100, freeBytes: 0, upkeep });
+    await duty.round(world.mustLead(), never);
+  };
+  const unused = async (): Promise<number> => (await queries.condemnable(9, 'skipped', proposer.clusterAge())).length;
+  await round();
+  for (const path of ['/a', '/b']) {
+    await state.must(chunkedFile(path, entriesOf(path), state.index));
+    await state.must({ kind: 'remove', path, what: 'file' });
+    const { changes } = await queries.yieldable(undefined, 9);
+    await state.command({ kind: 'prune', changes: changes.map(({ change }) => change), age: 'skipped' });
+    await state.command({ kind: 'reap', trees: await queries.reapable(9) });
+    assert.is(await unused(), 1);
+    await round();
+    assert.equal([await unused(), duty.standing], [0, 'history-gone']);
+  }
 });
 
 test('a single short seeder of several is no reason to give up history', () => {

@@ -27,7 +27,7 @@ import { tallyOf } from '../tree.ts';
 import { TreesLeased } from '../tree-leases.ts';
 import { treesBelow } from '../tree-reach.ts';
 import { isS3 } from './actor.ts';
-import { isRoot } from './hidden-names.ts';
+import { actsAsRoot } from './hidden-names.ts';
 import { withAttributes } from './labels.ts';
 import { type Arrival, namesBelow } from './location.ts';
 import { hasLock, isHeld, locked } from './object-lock.ts';
@@ -57,13 +57,13 @@ export function lockArrival(context: Context, operation: SingleOperation, { ino,
   const names = (attribute: string): boolean =>
     operation.kind === 'publish' &&
     operation.extended?.some((each) => each.name === attribute && each.value !== undefined) === true;
-  const keepsLock = names(s3Attributes.lock) && (isRoot(context) || isRetained(lockOf(inode), enteredMs));
+  const keepsLock = names(s3Attributes.lock) && (actsAsRoot(context) || isRetained(lockOf(inode), enteredMs));
   // Mounts and WebDAV clients create a file empty and then write it.
   const lock =
     usual === undefined || inode.bytes === 0
       ? { name: s3Attributes.lock }
       : toAttribute(s3Attributes.lock, formatLock(usual));
-  const keepsVersion = names(s3Attributes.object) && isRoot(context) && recordedVersion(inode) !== undefined;
+  const keepsVersion = names(s3Attributes.object) && actsAsRoot(context) && recordedVersion(inode) !== undefined;
   const version = keepsVersion ? { name: versionAttribute } : newVersion(context, ino);
   putInode(context, ino, withAttributes(inode, keepsLock ? [version] : [lock, version]), 'shared');
 }
@@ -82,7 +82,7 @@ export function onLockLabel(
   }
   if (inode.kind !== 'file' || isS3(context.actor)) return;
   const namesVersion = attribute === s3Attributes.object || attribute === versionAttribute;
-  if (namesVersion && !isRoot(context) && hasLock(mustInode(context, location.bucket)))
+  if (namesVersion && !actsAsRoot(context) && hasLock(mustInode(context, location.bucket)))
     throw locked(name.name, `In a bucket with object lock, ${attribute} can only be changed through S3.`);
   const isUnnamed = !hasAttribute(inode, versionAttribute) && recordedVersion(inode) === undefined;
   if (attribute === s3Attributes.lock && location.area === 'objects' && isUnnamed && isHeld(context, inode))

@@ -20,12 +20,13 @@ export function checkHiddenNode(context: Context, running: Running, name: Dirent
   if (operation.kind !== 'set-attributes' || operation.change.mtimeMs !== undefined) throw reservedName(name);
 }
 
-export function isRoot({ actor }: Context): boolean {
+/** Any key of root, a limited one too, as with `chown`; in an open cluster every caller. */
+export function actsAsRoot({ actor }: Context): boolean {
   return actor === undefined || actor.uid === 0;
 }
 
 function isExempt(context: Context, { operation }: Running): boolean {
-  return isRoot(context) || isS3(context.actor) || operation.kind === 'take-back';
+  return actsAsRoot(context) || isS3(context.actor) || operation.kind === 'take-back';
 }
 
 function reservedName({ name }: DirentName): Refusal {

@@ -2,16 +2,21 @@
 // can never take everything (the dynamic threshold of Choudhury and Hahne). The rule applies to a user, to each of the
 // user's keys or links, and to each address that uses one.
 
-import { mustNotBeAborted, onAbort, toAbortError } from '../async/abort.ts';
-import type { Release } from '../async/semaphore.ts';
+import { mustNotBeAborted, onAbort, toAbortError } from './abort.ts';
+import type { Release } from './semaphore.ts';
 import { OffshoreError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
 
-/** Who is charged for a request: nested account names, the widest first. Made by `accountsOf`. */
-export type Accounts = readonly [user: string, credential: string, address: string];
+/** Who is charged for a request: nested account names, the widest first. Made by `accountsOf`. With none, only the pool's size is a limit. */
+export type Accounts = readonly string[];
+
+/** How many times the free amount an account may hold, by its place in `Accounts`. */
+const sharesOfFree = [limits.userShareOfFree, limits.keyShareOfFree, 1] as const;
 
 /** `credential`: a key, a link, or for anonymous S3 requests the bucket. */
-export function accountsOf(user: string, credential: string, address: string): Accounts {
-  return [user, `${user}\n${credential}`, `${user}\n${credential}\n${address}`];
+export function accountsOf(user: string, credential: string, address?: string): Accounts {
+  const key = `${user}\n${credential}`;
+  return address === undefined ? [user, key] : [user, key, `${key}\n${address}`];
 }
 
 interface Waiter {
@@ -35,8 +40,9 @@ export class FairPool {
   /** Undefined when the caller has used up its share. Alone, an address gets 1/2 of the pool, a credential 2/3, a user 3/4. */
   tryTake(accounts: Accounts, amount = 1): Release | undefined {
     const free = this.#free;
-    if (amount > free || accounts.some((name, depth) => (this.#held.get(name) ?? 0) >= (3 - depth) * free))
-      return undefined;
+    const isOverShare = (name: string, depth: number): boolean =>
+      (this.#held.get(name) ?? 0) >= (sharesOfFree[depth] ?? 1) * free;
+    if (amount > free || accounts.some(isOverShare)) return undefined;
     this.#add(accounts, amount);
     let isHeld = true;
     return () => {

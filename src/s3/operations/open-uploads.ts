@@ -1,0 +1,45 @@
+// The open multipart uploads of a bucket, and each user's share of them.
+
+import { isOffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { nobody } from '../../model/access.ts';
+import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
+import { reserved } from '../../model/s3.ts';
+import { objectRecordOf } from '../../protocol/s3-api.ts';
+import type { Call } from '../call.ts';
+import { S3Error } from '../core/errors.ts';
+import { pathIn } from '../core/keys.ts';
+import type { Entered } from '../entered.ts';
+
+/** Who starts an upload. Users that a policy lets in all act as the bucket's owner, so the uid does not tell them apart. */
+export function initiatorOf({ ticket }: Call): string {
+  return ticket?.user.name ?? nobody.name;
+}
+
+/** `all`: the bucket's directory of uploads. A user may open one more while holding fewer than remain free, so there is always room for the next user. */
+export async function checkUploadShare(call: Call, entered: Entered, all: NodeInfo | undefined): Promise<void> {
+  const open = all?.children ?? 0;
+  const free = limits.s3UploadsMax - open;
+  if (open < free) return;
+  let own = 0;
+  for await (const { node } of uploadsIn(call, entered)) {
+    const { writer } = objectRecordOf(node) ?? {};
+    if (writer === undefined ? node.uid === entered.user.uid : writer === initiatorOf(call)) own += 1;
+  }
+  if (own >= free)
+    throw new S3Error(
+      'QuotaExceeded',
+      `You have ${own} open uploads in this bucket and cannot start more. Complete or abort some`,
+    );
+}
+
+export async function* uploadsIn(
+  { request, signal }: Call,
+  { client }: Entered,
+): AsyncGenerator<DirectoryEntry, void, undefined> {
+  try {
+    yield* client.files.list(pathIn(request.bucket, [reserved.uploads]), signal, undefined, 'none');
+  } catch (error) {
+    if (!isOffshoreError(error, 'not-found')) throw error;
+  }
+}
