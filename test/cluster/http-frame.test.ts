@@ -1,6 +1,6 @@
 // What the HTTP frame does alike for S3, WebDAV, the console and links, on real processes.
 
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
@@ -187,7 +187,7 @@ test('the access log names the bucket of a request to BUCKET.DOMAIN', async () =
   }
 });
 
-test('a copy that gets its response early names its version, and fails when another write overtakes it', async () => {
+test('a copy or CompleteMultipartUpload that gets its response early names its version, and an overtaken copy fails', async () => {
   await s3.must('PUT', '/versions');
   await s3.must('PUT', '/versions?versioning', versioning('Enabled'));
   await s3.must('PUT', '/versions/source', { body: randomBytes(MiB) });
@@ -196,12 +196,21 @@ test('a copy that gets its response early names its version, and fails when anot
     const { host: _, ...signed } = s3.signed('PUT', path, { headers }).headers;
     return fetch(s3.url + path, { method: 'PUT', headers: signed });
   };
+  const { id, body } = await s3.uploadParts('/versions/joined', [film]);
+  const complete = (): Promise<Response> => {
+    const path = `/versions/joined?uploadId=${id}`;
+    // The part was uploaded without this checksum, so it must be read from the seeder.
+    const checksum = createHash('sha256').update(film).digest('base64');
+    const listed = body.replace('</Part>', `<ChecksumSHA256>${checksum}</ChecksumSHA256></Part>`);
+    const { host: _, ...signed } = s3.signed('POST', path, { body: listed }).headers;
+    return fetch(s3.url + path, { method: 'POST', headers: signed, body: Buffer.from(listed) });
+  };
   const seeder = cluster.pid('seeder-1') ?? Number.NaN;
   process.kill(seeder, 'SIGSTOP');
-  const [slow, overtaken] = await Promise.all([copy('/versions/slow'), copy('/versions/overtaken')])
-    .then(async (both) => {
+  const [slow, overtaken, joined] = await Promise.all([copy('/versions/slow'), copy('/versions/overtaken'), complete()])
+    .then(async (all) => {
       await s3.must('PUT', '/versions/overtaken', { body: 'newer' });
-      return both;
+      return all;
     })
     .finally(() => process.kill(seeder, 'SIGCONT'));
   assert.match(await slow.text(), '<CopyObjectResult');
@@ -209,6 +218,12 @@ test('a copy that gets its response early names its version, and fails when anot
   assert.is(
     slow.headers.get('x-amz-version-id'),
     (await s3.must('HEAD', '/versions/slow')).headers['x-amz-version-id'],
+  );
+  assert.not.ok(joined.headers.has('content-length'), 'the response must be an early one');
+  assert.match(await joined.text(), '<CompleteMultipartUploadResult');
+  assert.is(
+    joined.headers.get('x-amz-version-id'),
+    (await s3.must('HEAD', '/versions/joined')).headers['x-amz-version-id'],
   );
   assert.match(await overtaken.text(), '<Error>');
   assert.is((await s3.must('GET', '/versions/overtaken')).text, 'newer');

@@ -2,13 +2,18 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { sleep } from '../../src/async/sleep.ts';
 import type { Ino } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import { partsOf } from '../../src/base/parts.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { silentLog } from '../../src/observe/log.ts';
 import { noMetrics } from '../../src/observe/metrics.ts';
+import { headerNames } from '../../src/protocol/headers.ts';
 import { mountBatchApi } from '../../src/roles/tracker/api/batch.ts';
+import { mountFindApi } from '../../src/roles/tracker/api/find.ts';
+import { mountLeaseApi } from '../../src/roles/tracker/api/lease.ts';
+import { mountNamespaceApi } from '../../src/roles/tracker/api/namespace.ts';
 import { mountWatchApi } from '../../src/roles/tracker/api/watch.ts';
 import { Expiry } from '../../src/roles/tracker/duties/expire.ts';
 import { createApi } from '../../src/roles/http/api.ts';
@@ -71,13 +76,29 @@ function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
   });
   mountBatchApi(app, tracker);
   mountWatchApi(app, tracker);
+  mountFindApi(app, tracker);
+  mountLeaseApi(app, tracker);
+  mountNamespaceApi(app, { ...tracker, bundled: { read: () => Promise.reject(new Error('no test reads a bundle')) } });
   const network = new InProcessNetwork();
   network.connect('http://t1', app);
   return async (client: Client, method: 'GET' | 'POST', path: string): Promise<number> => {
-    const headers = { 'x-client': String(clients.indexOf(client)), 'content-type': 'application/json' };
+    const headers = {
+      'x-client': String(clients.indexOf(client)),
+      [headerNames.holder]: client.holder,
+      'content-type': 'application/json',
+    };
     const body = method === 'POST' ? [Buffer.from('{}')] : [];
-    return (await network.send({ to: 'http://t1', method, path, headers, body }, never)).status;
+    // Thousands of requests on one signal would exceed its limit of listeners.
+    const { signal } = new AbortController();
+    return (await network.send({ to: 'http://t1', method, path, headers, body }, signal)).status;
   };
+}
+
+/** Sends a request `count` times, and returns once each is waiting or refused. `statuses` resolves to the distinct statuses. */
+async function flood(count: number, send: () => Promise<number>): Promise<{ readonly statuses: Promise<number[]> }> {
+  const responses = range(count).map(send);
+  await settle();
+  return { statuses: Promise.all(responses).then((all) => [...new Set(all)].sort()) };
 }
 
 test('sessions: a key that holds all makes room for other users and keys, and loses them when it is revoked', async () => {
@@ -288,6 +309,52 @@ test('watches: a key leaves slots for its user, and a user for other users', asy
   assert.equal([await watch(bob, limits.watchersMax), await watch(other, 200), await watch(ann, 10)], [1000, 125, 10]);
   await world.tracker.clock.advance(limits.watchMs + limits.tickMs);
   assert.is((await Promise.all(watches)).filter((status) => status === 200).length, 1135);
+});
+
+test('searches: a user with many keys leaves slots for another user', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  const keys = [bob, await world.key('bob'), await world.key('bob'), await world.key('bob'), await world.key('bob')];
+  const ask = routesOf(world, [ann, ...keys]);
+  const question = encodeURIComponent(JSON.stringify({ test: { kind: 'always' }, shownAs: '.' }));
+  const find = (client: Client): Promise<number> =>
+    ask(client, 'GET', `/v1/find?path=/home/${client.user}&question=${question}`);
+  // Stalled reads keep each search in its slot.
+  const { queries } = world.state.machine;
+  const pinned = queries.pinned.bind(queries);
+  queries.pinned = (read) => sleep(1, world.tracker.clock, never).then(() => pinned(read));
+  const greedy = [];
+  for (const key of keys) greedy.push(await flood(limits.searchesMax, () => find(key)));
+  const modest = await flood(5, () => find(ann));
+  queries.pinned = pinned;
+  await world.tracker.clock.advance(1);
+  assert.equal([await greedy[0]?.statuses, await modest.statuses], [[200, 503], [200]]);
+  assert.is(await find(bob), 200);
+});
+
+test('watches of leases: a user leaves slots for another user', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  const ask = routesOf(world, [ann, bob]);
+  const watch = async (client: Client, count: number) => {
+    const path = `/home/${client.user}`;
+    await client.must({ kind: 'take-lease', path });
+    const { ino } = await world.state.machine.queries.stat(path, 'never');
+    return flood(count, () => ask(client, 'GET', `/v1/lease?top=${ino}`));
+  };
+  const [greedy, modest] = [await watch(bob, limits.watchersMax), await watch(ann, 10)];
+  await world.tracker.clock.advance(limits.watchMs + limits.tickMs);
+  assert.equal([await greedy.statuses, await modest.statuses], [[200, 503], [200]]);
+});
+
+test('requests that wait for a lease: a user leaves room for another user', async () => {
+  const { world, ann, bob } = await KeyedWorld.ready();
+  const holder = await world.user('cy');
+  await holder.must({ kind: 'take-lease', path: '/home/cy' }, put('/home/cy/f', ''));
+  const ask = routesOf(world, [ann, bob]);
+  const wait = (client: Client, count: number) => flood(count, () => ask(client, 'GET', '/v1/node?path=/home/cy/f'));
+  const [greedy, modest] = [await wait(bob, limits.leaseWaitersMax), await wait(ann, 10)];
+  for (const { top } of world.state.machine.treeLeases()) await holder.must({ kind: 'drop-lease', top });
+  world.tracker.wakeUps.look();
+  assert.equal([await greedy.statuses, await modest.statuses], [[200, 503], [200]]);
 });
 
 test.run();

@@ -30,7 +30,7 @@ export class Client {
       operation,
       user: this.user,
       by: this.by,
-      holder: this.#holder(),
+      holder: this.holder,
       operations,
     });
     if (result.kind !== 'batch') throw new Error(JSON.stringify(result));
@@ -52,7 +52,7 @@ export class Client {
     return this.#state.index;
   }
 
-  #holder(): string {
+  get holder(): string {
     return Buffer.from(this.by.id.slice(-16)).toString('hex');
   }
 }

@@ -96,4 +96,12 @@ test('S3 lists and finds any name and time of the shell, and reports the expiry 
   }
 });
 
+test('S3 reports a time beyond the year 9999 as the last second of that year', async () => {
+  await ann.must('PUT', '/future');
+  await shell.script('touch -d @999999999999 /s3/future/k');
+  for (const path of ['/future', '/future?list-type=2', '/future?versions'])
+    assert.equal(textsIn((await ann.must('GET', path)).text, 'LastModified'), ['9999-12-31T23:59:59.000Z'], path);
+  assert.is((await ann.must('HEAD', '/future/k')).headers['last-modified'], 'Fri, 31 Dec 9999 23:59:59 GMT');
+});
+
 test.run();

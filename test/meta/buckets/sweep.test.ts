@@ -2,11 +2,18 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { OffshoreError } from '../../../src/base/errors.ts';
 import type { WallMillis } from '../../../src/base/ids.ts';
-import { day } from '../../../src/base/limits.ts';
-import { deleteKey } from '../../../src/s3/core/changes.ts';
-import { ann, mkdir, mv, put, root, set } from '../access/access-world.ts';
-import { copy, lifecycle, link, TeamBucket, top, versioned } from './team-bucket.ts';
+import { day, limits } from '../../../src/base/limits.ts';
+import { reserved, s3Attributes, toAttribute } from '../../../src/model/s3.ts';
+import { BucketSweeper } from '../../../src/roles/tracker/s3/bucket-sweeper.ts';
+import type { TreeRecalls } from '../../../src/roles/tracker/tree-recalls.ts';
+import { deleteKey, label } from '../../../src/s3/core/changes.ts';
+import { accessFact } from '../../../src/storage/meta/core/access/records.ts';
+import { never } from '../../support/seeder-world.ts';
+import { TrackerWorld } from '../../support/tracker-world.ts';
+import { ann, drawHex, mkdir, mv, put, root, set } from '../access/access-world.ts';
+import { copy, lifecycle, link, TeamBucket, top, versioned, viaS3 } from './team-bucket.ts';
 
 const month = lifecycle('<Expiration><Days>30</Days></Expiration>');
 const old = { mtimeMs: 1_000_000 as WallMillis };
@@ -84,6 +91,63 @@ test("an empty folder goes only if S3 made it and nothing is set on it; a user's
     entries.map(({ name }) => name),
     ['closed', 'inbox', 'listed', 'quota', 'retention', 'scoped'],
   );
+});
+
+test('an abandoned upload is removed even if a full page of active uploads comes before it', async () => {
+  const bucket = await TeamBucket.make();
+  const { world } = bucket;
+  const uploads = `${top}/${reserved.uploads}`;
+  await world.must(viaS3(ann), mkdir(`${uploads}/stale`));
+  world.state.wallMs += limits.s3UploadIdleMs;
+  await world.run(
+    viaS3(ann),
+    Array.from({ length: limits.listPageDefault }, (_, at) => mkdir(`${uploads}/active-${at}`)),
+  );
+  await bucket.after(1);
+  const { entries } = await world.queries(root).list(uploads, { limit: limits.listPageMax });
+  assert.equal([entries.length, entries.some(({ name }) => name === 'stale')], [limits.listPageDefault, false]);
+});
+
+test('a bucket whose sweep fails does not stop the other buckets, and is swept in the next round', async () => {
+  const bucket = await TeamBucket.make(month);
+  const { world } = bucket;
+  // This bucket has more pages than the failing one, so its key is removed after the failure.
+  await world.must(
+    ann,
+    put(`${top}/k`),
+    mkdir('/s3/zzz/a/b/c'),
+    label('/s3/zzz', toAttribute(s3Attributes.bucket, JSON.stringify(month))),
+    put('/s3/zzz/k'),
+  );
+  const authority = world.state.machine.rows.get(accessFact, 'only')?.authority.key ?? '';
+  await world.mustChange(undefined, { kind: 'keep-s3-key', authority, sealed: 'unused' });
+  const tracker = new TrackerWorld(world.state);
+  tracker.clock.jumpWall(world.state.wallMs + 31 * day);
+  const failing = new Set([(await bucket.stat('')).ino]);
+  const failure = new OffshoreError('overloaded');
+  const recalls: Pick<TreeRecalls, 'read' | 'change'> = {
+    read: (...given) => tracker.recalls.read(...given),
+    change: (batch, ...rest) =>
+      batch.by?.kind === 's3' && batch.by.bucket !== undefined && failing.has(batch.by.bucket)
+        ? Promise.reject(failure)
+        : tracker.recalls.change(batch, ...rest),
+  };
+  const sweeper = new BucketSweeper({ ...tracker, recalls, drawSecret: () => drawHex(32) });
+  /** The error of one round, and the result of reading each bucket's key. */
+  const round = async (): Promise<unknown[]> => {
+    let isOver = false;
+    const ended = sweeper
+      .round(undefined, never)
+      .catch((error: unknown) => error)
+      .finally(() => {
+        isOver = true;
+      });
+    while (!isOver) await tracker.clock.advance(0);
+    return [await ended, await world.read(root, `${top}/k`), await world.read(root, '/s3/zzz/k')];
+  };
+  assert.equal(await round(), [failure, 'ok', 'not-found']);
+  failing.clear();
+  assert.equal(await round(), [undefined, 'not-found', 'not-found']);
 });
 
 test.run();
