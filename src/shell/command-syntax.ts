@@ -1,6 +1,7 @@
 // What is typed after a command's name, by way of clipanion: words into a command, refusals in a terminal's own words.
 
 import { Cli } from 'clipanion';
+import { messageOf } from '../base/errors.ts';
 import { ShellCommand, type ShellCommandClass } from './base-command.ts';
 import { operandsText } from './command-help.ts';
 import { optionNames, shapeOf } from './command-options.ts';
@@ -53,7 +54,8 @@ const plainWords: readonly (readonly [string, (what: string) => string])[] = [
 ];
 
 function usageMessage(error: unknown, commandClass: ShellCommandClass): string {
-  const first = (error instanceof Error ? error.message : String(error)).split('\n')[0]?.replace(/^(Unknown Syntax Error|Usage Error|Ambiguous Syntax Error): /, '').replaceAll(globMark, '').replace(/\.$/, '') ?? '';
+  const reason = realReason(error, commandClass) ?? messageOf(error).split('\n')[0] ?? '';
+  const first = reason.replace(/^(Unknown Syntax Error|Usage Error|Ambiguous Syntax Error): /, '').replaceAll(globMark, '').replace(/\.$/, '');
   // With `Command not found` it means one of its own usages, not a command of ours.
   if (/^(?:Extraneous positional argument|Command not found)/.test(first)) return tooMany(commandClass);
   if (first.startsWith('Not enough positional arguments')) return `missing operand: ${operandsText(commandClass)}`;
@@ -62,6 +64,34 @@ function usageMessage(error: unknown, commandClass: ShellCommandClass): string {
   const what = first.slice(beginning.length).replace(/^ (?:\("([^]*)"\)|([^]*))$/, '$1$2');
   const meant = beginning.endsWith('option name') ? nearestOption(what, commandClass) : undefined;
   return `${word(quoteName(what))}${meant === undefined ? '' : ` (did you mean --${meant}?)`}`;
+}
+
+/**
+ * clipanion tries several readings of each word and keeps the errors of all of them, even for a valid operand, `-la` or `--color=never`.
+ * When these errors differ, its message names none. An option is really unknown if it is also refused on its own.
+ */
+function realReason(error: unknown, commandClass: ShellCommandClass): string | undefined {
+  const reasons = reasonsOf(error);
+  const unknownOption = reasons.find((reason) => {
+    const option = /^(?:Unsupported|Invalid) option name \("([^]*)"\)\.$/.exec(reason)?.[1];
+    return option !== undefined && isUnknownOption(option, commandClass);
+  });
+  return unknownOption ?? reasons.find((reason) => reason.startsWith('Not enough '));
+}
+
+function isUnknownOption(option: string, commandClass: ShellCommandClass): boolean {
+  try {
+    cliOf(commandClass).process([option]);
+    return false;
+  } catch (error) {
+    return /^(?:Unsupported|Invalid) option name/.test(messageOf(error));
+  }
+}
+
+/** clipanion does not export the class of its syntax errors. */
+function reasonsOf(error: unknown): readonly string[] {
+  const candidates: readonly unknown[] = error instanceof Error && 'candidates' in error && Array.isArray(error.candidates) ? error.candidates : [];
+  return candidates.flatMap((each) => (typeof each === 'object' && each !== null && 'reason' in each && typeof each.reason === 'string' ? [each.reason] : []));
 }
 
 /** The usual reason is a name with a space. */

@@ -5,6 +5,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
+import { allCommands } from '../../src/shell/all-commands.ts';
+import { shapeOf } from '../../src/shell/command-options.ts';
+import { parseCommand } from '../../src/shell/command-syntax.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, script, type RunOptions } from './shell-run.ts';
 
@@ -73,6 +76,33 @@ test('a wrong option gives 2 and names the help', () => world(async (options) =>
   assert.is(await about('mkdir'), 'offshore: mkdir: missing operand: PATH…');
   assert.is(await about('pwd', 'a'), 'offshore: pwd: takes no argument');
 }));
+
+test('a usage error names its cause, whatever valid words come before it', () => world(async (options) => {
+  for (const [line, message] of [
+    ['quota set /a --bytes 10M', "unknown option '--bytes'"],
+    ['quota set /a --spaces 10M', "unknown option '--spaces' (did you mean --space?)"],
+    ['quota set /a --space=1G --bytes=10M', "unknown option '--bytes=10M'"],
+    ['quota set /a --space', "option '--space' needs a value"],
+    ['user add anna --nope', "unknown option '--nope'"],
+    ['cp /a /b -Y', "unknown option '-Y'"],
+    ['ls -la --no-json --color=never --nope', "unknown option '--nope'"],
+    ['mkdir -pv', 'missing operand: PATH…'],
+    ['mkdir --', 'missing operand: PATH…'],
+    ['pwd --color=never a', 'takes no argument'],
+  ] as const) {
+    const words = line.split(' ');
+    const { status, stderr } = await run(words, options);
+    assert.equal([status, stderr.split('\n')[0]], [2, `offshore: ${words[0]}: ${message}`], line);
+  }
+}));
+
+test('every command names an unknown option that follows an operand', () => {
+  for (const commandClass of allCommands().classes) {
+    const { words, operands } = shapeOf(commandClass);
+    if (words === 'verbatim' || operands.length === 0) continue;
+    assert.equal(parseCommand(commandClass, ['a', '--frobnicate', 'b']), { kind: 'wrong', message: "unknown option '--frobnicate'" }, commandClass.names[0]);
+  }
+});
 
 test('-h is human sizes for ls, du, df and help for others', () => world(async (options) => {
   await writeFile(`${options.cwd}/big`, Buffer.alloc(1536));
