@@ -1,7 +1,7 @@
 // The cluster as a directory, used by ordinary programs through a real kernel. Needs root and /dev/fuse, and says so when it cannot run.
 
 import { execFile } from 'node:child_process';
-import { open, readFile, stat, writeFile } from 'node:fs/promises';
+import { mkdir, open, readFile, stat, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { machineTime } from '../support/machine-time.ts';
@@ -123,6 +123,21 @@ if (why === undefined) {
     assert.is((await bash('echo there > h; cat h', cluster.path('mnt'))).stdout, 'there\n');
     await cluster.must(['umount', cluster.path('mnt')]);
     assert.is((await bash(`grep -c ${cluster.path('mnt')} /proc/mounts`, '/')).stdout, '0\n');
+  });
+
+  test('a mount in the background uses the profile of --profile and the key of OFFSHORE_DISKS', async () => {
+    // No key is stored here, so only OFFSHORE_DISKS leads to one. With the default profile the mount would not start.
+    const env = { XDG_CONFIG_HOME: cluster.path('config'), XDG_STATE_HOME: cluster.path('state'), OFFSHORE_DISKS: cluster.dir };
+    const profiles = { default: { 'mount.timeout': 'invalid' }, work: {} };
+    await mkdir(cluster.path('config/offshore'), { recursive: true });
+    await writeFile(cluster.path('config/offshore/config.json'), JSON.stringify({ profiles }));
+
+    await cluster.must(['--profile', 'work', 'mount', '--detach', mounted.mnt], { env });
+    try {
+      assert.is((await bash('echo work > profile; cat profile', mounted.mnt)).stdout, 'work\n');
+    } finally {
+      await cluster.must(['umount', '--lazy', mounted.mnt]);
+    }
   });
 
   test('what cannot be mounted on is refused with the cure, and a killed mount does not stand in the way', async () => {

@@ -4,6 +4,7 @@ import { lstat, mkdir, readdir, readFile, readlink, symlink, utimes, writeFile }
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Person } from '../access/people.ts';
 import { hashFile, LiveCluster, nodeNames, peakMemoryMiB, scaledBytes, writeRandomFile } from './live-cluster.ts';
 
 let cluster: LiveCluster;
@@ -32,6 +33,22 @@ test('a tree with odd names, empty files, empty folders and links comes back equ
   await cluster.must(['get', '-r', '/tree', cluster.path('back')]);
 
   assert.equal(await describe(cluster.path('back')), await describe(source));
+});
+
+test("put -r --durability does not count trackers as copies of a user's bundled file, and locate points to explain", async () => {
+  const anna = await Person.add(cluster, 'anna');
+  await mkdir(cluster.path('small'));
+  for (const name of ['a', 'b', 'c']) await writeRandomFile(cluster.path(`small/${name}`), 29_000);
+  // One copy on a seeder, while three trackers have the file's entry.
+  await cluster.must(['policy', 'set', 'copies=1', '/home/anna']);
+
+  const put = await anna.run(['put', '-r', '--durability', '2', cluster.path('small'), '/home/anna/small']);
+  const located = await anna.must(['locate', '/home/anna/small/a']);
+
+  assert.is(put.code, 1, put.stderr);
+  assert.is(put.stderr.match(/is stored, with 1 durable copy and not 2/g)?.length, 3, put.stderr);
+  assert.equal([located.stdout, located.stderr], ['', '/home/anna/small/a: no chunks to show; `explain` says where it is stored\n']);
+  assert.match(await anna.script('explain /home/anna/small/a'), 'on the seeders, in a chunk shared with other small files');
 });
 
 async function makeOddTree(root: string): Promise<void> {

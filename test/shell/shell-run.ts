@@ -33,6 +33,7 @@ export interface RunOptions {
   readonly runLocal?: ShellDeps['runLocal'];
   readonly diskAttributes?: ShellDeps['diskAttributes'];
   readonly mounts?: ShellDeps['mounts'];
+  readonly logins?: Partial<ShellDeps['logins']>;
 }
 
 /** A stream that keeps what is written. */
@@ -60,7 +61,7 @@ export class Recorder extends Writable {
   }
 }
 
-export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interrupts' | 'suspend' | 'seed' | 'machine' | 'runLocal' | 'diskAttributes' | 'mounts'>): ShellDeps {
+export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interrupts' | 'suspend' | 'seed' | 'machine' | 'runLocal' | 'diskAttributes' | 'mounts' | 'logins'>): ShellDeps {
   return {
     clock: options.clock ?? new ManualClock({ wallMs: Date.UTC(2026, 0, 31, 12) }), rng: seededRng(options.seed ?? 1), zone: () => 0, machine: options.machine ?? '0123456789', version: '1.2.3', revision: 'abc', runtime: 'Node.js 20.15.0',
     sha256: () => streamingHash('sha256'), md5: () => streamingHash('md5'),
@@ -68,7 +69,7 @@ export function shellDeps(options: Pick<RunOptions, 'remote' | 'clock' | 'interr
     runLocal: options.runLocal ?? refuse,
     diskAttributes: options.diskAttributes ?? (async () => undefined),
     mounts: options.mounts ?? { serve: refuse, detach: refuse, unmount: refuse },
-    logins: { drawKey: refuse, drawSecret: refuse, openSecret: refuse, firstKeyIn: refuse, accept: refuse, check: refuse, keep: refuse, forget: refuse, machine: 'test' },
+    logins: { drawKey: refuse, drawSecret: refuse, openSecret: refuse, firstKeyIn: refuse, accept: refuse, check: refuse, keep: refuse, forget: refuse, machine: 'test', ...options.logins },
     suspend: options.suspend ?? (async () => undefined),
     interrupts: options.interrupts ?? (() => () => undefined),
     exitNow: () => { throw new Error('exitNow in a test'); },

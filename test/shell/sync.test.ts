@@ -174,6 +174,16 @@ test('a path that could be on both sides, or is on none, is not guessed', () => 
   assert.is((await run(['sync', 'local:both', 'local:c'], options)).status, 2);
 }));
 
+test('with --checksum, a warning says that --size-only is ignored, and contents are compared', () => world(async (options) => {
+  await lay(`${options.cwd}/src`, { a: 'same', b: 'here' });
+  for (const alone of ['--checksum', '--size-only']) assert.not.match((await run(['sync', alone, 'local:src', '/copy'], options)).stderr, 'ignored');
+  await lay(`${options.cwd}/src`, { b: 'HERE' });
+  options.written();
+  const { status, stderr } = await run(['sync', '--checksum', '--size-only', 'local:src', '/copy'], options);
+  assert.match(stderr, 'offshore: sync: warning: --size-only is ignored, because --checksum is set\n');
+  assert.equal([status, options.written()], [0, ['/copy/b']]);
+}));
+
 test('--checksum compares contents, --size-only sizes, --update keeps what is newer', () => world(async (options) => {
   await lay(`${options.cwd}/src`, { a: 'same', b: 'here' });
   await script('mkdir /copy; put src/a /copy/a; put src/b /copy/b', options);

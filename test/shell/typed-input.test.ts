@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { keyString } from '../../src/model/access-strings.ts';
 import { keyWarnings } from '../../src/roles/shell/find-key.ts';
 import { parseSetting } from '../../src/roles/tracker/setting-text.ts';
 import { variableWarnings } from '../../src/roles/variable-warnings.ts';
@@ -138,6 +139,27 @@ test('a key variable that would not take effect is reported', () =>
       const { status, stderr } = await script(line, { ...options, env: { OFFSHORE_KEY: 'mine' } });
       assert.is(status, 2);
       assert.match(stderr, 'cannot be changed in a running shell');
+    }
+  }));
+
+test('login warns when a key variable takes precedence over the key that it stores', () =>
+  withWorld(async ({ options }) => {
+    const authority = { number: 1, key: '02'.repeat(33) };
+    const stdin = keyString.format({
+      id: 'A'.repeat(20),
+      secret: 's'.repeat(40),
+      trackers: ['http://127.0.0.1:7001'],
+      authority,
+    });
+    const logins = { check: async () => 'anna', keep: async () => '/keys/anna' };
+    for (const [env, warning] of [
+      [{ OFFSHORE_KEY: 'other' }, 'OFFSHORE_KEY is set, so commands use that key, not this login'],
+      [{ OFFSHORE_KEY_FILE: 'other.key' }, 'OFFSHORE_KEY_FILE is set, so commands use that key, not this login'],
+      [{ OFFSHORE_KEY: '' }, undefined],
+      [{}, undefined],
+    ] as const) {
+      const { status, stderr } = await run(['login'], { ...options, stdin, logins, env });
+      assert.equal([status, /login: warning: (.*)/.exec(stderr)?.[1]], [0, warning], stderr);
     }
   }));
 
