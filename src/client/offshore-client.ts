@@ -25,6 +25,7 @@ import type { WatchAnswer } from '../protocol/watch-api.ts';
 import type { When } from '../model/when.ts';
 import { Bandwidth } from './wire/bandwidth.ts';
 import type { ChunkHasher } from '../erasure/chunk-hasher.ts';
+import type { ChunkRef } from './core/chunk-standing.ts';
 import { placesOf } from './health/chunk-places.ts';
 import { BundleReader } from './read/bundle-reader.ts';
 import { ChunkReader } from './read/chunk-reader.ts';
@@ -241,7 +242,7 @@ class OffshoreClient implements RemoteFiles {
     try {
       await this.#mustFollow(options.follow, joined.signal);
       for await (const outcome of uploadTree(files, { ...options, signal: joined.signal }, this.#uploads)) {
-        yield outcome.ok ? { ...outcome, receipt: await this.#settled(outcome.receipt, options.durability, joined.signal) } : outcome;
+        yield outcome.ok ? { ...outcome, receipt: await this.#settled(outcome.receipt, options.durability, joined.signal, outcome.bundle) } : outcome;
       }
     } finally {
       joined.off();
@@ -362,8 +363,8 @@ class OffshoreClient implements RemoteFiles {
   }
 
   /** The receipt of a file whose writer may want more copies than were there when it was published. */
-  async #settled(receipt: Receipt, copies: number | undefined, signal: AbortSignal): Promise<Receipt> {
-    return copies === undefined ? receipt : awaitDurability(receipt, { copies, timeoutMs: this.#timeoutMs }, this.#checking, signal);
+  async #settled(receipt: Receipt, copies: number | undefined, signal: AbortSignal, bundle?: ChunkRef): Promise<Receipt> {
+    return copies === undefined ? receipt : awaitDurability(receipt, { copies, timeoutMs: this.#timeoutMs, bundle }, this.#checking, signal);
   }
 
   /** Runs `work` until it ends, the caller stops it, or the client is closed. */

@@ -2,6 +2,7 @@
 // test/support/memory-remote-files serves unit tests of the shell. Paths are absolute and normal (`/a/b`).
 // Every method throws OffshoreError with a code of the table.
 
+import type { ChunkRef } from './core/chunk-standing.ts';
 import type { ChunkId, ContentId, Ino, LogIndex, NodeName } from '../base/ids.ts';
 import type { ManifestEntry } from '../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
@@ -140,7 +141,8 @@ export interface ListedFile {
 }
 
 export type TreeOutcome =
-  | { readonly path: string; readonly ok: true; readonly receipt: Receipt }
+  /** `bundle`: the chunk that the file shares with others. Trackers name it only to root. */
+  | { readonly path: string; readonly ok: true; readonly receipt: Receipt; readonly bundle?: ChunkRef }
   | { readonly path: string; readonly ok: false; readonly error: Error };
 
 /** An open file version: reads stay on it even when the path gets a new one. */

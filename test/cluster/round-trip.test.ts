@@ -35,10 +35,12 @@ test('a tree with odd names, empty files, empty folders and links comes back equ
   assert.equal(await describe(cluster.path('back')), await describe(source));
 });
 
-test("put -r --durability does not count trackers as copies of a user's bundled file, and locate points to explain", async () => {
+test("put -r --durability waits for the copies of a user's bundled files on seeders, not on trackers, and locate points to explain", async () => {
   const anna = await Person.add(cluster, 'anna');
   await mkdir(cluster.path('small'));
   for (const name of ['a', 'b', 'c']) await writeRandomFile(cluster.path(`small/${name}`), 29_000);
+  await anna.must(['put', '-r', '--durability', '3', cluster.path('small'), '/home/anna/safe']);
+  await writeRandomFile(cluster.path('small/a'), 29_000);
   // One copy on a seeder, while three trackers have the file's entry.
   await cluster.must(['policy', 'set', 'copies=1', '/home/anna']);
 

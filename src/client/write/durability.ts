@@ -17,6 +17,8 @@ import { SeederSurvey } from '../health/seeder-survey.ts';
 export interface DurabilityWish {
   readonly copies: number;
   readonly timeoutMs: number;
+  /** The chunk that the writer has put the file into, with other files. */
+  readonly bundle?: ChunkRef | undefined;
 }
 
 /** `most`: no more copies will come than there are. */
@@ -30,7 +32,7 @@ export async function awaitDurability(receipt: Receipt, wish: DurabilityWish, de
   let { copies, lossesSurvived } = receipt;
   try {
     await within(signal, wish.timeoutMs, deps.clock, async (inner) => {
-      const chunks = await chunksOf(receipt, deps, inner);
+      const chunks = wish.bundle !== undefined ? [wish.bundle] : await chunksOf(receipt, deps, inner);
       if (chunks === undefined) return;
       for (;;) {
         const { reach, state } = chunks.length === 0 ? await lookAtTrackers(receipt, deps, inner) : await lookAtSeeders(chunks, wish, deps, inner);

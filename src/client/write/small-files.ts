@@ -5,7 +5,9 @@ import { mapLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import type { OperationId, Outcome } from '../../model/operation.ts';
+import type { FileContent, OperationId, Outcome } from '../../model/operation.ts';
+import { classCode, parseStorageClass } from '../../model/storage-class.ts';
+import type { ChunkRef } from '../core/chunk-standing.ts';
 import { readPiece } from './chunk-cutter.ts';
 import { toFileFailure } from '../file-failure.ts';
 import type { Receipt, TreeFile, TreeOutcome, UploadOptions } from '../remote-files.ts';
@@ -123,5 +125,11 @@ function toTreeOutcome(
     chunksDone: stored.loaded.chunk === undefined ? 0 : 1,
   });
   const receipt: Receipt = { path, bytes: bytes.length, contentId, index: known.index, ...stored.reach, bytesShared };
-  return { path, ok: true, receipt };
+  return { path, ok: true, receipt, ...bundleOf(stored.content) };
+}
+
+function bundleOf(content: FileContent): { readonly bundle?: ChunkRef } {
+  if (content.kind !== 'bundled') return {};
+  const storageClass = mustExist(parseStorageClass(content.storageClass), 'a stored file has a class');
+  return { bundle: { ...content.bundle, classCode: classCode(storageClass) } };
 }
