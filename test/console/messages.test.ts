@@ -6,8 +6,9 @@ import type { AddressInfo } from 'node:net';
 import type { Browser } from 'playwright-core';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../src/base/limits.ts';
 import { Person } from '../access/people.ts';
-import { LiveCluster } from '../cluster/live-cluster.ts';
+import { LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { launch, Window, whyNoBrowser } from './browser.ts';
 import { save } from './sample.ts';
@@ -42,6 +43,11 @@ function startProxy(gateway: string): Promise<Server> {
 
 const follow = (name: string): Promise<void> => window.page.getByRole('link', { name, exact: true }).first().click();
 const inDialog = (name: string): Promise<void> => window.button(name, window.page.getByRole('dialog')).click();
+
+/** The line at the bottom, once it says something that matches. */
+function noticeWith(text: string | RegExp): Promise<string> {
+  return window.page.locator('footer [role=status] .line > span').filter({ hasText: text }).innerText();
+}
 
 async function openLoginLink(link: string): Promise<void> {
   await window.page.goto('about:blank');
@@ -123,6 +129,62 @@ function pages(): void {
     assert.is(await window.button('Undo').count(), 0);
   });
 
+  test('a file that replaces another one needs only the difference under a quota', async () => {
+    await anna.must(['mkdir', '/home/anna/tight']);
+    await cluster.must(['quota', 'set', '--space', '100K', '/home/anna/tight']);
+    await anna.must(['put', '-', '/home/anna/tight/report'], { stdin: 'a'.repeat(80_000) });
+    await window.page.goto(`${base}/browse/home/anna/tight`);
+    const replaceWith = async (bytes: number): Promise<string> => {
+      save(cluster.path('report'), 'b'.repeat(bytes), 0);
+      await window.drop(cluster.path('report'));
+      await inDialog('Replace');
+      return noticeWith(/uploaded/i);
+    };
+    assert.is(await replaceWith(90_000), 'Uploaded 1 file to “tight”.');
+    assert.match(await replaceWith(120_000), '30 KB do not fit');
+  });
+
+  test('a resumed upload is not refused for the space that its own pieces take', async () => {
+    const { page } = window;
+    await writeRandomFile(cluster.path('film'), 9 * 2 ** 20);
+    await page.goto(`${base}/browse/home/anna`);
+    await page.route('**/api/publish', (route) => route.abort());
+    await window.drop(cluster.path('film'));
+    await window.sees('waiting for the gateway');
+    await page.reload();
+    await page.unroute('**/api/publish');
+    // As if the pieces had filled the disks.
+    await page.route('**/api/room', (route) =>
+      route.fulfill({
+        contentType: 'application/x-ndjson',
+        body: '{"item":{"usedBytes":0,"freeBytes":1000}}\n{"end":true}\n',
+      }),
+    );
+    await window.drop(cluster.path('film'));
+    const resumed = await noticeWith(/uploaded/i);
+    save(cluster.path('new'), 'n'.repeat(2000), 0);
+    await window.button('Hide this line').click();
+    await window.drop(cluster.path('new'));
+    const fresh = await noticeWith(/uploaded/i);
+    await page.unroute('**/api/room');
+    assert.is(resumed, 'Uploaded 1 file to “anna”.');
+    assert.match(fresh, 'do not fit');
+  });
+
+  test('an undo that takes back only some of the changes says so', async () => {
+    // A smaller operation is undone in one transaction.
+    const count = limits.togetherOperationsMax + 1;
+    for (let at = 0; at < count; at += 1) save(cluster.path(`many/${at}`), '', 0);
+    await window.drop(cluster.path('many'));
+    await window.sees(`Uploaded ${count} files`);
+    await anna.script('echo changed | put -f - /home/anna/many/7');
+    await window.button('Undo').click();
+    const said = await noticeWith(/undone/i);
+    assert.match(said, 'Only a part was undone. 7: ', said);
+    const left = (await anna.script('ls /home/anna/many')).trim().split('\n');
+    assert.ok(left.includes('7') && left.length < count, left.join(' '));
+  });
+
   test('shortening the history says what it would delete', async () => {
     await openLoginLink((await cluster.must(['console'])).stdout.trim());
     await window.button('Log in as root').click();
@@ -133,6 +195,33 @@ function pages(): void {
     await inDialog('Go on');
     await window.sees(/This deletes .*removed file.* permanently/);
     await inDialog('Cancel');
+  });
+
+  test('a user whose invitation fails is reported as added, without a login link', async () => {
+    const { page } = window;
+    await follow('People and keys');
+    await page.route('**/api/invite', (route) => route.abort(), { times: 1 });
+    await window.button('Add a person').click();
+    await page.getByLabel('Name', { exact: true }).fill('carl');
+    await inDialog('Add the person');
+    await window.sees('The gateway does not answer');
+    assert.is(await page.getByRole('dialog').count(), 0, 'the form must not offer to add the user again');
+    assert.match(await noticeWith('carl'), 'carl was added, but has no login link yet');
+    await window.row('carl').waitFor();
+  });
+
+  test('a change of a seeder that changes nothing is not reported as done', async () => {
+    await follow('Machines');
+    await window.button('Change seeder-1').click();
+    await window.page.getByRole('combobox').selectOption({ label: 'Begin maintenance: it will be off for a while' });
+    await inDialog('Go on');
+    await window.sees('No data moves.');
+    // Another administrator is faster.
+    await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'on']);
+    await inDialog('Begin maintenance');
+    const said = await noticeWith(/Done|nothing/);
+    await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'off']);
+    assert.is(said, 'There was nothing to change.');
   });
 
   test('a seeder whose disk was exchanged is replaced from the overview', async () => {
@@ -150,8 +239,14 @@ function pages(): void {
 
   test('with two of three seeders down the banner says that nothing can be stored', async () => {
     await cluster.cluster('kill', 'seeder-1', 'seeder-3');
-    await window.sees('seeder-1 and seeder-3 do not answer');
-    assert.match(await window.page.locator('.waterline').innerText(), 'New files cannot be stored');
+    const banner = window.page.locator('.waterline');
+    // One read waits and returns the text: between two reads the banner can change with the next status.
+    const text = await banner
+      .filter({ hasText: 'seeder-1 and seeder-3 do not answer' })
+      .innerText()
+      .catch(() => banner.innerText());
+    for (const part of ['seeder-1 and seeder-3 do not answer', 'New files cannot be stored'])
+      assert.match(text, part, `The banner says: ${text}`);
     await window.close();
     assert.equal(strays, []);
   });

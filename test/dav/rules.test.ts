@@ -212,6 +212,19 @@ test('a refusal names the lock, and a refresh returns no Lock-Token', async () =
   assert.is((await ann.gets(200, 'LOCK', file, { if: `(${token})` })).headers['lock-token'], undefined);
 });
 
+test('a lock type other than write is refused, and neither locks nor creates the file', async () => {
+  const file = `${home}/read-locked`;
+  const { text } = await ann.gets(400, 'LOCK', file, {}, lockInfo.replace('<D:write/>', '<D:read/>'));
+  assert.match(text, 'Only write locks are supported');
+  await ann.gets(201, 'PUT', file);
+});
+
+test('a refusal keeps the hint of its error', async () => {
+  await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /small; quota set --space 1K /small' });
+  const { text } = await ann.gets(507, 'PUT', '/dav/small/file', {}, randomBytes(2000));
+  assert.match(text, /quota exceeded\. .*see `quota`/i, text);
+});
+
 test('a Depth or Overwrite that the method does not have is refused, and changes nothing', async () => {
   const [folder, destination] = [`${home}/folder`, `${home}/other`];
   await ann.gets(201, 'MKCOL', folder);

@@ -9,10 +9,18 @@ import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { Caller } from '../../src/console/api/call.ts';
 import { fileCalls } from '../../src/console/api/file-calls.ts';
 import { Newsroom } from '../../src/console/api/news.ts';
+import { uploadCalls } from '../../src/console/api/uploads.ts';
+import { readXml } from '../../src/dav/read-xml.ts';
 import { RecentChanges } from '../../src/dav/recent-changes.ts';
+import type { HttpRequest } from '../../src/http/request.ts';
 import { headlineOf } from '../../src/shell/health-text.ts';
 import { zipOfFlatFolder } from '../support/flat-zip.ts';
 import { ManualClock } from '../support/manual-clock.ts';
+
+/** The `reserve` of a caller that has used up its share. */
+function exhausted(): never {
+  throw new OffshoreError('overloaded');
+}
 
 test("many busy keys do not split another client's copy into several operations, nor hide its save", () => {
   const recent = new RecentChanges({ clock: new ManualClock(), rng: seededRng(1) });
@@ -34,11 +42,37 @@ test("the list of a zip is charged to its caller's share while it grows, and a s
     charged += bytes;
   });
   assert.ok(charged > 5000 * 300, `${charged} bytes`);
-  const exhausted = (): never => {
-    throw new OffshoreError('overloaded');
-  };
   assert.is(await zipOfFlatFolder(files, exhausted).catch((error: OffshoreError) => error.code), 'overloaded');
   assert.ok((await zipOfFlatFolder(files.slice(0, 100), exhausted)).length > 0);
+});
+
+test("the pieces of an upload are charged to their user's share before the first one is opened", async () => {
+  const [id, pieces] = ['ab'.repeat(16), 10_000];
+  const ask = { upload: id, operation: id, pieces, path: '/film', bytes: pieces, mtimeMs: 0 };
+  const files = { open: () => Promise.reject(new Error('a piece was opened')) } as unknown as RemoteFiles;
+  let charged = 0;
+  const reserve = (bytes: number): void => {
+    charged += bytes;
+    exhausted();
+  };
+  const caller = { files, reserve, signal: new AbortController().signal } as Caller;
+  const answer = uploadCalls.publish.run(ask, caller)[Symbol.asyncIterator]().next();
+  assert.is(await answer.catch((error: OffshoreError) => error.code ?? error.message), 'overloaded');
+  assert.ok(charged > pieces * 500, `${charged} bytes`);
+});
+
+test("the parsed XML of a WebDAV request is charged to its user's share, and a small one needs none", async () => {
+  const parse = (elements: number, reserve: HttpRequest['reserve']) => {
+    const body = [Buffer.from(`<propfind xmlns="DAV:">${'<a/>'.repeat(elements)}</propfind>`)];
+    return readXml({ header: () => undefined, body, reserve } as unknown as HttpRequest, 'propfind');
+  };
+  let charged = 0;
+  await parse(5000, (bytes) => {
+    charged += bytes;
+  });
+  assert.ok(charged > 5000 * 100, `${charged} bytes`);
+  assert.is(await parse(5000, exhausted).catch((error: OffshoreError) => error.code), 'overloaded');
+  assert.is((await parse(20, exhausted))?.children.length, 20);
 });
 
 test("the pieces of one user's large upload do not push other changes out of the activity list", async () => {
