@@ -83,6 +83,18 @@ test('a leader answers itself, with what it heard', async () => {
   assert.equal(status.seeders.map(({ name, state, chunks }) => [name, state, chunks]), [['s1', 'suspect', 7], ['s2', 'up', 0], ['s3', 'suspect', undefined]]);
 });
 
+test('a cordoned or draining seeder that is silent is suspect', async () => {
+  const desk = await deskOf();
+  const { world } = desk;
+  world.leader = { name: 't1', url: 'http://t1' };
+  for (const [seeder, state] of [[1, 'cordoned'], [2, 'draining'], [3, 'cordoned']] as const) await world.state.command({ kind: 'seeder-state', seeder: seeder as SeederId, state });
+  world.beat(1);
+  await world.clock.advance(limits.suspectMs);
+  world.beat(3);
+
+  assert.equal((await desk.status()).seeders.map(({ state }) => state), ['suspect', 'suspect', 'cordoned']);
+});
+
 test('every tracker speaks for itself: who does not answer, or is somebody else now, is unreachable', async () => {
   const desk = await deskOf();
   const { commit } = desk.world.raft.status();

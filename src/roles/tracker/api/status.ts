@@ -6,11 +6,12 @@ import type { Clock } from '../../../base/clock.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
 import { parseJson } from '../../../protocol/problem.ts';
 import { limits } from '../../../base/limits.ts';
-import type { SeederInfo } from '../../../model/layout.ts';
+import type { Layout, SeederInfo } from '../../../model/layout.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import type { Message, Send } from '../../../protocol/send.ts';
 import { type ClusterStatus, type SeederStatus, statusQuery } from '../../../protocol/status-api.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
+import { placesOf } from '../core/seeder-plan.ts';
 import type { HealthMemo } from '../health-memo.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import { classHealth } from '../inventory-view.ts';
@@ -72,7 +73,7 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
       index: await queries.index(),
       ...(raft.leader === undefined ? {} : { leader: raft.leader.name }),
       trackers: toTrackerStatuses(seen, raft),
-      seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => seederStatus(seeder, deps)),
+      seeders: layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => seederStatus(seeder, layout, deps)),
       classes,
       repair: deps.roster.repairQueue(),
       access: fact?.access ?? 'open',
@@ -82,10 +83,17 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
   });
 }
 
+/** Whether its silence is news. A seeder that has finished draining may be switched off. */
+function isNeeded({ id, state }: SeederInfo, layout: Layout): boolean {
+  if (state !== 'draining') return state === 'up' || state === 'cordoned';
+  const { partitions, leaving } = placesOf(layout.classes, id);
+  return partitions + leaving > 0;
+}
+
 /** Only a leader has heard anything; elsewhere the state in the layout stands as it is. */
-function seederStatus(seeder: SeederInfo, deps: StatusDeps): SeederStatus {
+function seederStatus(seeder: SeederInfo, layout: Layout, deps: StatusDeps): SeederStatus {
   const { name, url, zone, state } = seeder;
   const space = deps.roster.space(seeder.id);
-  const suspect = state === 'up' && deps.raft.isLeader() && deps.roster.silentMs(seeder.id) >= limits.suspectMs;
+  const suspect = deps.raft.isLeader() && deps.roster.silentMs(seeder.id) >= limits.suspectMs && isNeeded(seeder, layout);
   return { name, url, zone, state: suspect ? 'suspect' : state, ...space, ...(deps.roster.isAsking(name) ? { wiped: true } : {}) };
 }
