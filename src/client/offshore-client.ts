@@ -102,6 +102,8 @@ export interface OffshoreClientDeps {
   /** For content ids: short inputs, hashed where they are. */
   readonly sha256: Sha256;
   readonly log?: ClientLog;
+  /** For an owner that needs to know which cluster has answered. */
+  readonly identity?: ClusterIdentity;
 }
 
 export function createOffshoreClient(options: OffshoreClientOptions, deps: OffshoreClientDeps): RemoteFiles {
@@ -126,7 +128,7 @@ class OffshoreClient implements RemoteFiles {
   readonly #deps: OffshoreClientDeps;
   /** Clients for moments of the past. */
   readonly #pasts = new Set<OffshoreClient>();
-  readonly #identity = new ClusterIdentity();
+  readonly #identity: ClusterIdentity;
   readonly #trackers: TrackerClient;
   readonly #layouts: LayoutCache;
   readonly #seeders: SeederClient;
@@ -143,7 +145,8 @@ class OffshoreClient implements RemoteFiles {
 
   constructor(options: OffshoreClientOptions, deps: OffshoreClientDeps) {
     const { clock, rng, send, hasher, sha256, log } = deps;
-    const identity = this.#identity;
+    const { identity = new ClusterIdentity() } = deps;
+    this.#identity = identity;
     const timeoutMs = options.timeoutMs ?? limits.requestTimeoutMs;
     // A write that hangs must leave time for another one.
     const patience = { readMs: timeoutMs, writeMs: 2 * timeoutMs };

@@ -1,5 +1,6 @@
 // Who gets what from the console's calls, without a browser: logins, other sites, other users, ranks, and broken requests.
 
+import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { calls } from '../../src/console/api/answer-call.ts';
@@ -53,6 +54,14 @@ test('a code logs in once, scripts cannot read its cookie, and logging out ends 
   assert.is(await post('', 'login', code), 'invitation-refused');
   await post(cookie, 'logout', '');
   assert.is(await post(cookie, 'me', {}), 'key-refused');
+});
+
+test('the cookie is named after the cluster, which outlives its nodes, and that of an earlier release still works', async () => {
+  const { cluster: id } = JSON.parse((await cluster.must(['status', '--json'])).stdout);
+  const { nodes } = JSON.parse(readFileSync(`${cluster.dir}/gateway-1/trust.json`, 'utf8')).trust;
+  const former = cookies.anna.replace(/^[^=]+/, `offshore-${nodes[0].key.slice(0, 12)}`);
+  assert.match(cookies.anna, `offshore-${id.slice(0, 12)}=`);
+  assert.equal(await post(former, 'me', {}), await post(cookies.anna, 'me', {}));
 });
 
 test('every call refuses a stranger, a page of another site, and a user below its rank', async () => {

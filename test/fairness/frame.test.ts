@@ -174,6 +174,7 @@ test('connections to trackers: the console pages of an open cluster leave those 
     clock: new ManualClock(),
     files: new MemoryRemoteFiles(),
     identity: undefined,
+    cluster: { cluster: undefined },
     trackers: undefined as never,
   };
   const visitors = new Visitors({ hasCertificate: false }, deps);

@@ -37,7 +37,8 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const identity = openIdentity(options, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
-  const clientOn = (send: Send): RemoteFiles => createOffshoreClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
+  const cluster = new ClusterIdentity();
+  const clientOn = (send: Send): RemoteFiles => createOffshoreClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log, identity: cluster });
   const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
   const links = identity && lifecycle.own('clients of links', new ClientPool({
     make: (token) => {
@@ -56,8 +57,8 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
       return { files: client, close: () => client.close().finally(() => send.close()) };
     },
   }), (each) => each.close());
-  const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: new ClusterIdentity() });
-  const visitors = new Visitors({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, trackers: guests, clients });
+  const guests = new TrackerClient({ trackers, timeoutMs: limits.requestTimeoutMs }, { ...deps, send: access?.dialer.send ?? deps.send, identity: cluster });
+  const visitors = new Visitors({ hasCertificate: options.certificate !== undefined }, { clock, files, identity, cluster, trackers: guests, clients });
   const users = new UserRequests(options, { ...deps, visitors });
   const services = { links: new LinkService({ ...deps, files, links }), dav: new DavService({ ...deps, users }), console: new ConsoleService({ ...deps, name: options.id, users }) };
   const first = frameListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });

@@ -13,6 +13,7 @@ import { operators } from '../../model/access.ts';
 import type { KeyPair } from '../../model/access-strings.ts';
 import { parseLoginCode } from '../../model/console.ts';
 import { addKeyAnswer, type LoginRequest } from '../../protocol/access-api.ts';
+import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import { drawKeyPair, hashOfSecret, parseBearer, toBearer } from '../../security/key-pair.ts';
 import type { ClientPool } from '../access/client-pool.ts';
@@ -27,6 +28,8 @@ export interface VisitorsDeps extends Pick<RoleDeps, 'clock'> {
   /** Asks as the gateway itself. */
   readonly files: RemoteFiles;
   readonly identity: NodeIdentity | undefined;
+  /** Known once a tracker has answered `files`. */
+  readonly cluster: Pick<ClusterIdentity, 'cluster'>;
   readonly trackers: TrackerClient;
   /** By the `Bearer` header of a key. Any other name gives a client without a key, with connections of its own. */
   readonly clients: ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>;
@@ -161,9 +164,14 @@ export class Visitors {
 
   /** A page on another port of this host can add a cookie of the same name, and nothing tells which one is ours. */
   keyInCookie({ header, base }: HttpRequest): KeyPair | undefined {
-    const lead = `${this.#cookieName(base)}=`;
-    const [cookie, other] = new Set((header('cookie') ?? '').split(/[;,] */).filter((each) => each.startsWith(lead)));
-    if (other === undefined) return parseBearer(`Bearer ${cookie?.slice(lead.length)}`);
+    if (!this.isClosed) return undefined;
+    const cookies = (header('cookie') ?? '').split(/[;,] */);
+    const named = (name: string): readonly string[] => cookies.filter((each) => each.startsWith(`${name}=`));
+    const own = named(this.#cookieName(base));
+    // Earlier releases named it after the first node on the list.
+    const former = `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}`;
+    const [cookie, other] = new Set(own.length > 0 ? own : named(former));
+    if (other === undefined) return parseBearer(`Bearer ${cookie?.slice(cookie.indexOf('=') + 1)}`);
     throw new OffshoreError(
       'permission-denied',
       { hint: "Delete this site's cookies in the browser, and log in again." },
@@ -176,10 +184,12 @@ export class Visitors {
     return parseBearer(`Bearer ${Buffer.from(base64, 'base64').toString().replace(':', '.')}`);
   }
 
-  /** Cookies know no ports, and several clusters may run on one machine. The first node on the list stays the first. Each base path has its own name. */
+  /** Cookies know no ports, and several clusters may run on one machine. Each base path has its own name. */
   #cookieName(base: string): string {
     const suffix = base === '' ? '' : `-${crc32(base).toString(16)}`;
-    return `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}${suffix}`;
+    const { cluster } = this.#deps.cluster;
+    if (cluster === undefined) throw new OffshoreError('no-tracker');
+    return `offshore-${cluster.slice(0, 12)}${suffix}`;
   }
 
   /** While no tracker leads, a visitor stays who it was, so that the page can say what is wrong. */
