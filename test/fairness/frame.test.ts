@@ -1,7 +1,10 @@
 // The pools of the HTTP frame and of a node's server, each used up by one caller while another one is served.
 
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
+import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ByteRange } from '../../src/base/byte-range.ts';
@@ -19,7 +22,9 @@ import { connectionOf } from '../../src/platform/tls/both-protocols.ts';
 import { ClientPool } from '../../src/roles/access/client-pool.ts';
 import { Visitors } from '../../src/roles/gateway/visitors.ts';
 import { BodyBudget, BodyPool } from '../../src/roles/http/body-budget.ts';
+import { frameListener } from '../../src/roles/http/frame-listener.ts';
 import { RefusalLog } from '../../src/roles/http/refusal-log.ts';
+import { drawKeyPair, toBearer } from '../../src/security/key-pair.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
@@ -188,6 +193,32 @@ test('connections to trackers: the console pages of an open cluster leave those 
   assert.not.ok(pages.has((await visitors.visitor(undefined, 'request', signal)).files));
 });
 
+test('unknown keys are verified a few at a time, and a known key does not wait for them', async () => {
+  const me = { name: 'anna', uid: 1000, gid: 1000, groups: [], scopes: [] };
+  const known = drawKeyPair();
+  let verifying = 0;
+  const hang = () => {
+    verifying += 1;
+    return new Promise(() => undefined);
+  };
+  const clients = new ClientPool({
+    make: (bearer) => ({
+      files: { access: { me: async () => (bearer === toBearer(known) ? me : hang()) } } as never,
+      close: async (): Promise<void> => undefined,
+    }),
+  });
+  const deps = { clients, clock: new ManualClock(), identity: { isClosed: true } };
+  const visitors = new Visitors({ hasCertificate: false }, deps as never);
+  const { signal } = new AbortController();
+  setMaxListeners(0, signal);
+  await visitors.visitor(known, 'request', signal);
+  for (let count = 0; count < 3 * limits.gatewayLoginsMax; count += 1)
+    void visitors.visitor(drawKeyPair(), 'request', signal);
+  assert.is((await visitors.visitor(known, 'request', signal)).me.name, 'anna');
+  await settle();
+  assert.is(verifying, limits.gatewayLoginsMax);
+});
+
 test("request bodies at a tracker or seeder: one user's stalled bodies leave room for another user's first try", () => {
   const pool = new BodyPool({ clock: new ManualClock() });
   const take = (user: string): void => {
@@ -279,5 +310,53 @@ test("one user's idle connections make room for new ones, and a running download
       assert.ok(await isServed(await open()), `connection ${count}`);
     assert.not.ok(download.destroyed);
   }));
+
+/** Serves every request by `answer`. The socket of a request for `/idle` times out after 20 ms. */
+function framed(answer: (request: HttpRequest) => Promise<unknown>): Partial<HttpServerOptions> {
+  const clock = new ManualClock();
+  const log = openLog({ node: 'gateway-1', level: 'error' }, { sink: () => undefined, clock });
+  const service = {
+    methods: [],
+    bodyBytesHeld: KiB,
+    answer: ({ request }: { request: HttpRequest }) => answer(request).then(() => ({ status: 200 })),
+    refuse: () => ({ status: 500 }),
+  };
+  const route = ({ url, socket }: IncomingMessage) => {
+    if (url === '/idle') socket.setTimeout(20);
+    return service;
+  };
+  return { first: frameListener(route, { clock, log, metrics: noMetrics, onBug: () => undefined }) };
+}
+
+const closed = (socket: Socket) => new Promise((resolve) => socket.once('close', resolve));
+
+test('the idle timeout cuts a client that stops sending, and not one that waits for the server', () =>
+  withServer(
+    framed(({ method, body }) => (method === 'PUT' ? buffer(body) : sleep(200))),
+    async (open) => {
+      assert.ok(await isServed(await open(), '/idle'));
+      const silent = await open();
+      silent.write('PUT /idle HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\nhalf');
+      await closed(silent);
+    },
+  ));
+
+test('pipelined requests are served up to their limit, and one more closes the connection', () =>
+  withServer(
+    framed(() => sleep(1)),
+    async (open) => {
+      const responses = async (pipelined: number): Promise<number> => {
+        const socket = await open();
+        let text = '';
+        socket.on('data', (part) => (text += part));
+        const request = 'GET / HTTP/1.1\r\nhost: x\r\n';
+        socket.write(`${`${request}\r\n`.repeat(pipelined)}${request}connection: close\r\n\r\n`);
+        await closed(socket);
+        return text.split('HTTP/1.1 200').length - 1;
+      };
+      const most = limits.httpPipelinedMax;
+      assert.equal([await responses(most), await responses(most + 1)], [most + 1, 0]);
+    },
+  ));
 
 test.run();
