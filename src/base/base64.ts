@@ -1,6 +1,10 @@
 // Base64 (RFC 4648 section 4, padded) without the platform's Buffer, for the small bodies that travel inside JSON.
 
+import { textOfCodes } from './bytes.ts';
+import { decodeUtf8 } from './utf8.ts';
+
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
+const paddingCode = '='.charCodeAt(0);
 const invalid = 255;
 const values = buildValues();
 
@@ -11,29 +15,37 @@ function buildValues(): Uint8Array {
 }
 
 export function toBase64(bytes: Uint8Array): string {
-  let text = '';
-  const whole = bytes.length - (bytes.length % 3);
-  for (let i = 0; i < whole; i += 3) {
-    const word = (byteAt(bytes, i) << 16) | (byteAt(bytes, i + 1) << 8) | byteAt(bytes, i + 2);
-    text += digit(word >> 18) + digit(word >> 12) + digit(word >> 6) + digit(word);
+  const codes = new Array<number>(4 * Math.ceil(bytes.length / 3));
+  for (let i = 0, at = 0; i < bytes.length; i += 3, at += 4) {
+    const left = bytes.length - i;
+    const word = (byteAt(bytes, i) << 16) | (left > 1 ? byteAt(bytes, i + 1) << 8 : 0) | (left > 2 ? byteAt(bytes, i + 2) : 0);
+    codes[at] = digit(word >> 18);
+    codes[at + 1] = digit(word >> 12);
+    codes[at + 2] = left > 1 ? digit(word >> 6) : paddingCode;
+    codes[at + 3] = left > 2 ? digit(word) : paddingCode;
   }
-  const rest = bytes.length - whole;
-  if (rest === 1) {
-    const word = byteAt(bytes, whole) << 16;
-    text += `${digit(word >> 18)}${digit(word >> 12)}==`;
-  } else if (rest === 2) {
-    const word = (byteAt(bytes, whole) << 16) | (byteAt(bytes, whole + 1) << 8);
-    text += `${digit(word >> 18)}${digit(word >> 12)}${digit(word >> 6)}=`;
-  }
-  return text;
+  return textOfCodes(codes);
 }
 
 /** Undefined for anything that `toBase64` would not have written. */
 export function fromBase64(text: string): Uint8Array | undefined {
+  return decodeInto(text, (length) => new Uint8Array(length));
+}
+
+/** Most encoded texts are short, and an array of their own would cost more than decoding them. */
+const scratch = new Uint8Array(1024);
+
+/** Undefined also for bytes that are not UTF-8. */
+export function textFromBase64(text: string): string | undefined {
+  const bytes = decodeInto(text, (length) => (length > scratch.length ? new Uint8Array(length) : scratch.subarray(0, length)));
+  return bytes && decodeUtf8(bytes);
+}
+
+function decodeInto(text: string, allocate: (length: number) => Uint8Array): Uint8Array | undefined {
   if (text.length % 4 !== 0) return undefined;
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
   const digits = text.length - padding;
-  const bytes = new Uint8Array((text.length / 4) * 3 - padding);
+  const bytes = allocate((text.length / 4) * 3 - padding);
   let word = 0;
   let at = 0;
   for (let i = 0; i < digits; i += 1) {
@@ -64,8 +76,8 @@ function byteAt(bytes: Uint8Array, i: number): number {
   return bytes[i] as number;
 }
 
-function digit(word: number): string {
-  return alphabet.charAt(word & 63);
+function digit(word: number): number {
+  return alphabet.charCodeAt(word & 63);
 }
 
 function valueAt(text: string, i: number): number {

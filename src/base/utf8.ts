@@ -81,8 +81,24 @@ function rankOf(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x10000 : unit;
 }
 
+/** Most names and all identifiers; undefined for other characters, and for a long text. */
+export function decodeAscii(bytes: Uint8Array, start: number, length: number): string | undefined {
+  if (length > 1024) return undefined;
+  const codes = new Array<number>(length);
+  for (let i = 0; i < length; i += 1) {
+    const code = bytes[start + i] as number;
+    if (code >= 0x80) return undefined;
+    codes[i] = code;
+  }
+  return String.fromCharCode.apply(undefined, codes);
+}
+
 /** The string, or undefined when the bytes are not well-formed UTF-8 (overlong forms and surrogates included). */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
+  return decodeAscii(bytes, 0, bytes.length) ?? decodeAny(bytes);
+}
+
+function decodeAny(bytes: Uint8Array): string | undefined {
   let text = '';
   let units: number[] = [];
   let i = 0;

@@ -189,6 +189,7 @@ export type OperationKind = Operation['kind'];
 
 /** Those of `together` in place of it. */
 export function singlesOf(operations: readonly Operation[]): readonly SingleOperation[] {
+  if (operations.every((each) => each.kind !== 'together')) return operations;
   return operations.flatMap((each): readonly SingleOperation[] => (each.kind === 'together' ? each.operations : [each]));
 }
 

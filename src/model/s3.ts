@@ -2,8 +2,8 @@
 // Data only.
 
 import type { ExtendedAttribute } from './extended-attribute.ts';
-import { fromBase64, toBase64 } from '../base/base64.ts';
-import { decodeUtf8, encodeUtf8 } from '../base/utf8.ts';
+import { textFromBase64, toBase64 } from '../base/base64.ts';
+import { encodeUtf8 } from '../base/utf8.ts';
 
 export const bucketsName = 's3';
 export const bucketsPath = `/${bucketsName}`;
@@ -129,8 +129,7 @@ export interface Labelled {
 
 export function attributeText({ extended }: Labelled, name: string): string | undefined {
   const value = extended?.find((each) => each.name === name)?.value;
-  const bytes = value === undefined ? undefined : fromBase64(value);
-  return bytes === undefined ? undefined : decodeUtf8(bytes);
+  return value === undefined ? undefined : textFromBase64(value);
 }
 
 /** Undefined also for a value that is no JSON. */

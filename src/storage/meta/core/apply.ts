@@ -1,7 +1,7 @@
 // apply(state, entry) → results and writes: pure, so every tracker that applies the same log has the same state (docs/ARCHITECTURE.md, "State").
 // Everything it reads is in the draft's view, the entry and the entry's index. New behaviour is keyed on the level in the state.
 
-import { unreachable } from '../../../base/assert.ts';
+import { mustExist, unreachable } from '../../../base/assert.ts';
 import { emptyBytes } from '../../../base/bytes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
@@ -22,7 +22,7 @@ import { firstLevel, levelOf, supportedLevel } from './levels.ts';
 import { expireLocks } from './locks.ts';
 import { prune } from './prune.ts';
 import { reap } from './reap.ts';
-import { foundedFact, settingsFact } from './records-facts.ts';
+import { clockFact, foundedFact, settingsFact } from './records-facts.ts';
 import { relocate } from './relocate.ts';
 import { restored } from './restored.ts';
 import { labelSeeder, registerSeeder, removeSeeder } from './seeders.ts';
@@ -33,34 +33,36 @@ import { forgetKept } from './snapshots.ts';
 import { thin } from './thin.ts';
 import { expireLeases, recallLeases } from './tree-leases.ts';
 import { expireUploads } from './uploads.ts';
-import { applyBatch } from './whole-batch.ts';
+import { applyBatch, noTrees } from './whole-batch.ts';
 import { applyAccess } from './access/apply.ts';
 
 /** Ends with one result a command. Throws `version-unsupported` for what this program must not skip; the tracker then exits. */
 export function* applyEntry(draft: Draft, input: { readonly index: LogIndex; readonly entry: Entry }, sha256: Sha256): Steps<readonly CommandResult[]> {
   const { index, entry } = input;
-  const age = advanceClock(draft, { age: entry.clusterAge, index });
-  let context = refreshed({
-    draft, sha256, index, enteredMs: entry.wallMs, wallMs: entry.wallMs, age, level: firstLevel, salt: emptyBytes, settings: defaultSettings, horizon: horizonIndex(draft, age),
-    position: 0, feedEvents: 0, touched: new Map(), weighed: new Map(), leased: new Set(), given: undefined, actor: undefined,
-  });
+  advanceClock(draft, { age: entry.clusterAge, index });
+  let context = contextOf(draft, input, sha256);
   const results: CommandResult[] = [];
   for (const [ordinal, command] of entry.commands.entries()) {
     results.push(yield* applyCommand(context, command, ordinal));
-    if (command.kind === 'found' || command.kind === 'set-config' || command.kind === 'raise-level') context = refreshed(context);
+    if (command.kind === 'found' || command.kind === 'set-config' || command.kind === 'raise-level') {
+      context = { ...contextOf(draft, input, sha256), position: context.position, feedEvents: context.feedEvents };
+    }
     yield;
   }
   return results;
 }
 
-/** The context with the facts that a command may have changed. */
-function refreshed(context: Context): Context {
-  const founded = context.draft.get(foundedFact, 'only');
+/** With the facts as they are now. Every field is set here: a context that gained one later would slow down all code that reads it. */
+function contextOf(draft: Draft, { index, entry }: { readonly index: LogIndex; readonly entry: Entry }, sha256: Sha256): Context {
+  const founded = draft.get(foundedFact, 'only');
+  const age = mustExist(draft.get(clockFact, 'only'), 'the clock was advanced');
   return {
-    ...context,
+    draft, sha256, index, enteredMs: entry.wallMs, wallMs: entry.wallMs, age, horizon: horizonIndex(draft, age),
     level: founded?.level ?? firstLevel,
     salt: founded === undefined ? emptyBytes : digestSalt(founded.cluster),
-    settings: context.draft.get(settingsFact, 'only') ?? defaultSettings,
+    settings: draft.get(settingsFact, 'only') ?? defaultSettings,
+    position: 0, feedEvents: 0, touched: new Map(), weighed: new Map(), leased: noTrees,
+    given: undefined, actor: undefined, moved: undefined, credential: undefined, running: undefined,
   };
 }
 

@@ -5,6 +5,7 @@
 import { mustExist } from '../../../base/assert.ts';
 import { equalBytes } from '../../../base/bytes.ts';
 import { type Key, keyHead, tablesMax } from './key.ts';
+import { RowMemo } from './row-memo.ts';
 import type { Rows, Table, View } from './tables.ts';
 
 /** One row of the state before and after. `undefined`: no row. */
@@ -35,6 +36,7 @@ export class Draft implements Rows {
   readonly #view: View;
   readonly #heads: readonly string[];
   readonly #cells = new Map<Key, Cell>();
+  readonly #named = new RowMemo<Cell>();
   /** What was written since the last savepoint, and while more is held what was written before it. */
   #journal: Undo[] = [];
   #savedAt = 0;
@@ -140,14 +142,18 @@ export class Draft implements Rows {
   }
 
   #cell<K, V>(table: Table<K, V>, name: K): Cell {
-    const key = this.#key(table, name);
+    return this.#named.get(table, name, this.#find);
+  }
+
+  readonly #find = <K, V>(table: Table<K, V>, body: string): Cell => {
+    const key = (this.#heads[table.number] as string) + body as Key;
     const known = this.#cells.get(key);
     if (known !== undefined) return known;
     const before = this.#view.get(key);
     const cell: Cell = { key, before, form: table, row: before === undefined ? undefined : asStored, changed: false, encoded: undefined };
     this.#cells.set(key, cell);
     return cell;
-  }
+  };
 
   #set(cell: Cell, row: unknown): void {
     this.#journal.push({ cell, row: cell.row, changed: cell.changed, encoded: cell.encoded });

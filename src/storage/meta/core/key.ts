@@ -3,8 +3,9 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { Brand } from '../../../base/brand.ts';
-import { fromBinary, textOfCodes, toHex } from '../../../base/bytes.ts';
+import { textOfCodes, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
+import { Slab } from '../../../base/slab.ts';
 import { decodeUtf8, encodeUtf8 } from '../../../base/utf8.ts';
 
 export type Key = Brand<string, 'Key'>;
@@ -33,7 +34,7 @@ export function u32(value: number): string {
 
 export function u64(value: number): string {
   const high = Math.floor(value / 0x1_0000_0000);
-  return u32(high) + u32(value >>> 0);
+  return String.fromCharCode(high >>> 24, (high >>> 16) & 255, (high >>> 8) & 255, high & 255, value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255);
 }
 
 const plainName = /^[\u0001-\u007f]*$/;
@@ -58,8 +59,13 @@ export function fromBytes(bytes: Uint8Array): Key {
   return textOfCodes(bytes) as Key;
 }
 
+const slab = new Slab();
+
+/** Outside the heap, where LevelDB reads it: moving a small array there costs more than the read. */
 export function toBytes(key: string): Uint8Array {
-  return fromBinary(key);
+  const bytes = slab.take(key.length);
+  for (let i = 0; i < key.length; i += 1) bytes[i] = key.charCodeAt(i);
+  return bytes;
 }
 
 export function readU16(key: string, at: number): number {

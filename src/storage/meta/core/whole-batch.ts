@@ -12,7 +12,7 @@ import { treesChanged } from './tree-reach.ts';
 import { actorOfBatch } from './access/batch-user.ts';
 import { rebindKeys } from './access/restored-keys.ts';
 
-const noTrees: ReadonlySet<Ino> = new Set();
+export const noTrees: ReadonlySet<Ino> = new Set();
 
 export function* applyBatch(context: Context, batch: BatchCommand): Steps<CommandResult> {
   try {
