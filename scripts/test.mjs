@@ -93,7 +93,7 @@ function runFile(path, limitMs) {
     const startMs = performance.now();
     const marker = randomUUID();
     const child = spawn(process.execPath, ['--enable-source-maps', join(outDir, path.replace(/\.ts$/, '.mjs'))], {
-      cwd: root, detached: true, stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, XDG_CONFIG_HOME: join(root, outDir, 'config', marker), [markerName]: marker, NO_COLOR: '1', FORCE_COLOR: '0', NODE_DISABLE_COLORS: '1' },
+      cwd: root, detached: true, stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, XDG_CONFIG_HOME: join(root, outDir, 'config', marker), [markerName]: marker, NODE_DEBUG: 'offshore-buffers', NO_COLOR: '1', FORCE_COLOR: '0', NODE_DISABLE_COLORS: '1' },
     });
     let output = '';
     const keep = (part) => {

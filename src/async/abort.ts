@@ -1,5 +1,6 @@
 // What being aborted means everywhere: one listener that can be taken off again, one error.
 
+import { Canceller } from './canceller.ts';
 import { OffshoreError } from '../base/errors.ts';
 
 /** The reason to end what nobody waits for any more: without one, every `abort` makes an exception with its stack, dearer than a short request. */
@@ -20,7 +21,7 @@ export function onAbort(signal: AbortSignal, call: () => void): () => void {
  * aborts; this one goes when its sources do.
  */
 export function anySignal(signals: readonly AbortSignal[]): AbortSignal {
-  const controller = new AbortController();
+  const controller = new Canceller();
   const offs: (() => void)[] = [];
   for (const signal of signals) {
     offs.push(onAbort(signal, () => {

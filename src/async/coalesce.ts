@@ -1,11 +1,12 @@
 // Callers who ask for the same thing at the same time share one flight. Its result is not kept: this is no cache. Who joins a
 // flight may get what was true before the call, so nothing that must be linearizable goes this way.
 
+import { Canceller } from './canceller.ts';
 import { notNeeded, orAborted } from './abort.ts';
 
 interface Flight<T> {
   readonly result: Promise<T>;
-  readonly controller: AbortController;
+  readonly controller: Canceller;
   passengers: number;
 }
 
@@ -30,7 +31,7 @@ export class Coalesce<Key, T> {
   }
 
   #start(key: Key, work: (signal: AbortSignal) => Promise<T>): Flight<T> {
-    const controller = new AbortController();
+    const controller = new Canceller();
     const flight: Flight<T> = { result: work(controller.signal), controller, passengers: 0 };
     this.#flights.set(key, flight);
     return flight;

@@ -1,5 +1,6 @@
 // A signal that also aborts when time is up, with `timeout`. Whoever makes one disposes of it, or its timer outlives the work.
 
+import { Canceller } from './canceller.ts';
 import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { onAbort } from './abort.ts';
@@ -12,7 +13,7 @@ export interface Deadline extends Disposable {
 
 /** Aborts after `timeoutMs`, or together with `signal` and for its reason. */
 export function withTimeout(signal: AbortSignal, timeoutMs: number, clock: Clock): Deadline {
-  const controller = new AbortController();
+  const controller = new Canceller();
   const dueMs = clock.monotonicMs() + timeoutMs;
   const cancel = clock.schedule(timeoutMs, () => controller.abort(new OffshoreError('timeout', { timeoutMs })));
   const off = onAbort(signal, () => controller.abort(signal.reason));

@@ -1,5 +1,6 @@
 // Work on many items, a few at a time. The first error stops the rest, and nothing is still running when the promise settles.
 
+import { Canceller } from './canceller.ts';
 import { assert } from '../base/assert.ts';
 import { onAbort, toAbortError } from './abort.ts';
 
@@ -13,7 +14,7 @@ export async function forEachLimit<T>(
   items: Items<T>, limit: number, work: (item: T, signal: AbortSignal) => Promise<void>, signal: AbortSignal,
 ): Promise<void> {
   assert(limit > 0, 'at least one item is worked on at a time');
-  const controller = new AbortController();
+  const controller = new Canceller();
   const off = onAbort(signal, () => controller.abort(toAbortError(signal)));
   const running = new Set<Promise<void>>();
   // Not Promise.race: it adds a listener to every running task, for each item again.

@@ -1,6 +1,7 @@
 // Several answers that differ, from many who could give one each: as many are asked at once as are needed, another whenever one failed or said
 // what is known, and one more whenever the rest takes too long. Those still asked at the end are aborted. Only for questions that change nothing.
 
+import { Canceller } from './canceller.ts';
 import type { CancelTimer, Clock } from '../base/clock.ts';
 import { notNeeded, onAbort, toAbortError } from './abort.ts';
 import type { Alternative } from './hedge.ts';
@@ -24,7 +25,7 @@ export function gather<T>(alternatives: readonly Alternative<T>[], options: Gath
   return new Promise((resolve, reject) => {
     const answers = new Map<unknown, T>();
     const failures: unknown[] = [];
-    const running = new Set<AbortController>();
+    const running = new Set<Canceller>();
     let started = 0;
     let settled = false;
     let cancelTimer: CancelTimer = () => {};
@@ -39,7 +40,7 @@ export function gather<T>(alternatives: readonly Alternative<T>[], options: Gath
     };
 
     const ask = (alternative: Alternative<T>): void => {
-      const controller = new AbortController();
+      const controller = new Canceller();
       running.add(controller);
       alternative(controller.signal).then((answer) => {
         const key = options.keyOf(answer);

@@ -1,6 +1,7 @@
 // One question to several who could answer: the next is asked when the ones before are slow or have failed (Dean & Barroso,
 // "The Tail at Scale", 2013). The first success wins and the others are aborted. Only for questions that change nothing.
 
+import { Canceller } from './canceller.ts';
 import { assert } from '../base/assert.ts';
 import type { CancelTimer, Clock } from '../base/clock.ts';
 import { notNeeded, onAbort, toAbortError } from './abort.ts';
@@ -22,7 +23,7 @@ export async function hedge<T>(
   const { delayMs, budget } = options;
   budget?.earn();
   return new Promise<T>((resolve, reject) => {
-    const running = new Set<AbortController>();
+    const running = new Set<Canceller>();
     let started = 0;
     let settled = false;
     let cancelTimer: CancelTimer = () => {};
@@ -43,7 +44,7 @@ export async function hedge<T>(
     const startNext = (): void => {
       cancelTimer();
       const alternative = alternatives[started] as Alternative<T>;
-      const controller = new AbortController();
+      const controller = new Canceller();
       running.add(controller);
       started += 1;
       if (started < alternatives.length) cancelTimer = clock.schedule(delayMs, onSlow);

@@ -5,6 +5,7 @@
 import { assert } from './assert.ts';
 import { accessLimits } from './limits/access.ts';
 import { bucketLimits } from './limits/buckets.ts';
+import { callLimits } from './limits/calls.ts';
 import { consoleLimits } from './limits/console.ts';
 import { davLimits } from './limits/dav.ts';
 import { httpLimits } from './limits/http.ts';
@@ -19,6 +20,7 @@ export { day, GiB, hour, KiB, MiB, minute, second };
 export const limits = {
   ...accessLimits,
   ...bucketLimits,
+  ...callLimits,
   ...consoleLimits,
   ...davLimits,
   ...httpLimits,
@@ -813,6 +815,7 @@ assert(limits.changeStepMsMax + limits.trackerFollowsMsMax + 3 * limits.trackerP
 assert(limits.chunkBytesMax % limits.blockBytes === 0, 'a full chunk is a whole number of blocks');
 assert(limits.packBytesMax >= limits.chunkBytesMax, 'any chunk fits a pack');
 assert(limits.bundleFilesMax <= limits.entryCommandsMax, 'one batch publishes a bundle');
+assert(limits.sharedBodiesMax <= limits.bundleFilesMax && limits.sharedBodyBytesMax <= limits.bundleBytesMax, 'the bodies of a shared call fit one bundle');
 assert(limits.bundleBytesMax <= limits.chunkBytesMax, 'a bundle is a chunk');
 assert(limits.smallFileBytes <= limits.chunkBytesDefault, 'a small file is one chunk');
 assert(limits.uploadBytesMax >= 2 * limits.treeGroupBytesMax && limits.uploadBytesMax >= limits.chunkBytesMax, 'any group and any chunk fit the budget of uploads');

@@ -1,40 +1,41 @@
 // Facade: the cluster as RemoteFiles. It owns the parts of the client (trackers, seeders, layout, session) and their lifetime;
 // it decides nothing itself. One instance serves any number of calls at once.
 
+import { Canceller } from '../async/canceller.ts';
 import { onAbort, orAborted } from '../async/abort.ts';
 import { within } from '../async/deadline.ts';
 import { Semaphore } from '../async/semaphore.ts';
 import { sleep } from '../async/sleep.ts';
 import { assert } from '../base/assert.ts';
-import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
-import type { ContentId, LogIndex } from '../base/ids.ts';
+import type { ContentId } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import type { Rng } from '../base/rng.ts';
 import { encodeUtf8 } from '../base/utf8.ts';
-import type { Sha256 } from '../model/chunk.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
 import type { Follow, Operation, OperationId, Outcome } from '../model/operation.ts';
 import type { Retentions } from '../model/retention.ts';
 import type { QuotaUse } from '../model/tree-quota.ts';
 import { type FindAnswer, findAnswer, type FindQuestion, type FoundNode } from '../protocol/find-api.ts';
-import type { Send } from '../protocol/send.ts';
 import { type ClusterStatus, clusterStatus } from '../protocol/status-api.ts';
-import { type ContentsAnswer, contentsAnswer, type ListAnswer, listAnswer, nodeAnswer, quotasAnswer, retentionsAnswer, usageAnswer } from '../protocol/namespace-api.ts';
+import { type ContentsAnswer, contentsAnswer, type ListAnswer, listAnswer, type ManifestAnswer, nodeAnswer, quotasAnswer, retentionsAnswer, usageAnswer } from '../protocol/namespace-api.ts';
 import type { WatchAnswer } from '../protocol/watch-api.ts';
 import type { When } from '../model/when.ts';
 import { Bandwidth } from './wire/bandwidth.ts';
-import type { ChunkHasher } from '../erasure/chunk-hasher.ts';
 import type { ChunkRef } from './core/chunk-standing.ts';
 import { placesOf } from './health/chunk-places.ts';
 import { BundleReader } from './read/bundle-reader.ts';
 import { ChunkReader } from './read/chunk-reader.ts';
 import { ChunkWriter } from './write/chunk-writer.ts';
-import type { ClientLog } from './client-log.ts';
+import type { OffshoreClientDeps, OffshoreClientOptions } from './client-options.ts';
 import { ClusterCollection, type CollectionAdmin } from './admin/collection-admin.ts';
 import { ClusterIdentity } from '../rpc/cluster-identity.ts';
 import { Doubts } from './read/doubts.ts';
-import { openFile } from './read/download.ts';
+import { type DownloadDeps, fileOf, openFile } from './read/download.ts';
+import type { ServingFiles } from './shared/serving-files.ts';
+import { SharedBatches } from './shared/shared-batches.ts';
+import { SharedBodies } from './shared/shared-bodies.ts';
+import { SharedRanges } from './shared/shared-ranges.ts';
+import { SharedReads } from './shared/shared-reads.ts';
 import type { DraftMemory } from './edit/draft-body.ts';
 import { awaitDurability } from './write/durability.ts';
 import { editFile } from './edit/edit.ts';
@@ -77,40 +78,17 @@ import { weighTree } from './history/tree-weight.ts';
 import { type AccessAdmin, ClusterAccess } from './admin/access-admin.ts';
 import { mustBeWritable } from './edit/writable.ts';
 
-export interface OffshoreClientOptions {
-  /** Base URLs, `http://127.0.0.1:7001`; at least one. Others are learnt from hints. */
-  readonly trackers: readonly string[];
-  /** Zone this client runs in: copies there are read first. */
-  readonly zone?: string;
-  /** Longest time without success for one metadata request or one chunk (`--timeout`); default `limits.requestTimeoutMs`. */
-  readonly timeoutMs?: number;
-  /** Rounds over all copies of a chunk, and repeats after `reupload` (`--retries`); default `limits.retriesDefault`. */
-  readonly retries?: number;
-  /** Size that files are cut at; default `limits.chunkBytesDefault`. Tests use small ones. */
-  readonly chunkBytes?: number;
-  /** Everything is read as it was right after this entry, and nothing can be changed. */
-  readonly at?: LogIndex;
-  /** `send` shows a user's key to the trackers. */
-  readonly hasKey?: boolean;
-}
-
-export interface OffshoreClientDeps {
-  readonly send: Send;
-  readonly clock: Clock;
-  readonly rng: Rng;
-  readonly hasher: ChunkHasher;
-  /** For content ids: short inputs, hashed where they are. */
-  readonly sha256: Sha256;
-  readonly log?: ClientLog;
-  /** For an owner that needs to know which cluster has answered. */
-  readonly identity?: ClusterIdentity;
-}
-
 export function createOffshoreClient(options: OffshoreClientOptions, deps: OffshoreClientDeps): RemoteFiles {
-  return new OffshoreClient(options, deps);
+  return new OffshoreClient(options, deps, 'own');
 }
 
-class OffshoreClient implements RemoteFiles {
+/** For a role that serves many requests at once. */
+export function createServingClient(options: Omit<OffshoreClientOptions, 'at'>, deps: OffshoreClientDeps): ServingFiles {
+  return new OffshoreClient(options, deps, 'shared');
+}
+
+class OffshoreClient implements ServingFiles {
+  readonly bodies: SharedBodies;
   readonly trackers: TrackerAdmin;
   readonly seeders: SeederAdmin;
   readonly jobs: JobAdmin;
@@ -137,13 +115,15 @@ class OffshoreClient implements RemoteFiles {
   readonly #reader: ChunkReader;
   readonly #bundles: BundleReader;
   readonly #uploads: EditContext;
+  readonly #downloads: DownloadDeps;
+  readonly #reads: SharedReads | undefined;
   readonly #bandwidth: Bandwidth;
   readonly #draftMemory: DraftMemory = { bytes: 0 };
   readonly #checking: CheckDeps;
   readonly #timeoutMs: number;
-  readonly #closing = new AbortController();
+  readonly #closing = new Canceller();
 
-  constructor(options: OffshoreClientOptions, deps: OffshoreClientDeps) {
+  constructor(options: OffshoreClientOptions, deps: OffshoreClientDeps, calls: 'own' | 'shared') {
     const { clock, rng, send, hasher, sha256, log } = deps;
     const { identity = new ClusterIdentity() } = deps;
     this.#identity = identity;
@@ -173,15 +153,18 @@ class OffshoreClient implements RemoteFiles {
     this.checks = new ClusterChecks(this.#checking);
     this.#seeders = new SeederClient(patience, { identity, send, clock });
     this.#doubts = new Doubts({ identity, send, clock });
-    this.#session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal });
+    const shares = calls === 'shared' ? { trackers: this.#trackers, seeders: this.#seeders, clock } : undefined;
+    this.#reads = shares && new SharedReads(shares);
+    this.#session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal, shared: shares && new SharedBatches(shares) });
     this.locks = new ClusterLocks({ trackers: this.#trackers, session: this.#session, clock, rng });
     const session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal });
     this.trees = new ClusterTrees({ trackers: this.#trackers, session, level, clock, rng });
     const zone = options.zone === undefined ? {} : { zone: options.zone };
-    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, hasher, clock, rng, ...(log === undefined ? {} : { log }) });
+    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), hasher, clock, rng, ...(log === undefined ? {} : { log }) });
     this.#bundles = new BundleReader({ layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader, doubts: this.#doubts, hasher, sha256, clock });
     this.#bandwidth = new Bandwidth({ clock });
-    this.#uploads = {
+    this.#downloads = { trackers: this.#trackers, reader: this.#reader, hasher, bandwidth: this.#bandwidth, bundles: this.#bundles };
+    const uploads: EditContext = {
       bandwidth: this.#bandwidth,
       writer: new ChunkWriter({ patienceMs: patience.writeMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, clock, rng }),
       layouts: this.#layouts, session: this.#session, level, classes: new NewFileClass({ trackers: this.#trackers, clock }),
@@ -193,6 +176,8 @@ class OffshoreClient implements RemoteFiles {
         return { copies, lossesSurvived: copies - 1 };
       },
     };
+    this.bodies = new SharedBodies(uploads);
+    this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
     const contents = new ClusterContents({ context: this.#uploads, classes: new HeldFileClass({ trackers: this.#trackers, clock }) });
     this.contents = { storeSmall: (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts)), idOf: (bytes) => contents.idOf(bytes) };
   }
@@ -200,7 +185,7 @@ class OffshoreClient implements RemoteFiles {
   async stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo> {
     return this.#while(signal, async (inner) => {
       await this.#mustFollow(follow, inner);
-      return (await this.#trackers.read('node', { path, follow }, nodeAnswer, inner)).node;
+      return (await this.#reads?.read({ route: 'node', path, follow }, inner) ?? await this.#trackers.read('node', { path, follow }, nodeAnswer, inner)).node;
     });
   }
 
@@ -265,8 +250,23 @@ class OffshoreClient implements RemoteFiles {
   }
 
   async open(path: string, signal: AbortSignal, follow?: 'none'): Promise<RemoteFile> {
-    await this.#while(signal, (inner) => this.#mustFollow(follow, inner));
-    return this.#while(signal, (inner) => openFile({ path, follow }, { trackers: this.#trackers, reader: this.#reader, hasher: this.#deps.hasher, bandwidth: this.#bandwidth, bundles: this.#bundles }, inner));
+    return this.#while(signal, async (inner) => {
+      await this.#mustFollow(follow, inner);
+      const manifest = await this.#reads?.read({ route: 'manifest', path, follow }, inner);
+      return manifest === undefined ? openFile({ path, follow }, this.#downloads, inner) : fileOf({ path, follow }, manifest, this.#downloads);
+    });
+  }
+
+  fileOf(path: string, manifest: Omit<ManifestAnswer, 'index'>): RemoteFile {
+    return fileOf({ path, follow: 'none' }, manifest, this.#downloads);
+  }
+
+  get trackerClient(): TrackerClient {
+    return this.#trackers;
+  }
+
+  async runPlain(operation: Operation, { directories, operationId, signal }: Parameters<ServingFiles['runPlain']>[1]): Promise<Outcome | undefined> {
+    return (await this.#session.run([operation], { directories, operationId: operationId as OperationId, signal }))[0];
   }
 
   limitBandwidth(bytesPerSecond: number): () => void {
@@ -294,7 +294,7 @@ class OffshoreClient implements RemoteFiles {
 
   async asOf(when: When, signal: AbortSignal): Promise<RemoteFiles> {
     const at = await this.#while(signal, (inner) => this.history.indexOf(when, inner));
-    const past = new OffshoreClient({ ...this.#options, trackers: this.#trackers.trackers, at }, this.#deps);
+    const past = new OffshoreClient({ ...this.#options, trackers: this.#trackers.trackers, at }, this.#deps, 'own');
     this.#pasts.add(past);
     onAbort(past.#closing.signal, () => this.#pasts.delete(past));
     return past;
@@ -381,7 +381,7 @@ class OffshoreClient implements RemoteFiles {
   }
 
   #join(signal: AbortSignal): { readonly signal: AbortSignal; readonly off: () => void } {
-    const controller = new AbortController();
+    const controller = new Canceller();
     const offs = [signal, this.#closing.signal].map((each) => onAbort(each, () => controller.abort(each.reason)));
     return { signal: controller.signal, off: () => offs.forEach((off) => off()) };
   }

@@ -1,6 +1,7 @@
 // Reads the answers of one HTTP/1.1 connection (RFC 9112). A body whose length is known is received where it stays: `room` is the part of it
 // that is still missing. It trusts no length that it was not allowed to expect, and gives no answer that is not whole.
 
+import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { limits } from '../base/limits.ts';
 import { headerNames } from '../protocol/headers.ts';
 import type { Answer, Headers, Message } from '../protocol/send.ts';
@@ -38,6 +39,11 @@ export class AnswerReader {
   #head: Head | undefined;
   #body: Body | undefined;
 
+  /** For the reader of another protocol, after a switch. */
+  get buffer(): Buffer {
+    return this.#buffer;
+  }
+
   /** The next answer is that to a message of this method. */
   expect(method: Message['method']): void {
     this.#method = method;
@@ -73,12 +79,12 @@ export class AnswerReader {
     const rest = this.#buffer.subarray(end + headEnd.length, this.#filled);
     this.#filled = 0;
     // An interim answer (100 Continue, 103 Early Hints) comes before the real one.
-    if (head.status < 200) {
+    if (head.status < 200 && head.status !== 101) {
       this.#buffer.set(rest);
       return rest.length === 0 ? more : this.take(rest.length);
     }
     this.#head = head;
-    if (this.#method === 'HEAD' || head.status === 204 || head.status === 304) return this.#whole([], rest.length);
+    if (this.#method === 'HEAD' || head.status === 101 || head.status === 204 || head.status === 304) return this.#whole([], rest.length);
     const length = head.headers[headerNames.contentLength];
     if (/(?:^|,)\s*chunked$/i.test(head.headers['transfer-encoding'] ?? '')) this.#body = { kind: 'chunked', parts: new ChunkedBody() };
     else if (length === undefined) this.#body = { kind: 'until-end', parts: [], length: 0 };
@@ -90,7 +96,7 @@ export class AnswerReader {
     if (length > limits.answerBytesMax) return tooLarge;
     const first = rest.subarray(0, length);
     // Not zeroed: every byte is overwritten, or the answer is incomplete and never seen.
-    const bytes = Buffer.allocUnsafeSlow(length);
+    const bytes = chunkBuffers.take(length) ?? Buffer.allocUnsafeSlow(length);
     bytes.set(first);
     if (first.length === length) return this.#whole(length === 0 ? [] : [bytes], rest.length - length);
     this.#body = { kind: 'sized', bytes, at: first.length };

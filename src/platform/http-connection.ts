@@ -1,5 +1,5 @@
 // One connection to a node, one message after the other. What comes is read by the kernel into the places that `AnswerReader` names, without a
-// parser in between (docs/decisions/0003). Any failure ends it: nobody knows what the peer has got.
+// parser in between (docs/decisions/0003). A busy connection switches to frames where the node offers them. Any failure ends it: nobody knows what the peer has got.
 
 import { connect, type Socket } from 'node:net';
 import { totalBytes } from '../base/bytes.ts';
@@ -8,6 +8,10 @@ import { messageOf, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { headerNames } from '../protocol/headers.ts';
 import type { Answer, Headers, Message } from '../protocol/send.ts';
+import { callsProtocol, encodeRequest } from '../protocol/call-frame.ts';
+import { routes } from '../protocol/routes.ts';
+import { FrameAnswerReader } from './calls/frame-answer.ts';
+import { writeParts } from './calls/framed-connection.ts';
 import { AnswerReader, type WholeAnswer } from './http-answer.ts';
 import type { PeerCertificate } from '../security/peers.ts';
 import type { Dial } from './tls/dial.ts';
@@ -39,7 +43,13 @@ interface Pending {
 export class HttpConnection {
   readonly #node: HttpNode;
   readonly #socket: Socket;
-  readonly #reader = new AnswerReader();
+  readonly #http = new AnswerReader();
+  /** Set once the connection carries frames. */
+  #frames: FrameAnswerReader | undefined;
+  /** Responses that offered frames; negative once the node has refused the switch. */
+  #offers = 0;
+  /** It waits for the switch to frames. */
+  #next: Message | undefined;
   readonly #admit: ((message: Message) => Promise<Headers>) | undefined;
   #pending: Pending | undefined;
   /** Parts of messages that the kernel has not taken yet. */
@@ -52,7 +62,7 @@ export class HttpConnection {
     this.#node = node;
     const options = {
       host: node.host, port: node.port, noDelay: true, keepAlive: true, keepAliveInitialDelay: limits.keepAliveProbeMs,
-      onread: { buffer: () => this.#reader.room, callback: (length: number) => this.#take(length) },
+      onread: { buffer: () => (this.#frames ?? this.#http).room, callback: (length: number) => this.#take(length) },
     };
     const dialled = secured?.dial(options);
     this.#socket = dialled?.socket ?? connect(options);
@@ -89,11 +99,20 @@ export class HttpConnection {
   }
 
   #send(message: Message): void {
+    if (this.#socket.destroyed) return;
+    if (this.#frames === undefined && this.#offers >= limits.framesAfterRequests) {
+      this.#next = message;
+      return this.#sendByHttp({ to: message.to, method: 'GET', path: routes.calls.pattern, headers: { connection: 'Upgrade', upgrade: callsProtocol }, body: [] });
+    }
+    if (this.#frames === undefined) return this.#sendByHttp(message);
+    if (message.path.length > limits.headersBytesMax - limits.frameHeadersBytesMax) return this.#fail('bad-request', 'the path is too long');
+    this.#write(encodeRequest(message));
+  }
+
+  #sendByHttp(message: Message): void {
     const head = headOf(message, this.#node);
     if (head === undefined) return this.#fail('bad-request', 'HTTP cannot carry this path or header');
-    if (this.#socket.destroyed) return;
-    this.#reader.expect(message.method);
-    this.#isAsked = true;
+    this.#http.expect(message.method);
     this.#write([head, ...message.body.filter((part) => part.length > 0)]);
   }
 
@@ -102,25 +121,30 @@ export class HttpConnection {
   }
 
   #write(parts: readonly Uint8Array[]): void {
+    this.#isAsked = true;
     this.#unsent += 1;
-    // Corked, everything leaves in one writev.
-    this.#socket.cork();
-    parts.forEach((part, i) => this.#socket.write(part, i < parts.length - 1 ? undefined : () => { this.#unsent -= 1; }));
-    this.#socket.uncork();
+    writeParts(this.#socket, parts, () => { this.#unsent -= 1; });
   }
 
   #take(length: number): boolean {
     // Bytes that nobody asked for end it as well.
-    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unasked' } as const : this.#reader.take(length);
+    const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unasked' } as const : (this.#frames ?? this.#http).take(length);
     if (progress.kind === 'wrong') this.#fail('bad-answer', progress.reason);
     else if (progress.kind === 'answer') this.#answer(progress);
     return true;
   }
 
   #answer({ answer, connection }: WholeAnswer): void {
-    const pending = this.#pending;
-    this.#pending = undefined;
+    const [pending, next] = [this.#pending, this.#next];
     this.#isAsked = false;
+    if (next !== undefined) {
+      this.#next = undefined;
+      if (answer.status === 101) this.#frames = new FrameAnswerReader(this.#http.buffer);
+      else this.#offers = Number.NEGATIVE_INFINITY;
+      return connection === 'ends' ? this.#fail('unreachable', 'the connection ended at the switch to frames') : this.#send(next);
+    }
+    if (answer.headers[headerNames.frames] === callsProtocol) this.#offers += 1;
+    this.#pending = undefined;
     // An answer that came before the whole message had left refuses it: the rest would be taken for the next one.
     if (connection === 'ends' || this.#unsent > 0) this.#socket.destroy();
     // What is kept for later must not keep the process.
@@ -129,7 +153,7 @@ export class HttpConnection {
   }
 
   #end(): void {
-    const progress = this.#isAsked ? this.#reader.end() : undefined;
+    const progress = this.#isAsked && this.#frames === undefined ? this.#http.end() : undefined;
     if (progress?.kind === 'answer') this.#answer(progress);
     this.#socket.destroy();
   }

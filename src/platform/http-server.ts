@@ -8,6 +8,9 @@ import { getRequestListener } from '@hono/node-server';
 import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits, second } from '../base/limits.ts';
+import { callsProtocol } from '../protocol/call-frame.ts';
+import { routes } from '../protocol/routes.ts';
+import { FramedConnection, type FramedRequest } from './calls/framed-connection.ts';
 import { evictIdleConnections } from './idle-connections.ts';
 import { answerUnparsable, type Exchanges } from './http-unparsable.ts';
 import { UpgradableMessage } from './http-upgrades.ts';
@@ -17,6 +20,12 @@ import { type ServerTls, serveBothProtocols } from './tls/both-protocols.ts';
 export interface SocketBindings {
   readonly incoming: IncomingMessage;
   readonly outgoing: ServerResponse;
+  readonly takesFrames?: true;
+}
+
+/** What a handler finds there when the request came as a frame. */
+export interface FrameBindings {
+  readonly framed: FramedRequest;
 }
 
 export interface HttpServerOptions {
@@ -24,10 +33,10 @@ export interface HttpServerOptions {
   /** 0 takes any free port; `url` tells which. */
   readonly port: number;
   /** A Hono app. */
-  readonly app: { fetch(request: Request, env: SocketBindings): Response | Promise<Response> };
+  readonly app: { fetch(request: Request, env: SocketBindings | FrameBindings): Response | Promise<Response> };
   /** Bodies may take any time to arrive as long as something moves; otherwise `limits.bodyTimeoutMs`. */
   readonly bodies?: 'endless';
-  /** Takes over the socket of a request for a stream between nodes. Whatever else a request offers by `Upgrade`, it is answered like any other. */
+  /** Takes over the socket of a request for a stream between nodes. Whatever else a request offers by `Upgrade`, it is answered like any other. Such a server also takes calls in frames. */
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, head: Buffer) => void;
   /** Sees each request before the app, and answers whether it has taken it. */
   readonly first?: (incoming: IncomingMessage, outgoing: ServerResponse) => boolean;
@@ -61,7 +70,8 @@ const serverOptions = {
 /** Resolves when it listens. Throws `bad-option` when the address is taken or not ours. */
 export async function startHttpServer(options: HttpServerOptions, deps: { readonly clock: Clock }): Promise<HttpServer> {
   const traffic = new Traffic();
-  const listener = getRequestListener((request, env) => options.app.fetch(request, env as SocketBindings), { overrideGlobalObjects: false });
+  const offer = options.onUpgrade === undefined ? {} : { takesFrames: true };
+  const listener = getRequestListener((request, env) => options.app.fetch(request, Object.assign(env as SocketBindings, offer)), { overrideGlobalObjects: false });
   const server = createServer({
     ...serverOptions, ...(options.bodies === 'endless' ? { requestTimeout: 0 } : {}), ...(options.onUpgrade === undefined ? {} : { IncomingMessage: UpgradableMessage }),
   });
@@ -74,9 +84,11 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
   server.maxConnections = options.connectionsMax ?? limits.connectionsMax;
   server.setTimeout(limits.socketIdleMsMax);
   server.on('clientError', (error, stream) => answerUnparsable(error, stream as Socket, traffic.on(stream as Socket)));
-  if (options.onUpgrade !== undefined) handUpgrades(server, traffic, options.onUpgrade);
+  const serveFrames = (socket: Socket): FramedConnection =>
+    new FramedConnection(socket, { handle: (framed) => void handleFrame(options.app, framed), onIdle: (isIdle) => noteIdle(socket, isIdle) });
+  if (options.onUpgrade !== undefined) handUpgrades(server, traffic, { onUpgrade: options.onUpgrade, serveFrames });
   const endEarly = options.tls === undefined ? undefined : serveBothProtocols(server, options.tls, deps);
-  evictIdleConnections(server);
+  const noteIdle = evictIdleConnections(server);
   await listen(server, options);
   const address = server.address() as AddressInfo;
   const host = address.family === 'IPv6' ? `[${address.address}]` : address.address;
@@ -111,6 +123,7 @@ export function timeOutOnlySilentPeer(outgoing: ServerResponse, isReadingBody: (
 class Traffic {
   readonly active = new Set<ServerResponse>();
   readonly upgraded = new Set<Socket>();
+  readonly framed = new Map<Socket, FramedConnection>();
   readonly #last = new WeakMap<Socket, IncomingMessage>();
   #closing = false;
 
@@ -132,10 +145,15 @@ class Traffic {
     });
   }
 
+  get isClosing(): boolean {
+    return this.#closing;
+  }
+
   beginClose(): void {
     this.#closing = true;
     for (const outgoing of this.active) endAfterAnswer(outgoing);
     for (const socket of this.upgraded) socket.destroy();
+    for (const connection of this.framed.values()) connection.close();
   }
 }
 
@@ -143,14 +161,32 @@ function endAfterAnswer(outgoing: ServerResponse): void {
   if (!outgoing.headersSent) outgoing.setHeader('connection', 'close');
 }
 
-function handUpgrades(server: Server, traffic: Traffic, onUpgrade: NonNullable<HttpServerOptions['onUpgrade']>): void {
+function handUpgrades(server: Server, traffic: Traffic, { onUpgrade, serveFrames }: Required<Pick<HttpServerOptions, 'onUpgrade'>> & { readonly serveFrames: (socket: Socket) => FramedConnection }): void {
   server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
     const socket = stream as Socket;
+    if (request.url === routes.calls.pattern) {
+      if (request.headers.upgrade !== callsProtocol || head.length > 0 || traffic.isClosing) return void socket.destroy();
+      traffic.framed.set(socket.once('close', () => traffic.framed.delete(socket)), serveFrames(socket));
+      return void socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${callsProtocol}\r\n\r\n`);
+    }
     traffic.upgraded.add(socket);
     socket.once('close', () => traffic.upgraded.delete(socket));
     socket.setTimeout(0);
     onUpgrade(request, socket, head);
   });
+}
+
+/** The app reads only these fields of a request, and responds through `framed`. */
+async function handleFrame(app: HttpServerOptions['app'], framed: FramedRequest): Promise<void> {
+  const { method, path, headers, signal, socket } = framed;
+  const get = (name: string): string | null => (Object.hasOwn(headers, name) ? headers[name] ?? null : null);
+  const request = { method, url: `http://node${path}`, headers: { get }, signal } as unknown as Request;
+  try {
+    await app.fetch(request, { framed });
+  } catch {
+    socket.destroy();
+  }
+  if (framed.status === undefined) socket.destroy();
 }
 
 function listen(server: Server, options: HttpServerOptions): Promise<void> {
@@ -175,7 +211,10 @@ const listenReasons: Readonly<Record<string, string>> = {
 };
 
 async function closeServer(server: Server, traffic: Traffic, clock: Clock): Promise<void> {
-  const cancel = clock.schedule(limits.drainMsMax, () => server.closeAllConnections());
+  const cancel = clock.schedule(limits.drainMsMax, () => {
+    server.closeAllConnections();
+    for (const socket of traffic.framed.keys()) socket.destroy();
+  });
   await new Promise<void>((resolve) => {
     server.close(() => resolve());
     traffic.beginClose();

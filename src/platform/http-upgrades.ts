@@ -1,4 +1,4 @@
-// Which requests with `Upgrade` leave HTTP: those for streams between trackers and for relays between seeders. A client may offer any protocol, as Java's does with each first
+// Which requests with `Upgrade` leave HTTP: those for streams between trackers, for relays between seeders, and for calls in frames. A client may offer any protocol, as Java's does with each first
 // request, and a server that does not want it answers as if nothing had been offered (RFC 9110, 7.8).
 
 import { IncomingMessage } from 'node:http';
@@ -6,7 +6,11 @@ import { routes } from '../protocol/routes.ts';
 
 /** What the names of our own protocols begin with, and where they are spoken. */
 const ownProtocols = 'offshore-';
-const streamPaths: readonly (string | undefined)[] = [routes.stream.pattern, routes.relays.pattern];
+const streamPaths: readonly (string | undefined)[] = [
+  routes.stream.pattern,
+  routes.relays.pattern,
+  routes.calls.pattern,
+];
 
 /**
  * For servers that listen to `upgrade`. Node hands them every request that offers a protocol, unless the request itself says that it does not: it asks

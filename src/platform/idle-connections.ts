@@ -5,7 +5,8 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { limits } from '../base/limits.ts';
 
-export function evictIdleConnections(server: Server): void {
+/** Returns how a connection that has left HTTP reports whether it is idle. */
+export function evictIdleConnections(server: Server): (socket: Socket, isIdle: boolean) => void {
   /** Connections whose last request has been answered, longest idle first. With TLS these are the outer sockets. */
   const idle = new Set<Socket>();
   const latest = new WeakMap<Socket, ServerResponse>();
@@ -25,5 +26,7 @@ export function evictIdleConnections(server: Server): void {
     outgoing.on('finish', () => latest.get(socket) === outgoing && !socket.destroyed && idle.add(socket));
   });
   // A stream between nodes has taken over the connection.
-  if (server.listenerCount('upgrade') > 0) server.on('upgrade', ({ socket }: IncomingMessage) => idle.delete(socket));
+  if (server.listenerCount('upgrade') > 0)
+    server.prependListener('upgrade', ({ socket }: IncomingMessage) => idle.delete(socket));
+  return (socket, isIdle) => void (isIdle && !socket.destroyed ? idle.add(socket) : idle.delete(socket));
 }

@@ -8,8 +8,14 @@ const timerDelayMsMax = 0x7fff_ffff;
 export const nodeClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
-  schedule: (delayMs, call) => schedule(delayMs, call),
+  schedule: (delayMs, call) => (delayMs <= 0 ? afterTurn(call) : schedule(delayMs, call)),
 };
+
+/** setTimeout would wait a whole millisecond. */
+function afterTurn(call: () => void): CancelTimer {
+  const immediate = setImmediate(call);
+  return () => clearImmediate(immediate);
+}
 
 /** Delays beyond setTimeout's range are cut into pieces. */
 function schedule(delayMs: number, call: () => void): CancelTimer {

@@ -1,6 +1,7 @@
 // The file port on Node's file system. Owns nothing: every durability step is explicit, every failure is passed on with its code.
 // It must never retry a failed sync: after one the kernel may have dropped the pages ("fsyncgate"), so success would be a lie.
 
+import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { execFile } from 'node:child_process';
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -97,7 +98,7 @@ class NodeFileHandle implements FileHandle {
   }
 
   async read(offset: number, length: number): Promise<Uint8Array> {
-    const bytes = new Uint8Array(length);
+    const bytes = chunkBuffers.take(length) ?? new Uint8Array(length);
     let at = 0;
     while (at < length) {
       const { bytesRead } = await this.#file.read(bytes, at, length - at, offset + at);

@@ -27,6 +27,10 @@ export const batchRequest = v.object({
   /** 32 hex digits; one per shell command, so that `undo` can take the whole command back. */
   operationId: meaning<OperationId>(hex(32)),
   operations: v.pipe(v.array(wireOperation), v.minLength(1), v.maxLength(limits.entryCommandsMax)),
+  /** With a single `publish` or `remove` of the S3 role: the directories from the bucket down, as it saw them earlier (src/s3/DESIGN.md). */
+  directories: v.exactOptional(
+    v.pipe(v.array(v.object({ ino: whole, version: whole })), v.maxLength(limits.directoryDepthMax)),
+  ),
 });
 export type BatchRequest = TypeOf<typeof batchRequest>;
 

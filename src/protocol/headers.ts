@@ -37,6 +37,10 @@ export const headerNames = {
   trust: 'offshore-trust',
   /** On answers: how long the node worked on the request, in ms; behind a semicolon how much of that the log took, from the proposal to its effects. */
   took: 'offshore-took',
+  /** On responses by HTTP: the connection may be upgraded to frames (docs/formats.md, "Call frames 1"). */
+  frames: 'offshore-frames',
+  /** `sha256`: the reader of a whole chunk compares it with its name, so the seeder need not compare its checksums. */
+  verifies: 'offshore-verifies',
   /** Where to go on reading; absent at the end. */
   next: 'offshore-next',
   contentType: 'content-type',

@@ -1,13 +1,15 @@
 // JSON as it travels. The platform's encoder, not that of base/utf8: a page of a large directory is 100 KiB, and takes a tenth of the time.
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export function encodeJson(value: unknown): Uint8Array {
-  return encoder.encode(JSON.stringify(value));
+  const { buffer, byteOffset, length } = Buffer.from(JSON.stringify(value));
+  return new Uint8Array(buffer, byteOffset, length);
 }
 
 /** Throws a `TypeError` for bytes that are not UTF-8, and a `SyntaxError` for text that is not JSON. */
 export function decodeJson(bytes: Uint8Array): unknown {
-  return JSON.parse(decoder.decode(bytes)) as unknown;
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+  // The quick decoder turns what is not UTF-8 into this character.
+  return JSON.parse(text.includes('\ufffd') ? strictDecoder.decode(bytes) : text) as unknown;
 }

@@ -11,20 +11,25 @@ export interface Problem {
   readonly error: { readonly code: string; readonly message: string; readonly details: ErrorDetails };
 }
 
+export function toProblem({ code, message, details }: OffshoreError): Problem {
+  return { error: { code, message, details } };
+}
+
 /** The answer that tells `error` to the other side. */
 export function toProblemAnswer(error: OffshoreError): Answer {
-  const problem: Problem = { error: { code: error.code, message: error.message, details: error.details } };
   const retry = error.row.retry === 'later' ? { [headerNames.retryAfter]: '1' } : {};
-  return { status: error.row.status, headers: { [headerNames.contentType]: jsonType, ...retry }, body: [encodeJson(problem)] };
+  return { status: error.row.status, headers: { [headerNames.contentType]: jsonType, ...retry }, body: [encodeJson(toProblem(error))] };
 }
 
 /** The error that an answer with status 400 or above carries; `bad-answer` when it is not one of ours. */
 export function fromProblemAnswer(answer: Answer, from: string): OffshoreError {
-  const parsed = parseJson(answer);
-  if (isProblem(parsed) && isErrorCode(parsed.error.code)) {
-    return new OffshoreError(parsed.error.code, { ...parsed.error.details, node: parsed.error.details['node'] ?? from }, { message: parsed.error.message });
-  }
-  return new OffshoreError('bad-answer', { node: from, status: answer.status });
+  return fromProblem(parseJson(answer), from) ?? new OffshoreError('bad-answer', { node: from, status: answer.status });
+}
+
+/** Undefined when the value is no problem with a known code. */
+export function fromProblem(value: unknown, from: string): OffshoreError | undefined {
+  if (!isProblem(value) || !isErrorCode(value.error.code)) return undefined;
+  return new OffshoreError(value.error.code, { ...value.error.details, node: value.error.details['node'] ?? from }, { message: value.error.message });
 }
 
 function isProblem(value: unknown): value is Problem {

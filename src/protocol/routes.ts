@@ -39,11 +39,14 @@ export const routes = {
   logs: { roles: all, who: operators, method: 'GET', pattern: '/v1/logs', about: 'The last log records of this process: `level`, `scope=node|cluster`, `limit`; with `began` and `after` of the last answer only newer ones.' },
   day: { roles: all, who: operators, method: 'GET', pattern: '/v1/day', about: 'Requests, bytes, repairs and free space of this process, for each minute of the last day.' },
   version: { roles: all, who: anyone, method: 'GET', pattern: '/version', about: 'Version of the program and of the protocol.' },
+  calls: { roles: stores, who: anyone, method: 'GET', pattern: '/v1/calls', about: 'Upgrade to offshore-calls/1: the same requests as frames, each authorized as by HTTP.' },
 
   status: { roles: stores, who: ['user', 'link', 'tracker'], method: 'GET', pattern: '/v1/status', about: 'This node, and from a tracker the cluster: leader, nodes, layout, totals.' },
   sessions: { roles: tracker, who: files, method: 'POST', pattern: '/v1/sessions', about: 'Registers a client session for exactly-once batches.' },
   closeSession: { roles: tracker, who: files, method: 'POST', pattern: '/v1/sessions/close', about: 'Forgets a client session that is no longer needed; leader only.' },
   batch: { roles: tracker, who: files, method: 'POST', pattern: '/v1/batch', about: 'Up to 1,000 operations, each with an outcome of its own; leader only.' },
+  batches: { roles: tracker, who: files, method: 'POST', pattern: '/v1/batches', about: 'Several batches in one call, each with its own operation id and entry of the log. One without a result must be sent again alone; leader only.' },
+  reads: { roles: tracker, who: files, method: 'POST', pattern: '/v1/reads', about: 'Several reads of `node` and `manifest` in one call, each with its own result or error. One without either must be sent again alone.' },
   checkUpload: { roles: tracker, who: files, method: 'POST', pattern: '/v1/upload-check', about: 'Whether the caller may publish a file at `path`, and how long quotas and free space allow it to be; changes nothing; leader only.' },
   node: { roles: tracker, who: files, method: 'GET', pattern: '/v1/node', about: 'One node: `path`, `follow=final-symlink|never|none`; here and in the next two `follow=none` refuses a path through a symbolic link, and `at` is an index of the log: as it was then.' },
   list: { roles: tracker, who: files, method: 'GET', pattern: '/v1/list', about: 'A page of a directory in name order, attributes included: `path`, `after`, `limit`; with `prefix` only names that begin so.' },
@@ -126,6 +129,7 @@ export const routes = {
 
   s3Ticket: { roles: tracker, who: ['s3'], always: true, method: 'POST', pattern: '/v1/s3/tickets', about: 'Checks the signature of an S3 request, and answers its user, scopes and the signing key of its day; leader only.' },
   s3Place: { roles: tracker, who: ['s3', 's3-user'], always: true, method: 'GET', pattern: '/v1/s3/place', about: 'A bucket, and what stands at one key of it: `bucket`, `key`, `version`.' },
+  s3Places: { roles: tracker, who: ['s3-user'], always: true, method: 'POST', pattern: '/v1/s3/places', about: 'The places of several keys in one call, with the manifests of the objects that are to be read.' },
   s3Keys: { roles: tracker, who: ['s3-user'], always: true, method: 'GET', pattern: '/v1/s3/keys', about: 'A page of keys in the order of S3: `bucket`, `prefix`, `delimiter`, `after`, `afterVersion`, `from`, `versions=all`, `limit`.' },
 
   jobs: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/jobs', about: 'Long actions of administrators, ended ones included.' },
@@ -152,6 +156,7 @@ export const routes = {
   doubt: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/doubt', about: 'A reader got wrong bytes of a chunk, or none: the seeder reads its own copy again and decides itself.' },
   convertChunk: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/convert', about: 'Stores a chunk of one class in another one too; answers once every place of its list has it and read it back.' },
   readChunks: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/read', about: 'Many small chunks in one pack: those of the named ones that are held, as far as a pack has room.' },
+  readRanges: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/ranges', about: 'Small ranges of several chunks as one body, for a reader that verifies them itself; zeros for those that are not held.' },
   relays: { roles: seeder, who: ['seeder'], method: 'GET', pattern: '/v1/relays', about: 'Upgrade to offshore-relay/1, for a seeder that was invited: frames with the chunks that are relayed to it.' },
   readParts: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/parts', about: 'Parts of chunks as one body, from whichever seeders hold them; whoever reads them compares them with what they should be.' },
   bundle: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/bundle', about: 'Makes a chunk of parts of others and stores it, in their class or another one.' },

@@ -17,6 +17,8 @@ import {
   s3Attributes,
   type Xml,
 } from '../model/s3.ts';
+import { manifestAnswer } from './namespace-api.ts';
+import { sharedResult } from './shared-api.ts';
 import { nodeInfo } from './schema/node-info.ts';
 import { queryNumber } from './schema/query.ts';
 import type { TypeOf } from './schema/typed.ts';
@@ -86,6 +88,35 @@ export const s3Place = v.object({
 });
 export type S3Place = TypeOf<typeof s3Place>;
 
+/** `open`: the response has the first manifest page of the current object, if the caller may read it. */
+export const s3PlacesRequest = v.object({
+  places: v.pipe(
+    v.array(v.object({ ...s3PlaceQuery.entries, open: v.optional(v.literal(true)) })),
+    v.maxLength(limits.sharedReadsMax),
+  ),
+});
+export type S3PlacesQuery = v.InferOutput<typeof s3PlacesRequest>['places'][number];
+
+/** What is the same for all places stands once. Buckets and ways are positions in `nodes`. */
+export const s3PlacesAnswer = v.object({
+  common: v.pick(s3Place, ['index', 'allOpen', 'level', 'scopes', 'user']),
+  nodes: v.array(nodeInfo),
+  results: v.array(
+    sharedResult(
+      v.object({
+        ...v.pick(s3Place, ['arrivedMs', 'storageClass', 'older']).entries,
+        /** False where `s3Place` has no user. */
+        isOpen: flag,
+        bucket: whole,
+        way: v.array(whole),
+        olderWay: v.array(whole),
+        content: v.exactOptional(manifestAnswer.entries.content),
+      }),
+    ),
+  ),
+});
+export type S3PlacesAnswer = TypeOf<typeof s3PlacesAnswer>;
+
 export const s3KeysQuery = v.object({
   bucket: bucketName,
   prefix: v.optional(path, ''),
@@ -131,7 +162,8 @@ const headerPairs = v.array(
     v.pipe(v.string(), v.regex(/^[\t -~\x80-\xff]*$/)),
   ]),
 );
-const plain = v.pipe(v.string(), v.regex(/^[\w+/=.-]*$/));
+const plainForm = /^[\w+/=.-]*$/;
+const plain = v.pipe(v.string(), v.regex(plainForm));
 const xmlOf = (depth: number): v.GenericSchema<Xml> =>
   v.tuple([plain, depth === 0 ? text : v.union([text, v.array(xmlOf(depth - 1))])]) as v.GenericSchema<Xml>;
 const xml = xmlOf(limits.s3XmlDepthMax);
@@ -181,6 +213,7 @@ const bucketRecord = v.object({
 /** Of a file that was changed since, only the labels. Undefined for a node that S3 never wrote. */
 export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
   const json = attributeJson(node, s3Attributes.object);
+  if (isBareRecord(json) && json.content === node.contentId) return json;
   const read = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
   if (read?.success !== true) return undefined;
   const { otherChecksum, ...record } = read.output;
@@ -189,8 +222,29 @@ export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): Ob
   return otherChecksum === undefined ? record : { ...record, checksum: otherChecksum };
 }
 
-/** A bucket with object lock always has versioning, so that a damaged record cannot hide locked versions. */
+/** Most records have nothing else, and the schema would take half of a listing's time. */
+function isBareRecord(json: unknown): json is { readonly content: string; readonly etag: string } {
+  const { content, etag } = Object(json) as Readonly<Record<string, unknown>>;
+  return (
+    typeof content === 'string' &&
+    typeof etag === 'string' &&
+    plainForm.test(etag) &&
+    Object.keys(Object(json)).length === 2
+  );
+}
+
+/** Requests that share a call, or a state of a tracker, share these lists. */
+const bucketRecords = new WeakMap<object, BucketRecord>();
+
 export function bucketRecordOf(node: Labelled): BucketRecord {
+  if (node.extended === undefined) return {};
+  const record = bucketRecords.get(node.extended) ?? parseBucketRecord(node);
+  bucketRecords.set(node.extended, record);
+  return record;
+}
+
+/** A bucket with object lock always has versioning, so that a damaged record cannot hide locked versions. */
+function parseBucketRecord(node: Labelled): BucketRecord {
   const read = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
   const record: BucketRecord = read.success ? read.output : {};
   return hasAttribute(node, s3Attributes.lock)

@@ -87,6 +87,16 @@ const partedChunks = v.pipe(
 export const readPartsRequest = v.object({ storageClass: className, chunks: partedChunks });
 export type ReadPartsRequest = TypeOf<typeof readPartsRequest>;
 
+/** Answered with the ranges as one body; zeros stand for those that the seeder lacks. */
+export const readRangesRequest = v.object({
+  storageClass: className,
+  ranges: v.pipe(
+    v.array(v.object({ chunk: chunkId, offset: whole, bytes: v.pipe(whole, v.maxValue(limits.bundledBytesMax)) })),
+    v.maxLength(limits.sharedReadsMax),
+  ),
+});
+export type ReadRangesRequest = TypeOf<typeof readRangesRequest>;
+
 /** Parts of chunks of one class that are to be a chunk of another one, or of the same. Layout version and stamp come as with other writes. */
 export const bundleRequest = v.object({ from: className, to: className, chunks: partedChunks });
 export type BundleRequest = TypeOf<typeof bundleRequest>;

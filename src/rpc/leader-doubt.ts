@@ -1,6 +1,7 @@
 // A leader that hangs or was cut off answers nothing, while another one has long taken over. So a mutation that waits has the other
 // trackers asked, now and then, who leads; when they name another one, the wait is over. Slow answers alone end nothing.
 
+import { Canceller } from '../async/canceller.ts';
 import { notNeeded, onAbort } from '../async/abort.ts';
 import { Coalesce } from '../async/coalesce.ts';
 import { sleep } from '../async/sleep.ts';
@@ -32,7 +33,7 @@ export class LeaderDoubt {
 
   /** What `work` answers. Stops it and throws `unreachable` (details: leader) when a tracker other than `asked` turns out to lead. */
   async during<T>(asked: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const done = new AbortController();
+    const done = new Canceller();
     const off = onAbort(signal, () => done.abort(signal.reason));
     let cancel = (): void => {};
     const doubt = new Promise<never>((_, reject) => {

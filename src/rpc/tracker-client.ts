@@ -34,6 +34,8 @@ interface Ask<Of extends Schema = Schema> {
   readonly query: Query;
   readonly body: readonly Uint8Array[];
   readonly schema: Of;
+  /** A read whose question is a body. */
+  readonly isRead?: true;
   /** Trackers asked in this round. */
   readonly tried: Set<string>;
   unsure: boolean;
@@ -103,6 +105,12 @@ export class TrackerClient {
     return this.#run({ purpose, route, query: { ...query, ...when }, body: [], schema, tried: new Set(), unsure: false }, signal);
   }
 
+  /** A linearizable read with a body. It prefers the leader, which needs the fewest messages for it and has always applied the log. */
+  query<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal): Promise<TypeOf<Of>> {
+    const purpose = this.#view.leader === undefined ? 'read' : 'lead';
+    return this.#run({ purpose, route, query: {}, body: [encodeJson(body)], schema, isRead: true, tried: new Set(), unsure: false }, signal);
+  }
+
   /** A mutation at the leader. Throws `outcome-unknown` when time is up and a try may have taken effect. */
   async mutate<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal): Promise<Mutated<TypeOf<Of>>> {
     if (this.#at !== undefined) throw new OffshoreError('permission-denied', { index: this.#at }, { message: 'The past cannot be changed' });
@@ -142,7 +150,7 @@ export class TrackerClient {
     try {
       const value = await this.#askOne(url, ask, attempt.signal);
       this.#contact = { kind: 'made' };
-      this.#view = learn(this.#view, ask.purpose === 'lead' && ask.body.length > 0 ? { kind: 'led', url } : { kind: 'answered', url });
+      this.#view = learn(this.#view, ask.purpose === 'lead' && !isRead(ask) ? { kind: 'led', url } : { kind: 'answered', url });
       return value;
     } catch (error) {
       throw this.#afterFailure(url, ask, error, attempt.signal);
@@ -170,7 +178,7 @@ export class TrackerClient {
     const type = ask.body.length === 0 ? {} : { [headerNames.contentType]: jsonType };
     const message: Message = { to: url, method: routes[ask.route].method, path: pathTo(ask.route, {}, ask.query), headers: { ...this.#identity.headers(), ...this.#holder, ...type }, body: ask.body };
     const deps = { send: this.#send, clock: this.#clock };
-    const answer = ask.body.length === 0
+    const answer = isRead(ask)
       ? await sendWithin(message, limits.trackerReadMs, deps, signal)
       : await this.#doubt.during(url, signal, (inner) => sendWithin(message, limits.trackerMutationMs, deps, inner));
     this.#identity.check(answer, url);
@@ -185,7 +193,7 @@ export class TrackerClient {
     if (this.#contact.kind === 'sought' && error.code === 'unreachable' && this.#soughtForMs() >= limits.firstContactMsMax) {
       return new OffshoreError('no-tracker', { trackers: this.#view.trackers }, { cause: error });
     }
-    if (isSilence(error) && !wasNeverSent(error)) ask.unsure ||= ask.body.length > 0;
+    if (isSilence(error) && !wasNeverSent(error)) ask.unsure ||= !isRead(ask);
     if (signal.aborted) return error;
     const { leader } = error.details;
     const knowsNone = error.code === 'no-leader' && ask.purpose === 'lead';
@@ -202,6 +210,10 @@ export class TrackerClient {
     this.#view = learn(this.#view, { kind: 'not-leader', url, ...named });
     if (this.#view.leader !== undefined && this.#view.leader !== url) ask.tried.delete(this.#view.leader);
   }
+}
+
+function isRead(ask: Ask): boolean {
+  return ask.isRead === true || ask.body.length === 0;
 }
 
 /** After these the request may or may not have been carried out: no answer, or one from a tracker that is about to end (status 500). */

@@ -16,6 +16,7 @@ import { S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
 import { type Element, toDocument, xmlHead } from './core/xml.ts';
 import type { KeyTurns } from './key-turns.ts';
+import type { KnownFolders } from './known-folders.ts';
 import { readXml } from './read-xml.ts';
 import type { Signatures } from './signatures.ts';
 
@@ -24,6 +25,7 @@ export interface Shared {
   readonly cluster: S3Cluster;
   readonly signatures: Signatures;
   readonly turns: KeyTurns;
+  readonly folders: KnownFolders;
   readonly cache: BlockCache;
   readonly clock: Clock;
   readonly rng: Rng;

@@ -1,8 +1,8 @@
-// Verified bytes in memory, by the id of their chunk; those that were used longest ago make room. A request finds a chunk here only after a tracker has
+// An LRU cache of verified bytes, by the id of their chunk. It keeps what is read for the second time. A request finds a chunk here only after a tracker has
 // given it the chunk's id, so users can share them.
 
 import type { ByteRange } from '../base/byte-range.ts';
-import { KiB } from '../base/limits.ts';
+import { KiB, limits } from '../base/limits.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 
 interface Kept {
@@ -11,6 +11,9 @@ interface Kept {
 }
 
 export class ChunkCache implements BlockCache {
+  readonly keepsCopies = true;
+  /** Ids that were read once, in two generations. */
+  #seen = { young: new Set<string>(), old: new Set<string>() };
   readonly #bytesMax: number;
   readonly #kept = new Map<string, Kept>();
   #bytes = 0;
@@ -29,15 +32,22 @@ export class ChunkCache implements BlockCache {
 
   /** One range of each chunk: the one that came last. */
   keep(id: string, start: number, bytes: Uint8Array): void {
+    if (!this.#wasSeen(id)) return;
     this.#drop(id);
-    // A small part of a larger buffer would keep all of that alive.
-    const own = bytes.buffer.byteLength > 2 * bytes.length ? new Uint8Array(bytes) : bytes;
+    const own = new Uint8Array(bytes);
     this.#kept.set(id, { start, bytes: own });
     this.#bytes += weightOf(own);
     for (const oldest of this.#kept.keys()) {
       if (this.#bytes <= this.#bytesMax) return;
       this.#drop(oldest);
     }
+  }
+
+  #wasSeen(id: string): boolean {
+    const { young, old } = this.#seen;
+    if (young.has(id) || old.has(id)) return true;
+    if (young.add(id).size >= limits.s3CacheSeenMax) this.#seen = { young: new Set(), old: young };
+    return false;
   }
 
   #drop(id: string): void {

@@ -1,12 +1,13 @@
 // Port: the cluster as the S3 role uses it. Implementation: roles/s3/s3-cluster.ts. The role's own key reads the settings of buckets, and no file.
 
 import type { Ino } from '../base/ids.ts';
-import type { RemoteFiles } from '../client/remote-files.ts';
+import type { ServingFiles } from '../client/shared/serving-files.ts';
+import type { ManifestAnswer } from '../protocol/namespace-api.ts';
 import type {
   S3KeysAnswer,
   S3KeysQuery,
   S3Place,
-  S3PlaceQuery,
+  S3PlacesQuery,
   S3Ticket,
   S3TicketRequest,
 } from '../protocol/s3-api.ts';
@@ -20,9 +21,12 @@ export interface Acting {
   readonly user?: string | undefined;
 }
 
+/** `content`: of the current object, if the query asked to open it and a tracker has done so. */
+export type FoundPlace = S3Place & { readonly content?: ManifestAnswer['content'] };
+
 export interface S3Client {
-  readonly files: RemoteFiles;
-  place(query: S3PlaceQuery, signal: AbortSignal): Promise<S3Place>;
+  readonly files: ServingFiles;
+  place(query: S3PlacesQuery, signal: AbortSignal): Promise<FoundPlace>;
   keys(query: S3KeysQuery, signal: AbortSignal): Promise<S3KeysAnswer>;
 }
 

@@ -7,15 +7,16 @@ import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { randomId } from '../base/random-id.ts';
 import { randomInt } from '../base/rng.ts';
+import type { RemoteFile } from '../client/remote-files.ts';
 import type { Action } from '../model/bucket-policy/actions.ts';
 import { type Effect, isDeny } from '../model/bucket-policy/statements.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { Outcome } from '../model/operation.ts';
 import { type Need, owns, permits, type User } from '../model/permission.ts';
 import { type BucketRecord, type CannedAcl, isBucketName } from '../model/s3.ts';
-import { bucketRecordOf, objectRecordOf, type S3Place, type S3PlaceQuery } from '../protocol/s3-api.ts';
+import { bucketRecordOf, objectRecordOf, type S3Place, type S3PlacesQuery } from '../protocol/s3-api.ts';
 import { type Call, clientFor } from './call.ts';
-import type { S3Client } from './cluster.ts';
+import type { FoundPlace, S3Client } from './cluster.ts';
 import { blocks } from './core/acl.ts';
 import type { Change } from './core/changes.ts';
 import { S3Error } from './core/errors.ts';
@@ -40,6 +41,8 @@ export interface Wish {
   readonly action?: Action;
   /** Further actions that the request's headers amount to. */
   readonly also?: readonly Action[];
+  /** The request is going to read the bytes of the current object. */
+  readonly opens?: boolean;
 }
 
 const conflicts: readonly ErrorCodeName[] = [
@@ -76,13 +79,21 @@ export async function enterWays(
     if (!keyAllows(scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
       throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
   };
-  const query = { bucket, key: key === '' ? undefined : key, version, denials: 'obeyed' } as const;
+  const query = {
+    bucket,
+    key: key === '' ? undefined : key,
+    version,
+    denials: 'obeyed',
+    open: wish.opens === true || undefined,
+  } as const;
   const own = ticket && clientFor(call, { as: 'caller' });
-  const first = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal)).catch((error: unknown) => {
-    // A key is not told which buckets exist outside its folders.
-    if (error instanceof S3Error) checkScopes(ticket?.scopes ?? []);
-    throw error;
-  });
+  const first: FoundPlace = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal)).catch(
+    (error: unknown) => {
+      // A key is not told which buckets exist outside its folders.
+      if (error instanceof S3Error) checkScopes(ticket?.scopes ?? []);
+      throw error;
+    },
+  );
   const scopes = first.scopes ?? ticket?.scopes ?? [];
   checkScopes(scopes);
   const settings = bucketRecordOf(first.bucket);
@@ -153,8 +164,8 @@ function applyPolicy(
 
 interface Way {
   readonly client: S3Client;
-  readonly query: S3PlaceQuery;
-  readonly place: S3Place;
+  readonly query: S3PlacesQuery;
+  readonly place: FoundPlace;
   readonly scopes: readonly PathScope[];
   readonly isOwner: boolean;
   readonly byPolicy: boolean;
@@ -187,6 +198,18 @@ export class Entered {
 
   get settings(): BucketRecord {
     return this.state.settings;
+  }
+
+  /** The current object as the first look has opened it, if it did. */
+  opened(version: Version): RemoteFile | undefined {
+    const { content, way } = this.#way.place;
+    const isOpened = content !== undefined && way.includes(version.node) && version === this.state.current;
+    return isOpened ? this.client.files.fileOf(version.path, { node: version.node, content }) : undefined;
+  }
+
+  /** Whether the request runs as its caller, with a key that is not limited. */
+  get isUnlimited(): boolean {
+    return !this.#way.byPolicy && this.#way.scopes.length === 0;
   }
 
   /** Trackers of level 4 do not report it. */

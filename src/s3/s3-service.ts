@@ -22,6 +22,7 @@ import { readRequest, type S3Request } from './core/request.ts';
 import { claimOf, withQueryHeaders } from './core/signed-text.ts';
 import { toDocument } from './core/xml.ts';
 import { KeyTurns } from './key-turns.ts';
+import { KnownFolders } from './known-folders.ts';
 import { operationOf } from './operation-table.ts';
 import { Signatures } from './signatures.ts';
 
@@ -49,6 +50,7 @@ export class S3Service implements HttpService {
       clock,
       rng,
       signatures: new Signatures({ cluster, clock }),
+      folders: new KnownFolders({ clock }),
       turns: new KeyTurns(),
       cache: new ChunkCache(limits.s3CacheBytes),
     };
@@ -79,8 +81,15 @@ export class S3Service implements HttpService {
       claim?.stamp === undefined || ticket?.signingKey === undefined
         ? undefined
         : { signingKey: ticket.signingKey, stamp: claim.stamp, signature: claim.signature };
+    const { cluster, signatures, turns, folders, cache, clock, rng } = this.#shared;
     return run({
-      ...this.#shared,
+      cluster,
+      signatures,
+      turns,
+      folders,
+      cache,
+      clock,
+      rng,
       http,
       request,
       sent: { headers: request.headers, body: http.body, signing },

@@ -6,14 +6,18 @@ import { limits } from '../base/limits.ts';
 import { FairCache } from '../http/fair-cache.ts';
 import { keyIdForm } from '../model/access-strings.ts';
 import type { S3Ticket } from '../protocol/s3-api.ts';
-import { isSameSecret, signV4 } from '../security/s3-signature.ts';
+import { isSameSecret, signerV4 } from '../security/s3-signature.ts';
 import type { S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
 import type { Claim } from './core/signed-text.ts';
 
 export class Signatures {
   readonly #deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock };
-  readonly #kept = new FairCache<{ readonly ticket: S3Ticket; readonly untilMs: number }>({
+  readonly #kept = new FairCache<{
+    readonly ticket: S3Ticket;
+    readonly sign: ((text: string) => string) | undefined;
+    readonly untilMs: number;
+  }>({
     entriesMax: limits.s3TicketsMax,
   });
 
@@ -27,15 +31,23 @@ export class Signatures {
     if (!keyIdForm.test(id)) throw new S3Error('InvalidAccessKeyId');
     const name = `${id} ${day?.date} ${day?.region}`;
     const kept = this.#kept.get(name);
-    const signingKey = kept !== undefined && kept.untilMs > clock.monotonicMs() ? kept.ticket.signingKey : undefined;
+    const sign = kept !== undefined && kept.untilMs > clock.monotonicMs() ? kept.sign : undefined;
     for (const text of signature.length > 64 ? [] : texts) {
-      if (signingKey !== undefined) {
-        if (kept !== undefined && isSameSecret(signature, signV4(signingKey, text))) return kept.ticket;
+      if (sign !== undefined) {
+        if (kept !== undefined && isSameSecret(signature, sign(text))) return kept.ticket;
         continue;
       }
       const ticket = await cluster.ticket({ id, text, signature, ...(day === undefined ? {} : { day }) }, signal);
       if (ticket === undefined) continue;
-      this.#kept.set(name, { ticket, untilMs: clock.monotonicMs() + limits.s3TicketMs }, ticket.user.name);
+      this.#kept.set(
+        name,
+        {
+          ticket,
+          sign: ticket.signingKey === undefined ? undefined : signerV4(ticket.signingKey),
+          untilMs: clock.monotonicMs() + limits.s3TicketMs,
+        },
+        ticket.user.name,
+      );
       return ticket;
     }
     throw new S3Error('SignatureDoesNotMatch');

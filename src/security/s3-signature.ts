@@ -1,12 +1,15 @@
 // The arithmetic of S3's signatures, versions 4 and 2. Signed texts have one character a byte, as Node gives headers.
 
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
 export interface SigningDay {
   /** `20261226`. */
   readonly date: string;
   readonly region: string;
 }
+
+/** Of SHA-256. */
+const blockBytes = 64;
 
 /** As hex digits. It signs for one day and one region. */
 export function signingKeyOf(secret: string, { date, region }: SigningDay): string {
@@ -17,6 +20,14 @@ export function signingKeyOf(secret: string, { date, region }: SigningDay): stri
 
 export function signV4(signingKey: string, text: string): string {
   return createHmac('sha256', Buffer.from(signingKey, 'hex')).update(text, 'latin1').digest('hex');
+}
+
+/** `signV4` for many texts: two plain hashes (RFC 2104) take half the time of an `Hmac` object. */
+export function signerV4(signingKey: string): (text: string) => string {
+  const key = Buffer.from(signingKey.padEnd(2 * blockBytes, '0'), 'hex');
+  const [inner, outer] = [0x36, 0x5c].map((pad) => Buffer.from(key.map((byte) => byte ^ pad)).toString('latin1'));
+  return (text) =>
+    hash('sha256', Buffer.from(outer + hash('sha256', Buffer.from(inner + text, 'latin1'), 'binary'), 'latin1'));
 }
 
 export function signV2(secret: string, text: string): string {

@@ -1,12 +1,13 @@
 // A file that is deleted for good is on no disk afterwards, although it shared its chunk with files that stay.
 
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { type LiveCluster, pause, withCluster } from './live-cluster.ts';
+import { seedersHolding } from './segments.ts';
 
 const files = 200;
 
@@ -24,7 +25,7 @@ test('a small file that is deleted for good leaves no byte in any segment, and i
       await cluster.must(['rm', '/tree/7']);
       await cluster.must(['trash', 'empty', '--yes']);
       await cluster.must(['gc', 'run', '--now']);
-      assert.is(await holdersOf(gone, cluster), 0);
+      assert.is(await seedersHolding(gone, cluster), 0);
       await untilAllHold(kept, cluster);
       await cluster.must(['get', '-r', '/tree', join(folder, 'back')]);
       const back = await Promise.all(
@@ -36,28 +37,10 @@ test('a small file that is deleted for good leaves no byte in any segment, and i
 });
 
 async function untilAllHold(body: Buffer, cluster: LiveCluster): Promise<void> {
-  for (let looks = 0; (await holdersOf(body, cluster)) < 3; looks += 1) {
+  for (let looks = 0; (await seedersHolding(body, cluster)) < 3; looks += 1) {
     assert.ok(looks < 600, 'every seeder comes to hold the file');
     await pause(200);
   }
-}
-
-/** Seeders with these bytes anywhere on their disks, as they lie there. */
-async function holdersOf(body: Buffer, cluster: LiveCluster): Promise<number> {
-  const middle = body.subarray(1000, 1064);
-  let holders = 0;
-  for (const seeder of ['seeder-1', 'seeder-2', 'seeder-3']) {
-    const all = await readdir(join(cluster.dir, seeder), { recursive: true, withFileTypes: true });
-    const paths = all.filter((each) => each.isFile()).map((each) => join(each.parentPath, each.name));
-    const found = await Promise.all(paths.map(async (path) => (await bytesOf(path)).includes(middle)));
-    if (found.includes(true)) holders += 1;
-  }
-  return holders;
-}
-
-/** A running seeder may remove a file between the listing and the read. */
-function bytesOf(path: string): Promise<Buffer> {
-  return readFile(path).catch((error) => (error.code === 'ENOENT' ? Buffer.alloc(0) : Promise.reject(error)));
 }
 
 test.run();

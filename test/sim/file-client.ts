@@ -8,7 +8,7 @@ import { randomInt } from '../../src/base/rng.ts';
 import type { TreeFile, UploadSource } from '../../src/client/remote-files.ts';
 import { fileOf } from '../support/fake-client.ts';
 import { drawBody, type ChunkSize } from './bodies.ts';
-import { readWhole, type SimClient } from './client.ts';
+import { readWhole, requestSignal, type SimClient } from './client.ts';
 import { isUnsure, SimUser, type UserOptions } from './sim-user.ts';
 import type { World } from './world.ts';
 
@@ -22,32 +22,48 @@ export interface FileClientOptions extends UserOptions {
 export class FileClient extends SimUser {
   readonly #chunkBytes: ChunkSize;
   readonly #expected = new Map<string, Expected>();
+  readonly #isShared: boolean;
+  /** Paths that the requests of this step use. */
+  readonly #taken = new Set<string>();
   #named = 0;
 
   constructor(options: FileClientOptions, world: World) {
     super(options, world);
     this.#chunkBytes = options.chunkBytes;
+    this.#isShared = options.calls === 'shared';
   }
 
   protected async lookBack(): Promise<void> {
     for (const path of this.#expected.keys()) await this.#read(path, 'must-answer');
   }
 
-  protected step(): Promise<void> {
+  /** A client that shares its calls makes several requests at once, each for another path. */
+  protected async step(): Promise<void> {
+    this.#taken.clear();
+    await Promise.all(Array.from({ length: this.#isShared ? randomInt(this.rng, 1, 6) : 1 }, () => this.#request()));
+  }
+
+  #signal(): AbortSignal {
+    return requestSignal(this.client, this.#isShared && this.rng() < 0.15, this.rng);
+  }
+
+  #request(): Promise<void> {
     const dice = this.rng();
     const old = this.#pickKnown();
+    if (old !== undefined) this.#taken.add(old);
     if (dice < 0.4 || old === undefined) return this.#put(dice < 0.1 && old !== undefined ? old : this.#freshPath());
-    if (dice < 0.5) return this.#putTree();
+    if (dice < 0.5) return this.#isShared ? this.#put(this.#freshPath()) : this.#putTree();
     if (dice < 0.75) return this.#read(old, 'may-fail');
     if (dice < 0.85) return this.#rename(old);
     return this.#remove(old);
   }
 
   async #put(path: string): Promise<void> {
-    const body = drawBody(this.rng, this.#chunkBytes);
+    const whole = drawBody(this.rng, this.#chunkBytes);
+    const body = this.#isShared && this.rng() < 0.8 ? whole.subarray(0, randomInt(this.rng, 1100, 1500)) : whole;
     const source: UploadSource = fileOf(body);
     await this.#change('put', [[path, body]], async () => {
-      const receipt = await this.client.files.upload(source, path, { parents: 'make', signal: new AbortController().signal });
+      const receipt = await this.client.files.upload(source, path, { parents: 'make', signal: this.#signal() });
       this.world.check(() => this.world.durable.receipt(receipt));
     });
   }
@@ -78,7 +94,7 @@ export class FileClient extends SimUser {
   }
 
   async #run(operation: Parameters<SimClient['files']['run']>[0][number]): Promise<void> {
-    const [outcome] = await this.client.files.run([operation], { signal: new AbortController().signal });
+    const [outcome] = await this.client.files.run([operation], { signal: this.#signal() });
     assert(outcome?.ok === true, `a client alone in its directory is obeyed: ${JSON.stringify({ operation, outcome })}`);
   }
 
@@ -98,7 +114,7 @@ export class FileClient extends SimUser {
   async #read(path: string, patience: 'may-fail' | 'must-answer'): Promise<void> {
     const expected = this.#expected.get(path) ?? [undefined];
     this.operations += 1;
-    const found = await readWhole(this.client.files, path).catch((error: unknown) => {
+    const found = await readWhole(this.client.files, path, patience === 'may-fail' ? this.#signal() : undefined).catch((error: unknown) => {
       if (!isOffshoreError(error)) throw error;
       this.note('get', path, messageOf(error));
       assert(patience === 'may-fail', `durable chunks: ${path} can be read when all is well: ${messageOf(error)} ${JSON.stringify(error.details)}`);
@@ -112,7 +128,7 @@ export class FileClient extends SimUser {
 
   /** A file that is surely there. */
   #pickKnown(): string | undefined {
-    const known = [...this.#expected].filter(([, bodies]) => bodies.length === 1 && bodies[0] !== undefined).map(([path]) => path);
+    const known = [...this.#expected].filter(([path, bodies]) => !this.#taken.has(path) && bodies.length === 1 && bodies[0] !== undefined).map(([path]) => path);
     return known[randomInt(this.rng, 0, Math.max(0, known.length - 1))];
   }
 

@@ -52,7 +52,7 @@ Object.assign(limits, { lockLeaseMs: 6000, lockRenewMs: 2000 });
 Object.assign(limits, { treeLeaseMs: 3000, treeRecallMs: 8000, treeRenewMs: 700, treeLeaseMarginMs: 800 });
 
 /** Bundles fit the small segments, and are looked through several times in a seed. */
-Object.assign(limits, { bundleBytesMax: limits.shardedBytesMin, bundleSearchRestMs: 3000 });
+Object.assign(limits, { bundleBytesMax: limits.shardedBytesMin, sharedBodyBytesMax: limits.shardedBytesMin, bundleSearchRestMs: 3000 });
 
 /** Times that fit into a seed. */
 const hastySettings = [
@@ -86,7 +86,7 @@ class ClusterRun {
     for (let at = randomInt(rng, coded ? 4 : 3, 5); at > 0; at -= 1) this.world.addSeeder({ name: `s${at}`, zone: `z${at % 3}` });
     const user = (name: string): UserOptions => ({ name, timeoutMs: randomInt(rng, 2000, 10_000) });
     this.clients = [
-      ...Array.from({ length: randomInt(rng, 0, 2) }, (_, at) => new FileClient({ ...user(`c${at + 1}`), chunkBytes }, this.world)),
+      ...Array.from({ length: randomInt(rng, 0, 2) }, (_, at) => new FileClient({ ...user(`c${at + 1}`), chunkBytes, calls: (seed + at) % 2 === 0 ? 'own' : 'shared' }, this.world)),
       new TreeClient({ ...user('tree'), chunkBytes, historyAgeMs }, this.world),
     ];
     this.clients.push(...this.#leaseUsers(seededRng(seed ^ 0x1ea5e)));

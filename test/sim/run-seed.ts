@@ -43,7 +43,7 @@ class SeedRun {
     const timing = { tickMs: 100, heartbeatTicks: randomInt(rng, 1, 2), electionTicks: randomInt(rng, 10, 20) };
     const logTail = { entries: randomInt(rng, 5, 200), bytes: 1_000_000, heldBytes: 10_000_000 };
     for (const _ of initial) this.world.addTracker({ initial, timing, logTail, join: 'refuse' });
-    this.workload = new Workload({ clients: randomInt(rng, 2, 4), timeoutMs: randomInt(rng, 1000, 20_000) }, this.world);
+    this.workload = new Workload({ calls: seed % 3 === 2 ? 'shared' : 'own', clients: randomInt(rng, 2, 4), timeoutMs: randomInt(rng, 1000, 20_000) }, this.world);
   }
 
   async run(): Promise<void> {

@@ -4,12 +4,13 @@
 import { assert } from '../../src/base/assert.ts';
 import { isOffshoreError, messageOf } from '../../src/base/errors.ts';
 import { seededRng, type Rng } from '../../src/base/rng.ts';
-import { openClient, type SimClient } from './client.ts';
+import { type Calls, openClient, type SimClient } from './client.ts';
 import type { World } from './world.ts';
 
 export interface UserOptions {
   readonly name: string;
   readonly timeoutMs: number;
+  readonly calls?: Calls;
 }
 
 /** After any other error of a change nothing happened. */

@@ -10,7 +10,7 @@ import type { DirectoryEntry } from '../../src/model/node-info.ts';
 import type { HistoryOperation } from '../linearize/history.ts';
 import { toListOutput, toNamespaceOutput, toStatOutput } from '../linearize/models/namespace.ts';
 import type { NamespaceInput, NamespaceOutput } from '../linearize/models/namespace-rules.ts';
-import { openClient, type SimClient } from './client.ts';
+import { type Calls, openClient, requestSignal, type SimClient } from './client.ts';
 import type { World } from './world.ts';
 
 /** What a client is told when it may have happened; after any other error of a change nothing did. */
@@ -31,11 +31,14 @@ export class Workload {
   #state: 'working' | 'stopping' = 'working';
   #busy = 0;
   #made = 0;
+  /** All clients work through this one, as users of a gateway do. They start together, and some hang up. */
+  readonly #gateway: SimClient | undefined;
   thinkMsMax = 1000;
 
-  constructor(options: { readonly clients: number; readonly timeoutMs: number }, world: World) {
+  constructor(options: { readonly clients: number; readonly timeoutMs: number; readonly calls?: Calls }, world: World) {
     this.#world = world;
-    this.#clients = Array.from({ length: options.clients }, (_, at) => ({ ...openClient(`client-${at + 1}`, { timeoutMs: options.timeoutMs }, world), rng: seededRng(world.rng() * 2 ** 32) }));
+    this.#clients = Array.from({ length: options.clients }, (_, at) => ({ ...openClient(`client-${at + 1}`, options, world), rng: seededRng(world.rng() * 2 ** 32) }));
+    this.#gateway = options.calls === 'shared' ? this.#clients[0] : undefined;
   }
 
   start(): void {
@@ -56,15 +59,18 @@ export class Workload {
     const client = this.#clients[at] as Client;
     while (this.#state === 'working') {
       await this.ask(at, this.#draw(client.rng));
-      await client.process.wait('think', client.rng() * this.thinkMsMax);
+      const thinkMs = this.#gateway === undefined ? client.rng() * this.thinkMsMax : this.thinkMsMax / 2 - (this.#world.nowMs % (this.thinkMsMax / 2)) + client.rng();
+      await client.process.wait('think', thinkMs);
     }
   }
 
   async ask(client: number, input: NamespaceInput): Promise<void> {
-    const { files } = this.#clients[client] as Client;
+    const own = this.#clients[client] as Client;
+    const { files } = this.#gateway ?? own;
+    const signal = requestSignal(this.#gateway ?? own, this.#gateway !== undefined && own.rng() < 0.02, own.rng);
     const calledAt = this.#world.nowMs;
     this.#busy += 1;
-    const reply = await answerOf(files, input);
+    const reply = await answerOf(files, input, signal);
     this.#busy -= 1;
     const returnedAt = reply.kind === 'unknown' ? Infinity : this.#world.nowMs;
     this.#world.trace.note(this.#world.nowMs, `client-${client + 1}`, input.kind, () => JSON.stringify({ ...input, reply }));
@@ -94,8 +100,7 @@ function pick<const T>(rng: Rng, list: readonly T[]): T {
   return list[randomInt(rng, 0, list.length - 1)] as T;
 }
 
-async function answerOf(files: RemoteFiles, input: NamespaceInput): Promise<Reply> {
-  const { signal } = new AbortController();
+async function answerOf(files: RemoteFiles, input: NamespaceInput, signal: AbortSignal): Promise<Reply> {
   try {
     if (input.kind === 'stat') return { kind: 'answer', output: toStatOutput(await files.stat(input.path, 'never', signal)) };
     if (input.kind === 'list') return { kind: 'answer', output: toListOutput(await collect(files.list(input.path, signal))) };

@@ -3,7 +3,8 @@
 
 import { setMaxListeners } from 'node:events';
 import { seededRng } from '../../src/base/rng.ts';
-import { createOffshoreClient, type OffshoreClientOptions } from '../../src/client/offshore-client.ts';
+import type { OffshoreClientOptions } from '../../src/client/client-options.ts';
+import { createOffshoreClient } from '../../src/client/offshore-client.ts';
 import type { FileSource, RemoteFiles, UploadSource } from '../../src/client/remote-files.ts';
 import { FakeCluster, type FakeClusterOptions } from './fake-cluster.ts';
 import { nodeSha256 } from './fake-tracker.ts';

@@ -1,7 +1,8 @@
 // The client library on real sockets, for tests that want many operations from one process.
 
 import { createHash } from 'node:crypto';
-import { createOffshoreClient, type OffshoreClientOptions } from '../../src/client/offshore-client.ts';
+import type { OffshoreClientOptions } from '../../src/client/client-options.ts';
+import { createOffshoreClient } from '../../src/client/offshore-client.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { Credential } from '../../src/model/access-strings.ts';
 import { type HttpSend, httpSend } from '../../src/platform/http-send.ts';

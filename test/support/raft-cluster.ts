@@ -1,5 +1,6 @@
 // Several Raft nodes in one process, with the production driver, on disks, streams and a clock of the test's own.
 
+import { limits } from '../../src/base/limits.ts';
 import { assert, mustExist } from '../../src/base/assert.ts';
 import type { Incarnation, NodeName } from '../../src/base/ids.ts';
 import { seededRng, type Rng } from '../../src/base/rng.ts';
@@ -179,6 +180,7 @@ export class RaftCluster implements AsyncDisposable {
   }
 
   async lists(): Promise<readonly (readonly string[])[]> {
+    await this.tick((limits.heldCommitMs + limits.followerApplyMs) / testTiming.tickMs);
     const running = [...this.seats.values()].filter((seat) => seat.node.status().phase === 'running');
     return Promise.all(running.map((seat) => seat.node.useMachine(async () => mustExist(seat.folders.current, 'a state is open').list())));
   }

@@ -38,6 +38,8 @@ export const httpLimits = {
   /** A body of up to this size is read whole before it is stored. */
   s3SmallBodyBytesMax: 256 * KiB,
   s3CacheBytes: 256 * MiB,
+  /** A chunk is cached when it is read again within so many others. */
+  s3CacheSeenMax: 16_384,
   /** How long the role checks signatures with a signing key before it asks a tracker again, and how many it keeps. */
   s3TicketMs: minute,
   s3TicketsMax: 4096,

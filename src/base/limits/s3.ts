@@ -27,6 +27,8 @@ export const s3Limits = {
   s3PresignedMsMax: 7 * day,
   /** What the role has read about a bucket, or about users, is read again after so long. */
   s3LookMsMax: second,
+  /** Folders in which plain requests need no look; the oldest of the user with the most is evicted. */
+  s3KnownFoldersMax: 4096,
   /** Requests to trackers at once, for one S3 request that has many parts or keys. */
   s3LooksAtOnce: 16,
   /** A request that takes longer gets its status, and then a space so often. */

@@ -38,6 +38,8 @@ export const uploadLimits = {
   compactDeadBytesMin: 256 * KiB,
   /** Bundles that lost files, and are joined into one; how long a leader rests after a search for them. */
   bundlesJoinedMax: 16,
+  /** Shorter bundles are merged with their neighbours once they have been left alone. */
+  bundleSmallBytes: 512 * KiB,
   bundleSearchRestMs: 1 * minute,
   bundleSearchRestMsWhenFull: 10 * second,
   /** Bundles of which a smaller share is in use are rewritten; the second one when space is short and history has given way. */

@@ -44,6 +44,10 @@ export function splitOperations(operations: readonly Operation[], bounds: BatchB
   return batches;
 }
 
+export function bytesOf(operations: readonly Operation[]): number {
+  return operations.reduce((sum, operation) => sum + sizeOf(operation).bytes, 0);
+}
+
 /** Fixed fields, ids and lengths of any operation. */
 const headBytes = 128;
 const manifestEntryBytes = 42;

@@ -9,6 +9,7 @@ import { seederById, type Layout, type PartitionLists, type SeederInfo } from '.
 export interface SeederHealth {
   /** EWMA of the time to a good answer; absent before the first. */
   readonly latencyMs?: number;
+  readonly measuredAtMs?: number;
   /** Failures in a row. */
   readonly failures: number;
   readonly failedAtMs: number;
@@ -18,12 +19,14 @@ export type HealthOf = (seeder: SeederId) => SeederHealth | undefined;
 
 /** Weight of the newest sample. */
 const freshShare = 0.2;
+/** A copy must be so many times slower than the fastest to lose its share of the load. */
+const slowFactor = 4;
 
 export const unknownHealth: SeederHealth = { failures: 0, failedAtMs: 0 };
 
-export function afterSuccess(health: SeederHealth, tookMs: number): SeederHealth {
-  const latencyMs = health.latencyMs === undefined ? tookMs : health.latencyMs * (1 - freshShare) + tookMs * freshShare;
-  return { latencyMs, failures: 0, failedAtMs: health.failedAtMs };
+export function afterSuccess(health: SeederHealth, tookMs: number, nowMs = 0): SeederHealth {
+  const latencyMs = (latencyOf(health, nowMs) ?? tookMs) * (1 - freshShare) + tookMs * freshShare;
+  return { latencyMs, measuredAtMs: nowMs, failures: 0, failedAtMs: health.failedAtMs };
 }
 
 export function afterFailure(health: SeederHealth, nowMs: number): SeederHealth {
@@ -36,13 +39,24 @@ export function failedLately(health: SeederHealth | undefined, nowMs: number): b
   return nowMs - health.failedAtMs < Math.min(limits.nodePenaltyMsMax, limits.nodePenaltyMs * 2 ** (health.failures - 1));
 }
 
-/** Readers: copies of `now` and `before`; well ones first, then the reader's zone, then fast ones, spread by chunk among equals. */
-export function rankCopies(copies: readonly SeederInfo[], by: { readonly chunk: ChunkId; readonly zone?: string; readonly nowMs: number; readonly healthOf: HealthOf }): readonly SeederInfo[] {
+export interface CopyRanking {
+  readonly chunk: ChunkId;
+  readonly zone?: string;
+  readonly nowMs: number;
+  readonly healthOf: HealthOf;
+  /** How many chunks this client is reading from a seeder. */
+  readonly readingFrom?: (seeder: SeederId) => number;
+}
+
+/** Readers: copies of `now` and `before`. Healthy ones first, then the reader's zone, then those that are not much slower, then the least busy; spread by chunk among equals. */
+export function rankCopies(copies: readonly SeederInfo[], { chunk, zone, nowMs, healthOf, readingFrom }: CopyRanking): readonly SeederInfo[] {
+  const slowMs = slowFactor * (1 + Math.min(...copies.map(({ id }) => latencyOf(healthOf(id), nowMs) ?? Infinity)));
   const costOf = (seeder: SeederInfo): number =>
-    illness(seeder, by.healthOf(seeder.id), by.nowMs) * 1000
-    + (by.zone !== undefined && seeder.zone !== by.zone ? 100 : 0)
-    + latencyClass(by.healthOf(seeder.id));
-  return orderBy(spread(copies, by.chunk), costOf);
+    illness(seeder, healthOf(seeder.id), nowMs) * 10_000
+    + (zone !== undefined && seeder.zone !== zone ? 1000 : 0)
+    + ((latencyOf(healthOf(seeder.id), nowMs) ?? 0) > slowMs ? 100 : 0)
+    + Math.min(99, readingFrom?.(seeder.id) ?? 0);
+  return orderBy(spread(copies, chunk), costOf);
 }
 
 /** Readers of shards: the order stays, because it puts data before parity, but for those that are not well. */
@@ -66,9 +80,9 @@ function illness(seeder: SeederInfo, health: SeederHealth | undefined, nowMs: nu
   return (failedLately(health, nowMs) ? 1 : 0) + (away ? 2 : 0);
 }
 
-/** Powers of four of a millisecond: a copy must be much slower to lose its share of the load. */
-function latencyClass(health: SeederHealth | undefined): number {
-  return health?.latencyMs === undefined ? 0 : Math.floor(Math.log2(1 + health.latencyMs) / 2);
+/** A measurement expires, or a seeder that was slow once would never be asked, and never be measured again. */
+function latencyOf(health: SeederHealth | undefined, nowMs: number): number | undefined {
+  return nowMs - (health?.measuredAtMs ?? 0) < limits.latencyBelievedMs ? health?.latencyMs : undefined;
 }
 
 /** The first 4 digits name the slice, equal for a whole partition; the next ones are as good as random. */

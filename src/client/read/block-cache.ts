@@ -5,6 +5,8 @@ import type { ChunkId, ContentId } from '../../base/ids.ts';
 import type { ByteSpan } from '../core/chunk-plan.ts';
 
 export interface BlockCache {
+  /** It holds no reference to the bytes that `keep` is given, so their buffer may be reused. */
+  readonly keepsCopies?: boolean;
   /**
    * The bytes of a range that begins with a block, and ends with one or with the last byte there is. Undefined unless all of them are here and are still what
    * they were. Never fails.

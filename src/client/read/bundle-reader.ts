@@ -54,7 +54,9 @@ export class BundleReader {
     const parsed = parseStorageClass(place.storageClass);
     if (this.#recent?.name === nameOf(place)) return this.#fromWhole(place, signal);
     if (parsed?.kind === 'ec' && isCut(parsed, place.bundle.bytes)) return this.#ofShards(place, parsed, signal);
-    return (await this.#ofCopies(place, signal)) ?? this.#fromWhole(place, signal);
+    const bundle = { storageClass: place.storageClass, chunk: place.bundle.chunk, bytes: place.bundle.bytes };
+    const shared = await this.#deps.reader.readShared(bundle, place, (found) => this.isRight(place, found), signal);
+    return shared ?? (await this.#ofCopies(place, signal)) ?? this.#fromWhole(place, signal);
   }
 
   /** The whole chunk. Who wants it at the same time, or next, gets the same bytes. */

@@ -1,6 +1,8 @@
 // Reads one chunk from the best copy that gives the right bytes, or from the first shards that do. What it returns has been compared with the chunk's id;
 // it never says that a chunk is gone before it has asked every seeder of a fresh layout.
 
+import type { SharedRanges } from '../shared/shared-ranges.ts';
+import type { ChunkPart } from '../../model/chunk-parts.ts';
 import { within } from '../../async/deadline.ts';
 import { retry, type Attempt, type RetryOptions } from '../../async/retry.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -38,6 +40,8 @@ export interface ChunkReaderDeps {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly log?: ClientLog;
+  /** Of a client that serves many requests at once. */
+  readonly ranges?: SharedRanges | undefined;
 }
 
 /** What the tries for one chunk found. */
@@ -60,6 +64,11 @@ export class ChunkReader {
 
   /** Verified bytes. Throws `chunk-unreachable` when no copy could be read, `chunk-corrupt` when every copy was wrong. */
   async read(chunk: ChunkToRead, signal: AbortSignal): Promise<Uint8Array> {
+    if (this.#deps.ranges !== undefined && chunk.bytes <= limits.bundledBytesMax) {
+      const isRight = async (found: Uint8Array): Promise<boolean> => await this.#deps.hasher.name(found) === chunk.chunk;
+      const quick = await this.readShared(chunk, { offset: 0, bytes: chunk.bytes }, isRight, signal);
+      if (quick !== undefined) return quick;
+    }
     const tries: Tries = { seeders: new Set(), others: 0, wrong: 0 };
     const { clock, rng } = this.#deps;
     try {
@@ -89,6 +98,19 @@ export class ChunkReader {
     }
   }
 
+  /** A small part, in a call that it shares with other reads. Undefined when that does not give the right bytes. */
+  async readShared(chunk: Omit<ChunkToRead, 'path'>, { offset, bytes }: ChunkPart, isRight: (found: Uint8Array) => Promise<boolean>, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    const { ranges, layouts, doubts } = this.#deps;
+    const layout = layouts.peek();
+    const parsed = parseStorageClass(chunk.storageClass);
+    if (ranges === undefined || layout === undefined || (parsed?.kind === 'ec' && isCut(parsed, chunk.bytes))) return undefined;
+    const [copy] = this.copiesOf(chunk, layout);
+    const found = copy && await ranges.read(copy, chunk.storageClass, { chunk: chunk.chunk, offset, bytes }, signal);
+    if (copy === undefined || found === undefined || await isRight(found)) return found;
+    doubts.tell(copy, chunk);
+    return undefined;
+  }
+
   /** The seeders that may have a chunk, best first. */
   copiesOf(chunk: Omit<ChunkToRead, 'path'>, layout: Layout): readonly SeederInfo[] {
     const parsed = parseStorageClass(chunk.storageClass);
@@ -96,7 +118,7 @@ export class ChunkReader {
     if (parsed === undefined || lists === undefined) return [];
     const { seeders, clock } = this.#deps;
     const zone = this.#zone === undefined ? {} : { zone: this.#zone };
-    return rankCopies(readersOf(layout, lists, slotsHolding(parsed, chunk.bytes)), { chunk: chunk.chunk, ...zone, nowMs: clock.monotonicMs(), healthOf: seeders.healthOf });
+    return rankCopies(readersOf(layout, lists, slotsHolding(parsed, chunk.bytes)), { chunk: chunk.chunk, ...zone, nowMs: clock.monotonicMs(), healthOf: seeders.healthOf, readingFrom: seeders.readingFrom });
   }
 
   async #attempt(chunk: ChunkToRead, tries: Tries, attempt: Attempt): Promise<Uint8Array> {

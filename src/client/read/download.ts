@@ -1,6 +1,7 @@
 // An open file version and its bytes: pages from the trackers, chunks read ahead in order and verified, holes made here.
 // A read holds a bounded number of chunks and gives out nothing that was not compared with the namespace's word.
 
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { mustNotBeAborted } from '../../async/abort.ts';
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { fromBase64 } from '../../base/base64.ts';
@@ -9,7 +10,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { manifestAnswer } from '../../protocol/namespace-api.ts';
+import { type ManifestAnswer, manifestAnswer } from '../../protocol/namespace-api.ts';
 import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { blocksAround } from './block-reader.ts';
@@ -30,20 +31,31 @@ export interface DownloadDeps {
   readonly bundles: BundleReader;
 }
 
+export interface FileName {
+  readonly path: string;
+  readonly follow?: 'none' | undefined;
+}
+
 /** What an open file needs to read itself. */
 type ReadDeps = Omit<DownloadDeps, 'trackers'>;
 
 /** Opens the present version. Throws `is-a-directory` and what else the path deserves. */
-export async function openFile({ path, follow }: { readonly path: string; readonly follow?: 'none' | undefined }, deps: DownloadDeps, signal: AbortSignal): Promise<RemoteFile> {
-  const { node, content } = await deps.trackers.read('manifest', { path, follow, page: 0, pages: 1, bundled: 'too' }, manifestAnswer, signal);
+export async function openFile(name: FileName, deps: DownloadDeps, signal: AbortSignal): Promise<RemoteFile> {
+  return fileOf(name, await deps.trackers.read('manifest', { ...name, page: 0, pages: 1, bundled: 'too' }, manifestAnswer, signal), deps);
+}
+
+/** The version whose first manifest page a tracker has sent. */
+export function fileOf({ path, follow }: FileName, { node, content }: Omit<ManifestAnswer, 'index'>, deps: DownloadDeps): RemoteFile {
   if (content.kind === 'inline') return new InlineFile(path, node, mustDecode(path, content.base64, node));
   if (content.kind === 'chunked') return new ChunkedFile(path, node, new ManifestPages({ path, follow, node, content }, deps), deps);
   return new BundledFile(node, placeIn(path, node, content), {
-    ...deps,
+    bundles: deps.bundles, hasher: deps.hasher, bandwidth: deps.bandwidth,
     readMoved: async (place, inner) => {
       const now = await deps.trackers.read('manifest', { path, follow, version: node.version, page: 0, pages: 1, bundled: 'too' }, manifestAnswer, inner).catch((error: unknown) => {
         throw isGone(error, deps.trackers) ? new OffshoreError('changed', { path }, { cause: error }) : error;
       });
+      // This route does not name bundles to users.
+      if (now.content.kind === 'inline') return mustDecode(path, now.content.base64, node);
       if (now.content.kind === 'bundled') return now.content.bundle.chunk === place.bundle.chunk ? undefined : deps.bundles.read(placeIn(path, node, now.content), inner);
       const entry = now.content.kind === 'chunked' ? now.content.pages[0]?.[0] : undefined;
       if (now.content.kind !== 'chunked' || entry?.kind !== 'chunk') return undefined;
@@ -174,7 +186,7 @@ class ChunkedFile implements RemoteFile {
     if (part !== undefined) return part;
     const bytes = await this.#chunk(chunk, signal);
     if (fetch === 'blocks') cache?.keep(chunk.chunk, 0, bytes);
-    if (isWhole) return bytes;
+    if (isWhole) return cache === undefined || cache.keepsCopies === true ? chunkBuffers.handOver(bytes) : bytes;
     this.#recent = { number: slice.number, bytes };
     return bytes.slice(start, end);
   }

@@ -1,6 +1,7 @@
 // Work ahead of a reader: a few items under way at once, results in the order of the items. Nothing is still running when the
 // iteration has ended, however it ends.
 
+import { Canceller } from '../../async/canceller.ts';
 import { notNeeded, onAbort, toAbortError } from '../../async/abort.ts';
 
 type Settled<R> = { readonly kind: 'done'; readonly value: R } | { readonly kind: 'failed'; readonly error: unknown };
@@ -8,7 +9,7 @@ type Settled<R> = { readonly kind: 'done'; readonly value: R } | { readonly kind
 export async function* inOrder<T, R>(
   items: Iterable<T>, limit: number, work: (item: T, signal: AbortSignal) => Promise<R>, signal: AbortSignal,
 ): AsyncGenerator<R, void, undefined> {
-  const controller = new AbortController();
+  const controller = new Canceller();
   const off = onAbort(signal, () => controller.abort(toAbortError(signal)));
   const ahead: Promise<Settled<R>>[] = [];
   const rest = items[Symbol.iterator]();

@@ -6,7 +6,11 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, type OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { SeederInfo } from '../../model/layout.ts';
-import type { SeederClient } from './seeder-client.ts';
+
+export interface AskOptions extends HedgeOptions {
+  /** A seeder that is overtaken after this time is asked last for a while. */
+  readonly overtakenMs?: number;
+}
 
 export type AskSeeder<T> = (seeder: SeederInfo, signal: AbortSignal) => Promise<T>;
 
@@ -15,8 +19,8 @@ type Heard<T> = { readonly kind: 'answer'; readonly value: T } | { readonly kind
 
 /** The first success. When all fail, the error that says most. `ask` must be safe to run at several seeders. */
 export async function askHedged<T>(
-  seeders: readonly SeederInfo[], ask: AskSeeder<T>, options: HedgeOptions,
-  deps: { readonly client: SeederClient; readonly clock: Clock }, signal: AbortSignal,
+  seeders: readonly SeederInfo[], ask: AskSeeder<T>, options: AskOptions,
+  deps: { readonly client: { blame(seeder: SeederInfo): void }; readonly clock: Clock }, signal: AbortSignal,
 ): Promise<T> {
   let told: OffshoreError | undefined;
   let winner = seeders.length;
@@ -33,7 +37,7 @@ export async function askHedged<T>(
       }
       told = moreTelling(told, error);
       const isOvertaken = inner.aborted && !signal.aborted && rank < winner && winner < seeders.length;
-      if (isOvertaken && deps.clock.monotonicMs() - startedMs >= limits.overtakenMsMin) deps.client.blame(seeder);
+      if (isOvertaken && deps.clock.monotonicMs() - startedMs >= (options.overtakenMs ?? limits.overtakenMsMin)) deps.client.blame(seeder);
       throw error;
     }
   });

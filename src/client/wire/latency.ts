@@ -7,16 +7,19 @@ const samplesNeeded = 8;
 export class Latency {
   readonly #samples: number[] = [];
   #at = 0;
+  /** Sorting for every request would cost more than a small request's own work. */
+  #known: number | undefined;
 
   add(ms: number): void {
     this.#samples[this.#at] = ms;
     this.#at = (this.#at + 1) % samplesKept;
+    if (ms > (this.#known ?? 0) || this.#at % samplesNeeded === 0) this.#known = undefined;
   }
 
   /** Undefined until there is enough to judge by. */
   p95(): number | undefined {
     if (this.#samples.length < samplesNeeded) return undefined;
-    const sorted = [...this.#samples].sort((left, right) => left - right);
-    return sorted[Math.floor(sorted.length * 0.95)];
+    this.#known ??= this.#samples.toSorted((left, right) => left - right)[Math.floor(this.#samples.length * 0.95)];
+    return this.#known;
   }
 }

@@ -14,12 +14,13 @@ import type { SeederInfo } from '../../model/layout.ts';
 import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
-import { pathTo } from '../../protocol/routes.ts';
-import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
+import { pathTo, routes } from '../../protocol/routes.ts';
+import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { afterFailure, afterSuccess, unknownHealth, type HealthOf, type SeederHealth } from '../core/copy-rank.ts';
+import type { AskOptions } from './ask-hedged.ts';
 import { Latency } from './latency.ts';
 import type { WriteGrant } from './layout-cache.ts';
 import { mustSucceed, sendWithin } from '../../rpc/send-within.ts';
@@ -32,6 +33,9 @@ export interface WriteAs {
 
 /** Who stored chunks that are asked about: this client, which knows that they are right, or another program. */
 export type Sender = 'this-client' | 'anyone';
+
+/** `small`: requests wait for it that should take milliseconds, so a slow seeder is given up early. */
+export type Pace = 'usual' | 'small';
 
 /** A chunk by class and name. */
 export interface ChunkRef {
@@ -58,10 +62,14 @@ export class SeederClient {
   readonly #send: Send;
   readonly #clock: Clock;
   readonly #health = new Map<SeederId, SeederHealth>();
+  /** Whole chunks that are being read. */
+  readonly #reading = new Map<SeederId, number>();
   readonly readHedges: HedgeBudget;
   readonly writeHedges: HedgeBudget;
   readonly #reads = new Latency();
   readonly #writes = new Latency();
+  readonly #smallReads = new Latency();
+  readonly #smallWrites = new Latency();
 
   /** How long callers wait for a chunk to be read or written, whoever does it in the end. */
   constructor(patience: { readonly readMs: number; readonly writeMs: number }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock }) {
@@ -74,6 +82,8 @@ export class SeederClient {
 
   readonly healthOf: HealthOf = (seeder) => this.#health.get(seeder);
 
+  readonly readingFrom = (seeder: SeederId): number => this.#reading.get(seeder) ?? 0;
+
   /** When a read should be joined by one from the next copy. */
   get hedgeReadMs(): number {
     const p95 = this.#reads.p95();
@@ -83,6 +93,12 @@ export class SeederClient {
   get hedgeWriteMs(): number {
     const p95 = this.#writes.p95();
     return p95 === undefined ? limits.hedgeWriteMsUnknown : Math.min(limits.hedgeWriteMsMax, Math.max(limits.hedgeWriteMsMin, 4 * p95));
+  }
+
+  writeHedging(pace: Pace): AskOptions {
+    if (pace === 'usual') return { delayMs: this.hedgeWriteMs, budget: this.writeHedges };
+    const delayMs = smallLateMs(this.#smallWrites);
+    return { delayMs, overtakenMs: delayMs };
   }
 
   /** How long one pack may take: it has no other seeder beside it, so a coordinator that hangs is given up earlier than elsewhere. */
@@ -96,10 +112,10 @@ export class SeederClient {
     this.#health.set(seeder.id, afterFailure(this.#health.get(seeder.id) ?? unknownHealth, this.#clock.monotonicMs()));
   }
 
-  async put(seeder: SeederInfo, chunk: PackedChunk, as: WriteAs, signal: AbortSignal): Promise<StoredChunk> {
+  async put(seeder: SeederInfo, chunk: PackedChunk, as: WriteAs, signal: AbortSignal, pace: Pace = 'usual'): Promise<StoredChunk> {
     const path = pathTo('putChunk', { class: as.grant.storageClass, chunk: chunk.chunk });
     const message = { method: 'PUT', path, headers: this.#writeHeaders(as, bytesType), body: [chunk.bytes] } as const;
-    const answer = await this.#exchange({ seeder, ms: limits.requestTimeoutMs, message, latency: this.#writes }, signal);
+    const answer = await this.#exchange({ seeder, ms: limits.requestTimeoutMs, message, latency: pace === 'small' ? this.#smallWrites : this.#writes }, signal);
     return mustParse(answer, storedChunk, seeder.name);
   }
 
@@ -128,7 +144,10 @@ export class SeederClient {
 
   /** The whole chunk, as it came: the caller verifies it. */
   async get(seeder: SeederInfo, chunk: ChunkRef & { readonly bytes: number }, signal: AbortSignal): Promise<Uint8Array> {
-    const body = await this.#read(seeder, chunk, undefined, signal);
+    const { id } = seeder;
+    this.#reading.set(id, this.readingFrom(id) + 1);
+    const answer = await this.#ask(seeder, chunk, undefined, signal, { [headerNames.verifies]: 'sha256' }).finally(() => this.#reading.set(id, this.readingFrom(id) - 1));
+    const body = concatBytes(answer.body);
     if (body.length !== chunk.bytes) throw new OffshoreError('chunk-corrupt', { chunk: chunk.chunk, node: seeder.name, bytes: body.length });
     return body;
   }
@@ -143,6 +162,12 @@ export class SeederClient {
       if (error instanceof DecodeError) throw new OffshoreError('bad-answer', { node: seeder.name }, { cause: error });
       throw error;
     }
+  }
+
+  /** The ranges as one body, as they came: the caller verifies them. A late response is a `timeout`. */
+  async getRanges(seeder: SeederInfo, request: ReadRangesRequest, signal: AbortSignal): Promise<Uint8Array> {
+    const message = { method: 'POST', path: routes.readRanges.pattern, headers: { ...this.#identity.headers(), [headerNames.contentType]: jsonType }, body: [encodeJson(request)] } as const;
+    return concatBytes((await this.#exchange({ seeder, ms: smallLateMs(this.#smallReads), message, latency: this.#smallReads }, signal)).body);
   }
 
   /** One shard of a chunk, that number or whichever the seeder has; the caller verifies its data. */
@@ -195,7 +220,7 @@ export class SeederClient {
       mustSucceed(answer, seeder.name);
       const tookMs = this.#clock.monotonicMs() - startedMs;
       exchange.latency?.add(tookMs);
-      this.#health.set(seeder.id, afterSuccess(this.#health.get(seeder.id) ?? unknownHealth, tookMs));
+      this.#health.set(seeder.id, afterSuccess(this.#health.get(seeder.id) ?? unknownHealth, tookMs, startedMs + tookMs));
       return answer;
     } catch (error) {
       // Being stopped by the caller says nothing about the seeder, nor do answers that are in order.
@@ -215,7 +240,11 @@ export class SeederClient {
   }
 }
 
+function smallLateMs(latency: Latency): number {
+  return Math.max(limits.smallCallLateMsMin, 4 * (latency.p95() ?? limits.hedgeReadMsUnknown / 4));
+}
+
 /** Refusals of a seeder that is well: the layout moved on, it never had the chunk, the others are away. */
 function isFairAnswer(error: unknown): boolean {
-  return isOffshoreError(error, 'layout-changed') || isOffshoreError(error, 'chunk-missing') || isOffshoreError(error, 'too-few-copies');
+  return isOffshoreError(error, 'layout-changed') || isOffshoreError(error, 'chunk-missing') || isOffshoreError(error, 'too-few-copies') || isOffshoreError(error, 'no-such-route');
 }

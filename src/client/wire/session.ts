@@ -11,7 +11,8 @@ import type { Operation, OperationId, Outcome } from '../../model/operation.ts';
 import type { BatchRequest } from '../../protocol/batch-api.ts';
 import { batchAnswer, type CloseSessionRequest, sessionAnswer } from '../../protocol/batch-api.ts';
 import { empty } from '../../protocol/schema/values.ts';
-import { splitOperations } from '../core/batch-split.ts';
+import { bytesOf, splitOperations } from '../core/batch-split.ts';
+import type { SharedBatches } from '../shared/shared-batches.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import { toWireOperation } from './wire-operation.ts';
 
@@ -34,6 +35,7 @@ interface RunOptions {
   readonly signal: AbortSignal;
   /** `answered`: a batch that no tracker answers in time goes out again, unchanged, until one does or the caller stops it: then nobody has to guess what became of it. */
   readonly until?: 'answered';
+  readonly directories?: BatchRequest['directories'];
 }
 
 /** `unsure`: an earlier try of the batch may have run too. */
@@ -47,6 +49,7 @@ const registrationsMax = 3;
 
 export class ClientSession {
   readonly #trackers: TrackerClient;
+  readonly #shared: SharedBatches | undefined;
   readonly #registering = new Coalesce<'session', Registration>();
   /** Batches and outcomes that the trackers remember for one session. */
   readonly #batches = new Semaphore({ permits: limits.sessionSequencesMax, waitersMax: limits.sessionWaitersMax });
@@ -55,7 +58,8 @@ export class ClientSession {
   readonly #closing: AbortSignal;
   #registration: Registration | undefined;
 
-  constructor(deps: { readonly trackers: TrackerClient; readonly closing: AbortSignal }) {
+  constructor(deps: { readonly trackers: TrackerClient; readonly closing: AbortSignal; readonly shared?: SharedBatches | undefined }) {
+    this.#shared = deps.shared;
     this.#trackers = deps.trackers;
     this.#closing = deps.closing;
   }
@@ -112,10 +116,10 @@ export class ClientSession {
   }
 
   async #send(batch: readonly Operation[], session: NonNullable<BatchRequest['session']>, options: RunOptions): Promise<BatchResult> {
-    const request: BatchRequest = { session, operationId: options.operationId, operations: batch.map(toWireOperation) };
+    const request: BatchRequest = { session, operationId: options.operationId, operations: batch.map(toWireOperation), ...(options.directories && { directories: options.directories }) };
     for (let wasUnsure = false; ;) {
       try {
-        const { value, unsure } = await this.#trackers.mutate('batch', request, batchAnswer, options.signal);
+        const { value, unsure } = await (this.#shared?.send(request, bytesOf(batch), options.signal) ?? this.#trackers.mutate('batch', request, batchAnswer, options.signal));
         if (value.outcomes.length !== batch.length) throw new OffshoreError('bad-answer', { outcomes: value.outcomes.length, expected: batch.length });
         return { outcomes: value.outcomes, unsure: unsure || wasUnsure };
       } catch (error) {

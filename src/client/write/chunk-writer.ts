@@ -19,7 +19,7 @@ import { failedLately, rankCoordinators, writersOf } from '../core/copy-rank.ts'
 import { planPacks } from '../core/pack-plan.ts';
 import { type Reach, reachOf } from '../core/reach.ts';
 import type { LayoutCache, WriteGrant } from '../wire/layout-cache.ts';
-import type { Sender, SeederClient, WriteAs } from '../wire/seeder-client.ts';
+import type { Pace, Sender, SeederClient, WriteAs } from '../wire/seeder-client.ts';
 
 /** A chunk by its name and its length, which decides how its class stores it. */
 export interface NamedChunk {
@@ -85,14 +85,14 @@ export class ChunkWriter {
   }
 
   /** Sends one chunk to the first coordinator that makes it durable; a slow one is joined by the next (a PUT may safely run twice). */
-  async send(chunk: PackedChunk, grant: WriteGrant, signal: AbortSignal): Promise<Holders> {
+  async send(chunk: PackedChunk, grant: WriteGrant, signal: AbortSignal, pace: Pace = 'usual'): Promise<Holders> {
     return this.#retried(async (attempt) => {
       const layout = await this.#layoutFor(attempt);
       const ranked = this.#coordinators(layout, chunk, grant);
       const as = { grant, layout: layout.version };
-      const ask = (seeder: SeederInfo, inner: AbortSignal): Promise<StoredChunk> => this.#seeders.put(seeder, chunk, as, inner);
+      const ask = (seeder: SeederInfo, inner: AbortSignal): Promise<StoredChunk> => this.#seeders.put(seeder, chunk, as, inner, pace);
       const deps = { client: this.#seeders, clock: this.#clock };
-      const stored = await askHedged(ranked, ask, { delayMs: this.#seeders.hedgeWriteMs, budget: this.#seeders.writeHedges }, deps, attempt.signal);
+      const stored = await askHedged(ranked, ask, this.#seeders.writeHedging(pace), deps, attempt.signal);
       return new Set(stored.seeders);
     }, signal);
   }

@@ -168,12 +168,12 @@ function toState(
   return { reach: by.context.writer.judge({ chunk, bytes: bytes.length }, holders, by.grant).reach, shared: false };
 }
 
-function toContent(
+export function toContent(
   { bytes: { length }, chunk }: NamedBytes,
   place: PlaceInBundle | undefined,
   { storageClass, stamp }: WriteGrant,
-  { chunkBytes, sha256 }: UploadContext,
-): FileContent {
+  { chunkBytes, sha256 }: Pick<UploadContext, 'chunkBytes' | 'sha256'>,
+): Exclude<FileContent, { kind: 'inline' }> {
   const entry: ManifestEntry =
     chunk === undefined ? { kind: 'hole', bytes: length } : { kind: 'chunk', chunk, bytes: length };
   const contentId = contentIdOf({ bytes: length, chunkBytes, entries: [entry] }, sha256);

@@ -1,5 +1,6 @@
 // What every upload of a client shares: its parts and its settings. Data only.
 
+import type { SharedBodies } from '../shared/shared-bodies.ts';
 import type { Semaphore } from '../../async/semaphore.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Rng } from '../../base/rng.ts';
@@ -22,6 +23,8 @@ export interface UploadContext {
   readonly session: ClientSession;
   readonly level: ClusterLevel;
   readonly classes: NewFileClass;
+  /** Of a client that serves many requests at once. */
+  readonly bodies?: SharedBodies;
   readonly hasher: ChunkHasher;
   readonly sha256: Sha256;
   readonly clock: Clock;

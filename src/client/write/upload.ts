@@ -30,6 +30,8 @@ import { UploadPage } from './upload-page.ts';
 
 export async function upload(source: UploadSource, path: string, options: UploadOptions, shared: UploadContext): Promise<Receipt> {
   const context = options.chunkBytes === undefined ? shared : { ...shared, chunkBytes: Math.min(options.chunkBytes, shared.chunkBytes) };
+  const quick = await uploadShared(source, path, options, context);
+  if (quick !== undefined) return quick;
   const budget = new BudgetShare(context.budget);
   const settled = new Set<number>();
   const pieces = cut(source, { path, chunkBytes: context.chunkBytes, settled, memory: context.memory }, budget, options.signal);
@@ -49,6 +51,33 @@ export async function upload(source: UploadSource, path: string, options: Upload
     await pieces.return(undefined);
     budget[Symbol.dispose]();
   }
+}
+
+/** A small file in a bundle with concurrent uploads. Undefined when it must take the usual way. */
+async function uploadShared(source: UploadSource, path: string, options: UploadOptions, context: UploadContext): Promise<Receipt | undefined> {
+  const { signal, chunkBytes, durability } = options;
+  if (source.kind !== 'file' || source.memory !== undefined || context.bodies?.takes(source.bytes) !== true || (chunkBytes ?? durability) !== undefined) return undefined;
+  const bytes = await readPiece(source, { path, offset: 0, bytes: source.bytes });
+  const stored = await context.bodies.store(bytes, options.storageClass ?? await context.classes.of(path, signal), signal);
+  if (stored === undefined) return undefined;
+  const { content, reach, abandon } = stored;
+  try {
+    const outcome = await publishOnce(content, path, options, context);
+    if (outcome?.ok === false && outcome.code === 'reupload') return undefined;
+    const { index } = mustBeDone(outcome, { path });
+    options.onProgress?.({ path, bytesTotal: bytes.length, bytesDone: bytes.length, bytesShared: 0, chunksDone: 1 });
+    return { path, bytes: bytes.length, contentId: content.contentId, index, ...reach, bytesShared: 0 };
+  } catch (error) {
+    if (isRefusal(error)) await abandon();
+    throw error;
+  }
+}
+
+async function publishOnce(content: FileContent, path: string, options: UploadOptions, context: UploadContext): Promise<Outcome | undefined> {
+  if (options.publish !== undefined) return options.publish(content);
+  const operation = publishOperation(path, content, { ...options, extended: await options.extended });
+  const operationId = (options.operationId ?? randomId(context.rng)) as OperationId;
+  return (await publishFiles([operation], { operationId, signal: options.signal }, context))[0];
 }
 
 /** Before a byte is sent, and before a byte of a stream is read. */
@@ -86,9 +115,7 @@ export function publishOperation(
 }
 
 async function publishInline(bytes: Uint8Array, path: string, options: UploadOptions, context: UploadContext): Promise<Receipt> {
-  const operation = publishOperation(path, { kind: 'inline', bytes }, { ...options, extended: await options.extended });
-  const operationId = (options.operationId ?? randomId(context.rng)) as OperationId;
-  const outcome = await options.publish?.(operation.content) ?? (await publishFiles([operation], { operationId, signal: options.signal }, context))[0];
+  const outcome = await publishOnce({ kind: 'inline', bytes }, path, options, context);
   const { index, contentId } = mustBeDone(outcome, { path });
   if (contentId === undefined) throw new OffshoreError('bad-answer', { path, reason: 'no content id' });
   options.onProgress?.({ path, bytesTotal: bytes.length, bytesDone: bytes.length, bytesShared: 0, chunksDone: 0 });

@@ -1,6 +1,7 @@
 // `/api/live`: one answer that does not end, with the state of the cluster and the changes of the folder on screen. The gateway asks for the state once
 // for all pages.
 
+import { anySignal } from '../../async/abort.ts';
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -46,7 +47,7 @@ export class Newsroom {
   ): AsyncGenerator<News, void, undefined> {
     const { clock } = this.#deps;
     const over = new AbortController();
-    const signal = AbortSignal.any([outer, over.signal]);
+    const signal = anySignal([outer, over.signal]);
     const endMs = clock.monotonicMs() + lastsMs;
     const seen: { news?: News | undefined; wake?: AbortController; isLost?: true } = {};
     const tell = (news: News): void => {

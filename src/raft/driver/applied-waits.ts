@@ -14,6 +14,10 @@ interface Wait {
 export class AppliedWaits {
   #waits: readonly Wait[] = [];
 
+  get size(): number {
+    return this.#waits.length;
+  }
+
   /** Resolves once an entry behind `index` is applied. `applied` is the newest one so far. */
   beyond(index: LogIndex, applied: LogIndex, signal: AbortSignal): Promise<void> {
     mustNotBeAborted(signal);

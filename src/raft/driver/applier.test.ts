@@ -11,17 +11,18 @@ import { makeMessage } from '../core/message.ts';
 import { localApplyThread, type Message } from '../core/types.ts';
 import { Applier } from './applier.ts';
 
-function makeApplier() {
+function makeApplier(mayDelay = false) {
+  const clock = new ManualClock();
   const machine = AppendListMachine.open(memoryKv());
   const [groups, delivered, failures]: [number[], number[], unknown[]] = [[], [], []];
   const applier = new Applier<number, 'note'>({
-    clock: new ManualClock(), machine: () => machine,
+    clock, mayDelay: () => mayDelay, machine: () => machine,
     prepare: (entry) => ({ entry: { index: entry.index as LogIndex, term: entry.term as Term, data: entry.data }, note: 'note' }),
     applied: (group) => groups.push(group.length),
     deliver: (messages) => delivered.push(...messages.map((message) => message.index)),
     failed: (error) => failures.push(error),
   });
-  return { applier, machine, groups, delivered, failures };
+  return { applier, clock, machine, groups, delivered, failures };
 }
 
 function apply(from: number, to: number): Message {
@@ -42,6 +43,23 @@ test('a group is bounded, and an answer waits for the last entry of its message'
   applier.enqueue(apply(1, limits.applyGroupEntriesMax + 10));
   await applier.whenIdle();
   assert.equal([groups, delivered], [[limits.applyGroupEntriesMax, 10], [limits.applyGroupEntriesMax + 10]]);
+});
+
+test('a follower gathers entries for a while, and applies them at once when they are needed', async () => {
+  const { applier, clock, groups } = makeApplier(true);
+  applier.enqueue(apply(1, 1));
+  await clock.advance(1);
+  applier.enqueue(apply(2, 2));
+  applier.enqueue(apply(3, 4));
+  await clock.advance(limits.followerApplyMs - 2);
+  assert.equal(groups, [1]);
+  await clock.advance(1);
+  applier.enqueue(apply(5, 6));
+  await settle();
+  assert.equal(groups, [1, 3]);
+  applier.catchUp();
+  await settle();
+  assert.equal([groups, clock.pending], [[1, 3, 2], 0]);
 });
 
 test('a task runs between two groups, before any further one', async () => {

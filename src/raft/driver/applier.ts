@@ -1,7 +1,7 @@
 // Feeds committed entries to the state machine: in order, in bounded groups, one durable batch a group. Between two groups
 // the state stands still: that is when it is pinned or replaced. Whatever goes wrong here ends the process (S7).
 
-import type { Clock } from '../../base/clock.ts';
+import type { CancelTimer, Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { CommittedEntry, StateMachine } from '../../storage/state-machine.ts';
 import type { Entry, Message } from '../core/types.ts';
@@ -23,6 +23,8 @@ export interface ApplierDeps<Result, Note> {
   readonly applied: (group: readonly PreparedEntry<Note>[], results: readonly Result[], ms: number) => void;
   readonly deliver: (messages: readonly Message[]) => void;
   readonly failed: (error: unknown) => void;
+  /** Whether committed entries may wait to be applied with later ones, because nothing needs them now. */
+  readonly mayDelay?: () => boolean;
 }
 
 interface Task {
@@ -38,19 +40,32 @@ export class Applier<Result, Note> {
   #done = 0;
   #tasks: Task[] = [];
   readonly #thread: LocalThread;
+  /** Set while entries wait. */
+  #cancelDelay: CancelTimer | undefined;
+  #appliedMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ApplierDeps<Result, Note>) {
     this.#deps = deps;
     this.#thread = new LocalThread({
-      hasWork: () => this.#tasks.length > 0 || this.#messages.length > 0,
+      hasWork: () => this.#tasks.length > 0 || (this.#messages.length > 0 && this.#cancelDelay === undefined),
       work: () => this.#tasks.shift()?.run() ?? this.#applyGroup(),
       failed: (error) => this.#failed(error),
     });
   }
 
   enqueue(message: Message): void {
-    this.#messages.push(message);
-    this.#thread.wake();
+    const { clock, mayDelay } = this.#deps;
+    const isFirst = this.#messages.push(message) === 1;
+    const delayMs = this.#appliedMs + limits.followerApplyMs - clock.monotonicMs();
+    if (delayMs <= 0 || mayDelay?.() !== true || message.entries.some(({ type }) => type !== 'normal')) this.catchUp();
+    else if (isFirst) this.#cancelDelay = clock.schedule(delayMs, () => this.catchUp());
+  }
+
+  /** Applies what waits, without further delay. */
+  catchUp(): void {
+    this.#cancelDelay?.();
+    this.#cancelDelay = undefined;
+    if (this.#messages.length > 0) this.#thread.wake();
   }
 
   /** Runs `task` between two groups, before any further one. Rejects when applying failed: then the state stands still for good. */
@@ -65,6 +80,7 @@ export class Applier<Result, Note> {
 
   /** Resolves when nothing is left to apply, or when applying failed. */
   whenIdle(): Promise<void> {
+    this.catchUp();
     return this.#thread.whenIdle();
   }
 
@@ -77,6 +93,7 @@ export class Applier<Result, Note> {
     const { group, answered } = this.#takeGroup();
     if (group.length > 0) {
       const startedMs = this.#deps.clock.monotonicMs();
+      this.#appliedMs = startedMs;
       const results = await this.#deps.machine().apply(group.map((prepared) => prepared.entry));
       this.#deps.applied(group, results, this.#deps.clock.monotonicMs() - startedMs);
     }

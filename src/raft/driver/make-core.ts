@@ -1,5 +1,7 @@
 // The options under which the core runs in production: pre-vote and CheckQuorum on, lease reads off, no forwarding of proposals.
 
+import { ProposalDropped, StepPeerNotFound } from '../core/errors.ts';
+import type { Message } from '../core/types.ts';
 import { limits } from '../../base/limits.ts';
 import type { NodeId } from '../../base/ids.ts';
 import type { Rng } from '../../base/rng.ts';
@@ -34,4 +36,13 @@ export function makeCore(
     random: deps.rng,
     logger: silent,
   });
+}
+
+/** A message of a peer may be late in many ways; none of them is an error here. */
+export function step(core: RawNode, message: Message): void {
+  try {
+    core.step(message);
+  } catch (error) {
+    if (!(error instanceof StepPeerNotFound) && !(error instanceof ProposalDropped)) throw error;
+  }
 }

@@ -77,3 +77,8 @@ function bytesOf(confState: ConfState): Uint8Array {
   writeConfState(writer, confState);
   return writer.finish();
 }
+
+/** The state that a MsgSnap offers is not needed when the core answers without it: an old term, or nothing new. */
+export function mustBeFetched({ term, snapshot }: Message, status: { readonly term: number; readonly commit: number }): boolean {
+  return term >= status.term && (snapshot?.meta.index ?? 0) > status.commit;
+}

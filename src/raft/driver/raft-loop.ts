@@ -2,11 +2,9 @@
 // its work to the append thread, the state side and the transport. It is the only caller of the core. It waits for nothing: whatever takes
 // time comes back as a message. Any error ends it, and with it the process.
 
-import { mustExist } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { LogIndex, NodeId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { ProposalDropped, StepPeerNotFound } from '../core/errors.ts';
 import type { RawNode } from '../core/raw-node.ts';
 import { localAppendThread, localApplyThread, type Message, type Ready, type Status } from '../core/types.ts';
 import { AppliedWaits } from './applied-waits.ts';
@@ -18,14 +16,15 @@ import { DiskWatchdog } from './disk-watchdog.ts';
 import { EarlyCampaign, turnOf } from './early-campaign.ts';
 import type { EntryNote } from './entry-preparer.ts';
 import { FloorWatch } from './floor-watch.ts';
+import { HeldCommits } from './held-commits.ts';
 import { Housekeeping, type Trimmed } from './housekeeping.ts';
 import { Inbox } from './inbox.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import { LogStorage } from './log-storage.ts';
 import type { InstalledState, LogPlace } from './log-store.ts';
 import type { LoopDeps, LoopParts } from './loop-parts.ts';
-import { makeCore } from './make-core.ts';
-import { canBeTrue, isForLeader } from './message-check.ts';
+import { makeCore, step } from './make-core.ts';
+import { canBeTrue, isForLeader, mustBeFetched } from './message-check.ts';
 import { Proposals } from './proposals.ts';
 import { Proposer } from './proposer.ts';
 import type { FetchedPart } from './raft-status.ts';
@@ -57,6 +56,7 @@ export class RaftLoop<Result> {
   readonly #append: AppendThread;
   readonly #receiver: SnapshotReceiver;
   readonly #house: Housekeeping;
+  readonly #held: HeldCommits;
   readonly #offers = new StateOffers();
   readonly #campaign: EarlyCampaign;
   readonly #electionMs: number;
@@ -74,6 +74,7 @@ export class RaftLoop<Result> {
     this.leader = new LeaderWatch({ self: self.id }, deps);
     this.transport = this.#makeTransport();
     this.side = this.#makeSide();
+    this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => this.#guard(() => this.transport.send(messages)) });
     this.snapshots = new SnapshotSender({ clock: deps.clock, failed: this.#failed, pin: () => this.side.pin(), nextId: () => this.#nextPinId() });
     this.#receiver = this.#makeReceiver();
     this.#append = new AppendThread({
@@ -184,6 +185,7 @@ export class RaftLoop<Result> {
     const { clock, states, observe } = this.#deps;
     return new StateSide({ state: this.#parts.state, config: this.#parts.config }, {
       clock, states, deliver: this.#deliver, failed: this.#failed,
+      mayDelay: () => this.#mayDelayApply(),
       applyConfChange: (change) => this.#core.applyConfChange(change),
       applied: (group, results, ms) => this.#applied(group, results, ms),
       installed: (at) => this.#installed(at),
@@ -193,6 +195,11 @@ export class RaftLoop<Result> {
         observe({ kind: 'membership-changed', index });
       },
     });
+  }
+
+  #mayDelayApply(): boolean {
+    const { leader, reads, proposals, appliedWaits } = this;
+    return !leader.leads && leader.lead !== undefined && reads.size === 0 && proposals.size === 0 && appliedWaits.size === 0;
   }
 
   #makeReceiver(): SnapshotReceiver {
@@ -230,6 +237,7 @@ export class RaftLoop<Result> {
     if (this.#phase === 'ended') return;
     this.#phase = 'ended';
     this.#ticker.stop();
+    this.#held.close();
     this.#campaign.disarm();
     this.proposals.close(error);
     this.reads.close(error);
@@ -238,10 +246,10 @@ export class RaftLoop<Result> {
   }
 
   #takeTurn(): void {
-    for (const message of this.#inbox.takeFromThreads()) this.#step(message);
+    for (const message of this.#inbox.takeFromThreads()) step(this.#core, message);
     for (const message of this.#inbox.takeFromPeers(limits.turnMessagesMax)) this.#stepPeer(message);
     const received = this.#offers.takeToShow();
-    if (received !== undefined) this.#step(received);
+    if (received !== undefined) step(this.#core, received);
     // A leader's proposals gather while entries are being written: their own write could not begin before, and followers get them in one message.
     const gathering = this.leader.leads && this.#append.busy;
     if (!gathering) this.proposer.proposeQueued();
@@ -250,6 +258,7 @@ export class RaftLoop<Result> {
     if (context !== undefined) this.#core.readIndex(context);
     if (this.#core.hasReady()) this.#handleReady(this.#core.ready());
     else this.#offers.judge([]);
+    if (!this.#mayDelayApply()) this.side.catchUp();
     if (this.#inbox.size > 0 || (!gathering && this.proposals.queued > 0) || this.#core.hasReady()) this.wake();
   }
 
@@ -260,24 +269,9 @@ export class RaftLoop<Result> {
     if (isForLeader(message) && status.role !== 'leader') return;
     // Below the second floor nothing is taken that must be written; votes, heartbeats and reads go on.
     if (!this.floors.takesAppends && mustBeWritten(message)) return;
-    if (message.snapshot === undefined || !this.#mustBeFetched(message)) this.#step(message);
+    if (message.snapshot === undefined || !mustBeFetched(message, status)) step(this.#core, message);
     // Without an answer the sender takes its offer for lost and makes another.
     else if (this.#offers.idle) this.#receiver.offer(message);
-  }
-
-  /** Not when the core answers without it: an old term, or nothing new. */
-  #mustBeFetched(message: Message): boolean {
-    const { term, commit } = this.#core.basicStatus();
-    return message.term >= term && mustExist(message.snapshot, 'a MsgSnap has a snapshot').meta.index > commit;
-  }
-
-  /** A message of a peer may be late in many ways; none of them is an error here. */
-  #step(message: Message): void {
-    try {
-      this.#core.step(message);
-    } catch (error) {
-      if (!(error instanceof StepPeerNotFound) && !(error instanceof ProposalDropped)) throw error;
-    }
   }
 
   #tick(): void {
@@ -301,7 +295,7 @@ export class RaftLoop<Result> {
       else if (message.to === localApplyThread) this.side.enqueue(message);
       else outgoing.push(message);
     }
-    this.#sendOut(outgoing);
+    this.#sendOut(this.#held.pass(outgoing));
   }
 
   #sendOut(messages: readonly Message[]): void {

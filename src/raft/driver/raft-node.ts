@@ -113,6 +113,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   /** Resolves once this tracker has applied an entry behind `index`, whoever wrote it. */
   async appliedBeyond(index: LogIndex, signal: AbortSignal): Promise<void> {
     const { loop } = this.#mustRun();
+    loop.side.catchUp();
     return loop.appliedWaits.beyond(index, loop.side.applied.index, signal);
   }
 

@@ -23,6 +23,7 @@ export interface StateSideDeps<Result> {
   readonly configured: (config: ClusterConfig, index: LogIndex) => void;
   readonly deliver: (messages: readonly Message[]) => void;
   readonly failed: (error: unknown) => void;
+  readonly mayDelay: () => boolean;
 }
 
 export class StateSide<Result> {
@@ -46,6 +47,7 @@ export class StateSide<Result> {
       applied: (group, results, ms) => this.#groupApplied(group, results, ms),
       deliver: deps.deliver,
       failed: deps.failed,
+      mayDelay: deps.mayDelay,
     });
   }
 
@@ -60,6 +62,10 @@ export class StateSide<Result> {
 
   enqueue(message: Message): void {
     this.#applier.enqueue(message);
+  }
+
+  catchUp(): void {
+    this.#applier.catchUp();
   }
 
   pin(): Promise<StatePin> {

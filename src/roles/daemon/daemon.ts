@@ -2,6 +2,8 @@
 // The only place that decides the exit code of a daemon.
 
 import { hostname } from 'node:os';
+import { debuglog } from 'node:util';
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { within } from '../../async/deadline.ts';
 import { AssertionError, mustExist, unreachable } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -58,6 +60,7 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
   } catch (error) {
     return finish({ kind: 'failed', role: 'process', error }, { lifecycle, log, clock, startMs });
   }
+  if (debuglog('offshore-buffers').enabled) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
   learnHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
   const depsOf = async (at: number): Promise<RoleDeps> => {

@@ -1,5 +1,6 @@
 // The console as a service of the HTTP frame: its page, logging in and out, calls, file downloads and the change feed.
 
+import { anySignal } from '../../async/abort.ts';
 import { randomBytes } from 'node:crypto';
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -71,7 +72,7 @@ export class ConsoleService implements HttpService {
       return this.#lines(exchange, nothing(), visitors.cookie(undefined, route));
     }
     if (path === '/api/live') {
-      const until = AbortSignal.any([signal, this.#stopping.signal]);
+      const until = anySignal([signal, this.#stopping.signal]);
       return this.#lines(exchange, this.#newsroom.follow(visitor.files, watchingIn(query), until));
     }
     const caller = { ...callerOf(visitor, request), ownLoad: this.#ownLoad };

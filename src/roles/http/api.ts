@@ -61,7 +61,7 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): MiddlewareHandler {
     frame.budget.release();
     const route = frame.route ?? 'none';
     if (c.error !== undefined) refusals.note(c.error, { route, address: knockOf(c).connection.address, user: frame.caller.user });
-    deps.metrics.count('offshore_requests_total', { route, status: socketOf(c).outgoing?.statusCode ?? c.res.status });
+    deps.metrics.count('offshore_requests_total', { route, status: socketOf(c).framed?.status ?? socketOf(c).outgoing?.statusCode ?? c.res.status });
     for (const direction of ['in', 'out'] as const) if (frame.moved[direction] > 0) deps.metrics.count('offshore_body_bytes_total', { direction }, frame.moved[direction]);
     deps.metrics.observe('offshore_request_seconds', { route }, (deps.clock.monotonicMs() - startMs) / 1000);
     deps.metrics.set('offshore_request_body_bytes_in_flight', {}, bodies.bytesInFlight);

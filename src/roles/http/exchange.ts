@@ -7,7 +7,8 @@ import { getDotPath, safeParse, type GenericSchema, type InferOutput } from 'val
 import { mustExist } from '../../base/assert.ts';
 import { concatBytes, emptyBytes, totalBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import { askForBody, type SocketBindings } from '../../platform/http-server.ts';
+import { askForBody, type FrameBindings, type SocketBindings } from '../../platform/http-server.ts';
+import { callsProtocol } from '../../protocol/call-frame.ts';
 import { formatTook, headerNames, jsonType } from '../../protocol/headers.ts';
 import { decodeJson, encodeJson } from '../../protocol/json-body.ts';
 import { routes, type RouteName } from '../../protocol/routes.ts';
@@ -76,13 +77,13 @@ let sent: Response | undefined;
  * under way, `aborted` when the peer hangs up or `signal` says so.
  */
 export async function readBody(c: Context, bytesMax: number, signal: AbortSignal): Promise<Uint8Array> {
-  const length = contentLength(c);
+  const { incoming, outgoing, framed } = socketOf(c);
+  const length = framed?.bodyBytes ?? contentLength(c);
   if (length !== undefined && length > bytesMax) throw tooLarge(bytesMax);
-  const { incoming, outgoing } = socketOf(c);
   const { budget, moved } = frameOf(c);
-  if (incoming !== undefined) budget.take(length ?? bytesMax);
+  if ((incoming ?? framed) !== undefined) budget.take(length ?? bytesMax);
   if (outgoing !== undefined) askForBody(outgoing);
-  const body = incoming === undefined ? await readWebBody(c, bytesMax) : await collect(incoming, { length, bytesMax }, signal);
+  const body = await (framed?.readBody() ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax }, signal)));
   moved.in += body.length;
   return body;
 }
@@ -96,6 +97,11 @@ export async function readJson<const Schema extends GenericSchema>(c: Context, s
   } catch (cause) {
     throw new OffshoreError('bad-request', { field: 'body', problem: cause instanceof SyntaxError ? 'is not JSON' : 'is not UTF-8' }, { cause });
   }
+  return mustFitSchema(value, schema);
+}
+
+/** Of a request's body, or of a part of it. Throws `bad-request` with `field` and `problem`. */
+export function mustFitSchema<const Schema extends GenericSchema>(value: unknown, schema: Schema): InferOutput<Schema> {
   const result = safeParse(schema, value, { abortEarly: true });
   if (result.success) return result.output;
   const issue = result.issues[0];
@@ -122,21 +128,23 @@ export async function answer(c: Context, parts: AnswerParts): Promise<Response> 
   moved.out += bytes;
   const headers: Record<string, string> = { ...common, [headerNames.took]: formatTook({ nodeMs: nodeMs(), raftMs }), ...parts.headers };
   headers[headerNames.contentLength] ??= String(bytes);
-  const { outgoing } = socketOf(c);
+  const { outgoing, framed, takesFrames } = socketOf(c);
+  if (framed !== undefined) return framed.respond({ status: parts.status, headers, body }).then(alreadySent);
+  if (takesFrames === true) headers[headerNames.frames] = callsProtocol;
   if (outgoing === undefined) return new Response(body.length === 0 ? null : (concatBytes(body) as Uint8Array<ArrayBuffer>), { status: parts.status, headers });
   await sendParts(outgoing, { status: parts.status, headers, body });
   return alreadySent();
 }
 
 /** The objects of the socket; empty when the request did not come over one. */
-export function socketOf(c: Context): Partial<SocketBindings> {
-  return (c.env ?? {}) as Partial<SocketBindings>;
+export function socketOf(c: Context): Partial<SocketBindings & FrameBindings> {
+  return (c.env ?? {}) as Partial<SocketBindings & FrameBindings>;
 }
 
 /** Without a socket, in tests and in the simulation, the environment of the request says what its connection is. */
 export function knockOf(c: Context): Knock {
-  const { incoming, connection } = (c.env ?? {}) as Partial<SocketBindings & { readonly connection: Connection }>;
-  return { connection: connection ?? connectionOf(incoming?.socket), header: (name) => c.req.header(name) };
+  const { incoming, framed, connection } = (c.env ?? {}) as Partial<SocketBindings & FrameBindings & { readonly connection: Connection }>;
+  return { connection: connection ?? connectionOf((framed ?? incoming)?.socket), header: (name) => c.req.header(name) };
 }
 
 /** Counts what `work` takes as time of the log. */

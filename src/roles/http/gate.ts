@@ -23,6 +23,8 @@ export interface Caller {
   readonly actor?: Actor;
   /** Of a node. */
   readonly peer?: Exclude<Peer, { readonly standing: 'unknown' }>;
+  /** A gateway or an S3 role asks for the user. It keeps the ids of bundles to itself. */
+  readonly isMediated?: boolean;
   /** At seeders: what the ticket allows. */
   readonly chunks?: 'read' | 'write';
 }

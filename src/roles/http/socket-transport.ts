@@ -1,7 +1,10 @@
 // One request of the HTTP frame on a Node socket. It bypasses Hono, because signatures need the target and the headers
 // exactly as they were sent.
 
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
+import { Canceller } from '../../async/canceller.ts';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { Transport } from '../../http/frame.ts';
 import type { HttpReply } from '../../http/reply.ts';
@@ -36,7 +39,7 @@ export class SocketTransport implements Transport {
       const [name, value] = [rawHeaders[at]?.toLowerCase() ?? '', rawHeaders[at + 1] ?? ''];
       this.headers.set(name, this.headers.has(name) ? `${this.headers.get(name)},${value}` : value);
     }
-    const gone = new AbortController();
+    const gone = new Canceller();
     this.signal = gone.signal;
     outgoing.on('close', () => {
       this.#isClosed = true;
@@ -57,11 +60,11 @@ export class SocketTransport implements Transport {
       if (value !== undefined) head.push(name === 'etag' ? 'ETag' : name, value);
     }
     if (typeof body === 'string') {
-      const bytes = Buffer.from(body);
+      const bytes = body === '' ? emptyBytes : Buffer.from(body);
       if (status !== 204 && status !== 304 && headers['content-length'] === undefined)
         head.push('content-length', String(bytes.length));
       this.bytesOut = this.method === 'HEAD' ? 0 : bytes.length;
-      outgoing.writeHead(status, head).end(bytes);
+      outgoing.writeHead(status, head).end(body === '' ? undefined : bytes);
     } else {
       await this.#stream(head, this.method === 'HEAD' ? [] : body, Number(headers['content-length']));
     }
@@ -75,12 +78,13 @@ export class SocketTransport implements Transport {
     for await (const part of body) {
       if (this.#isClosed) throw hungUp();
       this.bytesOut += part.length;
+      const sent = (): void => chunkBuffers.sent(part);
       if (!outgoing.headersSent) {
         outgoing.writeHead(this.status, head);
-        if (part.length === length) return void outgoing.end(part);
+        if (part.length === length) return void outgoing.end(part, sent);
         outgoing.on('drain', () => this.#wake?.());
       }
-      if (!outgoing.write(part)) await this.#change();
+      if (!outgoing.write(part, sent)) await this.#change();
     }
     if (!outgoing.headersSent) outgoing.writeHead(this.status, head);
     outgoing.end();
@@ -95,6 +99,12 @@ export class SocketTransport implements Transport {
 
   async *#read(incoming: IncomingMessage): AsyncGenerator<Uint8Array, void, undefined> {
     askForBody(this.#outgoing);
+    // A small body has arrived with its head.
+    const arrived = incoming.complete ? (incoming.read() as Uint8Array | null) : null;
+    if (arrived !== null) {
+      this.bytesIn += arrived.length;
+      return yield arrived;
+    }
     try {
       this.#isReading = true;
       for await (const part of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>) {

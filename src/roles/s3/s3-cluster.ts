@@ -2,7 +2,7 @@
 
 import { Coalesce } from '../../async/coalesce.ts';
 import { limits } from '../../base/limits.ts';
-import { createOffshoreClient } from '../../client/offshore-client.ts';
+import { createServingClient } from '../../client/offshore-client.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { usersAnswer } from '../../protocol/access-api.ts';
@@ -23,6 +23,7 @@ import { ClientPool } from '../access/client-pool.ts';
 import { clientSend } from '../access/client-send.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import type { RoleDeps } from '../role.ts';
+import { SharedPlaces } from './shared-places.ts';
 
 interface S3ClusterDeps extends RoleDeps {
   readonly access: NodeAccess;
@@ -84,12 +85,13 @@ export class ClusterForS3 implements S3Cluster {
       { trackers, credential: { [headerNames.s3]: credential } },
       { list: identity.list, context: identity.context, plain: this.#deps.send, clock, rng },
     );
-    const files = createOffshoreClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
-    const own = this.#trackersOn(send);
+    const files = createServingClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
+    const own = files.trackerClient;
+    const places = new SharedPlaces({ trackers: own, clock });
     return {
       files,
-      place: (query, signal) => own.read('s3Place', query, s3Place, signal),
-      keys: (query, signal) => own.read('s3Keys', query, s3KeysAnswer, signal),
+      place: (query, signal) => places.find(query, signal),
+      keys: (query, signal) => own.read('s3Keys', query, s3KeysAnswer, signal, 'lead'),
       close: () => files.close().finally(() => send.close()),
     };
   }

@@ -7,6 +7,9 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 
+// A stop aborts nothing here: a store that closes finishes its puts.
+const { signal: never } = new AbortController();
+
 export class PutQueue {
   readonly #deps: { readonly clock: Clock };
   readonly #room = new Semaphore({ permits: limits.putBytesMax, waitersMax: limits.uploadWaitersMax });
@@ -19,8 +22,6 @@ export class PutQueue {
   /** Throws `overloaded` when the disk hangs: then the sender should try another seeder. */
   async run(bytes: number, put: () => Promise<void>): Promise<void> {
     const { clock } = this.#deps;
-    // A stop aborts nothing here: a store that closes finishes its puts.
-    const { signal: never } = new AbortController();
     const permits = Math.min(Math.max(1, bytes), limits.putBytesMax);
     if (this.#room.waiting === 0 && this.#room.free >= permits) return this.#room.run(never, put, permits);
     if (this.#waitingBytes + bytes > limits.putWaitingBytesMax)

@@ -3,7 +3,8 @@
 
 import { createHash } from 'node:crypto';
 import { limits, second } from '../../base/limits.ts';
-import { createOffshoreClient, type OffshoreClientOptions } from '../../client/offshore-client.ts';
+import type { OffshoreClientOptions } from '../../client/client-options.ts';
+import { createOffshoreClient } from '../../client/offshore-client.ts';
 import { tracedSend } from '../../client/wire/traced-send.ts';
 import { httpSend } from '../../platform/http-send.ts';
 import { machineTag } from '../../platform/machine-tag.ts';

@@ -26,6 +26,7 @@ import { mountInventoryApi } from './api/inventory.ts';
 import { mountLayoutApi } from './api/layout.ts';
 import { mountLeaseApi } from './api/lease.ts';
 import { mountNamespaceApi } from './api/namespace.ts';
+import { mountReadsApi } from './api/reads.ts';
 import { mountRaftApi } from './api/raft.ts';
 import { mountSeederAdminApi } from './api/seeder-admin.ts';
 import { mountSeederApi } from './api/seeders.ts';
@@ -154,6 +155,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   access.mount(app);
   mountRaftApi(app, { raft });
   mountNamespaceApi(app, { raft, recalls, bundled: new BundledBytes({ ...deps, raft, layouts }) });
+  mountReadsApi(app, { recalls });
   mountFindApi(app, { raft, recalls, clock });
   mountWatchApi(app, { raft, clock });
   mountHistoryApi(app, { raft, recalls });

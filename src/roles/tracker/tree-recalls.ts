@@ -9,7 +9,8 @@ import { limits } from '../../base/limits.ts';
 import type { ProposalUrgency } from '../../raft/driver/raft-status.ts';
 import type { BatchCommand, CommandResult } from '../../storage/meta/core/command.ts';
 import { endOf, type TreeLease, treeLeasesFact } from '../../storage/meta/core/records-leases.ts';
-import type { Reach } from '../../storage/meta/core/tree-reach.ts';
+import { type Look, type Reach, treesReached } from '../../storage/meta/core/tree-reach.ts';
+import type { PinnedView } from '../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../storage/meta/queries.ts';
 import type { WakeUps } from './duties/wake-ups.ts';
 import { mustLead } from './must-lead.ts';
@@ -60,6 +61,27 @@ export class TreeRecalls {
       if ('value' in answer) return { index, value: answer.value };
       await this.#untilFree(answer.trees, endMs, signal);
     }
+  }
+
+  /** Many linearizable reads after one barrier. A read that reaches another client's tree gets no result, so that the others need not wait. */
+  async readEach<T>(
+    holder: string | undefined,
+    signal: AbortSignal,
+    query: (view: PinnedView, isFree: (look: () => Look) => boolean, queries: MetaQueries) => Promise<T>,
+  ): Promise<T> {
+    const { raft } = this.#deps;
+    await raft.readBarrier(signal);
+    return readLocal(raft, (queries) =>
+      queries.pinned((view) => {
+        const leases = view.get(treeLeasesFact, 'only') ?? [];
+        const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
+        return query(
+          view,
+          (look) => tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0,
+          queries,
+        );
+      }),
+    );
   }
 
   /** The batch is proposed again, under the same sequence numbers, until nobody's lease is in its way. */

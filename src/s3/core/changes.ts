@@ -50,18 +50,20 @@ export function writeObject(state: KeyState, object: NewObject, random: string):
   if (long !== undefined) return long;
   const isInPlace = current !== undefined && room.operations.length === 0;
   const expect = isInPlace ? same(current.node) : absent;
-  const lock = object.lock === undefined ? { name: s3Attributes.lock } : toAttribute(s3Attributes.lock, object.lock);
-  const publish: GroupedOperation = {
-    kind: 'publish',
-    path: pathIn(bucket, names),
-    content: object.content,
-    attributes: { mode: object.mode },
-    parents: 'must-exist',
-    follow,
-    extended: [recordAttribute({ ...object.record, version }), lock],
-    expect,
-  };
+  const publish = publication(pathIn(bucket, names), { ...object, record: { ...object.record, version } }, expect);
   return { operations: [...way.operations, ...room.operations, publish], version };
+}
+
+export function publication(
+  path: string,
+  { content, mode, record, lock }: Omit<NewObject, 'uid'>,
+  expect = absent,
+): Extract<GroupedOperation, { kind: 'publish' }> {
+  const extended = [
+    recordAttribute(record),
+    lock === undefined ? { name: s3Attributes.lock } : toAttribute(s3Attributes.lock, lock),
+  ];
+  return { kind: 'publish', path, content, attributes: { mode }, parents: 'must-exist', follow, extended, expect };
 }
 
 /** A key that ends with a slash has no versions. */

@@ -28,7 +28,7 @@ export interface S3Request extends RequestHead {
 
 /** `domain`: below it, the first part of the host name is the bucket. */
 export function readRequest(head: RequestHead, domain: string | undefined): S3Request {
-  const { target, headers } = head;
+  const { method, target, headers, nowMs } = head;
   if (!target.startsWith('/')) throw new S3Error('InvalidURI');
   const [path, rawQuery] = splitAt(target, '?');
   const parameters = rawQuery
@@ -38,7 +38,7 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
       const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
       return [decode(name), decode(value)] as const;
     });
-  const host = (headers.get('host') ?? '').replace(/:\d+$/, '').toLowerCase();
+  const host = domain === undefined ? '' : (headers.get('host') ?? '').replace(/:\d+$/, '').toLowerCase();
   const hosted = domain !== undefined && host.endsWith(`.${domain}`) ? host.slice(0, -domain.length - 1) : undefined;
   const [bucket, key] = hosted === undefined ? splitAt(path.slice(1), '/') : [hosted, path.slice(1)];
   const query = new Map(parameters);
@@ -46,7 +46,10 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
   if (query.size < parameters.length && !query.has('events'))
     throw new S3Error('InvalidArgument', 'A parameter is given twice');
   return {
-    ...head,
+    method,
+    target,
+    headers,
+    nowMs,
     path,
     parameters,
     query,

@@ -2,6 +2,7 @@
 // It checks forms and times, and no signature.
 
 import { textOfCodes } from '../../base/bytes.ts';
+import { withLastResult } from '../../base/last-result.ts';
 import { limits } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import { S3Error } from './errors.ts';
@@ -21,6 +22,7 @@ export interface Claim {
 type Sha256Hex = (text: string) => string;
 
 const algorithm = 'AWS4-HMAC-SHA256';
+const mayBeUnsigned = ['x-amz-content-sha256', 'x-amz-user-agent'];
 
 /** Undefined for a request without a signature. */
 export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefined {
@@ -144,23 +146,25 @@ function claimV4(
     throw new S3Error('AuthorizationHeaderMalformed');
   const { method, path, headers, parameters } = request;
   const { id, day } = readCredential(credential);
-  const time = new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '');
+  const time = signingTimeOf(timeMs);
   if (!time.startsWith(day.date))
     throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
   const names = signed.split(';');
   // Else the holder of a presigned URL could add an ACL, or a source to copy.
-  const unsigned = ['host', ...headers.keys()].find(
-    (name) => /^(?:host$|x-amz-(?!content-sha256$|user-agent$))/.test(name) && !names.includes(name),
-  );
-  if (unsigned !== undefined) throw new S3Error('AccessDenied', `The header ${unsigned} is not signed`);
+  for (const name of ['host', ...headers.keys()]) {
+    const mustBeSigned = name === 'host' || (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name));
+    if (mustBeSigned && !names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} is not signed`);
+  }
   const sorted = parameters
     .filter(([name]) => name !== 'X-Amz-Signature')
     .map(([name, value]) => `${encode(name)}\0${encode(value)}`)
     .sort();
-  const lines = names.map((name) => `${name}:${(headers.get(name) ?? '').trim().replace(/[ \t]+/g, ' ')}\n`).join('');
+  let lines = '';
+  for (const name of names) lines += `${name}:${(headers.get(name) ?? '').trim().replace(/[ \t]+/g, ' ')}\n`;
   const rest = `${sorted.join('&').replaceAll('\0', '=')}\n${lines}\n${signed}\n${payload}`;
   const stamp = `${time}\n${day.date}/${day.region}/s3/aws4_request`;
-  const paths = [...new Set([encodePath(decode(path)), path])];
+  const usual = /^[\w/.~-]*$/.test(path) ? path : encodePath(decode(path));
+  const paths = usual === path ? [path] : [usual, path];
   return {
     id,
     day,
@@ -221,8 +225,10 @@ function mustBeNow({ nowMs }: S3Request, text: string | undefined): number {
 }
 
 /** `20261226T013000Z`. */
-function parseSigningTime(text: string | undefined): number | undefined {
+const signingTimeOf = withLastResult((ms: number) => new Date(ms).toISOString().replace(/[-:]|\.\d+/g, ''));
+
+const parseSigningTime = withLastResult((text: string | undefined): number | undefined => {
   const form = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
   const ms = text !== undefined && form.test(text) ? Date.parse(text.replace(form, '$1-$2-$3T$4:$5:$6Z')) : Number.NaN;
   return Number.isNaN(ms) ? undefined : ms;
-}
+});

@@ -20,15 +20,20 @@ export function toDocument([name, content]: Element): string {
 function write(element: Element | undefined): string {
   if (element?.[1] === undefined) return '';
   const [name, content] = element;
-  const inner = typeof content === 'object' ? content.map(write).join('') : escapeText(String(content));
-  return `<${name}>${inner}</${name.split(' ', 1)[0]}>`;
+  let text = `<${name}>`;
+  if (typeof content !== 'object') text += typeof content === 'string' ? escapeText(content) : content;
+  else for (const child of content) text += write(child);
+  const nameEnd = name.indexOf(' ');
+  return `${text}</${nameEnd < 0 ? name : name.slice(0, nameEnd)}>`;
 }
 
+const escaped = /[^ !#-%'-;=?-\ufffd]/g;
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
 
 /** Control characters become references, as on AWS; a client whose parser refuses those asks for `encoding-type=url`. */
 function escapeText(text: string): string {
-  return text.replace(/[^ !#-%'-;=?-\ufffd]/g, (sign) => entities[sign] ?? `&#x${sign.charCodeAt(0).toString(16)};`);
+  if (text.search(escaped) < 0) return text;
+  return text.replace(escaped, (sign) => entities[sign] ?? `&#x${sign.charCodeAt(0).toString(16)};`);
 }
 
 export function childrenOf(parent: Xml | undefined, name?: string): readonly Xml[] {

@@ -4,7 +4,7 @@ import { mapLimit } from '../../async/for-each-limit.ts';
 import { limits } from '../../base/limits.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { isLocked, lockOf, type Xml } from '../../model/s3.ts';
-import { type Call, patiently, xmlBody, xmlReply } from '../call.ts';
+import { type Call, clientFor, patiently, xmlBody, xmlReply } from '../call.ts';
 import { deleteKey, deleteVersion } from '../core/changes.ts';
 import { type DeleteConditions, judgeDelete } from '../core/conditions.ts';
 import { S3Error, toS3Error } from '../core/errors.ts';
@@ -27,7 +27,10 @@ export async function deleteObject(call: Call): Promise<HttpReply> {
     bytes: headers.get('x-amz-if-match-size'),
     modified: headers.get('x-amz-if-match-last-modified-time'),
   };
-  const name = await remove(call, { key, id: query.get('versionId'), ...conditions });
+  const id = query.get('versionId');
+  const isPlain = (id ?? conditions.etag ?? conditions.bytes ?? conditions.modified) === undefined;
+  if (isPlain && (await removeKnown(call))) return { status: 204 };
+  const name = await remove(call, { key, id, ...conditions });
   return {
     status: 204,
     headers:
@@ -71,6 +74,18 @@ export async function deleteObjects(call: Call): Promise<HttpReply> {
   );
 }
 
+/** Without a look at the key, in a folder where the caller has just written. False when the key needs one. */
+async function removeKnown(call: Call): Promise<boolean> {
+  const folder = call.folders.find(call);
+  if (folder === undefined) return false;
+  const path = pathIn(call.request.bucket, namesOf(call.request.key));
+  const client = clientFor(call, { as: 'caller' });
+  return (
+    (await call.folders.run(call, { client, folder }, { kind: 'remove', path, what: 'file', follow: 'none' }))?.ok ===
+    true
+  );
+}
+
 /** Answers the name of the version that went, or of the delete marker that came; undefined in a bucket without versions. */
 async function remove(call: Call, deletion: Deletion): Promise<string | undefined> {
   const id = mustVersionId(deletion.id);
@@ -82,6 +97,7 @@ async function remove(call: Call, deletion: Deletion): Promise<string | undefine
     need: 'write',
     action: id === undefined ? 'DeleteObject' : 'DeleteObjectVersion',
   });
+  if (deletion.key === call.request.key && entered.state.current !== undefined) call.folders.learn(call, entered);
   const bypasses =
     entered.isOwner && call.request.headers.get('x-amz-bypass-governance-retention')?.toLowerCase() === 'true';
   const { change } = await entered.change((state, random) => {

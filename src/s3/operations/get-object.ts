@@ -47,6 +47,7 @@ export async function getObject(call: Call): Promise<HttpReply> {
     right: 'read',
     need: 'object',
     action: id === undefined ? 'GetObject' : 'GetObjectVersion',
+    opens: request.method === 'GET',
   });
   const { version, file } =
     request.method === 'HEAD'
@@ -142,6 +143,8 @@ export async function openVersion(entered: Entered, signal: AbortSignal): Promis
   for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
     const version = entered.mustVersion('r', tries === 0 ? entered.state : await entered.look());
     if (version.node.kind !== 'file') return { version, file: undefined };
+    const opened = entered.opened(version);
+    if (opened !== undefined) return { version, file: opened };
     const file = await entered.client.files.open(version.path, signal, 'none').catch((error: unknown) => {
       if (!isOffshoreError(error) || ![404, 409].includes(error.row.status)) throw error;
     });

@@ -6,7 +6,6 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { type FormPart, readForm } from '../../http/form-parts.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import { checksumHeaders } from '../body/checksums.ts';
-import { Payload } from '../body/payload.ts';
 import { type Call, xmlReply } from '../call.ts';
 import { isConditional } from '../core/conditions.ts';
 import { checkDocument } from '../core/documents.ts';
@@ -20,12 +19,20 @@ import { checkHeaders } from '../core/unsupported-headers.ts';
 import { readXml } from '../read-xml.ts';
 import type { ObjectLabels } from '../../model/s3.ts';
 import { enterToCreate } from './new-object.ts';
+import { payloadOf, putPlain, type Received } from './plain-put.ts';
 import { checkWrite, sourceOf, store } from './store.ts';
 
 export async function putObject(call: Call): Promise<HttpReply> {
   const { headers } = call.request;
   if (!headers.has('content-length') && !headers.has('transfer-encoding')) throw new S3Error('MissingContentLength');
-  return { status: 200, headers: await put(call, labelsIn(headers)) };
+  const labels = labelsIn(headers);
+  const plain = await putPlain(call, labels);
+  try {
+    return { status: 200, headers: plain?.headers ?? (await put(call, labels, plain)) };
+  } catch (error) {
+    await plain?.abandon?.();
+    throw error;
+  }
 }
 
 export async function postObject(call: Call): Promise<HttpReply> {
@@ -90,7 +97,7 @@ export async function postObject(call: Call): Promise<HttpReply> {
   };
 }
 
-async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<HttpReply['headers']>> {
+async function put(call: Call, labels: ObjectLabels, received?: Received): Promise<NonNullable<HttpReply['headers']>> {
   const { headers, nowMs } = call.request;
   const entered = await enterToCreate(call, labels);
   // An SDK that lost the answer asks again, and must not fail against its own object.
@@ -98,12 +105,18 @@ async function put(call: Call, labels: ObjectLabels): Promise<NonNullable<HttpRe
   const writer = invocation && `${entered.user.uid} ${invocation}`;
   checkWrite(call, entered, { ...labels, writer });
   const lock = lockOfNew(headers, entered.state, nowMs);
-  const payload = new Payload(call.sent, {
-    bytesMax: limits.s3PutBytesMax,
-    ...(entered.settings.etag === 'fast' ? {} : { md5: 'always' }),
-  });
+  const payload = received?.payload ?? payloadOf(call, entered.settings);
   const record = () => ({ ...labels, writer, etag: payload.md5, checksum: payload.checksum });
-  const stored = await store(call, entered, { source: await sourceOf(payload), record, lock });
+  const { current } = entered.state;
+  if (current === undefined || (current.node.uid === entered.user.uid && current.node.links === 1))
+    call.folders.learn(call, entered);
+  const content = received?.storageClass === entered.storageClass ? received.content : undefined;
+  const stored = await store(call, entered, {
+    source: received?.source ?? (await sourceOf(payload)),
+    content,
+    record,
+    lock,
+  });
   return { ...stored.headers, ...checksumHeaders(stored.record.checksum) };
 }
 

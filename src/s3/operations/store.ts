@@ -1,7 +1,8 @@
 // What all requests that write an object end with: its bytes become durable, and one `together` publishes them with their labels, under the request's conditions.
 
+import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { UploadSource } from '../../client/remote-files.ts';
+import type { RemoteFiles, UploadSource } from '../../client/remote-files.ts';
 import type { FileContent, GroupedOperation, Outcome } from '../../model/operation.ts';
 import type { ObjectRecord } from '../../model/s3.ts';
 import type { Payload } from '../body/payload.ts';
@@ -20,6 +21,8 @@ import { inMemory } from '../../client/write/joined-source.ts';
 
 export interface Writing {
   readonly source: UploadSource;
+  /** The source, where it is stored already. */
+  readonly content?: FileContent | undefined;
   readonly chunkBytes?: number | undefined;
   /** Asked for when all bytes have been read. A request with the same `writer` as the object that is there changes nothing. */
   readonly record: () => ObjectRecord;
@@ -98,21 +101,17 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
     return stored;
   }
   const publish = async (content: FileContent): Promise<Outcome> => {
-    const [id, bytes] =
-      content.kind === 'inline'
-        ? [await files.contents.idOf(content.bytes), content.bytes.length]
-        : [content.contentId, content.bytes];
-    const given = writing.record();
-    const record = { ...given, content: id, etag: given.etag ?? fastEtag(id) };
+    const { record, bytes } = await recordFor(content, writing.record(), files);
     const object = { content, record, mode: objectMode(record.acl), lock: writing.lock, uid: entered.user.uid };
     return (
       (await commit(record, bytes, (state, random) => writeObject(state, object, random))) ?? {
         ok: true,
         index: entered.state.place.index as never,
-        contentId: id,
+        contentId: record.content,
       }
     );
   };
+  if (writing.content !== undefined && (await publish(writing.content)).ok) return stored;
   const { bucket, key, place } = entered.state;
   const cut = writing.chunkBytes === undefined ? {} : { chunkBytes: writing.chunkBytes };
   await files.upload(writing.source, pathIn(bucket, spotOf(key, place.way).names), {
@@ -123,6 +122,19 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
     publish,
   });
   return stored;
+}
+
+/** The record names its content, and has an ETag in any case. */
+export async function recordFor(
+  content: FileContent,
+  given: ObjectRecord,
+  { contents }: Pick<RemoteFiles, 'contents'>,
+): Promise<{ readonly record: ObjectRecord & { readonly content: ContentId }; readonly bytes: number }> {
+  const [id, bytes] =
+    content.kind === 'inline'
+      ? [await contents.idOf(content.bytes), content.bytes.length]
+      : [content.contentId, content.bytes];
+  return { record: { ...given, content: id, etag: given.etag ?? fastEtag(id) }, bytes };
 }
 
 /** A short body is read whole: a stream takes the memory of a full chunk. */
@@ -146,7 +158,10 @@ export function expiryHeader(state: KeyState, object: Omit<Aging, 'key'>): Reado
   return expiryAfter(state, { ...object, sinceMs: state.place.arrivedMs ?? object.sinceMs });
 }
 
-function expiryAfter({ key, settings }: KeyState, object: Omit<Aging, 'key'>): Readonly<Record<string, string>> {
+export function expiryAfter(
+  { key, settings }: Pick<KeyState, 'key' | 'settings'>,
+  object: Omit<Aging, 'key'>,
+): Readonly<Record<string, string>> {
   const expiry = expiryOf(readLifecycle(settings.lifecycle), { ...object, key });
   return expiry === undefined
     ? {}

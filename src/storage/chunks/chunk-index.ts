@@ -236,7 +236,8 @@ export class ChunkIndex {
   }
 
   async #readMany<Value>(family: 'chunk' | 'wanted', keys: readonly ChunkKey[], decode: (value: Uint8Array | undefined) => Value | undefined): Promise<ReadonlyMap<string, Value | undefined>> {
-    if (keys.length === 0) return new Map();
+    // A single row is read when it is needed: a round trip to another thread would take longer.
+    if (keys.length <= 1) return new Map();
     const values = await this.#reader.getMany(keys.map((key) => rowKey(family, key)));
     return new Map(keys.map((key, i) => [keyText(key), decode(values[i])]));
   }

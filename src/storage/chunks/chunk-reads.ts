@@ -50,6 +50,16 @@ export class ChunkReads {
     throw new OffshoreError('overloaded', { chunk: key.chunk });
   }
 
+  async readUnchecked(key: ChunkKey, { start, end }: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
+    const { index, reader } = this.#deps;
+    const row = index.get(key);
+    if (row === undefined || end > row.bytes) return undefined;
+    const bytes = await reader.bytes(row.at.slot, row.at.offset + row.headBytes + start, end - start);
+    // If compaction has moved it meanwhile, the segment may hold another user's bytes by now.
+    const now = index.get(key);
+    return bytes.length === end - start && now !== undefined && sameLocation(now.at, row.at) ? bytes : undefined;
+  }
+
   /** Reads chunks whole, a few at a time; the damaged ones are missing afterwards. */
   async verifyAll(chunks: readonly HeldChunk[]): Promise<readonly Verified[]> {
     const intact: Verified[] = [];

@@ -99,6 +99,8 @@ export interface ChunkStore {
    * after taking the chunk out of the index, so that it counts as missing from now on.
    */
   read(key: ChunkKey, range?: { readonly start: number; readonly end: number }): Promise<Uint8Array>;
+  /** For a reader that verifies the bytes itself: no CRC is compared, and it does not count as a scrub. Undefined when they are not here. */
+  readUnchecked(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined>;
 
   /** Reads it whole and compares every byte with checksums and name. A damaged one counts as missing from now on. */
   verify(key: ChunkKey): Promise<'intact' | 'damaged' | 'missing'>;

@@ -103,6 +103,11 @@ export class MemoryChunkStore implements ChunkStore {
     return held.body.subarray(start, end);
   }
 
+  async readUnchecked(key: ChunkKey, { start, end }: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
+    const body = this.#held.get(keyText(key))?.body;
+    return body === undefined || end > body.length ? undefined : body.subarray(start, end);
+  }
+
   async verify(key: ChunkKey): Promise<'intact' | 'damaged' | 'missing'> {
     const held = this.#held.get(keyText(key));
     if (held === undefined) return 'missing';

@@ -8,6 +8,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex, Term } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Sha256 } from '../../model/chunk.ts';
+import { singlesOf } from '../../model/operation.ts';
 import type { Kv, KvWrite } from '../kv/kv.ts';
 import type { CommittedEntry, StateMachine, StatePin, StateProgress } from '../state-machine.ts';
 import { applyEntry } from './core/apply.ts';
@@ -26,6 +27,7 @@ import { HolderEntries } from './holder-entries.ts';
 import { MetaQueries } from './queries.ts';
 import { pinnedView } from './pinned-view.ts';
 import { RowCache } from './row-cache.ts';
+import { SharedViews } from './shared-view.ts';
 import { pinState } from './snapshot-stream.ts';
 import { StoredHash } from './stored-hash.ts';
 import type { Rows } from './core/tables.ts';
@@ -70,6 +72,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   readonly #heads: readonly string[];
   readonly #hash: StoredHash;
   readonly #emptyScans: EmptyScans;
+  readonly #views: SharedViews;
+  /** While a group is written, the store may be ahead of `#progress`. */
+  #isWriting = false;
   #progress: StateProgress;
   #clusterAge: ClusterAge;
   #level: number;
@@ -90,7 +95,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     // So that a tracker that has just started can be compared too.
     if (opened.progress.index > 0) this.#marks.push({ index: opened.progress.index, hash: opened.hash.total() });
     this.#emptyScans = new EmptyScans(opened.progress.index);
-    this.queries = new MetaQueries({ group: options.group }, { ...deps, emptyScans: this.#emptyScans });
+    this.#views = new SharedViews(options, { kv: deps.kv, emptyScans: this.#emptyScans, applied: () => this.#progress.index, cached: (key) => this.#cache.get(key) });
+    this.queries = new MetaQueries({ group: options.group }, { ...deps, views: this.#views });
   }
 
   /** Throws `version-unsupported` for a state of a newer level. */
@@ -132,6 +138,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     },
   };
 
+  /** Like `rows`, but decoded once for all callers at this index. Only for use before the next `await`. */
+  appliedRows(): Rows {
+    return this.#views.newest();
+  }
+
   stats(): MachineStats {
     return this.#stats;
   }
@@ -165,6 +176,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   }
 
   close(): Promise<void> {
+    this.#views.expire();
     return this.#deps.kv.close();
   }
 
@@ -201,7 +213,10 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     writes.push(...this.#hash.takeWrites());
     const value = mustExist(progressTable.encode({ index: progress.index, term: progress.term, confState: progress.confState }), 'a place in the log has a stored form');
     writes.push({ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value });
+    this.#isWriting = true;
     await this.#deps.kv.write(writes, 'synced');
+    this.#isWriting = false;
+    this.#views.expire();
     for (const change of changes) this.#cache.learn(change.key, change.after ?? null);
     const leaseChanges = this.changeCounts.of([treeLeasesFact]);
     for (const { key } of changes) this.changeCounts.note(key);
@@ -218,13 +233,14 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     const cached = this.#cache.get(key);
     if (cached !== undefined) return cached ?? undefined;
     const value = this.#deps.kv.get(toBytes(key));
-    this.#cache.set(key, value ?? null);
+    if (!this.#isWriting) this.#cache.set(key, value ?? null);
     return value;
   }
 
   /** Brings what the commands will read into memory without holding the thread: each round learns which rows the next one needs. */
   async #prefetch(entries: readonly (Entry | undefined)[]): Promise<void> {
     const commands = entries.flatMap((entry) => entry?.commands ?? []);
+    if (commands.every((each) => each.kind === 'batch') && commands.flatMap((each) => singlesOf(each.operations)).length < limits.prefetchedOperationsMin) return;
     for (let round = 0; round < prefetchRounds; round += 1) {
       const keys = [...keysOf(commands, this.#heads, (key) => this.#cache.get(key))];
       if (keys.length === 0) return;

@@ -17,13 +17,12 @@ import type { Retentions } from '../../model/retention.ts';
 import type { QuotaUse } from '../../model/tree-quota.ts';
 import type { UpkeepOrders } from '../../model/upkeep.ts';
 import type { When } from '../../model/when.ts';
-import type { Kv, KvPin } from '../kv/kv.ts';
+import type { KvPin } from '../kv/kv.ts';
 import type { BatchCommand, KeptVersion, RemovedTree } from './core/command.ts';
 import type { ClassPage } from './core/records-content.ts';
 import type { ContentNumber } from './core/records-names.ts';
 import type { ShareKey } from './core/shares.ts';
 import { type Reach, treesReached } from './core/tree-reach.ts';
-import type { EmptyScans } from './empty-scans.ts';
 import type { TrimPage } from './query-feed.ts';
 import type {
   ChangesPage, ClusterFacts, CondemnableChunk, ContentMatch, DigestRequest, FileManifest, FileTarget, Listing, ListPage, ManifestRange,
@@ -45,7 +44,8 @@ import { type Yieldable, yieldable } from './query-yieldable.ts';
 import { watched, type WatchRequest } from './query-watch.ts';
 import * as past from './query-past.ts';
 import { pastView } from './past-view.ts';
-import { type PinnedView, pinnedView } from './pinned-view.ts';
+import type { PinnedView } from './pinned-view.ts';
+import type { SharedViews } from './shared-view.ts';
 import { log, type LogQuery, versions } from './query-log.ts';
 import { planUndo } from './query-undo.ts';
 import { rehearse } from './rehearsal.ts';
@@ -59,17 +59,15 @@ export interface QueriesOptions {
 
 export class MetaQueries {
   readonly #options: QueriesOptions;
-  readonly #kv: Kv;
+  readonly #views: SharedViews;
   readonly #sha256: Sha256;
   readonly #clock: Clock;
-  readonly #emptyScans: EmptyScans;
 
-  constructor(options: QueriesOptions, deps: { readonly kv: Kv; readonly sha256: Sha256; readonly clock: Clock; readonly emptyScans: EmptyScans }) {
+  constructor(options: QueriesOptions, deps: { readonly views: SharedViews; readonly sha256: Sha256; readonly clock: Clock }) {
     this.#options = options;
-    this.#kv = deps.kv;
+    this.#views = deps.views;
     this.#sha256 = deps.sha256;
     this.#clock = deps.clock;
-    this.#emptyScans = deps.emptyScans;
   }
 
   /** Index of the newest entry whose effects a query sees now. */
@@ -369,12 +367,7 @@ export class MetaQueries {
     return this.#at((view) => cluster.stateHash(view));
   }
 
-  async #at<Answer>(query: (view: PinnedView, pin: KvPin) => Promise<Answer>): Promise<Answer> {
-    const pin = this.#kv.pin();
-    try {
-      return await query(pinnedView(pin, this.#options.group, this.#emptyScans), pin);
-    } finally {
-      await pin.release();
-    }
+  #at<Answer>(query: (view: PinnedView, pin: KvPin) => Promise<Answer>): Promise<Answer> {
+    return this.#views.read(query);
   }
 }

@@ -96,9 +96,7 @@ export async function emptyingBundles(
   const bundles: ClassPage[] = [];
   for (const { body } of rows) {
     const name = gapIn(body);
-    const spans = await view.scan(bundleTable, below(pageTable.key(name)), limits.bundleFilesMax);
-    const used = spans.reduce((sum, { row }) => sum + row.bytes, 0);
-    if (used < (view.get(pageCountTable, name)?.bytes ?? 0) * inUseMax) bundles.push(name);
+    if ((await bytesInUse(view, name)) < (view.get(pageCountTable, name)?.bytes ?? 0) * inUseMax) bundles.push(name);
   }
   const last = rows.length < limits.outOfTurnPageMax ? undefined : rows.at(-1)?.body;
   return { bundles, ...(last === undefined ? {} : { next: last }) };
@@ -138,6 +136,45 @@ export async function lonelyFiles(view: PinnedView, span: number): Promise<reado
     if (view.get(chunkTable, { classCode: file.classCode, chunk: entry.chunk })?.count !== 1) return [];
     return [{ ...file, chunk: { chunk: entry.chunk, bytes: entry.bytes }, offset: 0, bytes: entry.bytes }];
   });
+}
+
+/**
+ * Files of one span whose bundles are worth rewriting: the small ones that concurrent requests make, and those with the
+ * bytes of a file that was refused. `isSpoiled`: the second kind.
+ */
+export async function filesToMerge(
+  view: PinnedView,
+  span: number,
+): Promise<readonly (SmallFile & { readonly isSpoiled: boolean })[]> {
+  const bundles = new Map<string, Omit<SmallFile, 'chunk'>[]>();
+  for (const { body, row } of await contentsIn(view, span)) {
+    if (row.kind !== 'bundled') continue;
+    const { classCode, page, offset, bytes } = row;
+    const name = pageTable.key({ classCode, page });
+    const files = bundles.get(name) ?? [];
+    bundles.set(name, files);
+    files.push({ classCode, page, offset, bytes, content: readU64(body, 0) });
+  }
+  const found = [];
+  for (const files of bundles.values()) {
+    const name = mustExist(files[0], 'a bundle was found by a file');
+    const bundle = { chunk: bundleOf(view, name), isSpoiled: await isSpoiled(view, name) };
+    // Many files are enough too, or a span of tiny files would be merged forever.
+    const isSmall = bundle.chunk.bytes < limits.bundleSmallBytes && files.length < limits.bundleFilesMax / 2;
+    if (isSmall || bundle.isSpoiled) found.push(...files.map((file) => ({ ...file, ...bundle })));
+  }
+  return found;
+}
+
+/** It has lost no file, and still has bytes that no file names. */
+async function isSpoiled(view: PinnedView, name: ClassPage): Promise<boolean> {
+  const { gap, bytes = 0 } = view.get(pageCountTable, name) ?? {};
+  return gap === undefined && (await bytesInUse(view, name)) < bytes;
+}
+
+async function bytesInUse(view: PinnedView, name: ClassPage): Promise<number> {
+  const spans = await view.scan(bundleTable, below(pageTable.key(name)), limits.bundleFilesMax);
+  return spans.reduce((sum, { row }) => sum + row.bytes, 0);
 }
 
 /** The number that the next content gets. */

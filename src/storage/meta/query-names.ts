@@ -92,7 +92,8 @@ async function bodyOf(view: PinnedView, { ino, inode }: { readonly ino: Ino; rea
   const chunkBytes = body.kind === 'chunked' ? body.chunkBytes : limits.chunkBytesDefault;
   if (content.kind === 'bundled') return { kind: 'bundled', chunkBytes, bundle: bundleOf(view, content), offset: content.offset };
   const names = content.pages.slice(range.fromPage, range.fromPage + Math.min(range.pages, limits.manifestPagesMax));
-  const pages = await view.getMany(pageTable, names.map((page) => ({ classCode: content.classCode, page })));
+  const keys = names.map((page) => ({ classCode: content.classCode, page }));
+  const pages = keys.length === 1 ? keys.map((key) => view.get(pageTable, key)) : await view.getMany(pageTable, keys);
   return {
     kind: 'chunked', chunkBytes, pageCount: content.pages.length,
     pages: pages.map((page): readonly ManifestEntry[] => decodePage(mustExist(page, 'a content holds its pages'))),

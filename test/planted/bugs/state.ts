@@ -6,8 +6,8 @@ export const stateBugs: readonly PlantedBug[] = [
   {
     id: 'progress-in-a-second-batch', pitfall: 'P7', what: 'How far the state is gets written after what was applied, in a batch of its own.',
     file: 'src/storage/meta/machine.ts',
-    find: "writes.push({ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value });\n    await this.#deps.kv.write(writes, 'synced');",
-    replace: "await this.#deps.kv.write(writes, 'synced');\n    await this.#deps.kv.write([{ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value }], 'synced');",
+    find: "writes.push({ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value });\n    this.#isWriting = true;\n    await this.#deps.kv.write(writes, 'synced');",
+    replace: "this.#isWriting = true;\n    await this.#deps.kv.write(writes, 'synced');\n    await this.#deps.kv.write([{ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value }], 'synced');",
     detectors: ['simulator'],
   },
   {

@@ -14,7 +14,13 @@ export interface AnswerWatchDeps {
   readonly heard: (path: string, answer: Answer, last: number) => void;
 }
 
-const linearizable: readonly string[] = [routes.node, routes.list, routes.manifest, routes.usage].map((route) => route.pattern);
+interface Told {
+  readonly index: number;
+  /** Of reads that share a call. */
+  readonly results?: readonly { readonly value?: Told }[];
+}
+
+const linearizable: readonly string[] = [routes.node, routes.list, routes.manifest, routes.usage, routes.reads].map((route) => route.pattern);
 
 export function watchAnswers(send: Send, { applied, check, heard }: AnswerWatchDeps): Send {
   return async (message, signal) => {
@@ -23,8 +29,10 @@ export function watchAnswers(send: Send, { applied, check, heard }: AnswerWatchD
     const path = message.path.split('?')[0] ?? '';
     if (answer.status === 200 && linearizable.includes(path)) {
       heard(message.path, answer, applied());
-      const { index } = JSON.parse(mustExist(decodeUtf8(concatBytes(answer.body)), 'an answer is text')) as { readonly index: number };
-      check(() => assert(index >= before, `linearizable reads: ${message.to} answers ${path} as of ${index}, but ${before} was applied before it was asked`));
+      const told = JSON.parse(mustExist(decodeUtf8(concatBytes(answer.body)), 'an answer is text')) as Told;
+      for (const { index } of told.results?.flatMap(({ value }) => value ?? []) ?? [told]) {
+        check(() => assert(index >= before, `linearizable reads: ${message.to} answers ${path} as of ${index}, but ${before} was applied before it was asked`));
+      }
     }
     return answer;
   };

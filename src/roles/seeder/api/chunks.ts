@@ -1,6 +1,7 @@
 // Routes of the chunk store: PUT, GET, HEAD, touch, pack. There is no route that deletes (S4).
 // Every byte is hashed here before it is stored, whoever sends it: the chunk is compared with its name, a shard with its seal.
 
+import { chunkBuffers } from '../../../async/chunk-buffers.ts';
 import type { Context, Hono } from 'hono';
 import { equalBytes } from '../../../base/bytes.ts';
 import { type ByteRange, formatContentRange, parseRange } from '../../../base/byte-range.ts';
@@ -16,7 +17,7 @@ import { bytesType, formatCrcs, headerNames } from '../../../protocol/headers.ts
 import { decodePack, encodePack, type PackedChunk, readChunksRequest, type StoredChunk, type TouchAnswer, touchRequest } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkToStore } from '../../../storage/chunks/chunk-store.ts';
 import { sameCrcs } from '../../../storage/chunks/chunk-tasks.ts';
-import { answer, answerJson, frameOf, mount, readBody, readJson } from '../../http/exchange.ts';
+import { answer, answerJson, frameOf, mount, readBody, readJson, socketOf } from '../../http/exchange.ts';
 import type { WriteRequest } from '../coordinator.ts';
 import { shardIn } from '../layout-view.ts';
 import type { Station } from '../station.ts';
@@ -161,7 +162,15 @@ async function getChunk(c: Context, deps: ChunkApiDeps): Promise<Response> {
     return answer(c, { status: 416, headers: { [headerNames.contentRange]: `bytes */${info.bytes}` }, body: [] });
   }
   const headers = { [headerNames.contentType]: bytesType, 'accept-ranges': 'bytes' };
-  if (range === 'whole') return answer(c, { status: 200, headers, body: [await deps.station().store.read(key)] });
+  if (range === 'whole') {
+    const { store } = deps.station();
+    const unchecked = c.req.header(headerNames.verifies) === 'sha256' ? await store.readUnchecked(key, { start: 0, end: info.bytes }) : undefined;
+    const whole = unchecked ?? await store.read(key);
+    const response = await answer(c, { status: 200, headers, body: [whole] });
+    // On other ways than frames the response may still refer to it.
+    if (socketOf(c).framed !== undefined) chunkBuffers.giveBack(whole);
+    return response;
+  }
   const crcs = await checksumsOf(info, range, deps.station().store);
   const body = await deps.station().store.read(key, range);
   return answer(c, { status: 206, headers: { ...headers, ...(crcs === undefined ? {} : { [headerNames.crcs]: formatCrcs(crcs) }), [headerNames.contentRange]: formatContentRange(range, info.bytes) }, body: [body] });

@@ -101,8 +101,11 @@ export class TrackerGate implements Gate {
   /** Undefined when the credential is unknown here. */
   #callerOf({ connection: { certificate }, header }: Knock): Caller | undefined {
     const bearer = header(headerNames.key);
-    if (bearer !== undefined) return this.#user(parseBearer(bearer), header(headerNames.as));
     const peer = certificate === undefined ? undefined : this.#deps.list?.peers.judge(certificate);
+    if (bearer !== undefined) {
+      const user = this.#user(parseBearer(bearer), header(headerNames.as));
+      return user && peer?.standing === 'listed' && peer.role === 'gateway' ? { ...user, isMediated: true } : user;
+    }
     if (peer === undefined) return stranger;
     if (peer.standing === 'unknown') return undefined;
     if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
@@ -142,7 +145,7 @@ export class TrackerGate implements Gate {
     this.mustLink(rows, token, this.#now());
     const by: Asker = { kind: 'link', id: token.id };
     const actor = mustActor(rows, by, this.#now());
-    return { parties: ['link'], user: actor.name, by, actor };
+    return { parties: ['link'], user: actor.name, by, actor, isMediated: true };
   }
 
   /** `AS BUCKET PROOF`: 0 stands for no bucket, and `-` for a request without a signature. */
@@ -156,7 +159,7 @@ export class TrackerGate implements Gate {
     try {
       const actor = mustActor(rows, by, now);
       if (id !== '') this.#noteUse({ kind: 'key', id }, rows.get(keyTable, id));
-      return { parties: ['s3-user'], user: actor.name, by, actor };
+      return { parties: ['s3-user'], user: actor.name, by, actor, isMediated: true };
     } catch (error) {
       // This tracker may not have applied the policy, or the bucket, yet.
       if (isOffshoreError(error) && error.row.status < 500) return undefined;

@@ -1,5 +1,8 @@
 // Routes that change the namespace: sessions and batches. Leader only; a follower points to the leader.
 
+import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
+import { withExpectation } from '../s3/plain-change.ts';
+import { resultOf } from '../shared-result.ts';
 import type { Context, Hono } from 'hono';
 import { assert, mustExist } from '../../../base/assert.ts';
 import { fromBase64 } from '../../../base/base64.ts';
@@ -13,7 +16,7 @@ import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand, Command, CommandResult } from '../../../storage/meta/core/command.ts';
 import { crowdingSessions } from '../../../storage/meta/held/crowding-sessions.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
-import { answerJson, frameOf, inRaft, knockOf, mount, readJson } from '../../http/exchange.ts';
+import { answerJson, frameOf, inRaft, knockOf, mount, mustFitSchema, readJson } from '../../http/exchange.ts';
 import { drawSecret } from '../../../platform/node-crypto.ts';
 import { recallBounded, refuseBounded } from '../bounded-leases.ts';
 import type { Proposer } from '../proposer.ts';
@@ -39,7 +42,18 @@ export interface BatchApiDeps {
 export function mountBatchApi(app: Hono, deps: BatchApiDeps): void {
   mount(app, 'sessions', (c, signal) => registerSession(c, deps, signal));
   mount(app, 'closeSession', (c, signal) => closeSession(c, deps, signal));
-  mount(app, 'batch', (c, signal) => runBatch(c, deps, signal));
+  mount(app, 'batch', async (c, signal) => {
+    const request = await readJson(c, batchRequest, limits.jsonBodyBytesMax, signal);
+    return answerJson(c, await inRaft(c, () => runBatch(c, request, deps, signal)));
+  });
+  mount(app, 'batches', async (c, signal) => {
+    const { batches } = await readJson(c, batchesRequest, limits.jsonBodyBytesMax, signal);
+    mustLead(deps.raft);
+    // A batch that meets a lease ends with `leased`, so that the others need not wait with it.
+    const impatient = { ...deps, recalls: { change: deps.proposer.one.bind(deps.proposer) } };
+    const run = (batch: unknown) => resultOf(async () => runBatch(c, mustFitSchema(batch, batchRequest), impatient, signal));
+    return answerJson(c, { results: await inRaft(c, () => Promise.all(batches.map(run))) } satisfies BatchesAnswer);
+  });
 }
 
 async function registerSession(c: Context, deps: BatchApiDeps, signal: AbortSignal): Promise<Response> {
@@ -94,10 +108,10 @@ async function closeSession(c: Context, { raft, proposer }: BatchApiDeps, signal
   return answerJson(c, {});
 }
 
-async function runBatch(c: Context, deps: BatchApiDeps, signal: AbortSignal): Promise<Response> {
-  const request = await readJson(c, batchRequest, limits.jsonBodyBytesMax, signal);
+async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, signal: AbortSignal): Promise<BatchAnswer> {
   const { caller } = frameOf(c);
   if (caller.by === undefined) deps.onKeyless?.(knockOf(c).connection.address);
+  const request = sent.directories === undefined ? sent : withExpectation(sent, caller, deps.raft);
   const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level() }, caller);
   checkBatch(command);
   for (const operation of caller.by === undefined ? [] : command.operations) {
@@ -105,11 +119,11 @@ async function runBatch(c: Context, deps: BatchApiDeps, signal: AbortSignal): Pr
     mustLead(deps.raft);
     await readLocal(deps.raft, (queries) => seenBy(c, queries).mustHaveBeenOpen(operation.source));
   }
-  const { index, results } = await inRaft(c, () => deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary'));
+  const { index, results } = await deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary');
   assert(results.kind === 'batch', 'a batch answers with outcomes');
   const outcomes = await refuseBounded(command, results.outcomes, deps, signal);
   await recallBounded(command, deps, signal);
-  return answerJson(c, { index, outcomes } satisfies BatchAnswer);
+  return { index, outcomes };
 }
 
 function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: Caller): BatchCommand {

@@ -79,11 +79,11 @@ async function manifest(c: Context, deps: NamespaceApiDeps, signal: AbortSignal)
   const { node: info, body } = value;
   const content = body.kind === 'bundled' && (wants === undefined || value.bundles === 'hidden')
     ? { kind: 'inline', base64: toBase64(await deps.bundled.read(value, body, signal)) } as const
-    : toWire(value, range.fromPage);
+    : toWireContent(value, range.fromPage);
   return answerJson(c, { index, node: info, content } satisfies ManifestAnswer);
 }
 
-function toWire({ node: info, body }: FileManifest, firstPage: number): ManifestAnswer['content'] {
+export function toWireContent({ node: info, body }: FileManifest, firstPage: number): ManifestAnswer['content'] {
   if (body.kind === 'inline') return { kind: 'inline', base64: toBase64(body.bytes) };
   const { storageClass = '' } = info;
   if (body.kind === 'bundled') return { ...body, storageClass };

@@ -1,5 +1,5 @@
 // Duty of the leader: rewrites bundles that must lose the bytes of deleted files, and those of which less than half is in use (all, when disks are full).
-// Also moves small files that have chunks of their own into bundles, once nobody has written them for a while. It rests after each in proportion to the work.
+// Also merges small bundles, and small files that have chunks of their own, once nobody has written them for a while. It rests after each in proportion to the work.
 
 import { sleep } from '../../../async/sleep.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
@@ -10,7 +10,7 @@ import type { Leadership } from '../../../raft/driver/raft-status.ts';
 import { spanOf } from '../../../storage/meta/core/bundles.ts';
 import type { ClassPage } from '../../../storage/meta/core/records-content.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
-import type { SmallFile } from '../../../storage/meta/query-bundles.ts';
+import { filesToMerge, type SmallFile } from '../../../storage/meta/query-bundles.ts';
 import { BundleMaker, type BundleMakerDeps } from '../bundle-maker.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';
@@ -189,10 +189,12 @@ export class Bundler implements Duty {
     }
     this.#quietMs = this.#noted.atMs + quietMs;
     for (let looked = 0; this.#span < this.#quietSpans && looked < limits.bundleSpansMax; looked += 1) {
-      const lonely = await queries.lonelyFiles(this.#span);
-      for (const code of new Set(lonely.map(({ classCode }) => classCode))) {
-        const files = lonely.filter(({ classCode }) => classCode === code);
-        if (files.length > 1) return { files, bundles: [] };
+      const bundled = await queries.pinned((view) => filesToMerge(view, this.#span));
+      const all = [...(await queries.lonelyFiles(this.#span)), ...bundled];
+      for (const code of new Set(all.map(({ classCode }) => classCode))) {
+        const files = all.filter(({ classCode }) => classCode === code);
+        const isSpoiled = bundled.some((each) => each.isSpoiled && each.classCode === code);
+        if (isSpoiled || new Set(files.map(({ page }) => page)).size > 1) return { files, bundles: [] };
       }
       this.#span += 1;
     }

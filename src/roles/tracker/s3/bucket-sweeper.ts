@@ -34,14 +34,18 @@ interface Round {
   readonly signal: AbortSignal;
 }
 
+type SweeperDeps = Omit<S3ApiDeps, 's3Secrets' | 'recalls'> & {
+  readonly recalls: Pick<S3ApiDeps['recalls'], 'change'>;
+};
+
 export class BucketSweeper implements Duty {
   readonly name = 'buckets';
   readonly restMs = limits.s3SweepRestMs;
   readonly wokenBy = ['any-entry'] as const;
-  readonly #deps: Omit<S3ApiDeps, 's3Secrets'>;
+  readonly #deps: SweeperDeps;
   readonly #swept = new Map<Ino, { readonly version: number; readonly atMs: number }>();
 
-  constructor(deps: Omit<S3ApiDeps, 's3Secrets'>) {
+  constructor(deps: SweeperDeps) {
     this.#deps = deps;
   }
 

@@ -1,7 +1,7 @@
 // Everything that the S3 role must know about one key before it reads or changes it, out of one pinned state.
 
 import { OffshoreError } from '../../../base/errors.ts';
-import type { WallMillis } from '../../../base/ids.ts';
+import type { Ino, WallMillis } from '../../../base/ids.ts';
 import type { Actor } from '../../../model/access.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import { reserved } from '../../../model/s3.ts';
@@ -13,9 +13,13 @@ import { foundedFact, settingsFact } from '../../../storage/meta/core/records-fa
 import { direntTable } from '../../../storage/meta/core/records-names.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
-import { policy } from '../../../storage/meta/query-names.ts';
+import { manifest, policy } from '../../../storage/meta/query-names.ts';
+import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { arrivalMs } from './arrival.ts';
 import { olderWith, someOlder } from './key-list.ts';
+
+/** `isOpen`: the caller may enter every directory on the way. */
+export type KeyPlace = Omit<S3Place, keyof Places['common'] | 'scopes'> & { readonly isOpen: boolean };
 
 /** Throws `not-found`. */
 export function mustBucket(view: PinnedView, name: string): NodeInfo {
@@ -25,59 +29,98 @@ export function mustBucket(view: PinnedView, name: string): NodeInfo {
   return describe(view, found.ino);
 }
 
-/** Without an actor, and where the way is closed to it, only the bucket is told: its policy may let the caller in. */
-export async function placeOf(
-  view: PinnedView,
-  { bucket: name, key, version }: S3PlaceQuery,
-  actor: Actor | undefined,
-): Promise<S3Place> {
-  const bucket = mustBucket(view, name);
-  if (key !== undefined && !isKey(key))
-    throw new OffshoreError('bad-request', { field: 'key', problem: 'is no key of S3' });
-  const names = key === undefined ? [] : [...namesOf(key), reserved.self];
-  const way = nodesOn(view, bucket, names);
-  const directories = way.filter(({ kind }) => kind === 'directory');
-  const storageClass = await policy(view, pathIn(name, names.slice(0, directories.length)));
-  const level = view.get(foundedFact, 'only')?.level ?? 0;
-  const told = {
-    index: view.index,
-    bucket,
-    allOpen: view.get(settingsFact, 'only')?.s3Public === 'on',
-    storageClass,
-    level,
-  };
-  const may = actor && new May(view, actor);
-  if (may === undefined || !may.canReach(bucket.ino) || ![bucket, ...directories].every((each) => may.has(each, 'x')))
-    return { ...told, way: [], olderWay: [], older: [] };
-  const { versioning, lifecycle } = bucketRecordOf(bucket);
-  const spot = key === undefined || lifecycle === undefined ? undefined : spotOf(key, way);
-  const shelfNames = key === undefined || isMarker(key) || versioning === undefined ? [] : olderNames(key);
-  const olderWay = nodesOn(view, bucket, shelfNames);
-  // Older versions stay closed when the folder of their key has been renamed or removed. A writer still needs their names, to add a newer one.
-  if (version !== undefined && olderWay.some((each) => each.kind === 'directory' && !may.has(each, 'x')))
-    return { ...told, way: [], olderWay: [], older: [] };
-  const shelf = olderWay[shelfNames.length - 1];
-  const ids = [version, versioning?.status === 'Suspended' ? 'null' : undefined].filter((id) => id !== undefined);
-  const { name: user, uid, gid, groups } = may.actor;
-  return {
-    ...told,
-    user: { name: user, uid, gid, groups },
-    way,
-    ...(spot?.node === undefined ? {} : { arrivedMs: arrivalMs(view, name, spot.names) as WallMillis }),
-    olderWay,
-    older: shelf?.kind === 'directory' ? await olderOf(view, shelf, ids) : [],
-  };
+export async function placeOf(view: PinnedView, query: S3PlaceQuery, actor: Actor | undefined): Promise<S3Place> {
+  const places = new Places(view, actor);
+  const { user, ...common } = places.common;
+  const { isOpen, ...place } = await places.find(query);
+  return { ...common, ...place, ...(isOpen && user && { user }) };
 }
 
-function nodesOn(view: PinnedView, bucket: NodeInfo, names: readonly string[]): readonly NodeInfo[] {
-  const nodes: NodeInfo[] = [];
-  for (const name of names) {
-    const parent = nodes.at(-1) ?? bucket;
-    const found = parent.kind === 'directory' ? view.get(direntTable, { parent: parent.ino, name }) : undefined;
-    if (found === undefined) break;
-    nodes.push(describe(view, found.ino));
+interface Bucket {
+  readonly node: NodeInfo;
+  readonly storageClass: string;
+  readonly isOpen: boolean;
+}
+
+/** Finds the places of keys for one caller. What keys have in common is found once. */
+export class Places {
+  readonly #view: PinnedView;
+  readonly #may: May | undefined;
+  readonly #buckets = new Map<string, Bucket>();
+  readonly #nodes = new Map<Ino, NodeInfo>();
+
+  constructor(view: PinnedView, actor: Actor | undefined) {
+    this.#view = view;
+    this.#may = actor && new May(view, actor);
   }
-  return nodes;
+
+  get common(): Pick<S3Place, 'index' | 'allOpen' | 'level' | 'user'> {
+    const view = this.#view;
+    const actor = this.#may?.actor;
+    return {
+      index: view.index,
+      allOpen: view.get(settingsFact, 'only')?.s3Public === 'on',
+      level: view.get(foundedFact, 'only')?.level ?? 0,
+      ...(actor && { user: { name: actor.name, uid: actor.uid, gid: actor.gid, groups: actor.groups } }),
+    };
+  }
+
+  /** Without an actor, and where the way is closed to it, only the bucket is told: its policy may let the caller in. */
+  async find({ bucket: name, key, version }: S3PlaceQuery): Promise<KeyPlace> {
+    const [view, may] = [this.#view, this.#may];
+    const { node: bucket, storageClass: usualClass, isOpen } = this.#buckets.get(name) ?? (await this.#bucket(name));
+    if (key !== undefined && !isKey(key))
+      throw new OffshoreError('bad-request', { field: 'key', problem: 'is no key of S3' });
+    const way = this.#nodesOn(bucket, key === undefined ? [] : [...namesOf(key), reserved.self]);
+    const directories = way.filter(({ kind }) => kind === 'directory');
+    const storageClass = directories.findLast((each) => each.storageClass !== undefined)?.storageClass ?? usualClass;
+    const closed = { bucket, storageClass, isOpen: false, way: [], olderWay: [], older: [] };
+    if (may === undefined || !isOpen || !directories.every((each) => may.has(each, 'x'))) return closed;
+    const { versioning, lifecycle } = bucketRecordOf(bucket);
+    const spot = key === undefined || lifecycle === undefined ? undefined : spotOf(key, way);
+    const shelfNames = key === undefined || isMarker(key) || versioning === undefined ? [] : olderNames(key);
+    const olderWay = this.#nodesOn(bucket, shelfNames);
+    // Older versions stay closed when the folder of their key has been renamed or removed. A writer still needs their names, to add a newer one.
+    if (version !== undefined && olderWay.some((each) => each.kind === 'directory' && !may.has(each, 'x')))
+      return closed;
+    const shelf = olderWay[shelfNames.length - 1];
+    const ids = [version, versioning?.status === 'Suspended' ? 'null' : undefined].filter((id) => id !== undefined);
+    const older = shelf?.kind === 'directory' ? await olderOf(view, shelf, ids) : [];
+    const place = { bucket, storageClass, isOpen: true, way, olderWay, older };
+    return spot?.node === undefined ? place : { ...place, arrivedMs: arrivalMs(view, name, spot.names) as WallMillis };
+  }
+
+  /** Of the current object, if the caller may read it. */
+  async manifest(key: string, { bucket, way }: KeyPlace): Promise<FileManifest | undefined> {
+    const { names, node } = spotOf(key, way);
+    const may = this.#may;
+    if (node?.kind !== 'file' || may?.has(node, 'r') !== true) return undefined;
+    const { ino } = node;
+    const parent = (way[way.indexOf(node) - 1] ?? bucket).ino;
+    if (!may.grants({ parent, name: names.at(-1) ?? '', ino }, 'read')) return undefined;
+    return manifest(this.#view, { kind: 'ino', ino }, { fromPage: 0, pages: 1 });
+  }
+
+  async #bucket(name: string): Promise<Bucket> {
+    const node = mustBucket(this.#view, name);
+    const isOpen = this.#may?.canReach(node.ino) === true && this.#may.has(node, 'x');
+    const bucket = { node, storageClass: await policy(this.#view, pathIn(name)), isOpen };
+    this.#buckets.set(name, bucket);
+    return bucket;
+  }
+
+  #nodesOn(bucket: NodeInfo, names: readonly string[]): readonly NodeInfo[] {
+    const nodes: NodeInfo[] = [];
+    for (const name of names) {
+      const parent = nodes.at(-1) ?? bucket;
+      const found = parent.kind === 'directory' ? this.#view.get(direntTable, { parent: parent.ino, name }) : undefined;
+      if (found === undefined) break;
+      const node = this.#nodes.get(found.ino) ?? describe(this.#view, found.ino);
+      this.#nodes.set(found.ino, node);
+      nodes.push(node);
+    }
+    return nodes;
+  }
 }
 
 async function olderOf(view: PinnedView, shelf: NodeInfo, ids: readonly string[]): Promise<readonly DirectoryEntry[]> {

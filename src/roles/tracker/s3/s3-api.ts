@@ -4,11 +4,17 @@ import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Actor } from '../../../model/access.ts';
+import type { NodeInfo } from '../../../model/node-info.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { bucketsName, bucketsPath } from '../../../model/s3.ts';
 import {
   s3KeysQuery,
+  type S3Place,
+  type S3PlaceQuery,
   s3PlaceQuery,
+  type S3PlacesAnswer,
+  type S3PlacesQuery,
+  s3PlacesRequest,
   type S3TicketAnswer,
   type S3TicketRequest,
   s3TicketRequest,
@@ -29,11 +35,13 @@ import type { S3Secrets } from '../access/s3-secrets.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { mustLead } from '../must-lead.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
+import { toWireContent } from '../api/namespace.ts';
+import { resultOf } from '../shared-result.ts';
 import { listKeys } from './key-list.ts';
-import { mustBucket, placeOf } from './place.ts';
+import { mustBucket, Places, placeOf } from './place.ts';
 
 export interface S3ApiDeps extends DeskDeps {
-  readonly recalls: Pick<TreeRecalls, 'read' | 'change'>;
+  readonly recalls: Pick<TreeRecalls, 'read' | 'readEach' | 'change'>;
   readonly s3Secrets: S3Secrets;
   readonly drawSecret: () => string;
 }
@@ -48,17 +56,33 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   });
   mount(app, 's3Place', async (c, signal) => {
     const query = readQuery(c, s3PlaceQuery);
-    const path = pathIn(query.bucket, query.key !== undefined && isKey(query.key) ? namesOf(query.key) : []);
-    const { by } = frameOf(c).caller;
     return answerJson(
       c,
-      await readAs(c, deps, { path, extent: 'itself' }, signal, async (view, actor) => {
+      await readAs(c, deps, lookOf(query), signal, async (view, actor): Promise<S3Place> => {
         if (actor !== undefined) mustUnderstandPolicy(view, mustBucket(view, query.bucket), query);
-        const place = await placeOf(view, query, actor);
-        if (by?.kind !== 's3' || by.id === '') return place;
-        return { ...place, scopes: shownScopes(view, mustActor(view, { kind: 'key', id: by.id }, nowOf(deps)).scopes) };
+        return { ...(await placeOf(view, query, actor)), ...scopesOf(c, view, deps) };
       }),
     );
+  });
+  mount(app, 's3Places', async (c, signal) => {
+    const { places: queries } = await readJson(c, s3PlacesRequest, limits.jsonBodyBytesMax, signal);
+    const { by } = frameOf(c).caller;
+    const answer = await deps.recalls.readEach(undefined, signal, async (view, isFree): Promise<S3PlacesAnswer> => {
+      const places = new Places(view, by && mustActor(view, by, nowOf(deps)));
+      const positions = new Map<NodeInfo, number>();
+      const at = (node: NodeInfo): number => positions.get(node) ?? positions.set(node, positions.size).size - 1;
+      const find = async (query: S3PlacesQuery) => {
+        if (!isFree(() => lookOf(query))) return undefined;
+        const place = await places.find(query);
+        const file = query.open && query.key !== undefined ? await places.manifest(query.key, place) : undefined;
+        const packed = { ...place, bucket: at(place.bucket), way: place.way.map(at), olderWay: place.olderWay.map(at) };
+        return file === undefined ? packed : { ...packed, content: toWireContent(file, 0) };
+      };
+      const results: S3PlacesAnswer['results'][number][] = [];
+      for (const query of queries) results.push(await resultOf(() => find(query)));
+      return { common: { ...places.common, ...scopesOf(c, view, deps) }, nodes: [...positions.keys()], results };
+    });
+    return answerJson(c, answer);
   });
   mount(app, 's3Keys', async (c, signal) => {
     const query = readQuery(c, s3KeysQuery);
@@ -75,9 +99,27 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   });
 }
 
+function lookOf({ bucket, key }: S3PlaceQuery): Look {
+  return {
+    path: pathIn(bucket, key !== undefined && isKey(key) ? namesOf(key) : []),
+    extent: 'itself',
+    follow: 'none',
+  };
+}
+
+function scopesOf(c: Context, view: PinnedView, deps: S3ApiDeps): Pick<S3Place, 'scopes'> {
+  const { by } = frameOf(c).caller;
+  if (by?.kind !== 's3' || by.id === '') return {};
+  return { scopes: shownScopes(view, mustActor(view, { kind: 'key', id: by.id }, nowOf(deps)).scopes) };
+}
+
 /** Like `/tmp`: every user may make buckets in it. One that is there stays as it is. */
 export async function makeBucketsDirectory(
-  { raft, recalls, drawSecret }: Omit<S3ApiDeps, 's3Secrets'>,
+  {
+    raft,
+    recalls,
+    drawSecret,
+  }: Pick<S3ApiDeps, 'raft' | 'drawSecret'> & { readonly recalls: Pick<TreeRecalls, 'change'> },
   signal: AbortSignal,
 ): Promise<void> {
   if (metaMachine(raft).rows.get(direntTable, { parent: rootIno, name: bucketsName }) !== undefined) return;

@@ -1,0 +1,49 @@
+// The buffers of this process for large bodies, used again and again: fresh memory costs more than reading a chunk into it.
+// Nobody has to return one. A buffer that is returned too early shows its reader another user's bytes, so only its last
+// user returns it, after the last write of it has completed.
+
+import { limits } from '../base/limits.ts';
+
+export class ChunkBuffers {
+  /** By length, which is a power of two. */
+  readonly #free = new Map<number, ArrayBufferLike[]>();
+  #freeBytes = 0;
+  readonly #lent = new WeakSet<ArrayBufferLike>();
+  readonly #handedOver = new WeakSet<Uint8Array>();
+  /** With `NODE_DEBUG=offshore-buffers`, as in the tests, a node overwrites what is returned, so that a late reader fails. */
+  onReturn: ((bytes: Uint8Array) => void) | undefined;
+
+  /** Undefined for a length that is not pooled. The caller must overwrite all of it: it holds earlier bytes. */
+  take(length: number): Uint8Array | undefined {
+    if (length < limits.pooledBytesMin || length > limits.chunkBytesMax) return undefined;
+    const size = 2 ** Math.ceil(Math.log2(length));
+    const used = this.#free.get(size)?.pop();
+    if (used !== undefined) this.#freeBytes -= size;
+    const buffer = used ?? new ArrayBuffer(size);
+    this.#lent.add(buffer);
+    return new Uint8Array(buffer, 0, length);
+  }
+
+  /** Nothing reads or writes any part of this buffer any more. Memory that is not from here is ignored. */
+  giveBack({ buffer }: Uint8Array): void {
+    if (!this.#lent.delete(buffer) || this.#freeBytes + buffer.byteLength > limits.pooledFreeBytesMax) return;
+    this.onReturn?.(new Uint8Array(buffer));
+    const free = this.#free.get(buffer.byteLength) ?? [];
+    free.push(buffer);
+    this.#free.set(buffer.byteLength, free);
+    this.#freeBytes += buffer.byteLength;
+  }
+
+  /** The caller keeps no reference to these bytes, so the socket that sends them is their last user. */
+  handOver(bytes: Uint8Array): Uint8Array {
+    if (this.#lent.has(bytes.buffer)) this.#handedOver.add(bytes);
+    return bytes;
+  }
+
+  /** After a write has completed. Only the very array that was handed over is returned. */
+  sent(bytes: Uint8Array): void {
+    if (this.#handedOver.delete(bytes)) this.giveBack(bytes);
+  }
+}
+
+export const chunkBuffers = new ChunkBuffers();

@@ -1,0 +1,110 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ManualClock } from '../../test/support/manual-clock.ts';
+import { limits } from '../base/limits.ts';
+import { Canceller } from './canceller.ts';
+import { SharedCalls } from './shared-calls.ts';
+
+const never = new Canceller().signal;
+const codeOf = (error: { code: string }) => error.code;
+
+/** Each call stays in flight until the test ends it. */
+function setUp(options = {}) {
+  const clock = new ManualClock();
+  const calls: { items: readonly string[]; signal: AbortSignal; fail(error: unknown): void; end(): void }[] = [];
+  const call = (items: readonly string[], signal: AbortSignal) =>
+    new Promise<string[]>((resolve, reject) =>
+      calls.push({ items, signal, fail: reject, end: () => resolve(items.map((item) => item.toUpperCase())) }),
+    );
+  const shared = new SharedCalls<string, string>(
+    { gathering: 'linger', itemsMax: 100, bytesMax: 1000, bytesOf: (item) => item.length, ...options },
+    { clock, call },
+  );
+  const groups = () => calls.map(({ items }) => items.join(' '));
+  return { clock, calls, groups, run: (item: string, signal = never) => shared.run(item, signal) };
+}
+
+test('a lone request never waits for company', async () => {
+  const { clock, calls, groups, run } = setUp();
+  for (const item of ['a', 'b', 'c']) {
+    const result = run(item);
+    await clock.advance(0);
+    calls.at(-1)?.end();
+    assert.is(await result, item.toUpperCase());
+  }
+  assert.equal([groups(), clock.monotonicMs(), clock.pending], [['a', 'b', 'c'], 0, 0]);
+});
+
+test('no request joins a call in flight, and each gets its own result from the next', async () => {
+  const { clock, calls, groups, run } = setUp();
+  const results = [run('a')];
+  await clock.advance(0);
+  results.push(run('b'), run('c'));
+  await clock.advance(1);
+  assert.equal(groups(), ['a']);
+  calls[0]?.end();
+  await clock.advance(limits.sharedLingerMs);
+  calls[1]?.end();
+  assert.equal(groups(), ['a', 'b c']);
+  assert.equal(await Promise.all(results), ['A', 'B', 'C']);
+});
+
+test('a call begins as soon as the callers of the last one are back', async () => {
+  const { clock, calls, groups, run } = setUp();
+  const first = Promise.all([run('a'), run('b')]);
+  await clock.advance(0);
+  calls[0]?.end();
+  await first;
+  run('c');
+  await clock.advance(1);
+  run('d');
+  await clock.advance(0);
+  assert.equal(groups(), ['a b', 'c d']);
+});
+
+test('a stalled call does not hold up the next one', async () => {
+  const { clock, groups, run } = setUp();
+  run('a');
+  await clock.advance(0);
+  run('b');
+  await clock.advance(limits.sharedStallMs);
+  assert.equal(groups(), ['a', 'b']);
+});
+
+test('a call is bounded in items and bytes, and a larger item goes alone', async () => {
+  const { clock, groups, run } = setUp({ itemsMax: 3, bytesMax: 4 });
+  for (const item of ['a', 'b', 'c', 'd', 'eeeeee', 'f']) run(item);
+  await clock.advance(0);
+  assert.equal(groups(), ['a b c', 'd', 'eeeeee', 'f']);
+});
+
+test('a cancelled request is not sent, and a call is aborted when its last requester has left', async () => {
+  const { clock, calls, groups, run } = setUp();
+  const controllers = ['a', 'b', 'c'].map(() => new AbortController());
+  const results = ['a', 'b', 'c'].map((item, at) => run(item, controllers[at]?.signal).catch(codeOf));
+  controllers[0]?.abort();
+  await clock.advance(0);
+  controllers[1]?.abort();
+  assert.equal([groups(), calls[0]?.signal.aborted], [['b c'], false]);
+  controllers[2]?.abort();
+  assert.equal([await Promise.all(results), calls[0]?.signal.aborted], [['aborted', 'aborted', 'aborted'], true]);
+});
+
+test('a failed call fails only its own requests', async () => {
+  const { clock, calls, run } = setUp();
+  const first = run('a').catch(codeOf);
+  await clock.advance(0);
+  const second = run('b');
+  calls[0]?.fail({ code: 'unreachable' });
+  await clock.advance(limits.sharedLingerMs);
+  calls[1]?.end();
+  assert.equal([await first, await second], ['unreachable', 'B']);
+});
+
+test('too many waiting requests are refused', async () => {
+  const { run } = setUp();
+  for (let count = 0; count < limits.sharedWaitersMax; count += 1) run('a');
+  assert.is(await run('b').catch(codeOf), 'overloaded');
+});
+
+test.run();

@@ -1,0 +1,146 @@
+// Concurrent requests share one call: those that arrive while a call is in flight go together with the next one.
+// No request joins a call that has begun, so reads stay linearizable. A lone request never waits for company.
+
+import { mustExist } from '../base/assert.ts';
+import type { CancelTimer, Clock } from '../base/clock.ts';
+import { OffshoreError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
+import { notNeeded, onAbort, toAbortError } from './abort.ts';
+import { Canceller } from './canceller.ts';
+
+/**
+ * When a call begins. `after-turn`: when none is in flight and the event loop has handled all input that is ready.
+ * `linger`: also waits a moment for as many requests as the last call had, since their clients tend to return.
+ */
+export type Gathering = 'after-turn' | 'linger';
+
+export interface SharedCallsOptions<Item> {
+  readonly gathering: Gathering;
+  readonly itemsMax: number;
+  /** An item that is larger goes alone. */
+  readonly bytesMax: number;
+  readonly bytesOf: (item: Item) => number;
+}
+
+export interface SharedCallsDeps<Item, Result> {
+  readonly clock: Clock;
+  /** Returns one result for each item, in order. `signal` aborts when every requester has left. */
+  readonly call: (items: readonly Item[], signal: AbortSignal) => Promise<readonly Result[]>;
+}
+
+interface Flight {
+  readonly canceller: Canceller;
+  requesters: number;
+}
+
+interface Request<Item, Result> {
+  readonly item: Item;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: unknown) => void;
+  stopListening: () => void;
+  flight: Flight | undefined;
+}
+
+export class SharedCalls<Item, Result> {
+  readonly #options: SharedCallsOptions<Item>;
+  readonly #deps: SharedCallsDeps<Item, Result>;
+  readonly #waiting = new Set<Request<Item, Result>>();
+  /** The call that the next one waits for. */
+  #current: { readonly flight: Flight; readonly sinceMs: number } | undefined;
+  #expected = { requests: 0, untilMs: 0 };
+  #timer: { readonly dueMs: number; readonly cancel: CancelTimer } | undefined;
+
+  constructor(options: SharedCallsOptions<Item>, deps: SharedCallsDeps<Item, Result>) {
+    this.#options = options;
+    this.#deps = deps;
+  }
+
+  /** Throws what the call throws, and `overloaded` when too many requests wait. */
+  run(item: Item, signal: AbortSignal): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      if (signal.aborted) return reject(toAbortError(signal));
+      if (this.#waiting.size >= limits.sharedWaitersMax)
+        return reject(new OffshoreError('overloaded', { waiting: this.#waiting.size }));
+      const request: Request<Item, Result> = { item, resolve, reject, stopListening: nothing, flight: undefined };
+      request.stopListening = onAbort(signal, () => this.#leave(request, signal));
+      this.#waiting.add(request);
+      this.#plan();
+    });
+  }
+
+  #leave(request: Request<Item, Result>, signal: AbortSignal): void {
+    request.reject(toAbortError(signal));
+    const { flight } = request;
+    if (this.#waiting.delete(request) || flight === undefined) return;
+    flight.requesters -= 1;
+    if (flight.requesters === 0) flight.canceller.abort(notNeeded);
+  }
+
+  #plan(): void {
+    if (this.#waiting.size === 0) return;
+    const { clock } = this.#deps;
+    const dueMs = this.#dueMs();
+    if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
+    this.#timer?.cancel();
+    const cancel = clock.schedule(Math.max(0, dueMs - clock.monotonicMs()), () => this.#begin());
+    this.#timer = { dueMs, cancel };
+  }
+
+  /** 0: now. */
+  #dueMs(): number {
+    if (this.#waiting.size >= this.#options.itemsMax) return 0;
+    if (this.#current !== undefined) return this.#current.sinceMs + limits.sharedStallMs;
+    return this.#waiting.size < this.#expected.requests ? this.#expected.untilMs : 0;
+  }
+
+  #begin(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    const flight: Flight = { canceller: new Canceller(), requesters: 0 };
+    const group = this.#board(flight);
+    if (group.length === 0) return;
+    // What did not fit need not wait for this call.
+    this.#current = this.#waiting.size > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
+    this.#expected = { requests: 0, untilMs: 0 };
+    void this.#fly(group, flight);
+    this.#plan();
+  }
+
+  #board(flight: Flight): readonly Request<Item, Result>[] {
+    const { itemsMax, bytesMax, bytesOf } = this.#options;
+    const group: Request<Item, Result>[] = [];
+    let bytes = 0;
+    for (const request of this.#waiting) {
+      bytes += bytesOf(request.item);
+      if (group.length >= itemsMax || (bytes > bytesMax && group.length > 0)) break;
+      this.#waiting.delete(request);
+      request.flight = flight;
+      flight.requesters = group.push(request);
+    }
+    return group;
+  }
+
+  async #fly(group: readonly Request<Item, Result>[], flight: Flight): Promise<void> {
+    const { call, clock } = this.#deps;
+    try {
+      const results = await call(
+        group.map(({ item }) => item),
+        flight.canceller.signal,
+      );
+      for (const [at, { resolve }] of group.entries()) resolve(mustExist(results[at], 'every item has a result'));
+    } catch (error) {
+      for (const { reject } of group) reject(error);
+    }
+    for (const { stopListening } of group) stopListening();
+    if (this.#current?.flight !== flight) return;
+    this.#current = undefined;
+    if (this.#options.gathering === 'linger')
+      this.#expected = {
+        requests: group.length + this.#waiting.size,
+        untilMs: clock.monotonicMs() + limits.sharedLingerMs,
+      };
+    this.#plan();
+  }
+}
+
+function nothing(): void {}

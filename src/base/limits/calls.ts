@@ -1,0 +1,44 @@
+// Bounds of calls that concurrent requests share, and of the connections that carry small calls in frames.
+
+import { KiB, MiB, second } from './measures.ts';
+
+export const callLimits = {
+  // Shared calls (src/async/shared-calls.ts). What does not fit goes with the next call.
+  sharedReadsMax: 128,
+  sharedBatchesMax: 64,
+  /** Of the paths and operations in one call to a tracker, and about as much in its response. */
+  sharedCallBytesMax: 512 * KiB,
+  sharedBodiesMax: 256,
+  sharedBodyBytesMax: 2 * MiB,
+  /** Ranges of one chunk that are so near each other are one read of the disk. */
+  sharedSpanBytesMax: 128 * KiB,
+  /** A small read or write goes to another seeder after four times the usual time, and no earlier than this. */
+  smallCallLateMsMin: 250,
+  /** A seeder that was slow is tried again after this time. */
+  latencyBelievedMs: 2 * second,
+  /** Requests that wait for one kind of call; more are refused with `overloaded`. */
+  sharedWaitersMax: 16_384,
+  /** After a call has ended, the next one waits so long for its callers to return. */
+  sharedLingerMs: 4,
+  /** A call that takes longer no longer holds up the next one. */
+  sharedStallMs: 50,
+  /** A node that lacks the route for shared calls is asked again after this time. */
+  sharedRetryMs: 10 * second,
+  /** Decoded rows that the queries at one index share; when there are more, all are dropped. */
+  sharedViewBytesMax: 2 * MiB,
+  /** A follower that nothing waits for applies at most this often: large groups cost less for each entry. */
+  followerApplyMs: 100,
+  /** A leader waits so long for another entry before it announces a new commit index by itself. */
+  heldCommitMs: 20,
+  /** Fewer operations read their rows as they go: a round trip to another thread would take longer. */
+  prefetchedOperationsMin: 4,
+
+  /** A connection to a node switches to frames after so many requests: a single command would gain less than the switch costs. */
+  framesAfterRequests: 3,
+  /** Room for the headers in the head of a frame; the rest of `headersBytesMax` is for the path. */
+  frameHeadersBytesMax: 2 * KiB,
+
+  // Pooled buffers (src/async/chunk-buffers.ts). What is returned beyond the bound is left to the garbage collector.
+  pooledBytesMin: 128 * KiB,
+  pooledFreeBytesMax: 48 * MiB,
+} as const;

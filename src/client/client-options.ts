@@ -1,0 +1,39 @@
+// What a client is constructed with.
+
+import type { Clock } from '../base/clock.ts';
+import type { Rng } from '../base/rng.ts';
+import type { Sha256 } from '../model/chunk.ts';
+import type { Send } from '../protocol/send.ts';
+import type { ChunkHasher } from '../erasure/chunk-hasher.ts';
+import type { ClientLog } from './client-log.ts';
+import type { LogIndex } from '../base/ids.ts';
+import type { ClusterIdentity } from '../rpc/cluster-identity.ts';
+
+export interface OffshoreClientOptions {
+  /** Base URLs, `http://127.0.0.1:7001`; at least one. Others are learnt from hints. */
+  readonly trackers: readonly string[];
+  /** Zone this client runs in: copies there are read first. */
+  readonly zone?: string;
+  /** Longest time without success for one metadata request or one chunk (`--timeout`); default `limits.requestTimeoutMs`. */
+  readonly timeoutMs?: number;
+  /** Rounds over all copies of a chunk, and repeats after `reupload` (`--retries`); default `limits.retriesDefault`. */
+  readonly retries?: number;
+  /** Size that files are cut at; default `limits.chunkBytesDefault`. Tests use small ones. */
+  readonly chunkBytes?: number;
+  /** Everything is read as it was right after this entry, and nothing can be changed. */
+  readonly at?: LogIndex;
+  /** `send` shows a user's key to the trackers. */
+  readonly hasKey?: boolean;
+}
+
+export interface OffshoreClientDeps {
+  readonly send: Send;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly hasher: ChunkHasher;
+  /** For content ids: short inputs, hashed where they are. */
+  readonly sha256: Sha256;
+  readonly log?: ClientLog;
+  /** For an owner that needs to know which cluster has answered. */
+  readonly identity?: ClusterIdentity;
+}

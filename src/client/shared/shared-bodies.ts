@@ -1,0 +1,86 @@
+// Small files that are uploaded at the same time share a bundle: one chunk, one request and one fsync. They are sent without
+// a touch and under a recent stamp. A client has one user, so a bundle never holds the files of two.
+
+import { SharedCalls } from '../../async/shared-calls.ts';
+import { mustExist } from '../../base/assert.ts';
+import { limits } from '../../base/limits.ts';
+import type { FileContent } from '../../model/operation.ts';
+import { isZero } from '../core/chunk-plan.ts';
+import type { Reach } from '../core/reach.ts';
+import { abandonChunks } from '../write/abandon.ts';
+import { type FileToJoin, joinFiles } from '../write/join-files.ts';
+import { toContent } from '../write/small-contents.ts';
+import type { UploadContext } from '../write/upload-context.ts';
+
+export interface StoredBody {
+  readonly content: Exclude<FileContent, { kind: 'inline' }>;
+  readonly reach: Reach;
+  /** After the cluster has refused the file. A chunk is freed when all of its files were refused. */
+  abandon(): Promise<void>;
+}
+
+type Context = Omit<UploadContext, 'bodies'>;
+
+export class SharedBodies {
+  readonly #context: Context;
+  /** By storage class, so that a class without space fails only its own files. */
+  readonly #calls = new Map<string, SharedCalls<Uint8Array, StoredBody>>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Whether a file of this length can be stored here. */
+  takes(bytes: number): boolean {
+    return bytes > limits.inlineBytesMax && bytes <= Math.min(limits.bundledBytesMax, this.#context.chunkBytes);
+  }
+
+  /** The bytes are durable, and must be published within a few minutes. After `reupload` the caller uses `upload`, and also for zeros: then this returns undefined. */
+  async store(bytes: Uint8Array, storageClass: string, signal: AbortSignal): Promise<StoredBody | undefined> {
+    if (isZero(bytes)) return undefined;
+    const calls = this.#calls.get(storageClass) ?? this.#open(storageClass);
+    return calls.run(bytes, signal);
+  }
+
+  #open(storageClass: string): SharedCalls<Uint8Array, StoredBody> {
+    const calls = new SharedCalls<Uint8Array, StoredBody>(
+      {
+        gathering: 'linger',
+        itemsMax: limits.sharedBodiesMax,
+        bytesMax: limits.sharedBodyBytesMax,
+        bytesOf: ({ length }) => length,
+      },
+      { clock: this.#context.clock, call: (bodies, signal) => this.#storeAll(bodies, storageClass, signal) },
+    );
+    this.#calls.set(storageClass, calls);
+    return calls;
+  }
+
+  async #storeAll(bodies: readonly Uint8Array[], storageClass: string, signal: AbortSignal): Promise<StoredBody[]> {
+    const context = this.#context;
+    const { layouts, level, hasher, writer } = context;
+    const grant = await layouts.grant(storageClass, signal, 'recent');
+    const files = await Promise.all(bodies.map(async (bytes) => ({ bytes, chunk: await hasher.name(bytes) })));
+    const send = async (chunk: FileToJoin, holding: number): Promise<Omit<StoredBody, 'content'>> => {
+      const named = { chunk: chunk.chunk, bytes: chunk.bytes.length };
+      const { reach } = writer.judge(named, await writer.send(chunk, grant, signal, 'small'), grant);
+      let left = holding;
+      const abandon = async (): Promise<void> => {
+        left -= 1;
+        if (left === 0) await abandonChunks([named], grant, context);
+      };
+      return { reach, abandon };
+    };
+    const [joined] = files.length > 1 && (await level.reaches(2, signal)) ? joinFiles(files) : [];
+    if (joined === undefined)
+      return Promise.all(
+        files.map(async (file) => ({ content: toContent(file, undefined, grant, context), ...(await send(file, 1)) })),
+      );
+    const bundle = { chunk: await hasher.name(joined.bytes), bytes: joined.bytes.length };
+    const { reach, abandon } = await send({ chunk: bundle.chunk, bytes: joined.bytes }, files.length);
+    return files.map((file, at) => {
+      const { offset } = mustExist(joined.files[at], 'one call fits one bundle');
+      return { content: toContent(file, { bundle, offset }, grant, context), reach, abandon };
+    });
+  }
+}

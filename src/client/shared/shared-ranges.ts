@@ -1,0 +1,69 @@
+// Concurrent reads of small files share one call to each seeder, so a slow seeder delays only its own reads. It is a first
+// try: the caller verifies the bytes, and reads alone, with retries and hedging, when they are wrong or do not come.
+
+import { SharedCalls } from '../../async/shared-calls.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import type { SeederInfo } from '../../model/layout.ts';
+import type { ReadRangesRequest } from '../../protocol/seeder-api.ts';
+import type { SeederClient } from '../wire/seeder-client.ts';
+
+type Range = ReadRangesRequest['ranges'][number];
+
+interface Lane {
+  readonly calls: SharedCalls<Range, Uint8Array>;
+  /** A seeder of an earlier release lacks the route. */
+  unknownUntilMs: number;
+}
+
+export class SharedRanges {
+  readonly #deps: { readonly seeders: SeederClient; readonly clock: Clock };
+  readonly #lanes = new Map<string, Lane>();
+
+  constructor(deps: { readonly seeders: SeederClient; readonly clock: Clock }) {
+    this.#deps = deps;
+  }
+
+  /** Undefined when the seeder has failed, or is late. */
+  async read(
+    seeder: SeederInfo,
+    storageClass: string,
+    range: Range,
+    signal: AbortSignal,
+  ): Promise<Uint8Array | undefined> {
+    const { clock } = this.#deps;
+    const lane = this.#laneTo(seeder, storageClass);
+    if (lane.unknownUntilMs > 0 && clock.monotonicMs() < lane.unknownUntilMs) return undefined;
+    try {
+      return await lane.calls.run(range, signal);
+    } catch (error) {
+      if (!isOffshoreError(error) || signal.aborted) throw error;
+      if (error.code === 'no-such-route') lane.unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
+      return undefined;
+    }
+  }
+
+  #laneTo(seeder: SeederInfo, storageClass: string): Lane {
+    const name = `${seeder.id} ${seeder.url} ${storageClass}`;
+    const known = this.#lanes.get(name);
+    if (known !== undefined) return known;
+    const { seeders, clock } = this.#deps;
+    const call = async (ranges: readonly Range[], signal: AbortSignal): Promise<readonly Uint8Array[]> => {
+      const body = await seeders.getRanges(seeder, { storageClass, ranges }, signal);
+      let end = 0;
+      return ranges.map(({ bytes }) => {
+        end += bytes;
+        return body.subarray(end - bytes, end);
+      });
+    };
+    const bounds = { itemsMax: limits.sharedReadsMax, bytesMax: limits.sharedBodyBytesMax };
+    const calls = new SharedCalls<Range, Uint8Array>(
+      { ...bounds, gathering: 'after-turn', bytesOf: ({ bytes }) => bytes },
+      { clock, call },
+    );
+    const lane = { calls, unknownUntilMs: 0 };
+    this.#lanes.set(name, lane);
+    return lane;
+  }
+}

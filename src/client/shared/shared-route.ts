@@ -1,0 +1,49 @@
+// A route for shared calls to trackers. A request falls back to its own call where the shared one gives it no result, and
+// while trackers of an earlier release lack the route.
+
+import { SharedCalls, type SharedCallsDeps, type SharedCallsOptions } from '../../async/shared-calls.ts';
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { fromProblem } from '../../protocol/problem.ts';
+import type { SharedResult } from '../../protocol/shared-api.ts';
+
+const alone = {};
+
+export class SharedRoute<Item, Value> {
+  readonly #calls: SharedCalls<Item, SharedResult<Value>>;
+  readonly #clock: Clock;
+  #unknownUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    options: Pick<SharedCallsOptions<Item>, 'itemsMax' | 'bytesOf'>,
+    { clock, call }: SharedCallsDeps<Item, SharedResult<Value>>,
+  ) {
+    this.#clock = clock;
+    const checked: typeof call = async (items, signal) => {
+      try {
+        const results = await call(items, signal);
+        if (results.length === items.length) return results;
+        throw new OffshoreError('bad-answer', { results: results.length, expected: items.length });
+      } catch (error) {
+        if (!isOffshoreError(error, 'no-such-route')) throw error;
+        this.#unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
+        return items.map(() => alone);
+      }
+    };
+    const bounds = { ...options, gathering: 'linger', bytesMax: limits.sharedCallBytesMax } as const;
+    this.#calls = new SharedCalls(bounds, { clock, call: checked });
+  }
+
+  async result(item: Item, signal: AbortSignal): Promise<SharedResult<Value>> {
+    return this.#clock.monotonicMs() < this.#unknownUntilMs ? alone : this.#calls.run(item, signal);
+  }
+
+  /** Undefined when the request must go alone, as after an error that another try may cure. */
+  async read(item: Item, signal: AbortSignal): Promise<Value | undefined> {
+    const result = await this.result(item, signal);
+    const error = result.value === undefined ? fromProblem(result, 'tracker') : undefined;
+    if (error !== undefined && error.row.status < 500 && error.row.retry === 'never') throw error;
+    return result.value;
+  }
+}

@@ -1,0 +1,54 @@
+// Reads the response frames of one connection. As with HTTP, a large body is received where it stays.
+
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
+import { limits } from '../../base/limits.ts';
+import { framePrefixBytes, parseResponseHead, type ResponseHead } from '../../protocol/call-frame.ts';
+import type { Progress } from '../http-answer.ts';
+
+const more: Progress = { kind: 'more' };
+
+export class FrameAnswerReader {
+  readonly #buffer: Buffer;
+  #filled = 0;
+  #body: { readonly head: ResponseHead; readonly bytes: Uint8Array; at: number } | undefined;
+
+  /** `buffer`: where the socket is reading to. */
+  constructor(buffer: Buffer) {
+    this.#buffer = buffer;
+  }
+
+  /** Where the next bytes belong; never empty. */
+  get room(): Uint8Array {
+    if (this.#body !== undefined) return this.#body.bytes.subarray(this.#body.at);
+    return this.#filled === 0 ? this.#buffer : this.#buffer.subarray(this.#filled);
+  }
+
+  /** So many bytes came into `room`. */
+  take(length: number): Progress {
+    if (this.#body !== undefined) {
+      this.#body.at += length;
+      return this.#progress(this.#body);
+    }
+    const buffer = this.#buffer;
+    this.#filled += length;
+    if (this.#filled < framePrefixBytes) return more;
+    const [headEnd, bodyBytes] = [framePrefixBytes + buffer.readUInt32BE(0), buffer.readUInt32BE(4)];
+    if (headEnd > buffer.length || bodyBytes > limits.answerBytesMax)
+      return { kind: 'wrong', reason: 'it is too large' };
+    if (this.#filled < headEnd) return more;
+    const head = parseResponseHead(buffer.toString('utf8', framePrefixBytes, headEnd));
+    if (head === undefined || this.#filled > headEnd + bodyBytes)
+      return { kind: 'wrong', reason: 'it is not one frame' };
+    const bytes = chunkBuffers.take(bodyBytes) ?? Buffer.allocUnsafeSlow(bodyBytes);
+    this.#body = { head, bytes, at: buffer.copy(bytes, 0, headEnd, this.#filled) };
+    this.#filled = 0;
+    return this.#progress(this.#body);
+  }
+
+  #progress({ head, bytes, at }: { readonly head: ResponseHead; readonly bytes: Uint8Array; at: number }): Progress {
+    if (at < bytes.length) return more;
+    this.#body = undefined;
+    const answer = { status: head.status, headers: head.headers, body: bytes.length === 0 ? [] : [bytes] };
+    return { kind: 'answer', answer, connection: 'stays' };
+  }
+}

@@ -1,0 +1,169 @@
+// The server's end of a connection that carries requests as frames, one after the other. As with HTTP, a request is handled
+// when its head has arrived, and its body is read only once the handler has admitted it.
+
+import type { Socket } from 'node:net';
+import { Canceller } from '../../async/canceller.ts';
+import { emptyBytes } from '../../base/bytes.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } from '../../protocol/call-frame.ts';
+import type { Answer } from '../../protocol/send.ts';
+
+export interface FramedRequest extends RequestHead {
+  readonly socket: Socket;
+  readonly bodyBytes: number;
+  /** Aborts when the peer hangs up. */
+  readonly signal: AbortSignal;
+  /** Of the response, once there is one. */
+  status: number | undefined;
+  /** Throws `aborted`. */
+  readBody(): Promise<Uint8Array>;
+  /** Resolves when the kernel has the response, or when the peer is gone. Only the first call counts. */
+  respond(answer: Answer): Promise<void>;
+}
+
+export interface FramedConnectionDeps {
+  readonly handle: (request: FramedRequest) => void;
+  readonly onIdle: (isIdle: boolean) => void;
+}
+
+interface Current {
+  readonly canceller: Canceller;
+  /** Of the body, not yet taken from the socket. */
+  missing: number;
+  body: { readonly bytes: Buffer; readonly done: (bytes: Uint8Array) => void } | undefined;
+  fail: ((error: OffshoreError) => void) | undefined;
+  isAnswered: boolean;
+}
+
+const nothing = Buffer.alloc(0);
+
+export class FramedConnection {
+  readonly #socket: Socket;
+  readonly #deps: FramedConnectionDeps;
+  /** Received, and not yet consumed. */
+  #received: Buffer = nothing;
+  #current: Current | undefined;
+  #isClosing = false;
+
+  constructor(socket: Socket, deps: FramedConnectionDeps) {
+    this.#socket = socket;
+    this.#deps = deps;
+    socket.on('data', (part: Buffer) => {
+      this.#received = this.#received.length === 0 ? part : Buffer.concat([this.#received, part]);
+      this.#advance();
+    });
+    const destroy = (): void => void socket.destroy();
+    socket.on('error', destroy).on('end', destroy);
+    socket.on('close', () => {
+      const error = new OffshoreError('aborted', { reason: 'the peer hung up' });
+      this.#current?.fail?.(error);
+      this.#current?.canceller.abort(error);
+    });
+    // A handler may take its time; a peer that sends or receives may not.
+    socket.setTimeout(limits.serverKeepAliveMs).on('timeout', () => {
+      const current = this.#current;
+      if (current === undefined || current.body !== undefined || current.isAnswered) destroy();
+      else socket.setTimeout(limits.serverKeepAliveMs);
+    });
+    deps.onIdle(true);
+  }
+
+  /** At once when idle, and otherwise after the response. */
+  close(): void {
+    this.#isClosing = true;
+    if (this.#current === undefined) this.#socket.destroy();
+  }
+
+  #advance(): void {
+    const current = this.#current;
+    if (current === undefined) this.#begin();
+    else this.#takeBody(current);
+  }
+
+  /** What follows the response of a refused request is discarded. */
+  #takeBody(current: Current): void {
+    const { body } = current;
+    if (body !== undefined || current.isAnswered) {
+      const taken = Math.min(current.missing, this.#received.length);
+      if (body !== undefined) this.#received.copy(body.bytes, body.bytes.length - current.missing, 0, taken);
+      current.missing -= taken;
+      this.#received = taken === this.#received.length ? nothing : this.#received.subarray(taken);
+      if (current.missing === 0) current.body = undefined;
+      if (current.missing === 0) body?.done(body.bytes);
+    }
+    if (this.#received.length > limits.socketBufferBytes) this.#socket.pause();
+    else if (this.#socket.isPaused()) this.#socket.resume();
+  }
+
+  #begin(): void {
+    const received = this.#received;
+    if (received.length < framePrefixBytes) return;
+    const headEnd = framePrefixBytes + received.readUInt32BE(0);
+    if (headEnd > limits.headersBytesMax) return void this.#socket.destroy();
+    if (received.length < headEnd) return;
+    const head = parseRequestHead(received.toString('utf8', framePrefixBytes, headEnd));
+    if (head === undefined) return void this.#socket.destroy();
+    const bodyBytes = received.readUInt32BE(4);
+    const canceller = new Canceller();
+    const current: Current = { canceller, missing: bodyBytes, body: undefined, fail: undefined, isAnswered: false };
+    this.#current = current;
+    this.#received = received.subarray(headEnd);
+    this.#deps.onIdle(false);
+    const request: FramedRequest = {
+      method: head.method,
+      path: head.path,
+      headers: head.headers,
+      socket: this.#socket,
+      bodyBytes,
+      signal: canceller.signal,
+      status: undefined,
+      readBody: () => this.#readBody(current),
+      respond: (answer) => {
+        request.status ??= answer.status;
+        return this.#respond(current, head.method === 'HEAD' ? { ...answer, body: [] } : answer);
+      },
+    };
+    this.#deps.handle(request);
+  }
+
+  #readBody(current: Current): Promise<Uint8Array> {
+    return new Promise((done, fail) => {
+      if (current.canceller.signal.aborted) return fail(current.canceller.signal.reason);
+      if (current.missing === 0) return done(emptyBytes);
+      current.body = { bytes: Buffer.allocUnsafeSlow(current.missing), done };
+      current.fail = fail;
+      this.#advance();
+    });
+  }
+
+  #respond(current: Current, answer: Answer): Promise<void> {
+    const socket = this.#socket;
+    if (current.isAnswered || socket.destroyed) return Promise.resolve();
+    current.isAnswered = true;
+    current.body = undefined;
+    this.#advance();
+    return new Promise((resolve) => {
+      writeParts(socket, encodeResponse(answer), () => {
+        resolve();
+        this.#finish(current);
+      });
+    });
+  }
+
+  #finish(current: Current): void {
+    // The rest of a refused body is discarded until the peer, which has its response, hangs up.
+    if (current.missing > 0 || this.#isClosing) return void this.#socket.end();
+    this.#current = undefined;
+    this.#deps.onIdle(true);
+    if (this.#socket.isPaused()) this.#socket.resume();
+    if (!this.#socket.destroyed) this.#begin();
+  }
+}
+
+/** In one system call. `done` is called also when the socket is destroyed before. */
+export function writeParts(socket: Socket, parts: readonly Uint8Array[], done: () => void): void {
+  if (parts.length > 1) socket.cork();
+  for (const [at, part] of parts.entries()) socket.write(part, at === parts.length - 1 ? done : undefined);
+  if (parts.length > 1) socket.uncork();
+}

@@ -1,0 +1,87 @@
+// Folders in which a user has just written or deleted a plain object. The next such request there needs no look at its key:
+// the leader checks that the folders have not changed, which covers all that the request was authorized by.
+
+import type { Clock } from '../base/clock.ts';
+import type { LogIndex } from '../base/ids.ts';
+import { limits } from '../base/limits.ts';
+import { FairCache } from '../http/fair-cache.ts';
+import { isDeny } from '../model/bucket-policy/statements.ts';
+import type { GroupedOperation, Outcome } from '../model/operation.ts';
+import type { BatchRequest } from '../protocol/batch-api.ts';
+import type { S3Ticket } from '../protocol/s3-api.ts';
+import type { S3Client } from './cluster.ts';
+import type { KeyState } from './core/key-state.ts';
+import { isMarker, namesOf } from './core/keys.ts';
+import { statementsOf } from './core/policy.ts';
+import type { S3Request } from './core/request.ts';
+
+interface Asking {
+  readonly request: Pick<S3Request, 'bucket' | 'key' | 'headers'>;
+  readonly ticket: S3Ticket | undefined;
+  readonly id: string;
+  readonly signal: AbortSignal;
+}
+
+/** What authorized an earlier request. */
+interface Seen {
+  readonly state: KeyState;
+  readonly level: number;
+  readonly storageClass: string;
+  readonly isOwner: boolean;
+  readonly isUnlimited: boolean;
+}
+
+export interface KnownFolder extends Pick<Seen, 'storageClass'>, Pick<KeyState, 'settings'> {
+  readonly directories: NonNullable<BatchRequest['directories']>;
+  readonly untilMs: number;
+}
+
+export class KnownFolders {
+  readonly #clock: Clock;
+  readonly #folders = new FairCache<KnownFolder>({ entriesMax: limits.s3KnownFoldersMax });
+
+  constructor({ clock }: { readonly clock: Clock }) {
+    this.#clock = clock;
+  }
+
+  find(call: Asking): KnownFolder | undefined {
+    const folder = this.#folders.get(nameOf(call));
+    const isUsable = folder !== undefined && folder.untilMs > this.#clock.monotonicMs();
+    return isUsable && !isMarker(call.request.key) && !call.request.headers.has('x-amz-expected-bucket-owner')
+      ? folder
+      : undefined;
+  }
+
+  /** After a request that was authorized to write there, and that the leader would have let through without a look. */
+  learn(call: Asking, { state, level, storageClass, isOwner, isUnlimited }: Seen): void {
+    const { bucket, key, place, settings } = state;
+    if (call.ticket === undefined || level < 5 || !isUnlimited || settings.versioning !== undefined || isMarker(key))
+      return;
+    // A policy may depend on anything in the request, and only a Deny binds the owner.
+    if (statementsOf(settings.policy, bucket).some((each) => !isOwner || isDeny(each))) return;
+    const depth = namesOf(key).length;
+    const nodes = [place.bucket, ...place.way].slice(0, depth);
+    if (nodes.length < depth || nodes.some(({ kind }) => kind !== 'directory')) return;
+    const directories = nodes.map(({ ino, version }) => ({ ino, version }));
+    const untilMs = this.#clock.monotonicMs() + limits.newFileClassMs;
+    this.#folders.set(nameOf(call), { settings, storageClass, directories, untilMs }, call.ticket.user.name);
+  }
+
+  /** After a refusal the request must look at its key, which tells why. */
+  async run(
+    call: Asking,
+    { client, folder }: { readonly client: S3Client; readonly folder: KnownFolder },
+    operation: Extract<GroupedOperation, { kind: 'publish' | 'remove' }>,
+  ): Promise<Outcome | undefined> {
+    const options = { directories: folder.directories, operationId: call.id, signal: call.signal };
+    const outcome = await client.files.runPlain({ ...operation, expect: neverTrue }, options);
+    if (outcome?.ok !== true) this.#folders.remove(nameOf(call));
+    return outcome;
+  }
+}
+
+const neverTrue = { kind: 'version', version: 0 as LogIndex } as const;
+
+function nameOf({ ticket, request: { bucket, key } }: Asking): string {
+  return `${ticket?.proof} ${bucket}/${key.slice(0, key.lastIndexOf('/') + 1)}`;
+}

@@ -1,0 +1,67 @@
+// A small PutObject without conditions, ACL or lock, in a folder where the caller has just written: no look at its key.
+
+import { limits } from '../../base/limits.ts';
+import type { UploadSource } from '../../client/remote-files.ts';
+import { inMemory } from '../../client/write/joined-source.ts';
+import type { HttpReply } from '../../http/reply.ts';
+import type { FileContent } from '../../model/operation.ts';
+import type { BucketRecord, ObjectLabels } from '../../model/s3.ts';
+import { checksumHeaders } from '../body/checksums.ts';
+import { Payload } from '../body/payload.ts';
+import { type Call, clientFor } from '../call.ts';
+import { objectMode } from '../core/acl.ts';
+import { publication } from '../core/changes.ts';
+import { isConditional } from '../core/conditions.ts';
+import { namesOf, pathIn } from '../core/keys.ts';
+import { expiryAfter, recordFor } from './store.ts';
+
+/** A body that has been read. The usual way publishes the same `content`, so that no second copy is left in a bundle. */
+export interface Received {
+  readonly payload: Payload;
+  readonly source: UploadSource;
+  readonly storageClass: string;
+  readonly content: FileContent | undefined;
+  readonly abandon?: (() => Promise<void>) | undefined;
+  /** Of the response, if the object is stored. */
+  readonly headers?: NonNullable<HttpReply['headers']>;
+}
+
+const lockHeaders = ['mode', 'retain-until-date', 'legal-hold'].map((name) => `x-amz-object-lock-${name}`);
+
+/** Undefined when the request is not plain, and nothing of its body has been read. */
+export async function putPlain(call: Call, labels: ObjectLabels): Promise<Received | undefined> {
+  const { request, signal, folders, clock } = call;
+  const { bucket, key, headers } = request;
+  const folder = folders.find(call);
+  if (folder === undefined || (labels.acl ?? 'private') !== 'private' || isConditional(headers)) return undefined;
+  const path = pathIn(bucket, namesOf(key));
+  const { settings, storageClass } = folder;
+  const payload = payloadOf(call, settings);
+  if ((payload.bytes ?? Infinity) > limits.bundledBytesMax || lockHeaders.some((name) => headers.has(name)))
+    return undefined;
+  const body = await payload.whole();
+  const client = clientFor(call, { as: 'caller' });
+  const { bodies } = client.files;
+  const received = { payload, source: inMemory(body), storageClass };
+  const stored = bodies.takes(body.length) ? await bodies.store(body, storageClass, signal) : undefined;
+  if (stored === undefined && body.length > limits.inlineBytesMax) return { ...received, content: undefined };
+  const content: FileContent = stored?.content ?? { kind: 'inline', bytes: body };
+  const { record, bytes } = await recordFor(
+    content,
+    { ...labels, etag: payload.md5, checksum: payload.checksum },
+    client.files,
+  );
+  const object = { content, record, mode: objectMode(record.acl), lock: undefined };
+  if ((await folders.run(call, { client, folder }, publication(path, object)))?.ok !== true)
+    return { ...received, content, abandon: stored?.abandon };
+  const expiry = expiryAfter({ key, settings }, { bytes, tags: record.tags ?? [], sinceMs: clock.wallMs() });
+  return {
+    ...received,
+    content,
+    headers: { etag: `"${record.etag}"`, ...expiry, ...checksumHeaders(record.checksum) },
+  };
+}
+
+export function payloadOf({ sent }: Call, { etag }: BucketRecord): Payload {
+  return new Payload(sent, { bytesMax: limits.s3PutBytesMax, ...(etag === 'fast' ? {} : { md5: 'always' }) });
+}

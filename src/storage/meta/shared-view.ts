@@ -1,0 +1,91 @@
+// The pinned state that all queries at one index share, with the rows that they have decoded. Pinning, and decoding the
+// same keys and directories, would otherwise take most of the time of a small request.
+
+import type { LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { Kv, KvPin } from '../kv/kv.ts';
+import { keyHeads } from './core/draft.ts';
+import { type Key, toBytes } from './core/key.ts';
+import { RowMemo } from './core/row-memo.ts';
+import type { Rows, Table } from './core/tables.ts';
+import type { EmptyScans } from './empty-scans.ts';
+import { type PinnedView, pinnedView } from './pinned-view.ts';
+
+export interface SharedViewsDeps {
+  readonly kv: Kv;
+  readonly emptyScans: EmptyScans;
+  readonly applied: () => LogIndex;
+  /** A row as of `applied`. `null`: there is none. `undefined`: not in memory. */
+  readonly cached: (key: Key) => Uint8Array | null | undefined;
+}
+
+interface Shared {
+  readonly pin: KvPin;
+  readonly view: PinnedView;
+  /** Queries that run on it, and one more while it is the newest. */
+  users: number;
+}
+
+export class SharedViews {
+  readonly #group: number;
+  readonly #deps: SharedViewsDeps;
+  #newest: Shared | undefined;
+
+  constructor({ group }: { readonly group: number }, deps: SharedViewsDeps) {
+    this.#group = group;
+    this.#deps = deps;
+  }
+
+  async read<Answer>(query: (view: PinnedView, pin: KvPin) => Promise<Answer>): Promise<Answer> {
+    this.#newest ??= this.#pin();
+    const shared = this.#newest;
+    shared.users += 1;
+    try {
+      return await query(shared.view, shared.pin);
+    } finally {
+      leave(shared);
+    }
+  }
+
+  /** Valid until `expire`. */
+  newest(): Rows {
+    this.#newest ??= this.#pin();
+    return this.#newest.view;
+  }
+
+  /** When the state has changed, and before it is closed. */
+  expire(): void {
+    if (this.#newest !== undefined) leave(this.#newest);
+    this.#newest = undefined;
+  }
+
+  #pin(): Shared {
+    const { kv, emptyScans, applied, cached } = this.#deps;
+    const pin = kv.pin();
+    const plain = pinnedView(pin, this.#group, emptyScans);
+    const heads = keyHeads(this.#group);
+    const rows = new RowMemo<unknown>();
+    let weight = 0;
+    const find = <K, V>(table: Table<K, V>, body: string): V | null => {
+      const key = ((heads[table.number] as string) + body) as Key;
+      const inMemory = plain.index === applied() ? cached(key) : undefined;
+      const bytes = inMemory === undefined ? pin.get(toBytes(key)) : (inMemory ?? undefined);
+      weight += rowOverheadBytes + (bytes?.length ?? 0);
+      if (weight > limits.sharedViewBytesMax) {
+        rows.clear();
+        weight = 0;
+      }
+      return bytes === undefined ? null : table.decode(bytes);
+    };
+    const get = <K, V>(table: Table<K, V>, name: K) => (rows.get(table, name, find) ?? undefined) as V | undefined;
+    return { pin, view: { ...plain, get }, users: 1 };
+  }
+}
+
+const rowOverheadBytes = 200;
+
+function leave(shared: Shared): void {
+  shared.users -= 1;
+  // Releasing fails only in a store that is closed.
+  if (shared.users === 0) shared.pin.release().catch(() => undefined);
+}

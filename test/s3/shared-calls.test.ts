@@ -1,0 +1,213 @@
+// Requests that share calls and bundles, or skip the look at their key, behave as if each had come alone.
+
+import { randomBytes } from 'node:crypto';
+import { get, type IncomingMessage } from 'node:http';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { onAbort } from '../../src/async/abort.ts';
+import { mustExist } from '../../src/base/assert.ts';
+import { encodeJson } from '../../src/protocol/json-body.ts';
+import { Person } from '../access/people.ts';
+import { LiveCluster, pause } from '../cluster/live-cluster.ts';
+import { seedersHolding } from '../cluster/segments.ts';
+import { DavUser } from '../dav/dav-user.ts';
+import { processClient, processSend } from '../support/process-client.ts';
+import { type Answer, addS3Key, S3User, versioning } from './s3-user.ts';
+
+const { signal } = new AbortController();
+const times = <T>(count: number, make: (at: number) => T) =>
+  Promise.all(Array.from({ length: count }, (_, at) => make(at)));
+const nth = <T>(list: readonly T[], at: number) => list[at] as T;
+let cluster: LiveCluster;
+let shell: Person;
+let ann: S3User;
+let bob: S3User;
+
+test.before(async () => {
+  cluster = await LiveCluster.up({ trackers: 1, s3: 1, gateways: 1, capacity: '600M' });
+  shell = await Person.add(cluster, 'ann', '--group', 'staff');
+  ann = new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', 'ann'));
+  bob = await S3User.add(cluster, 'bob', '--group', 'staff');
+});
+
+test.after(() => cluster?.down());
+
+/** A bucket in which the next plain request of the user needs no look. */
+async function knownBucket(name: string, user = ann) {
+  await user.must('PUT', `/${name}`);
+  for (const key of ['first', 'second']) await user.must('PUT', `/${name}/${key}`, { body: key });
+}
+
+/** Stores that many objects at once, and returns their bodies. */
+function putMany(user: S3User, folder: string, count: number) {
+  return times(count, async (at) => {
+    const body = randomBytes(3000);
+    await user.must('PUT', `${folder}/${at}`, { body });
+    return body;
+  });
+}
+
+/** The chunk that holds a small file, as root sees it. */
+async function chunkOf(path: string) {
+  const { content } = JSON.parse(await cluster.get('tracker-1', `/v1/manifest?path=${path}&bundled=too`));
+  return content.bundle?.chunk ?? content.pages[0][0].chunk;
+}
+
+test('concurrent PUTs share bundles, but never between users', async () => {
+  await Promise.all([knownBucket('of-ann'), knownBucket('of-bob', bob)]);
+  const [bodies] = await Promise.all([putMany(ann, '/of-ann', 48), putMany(bob, '/of-bob', 48)]);
+  const [hers, his] = [
+    await times(48, (at) => chunkOf(`/s3/of-ann/${at}`)),
+    await times(48, (at) => chunkOf(`/s3/of-bob/${at}`)),
+  ];
+  assert.ok(new Set(hers).size < hers.length, 'some share a bundle');
+  assert.not.ok(hers.some((chunk) => his.includes(chunk)));
+  await times(48, async (at) => assert.ok((await ann.must('GET', `/of-ann/${at}`)).bytes.equals(nth(bodies, at))));
+});
+
+test("a user's own key gets no id of a bundle from shared reads", async () => {
+  const reads = Array.from({ length: 48 }, (_, at) => ({ route: 'manifest', path: `/s3/of-ann/${at}` }));
+  const send = processSend(cluster.trackerUrls, { credential: shell.credential });
+  const headers = { 'content-type': 'application/json' };
+  const message = { to: cluster.url('tracker-1'), method: 'POST', path: '/v1/reads', headers } as const;
+  const { status, body } = await send({ ...message, body: [encodeJson({ reads })] }, signal).finally(send.close);
+  assert.is(status, 200);
+  assert.not.match(String(Buffer.concat(body)), 'bundle');
+});
+
+test('each of many concurrent PUTs has its own line in the log, and its own undo', async () => {
+  await knownBucket('undone');
+  await putMany(ann, '/undone', 24);
+  const lines = (await shell.must(['log', '--json', '-n', '24', '/s3/undone'])).stdout.trim().split('\n');
+  const { index } = JSON.parse((await shell.must(['log', '--json', '-n', '1', '/s3/undone/7'])).stdout);
+  await shell.must(['undo', '--yes', String(index)]);
+  assert.is(new Set(lines.map((line) => JSON.parse(line).index)).size, 24);
+  const keys = await ann.list('undone');
+  assert.equal([keys.length, keys.includes('7')], [2 + 23, false]);
+});
+
+test('requests in one call each get their own outcome', async () => {
+  await knownBucket('mixed');
+  const kinds: [(at: number) => Promise<Answer>, string][] = [
+    [(at) => ann.ask('PUT', `/mixed/${at}`, { body: randomBytes(2000) }), '200'],
+    [() => ann.ask('PUT', '/mixed/first', { headers: { 'if-none-match': '*' } }), '412 PreconditionFailed'],
+    [() => ann.ask('GET', '/mixed/second'), '200'],
+    [() => ann.ask('GET', '/mixed/none'), '404 NoSuchKey'],
+    [() => ann.ask('GET', '/no-bucket/a'), '404 NoSuchBucket'],
+    [() => ann.ask('GET', '/of-bob/first'), '403 AccessDenied'],
+    [() => ann.ask('DELETE', '/mixed/none'), '204'],
+  ];
+  await times(70, async (at) => {
+    const [ask, told] = nth(kinds, at % kinds.length);
+    assert.is((await ask(at)).told, told);
+  });
+});
+
+test('a request without a look obeys what changed just before it', async () => {
+  const deny = { Effect: 'Deny', Principal: '*', Action: 's3:*Object', Resource: 'arn:aws:s3:::denied/*' };
+  const changes = {
+    denied: () => ann.must('PUT', '/denied?policy', { body: JSON.stringify({ Statement: [deny] }) }),
+    closed: () => shell.must(['chmod', '500', '/s3/closed']),
+    renamed: () => shell.must(['mv', '/s3/renamed', '/s3/elsewhere']),
+  };
+  const told = [];
+  for (const [bucket, change] of Object.entries(changes)) {
+    for (const method of ['PUT', 'DELETE']) {
+      await knownBucket(bucket);
+      await change();
+      told.push((await ann.ask(method, `/${bucket}/first`)).status);
+      await cluster.must(['rm', '-rf', `/s3/${bucket}`, '/s3/elsewhere']);
+    }
+  }
+  assert.equal(told, [403, 403, 403, 403, 404, 404]);
+});
+
+test('versioning that was just turned on keeps the object that a plain PUT replaces', async () => {
+  await knownBucket('versioned');
+  await ann.must('PUT', '/versioned?versioning', versioning('Enabled'));
+  await ann.must('PUT', '/versioned/first', { body: 'newer' });
+  assert.is((await ann.must('GET', '/versioned/first?versionId=null')).text, 'first');
+});
+
+test('a plain PUT leaves the other names of a file as they are', async () => {
+  await knownBucket('linked');
+  await shell.must(['ln', '/s3/linked/first', '/home/ann/other-name']);
+  await ann.must('PUT', '/linked/third');
+  await ann.must('PUT', '/linked/first', { body: 'newer' });
+  assert.is(await shell.script('cat /home/ann/other-name'), 'first');
+});
+
+test('concurrent overwrites of one key all succeed, and one of them stays', async () => {
+  await knownBucket('one-key');
+  const bodies = await times(24, async () => {
+    const body = randomBytes(2000);
+    await ann.must('PUT', '/one-key/first', { body });
+    return body;
+  });
+  const { bytes } = await ann.must('GET', '/one-key/first');
+  assert.ok(bodies.some((body) => body.equals(bytes)));
+});
+
+test('a leased tree does not hold up the requests that share a call with one of its own', async () => {
+  await knownBucket('leased');
+  await ann.must('PUT', '/leased/held/a', { body: 'a' });
+  const holder = processClient(cluster.trackerUrls);
+  const tree = mustExist(await holder.files.trees.take('/s3/leased/held', signal), 'the tree is free');
+  let isServed = false;
+  const held = ann.must('GET', '/leased/held/a').then(() => (isServed = true));
+  await Promise.all([putMany(ann, '/leased', 8), times(8, () => ann.must('GET', '/leased/first'))]);
+  await new Promise<void>((recalled) => onAbort(tree.recalled, recalled));
+  assert.is(isServed, false);
+  await tree.release();
+  await held.finally(holder.close);
+});
+
+test('concurrent WebDAV uploads share bundles too', async () => {
+  const dav = await DavUser.withKey(cluster, '--user', 'ann');
+  const bodies = await times(32, () => randomBytes(3000));
+  await times(32, (at) => dav.gets(201, 'PUT', `/dav/home/ann/${at}`, {}, nth(bodies, at)));
+  await times(32, async (at) =>
+    assert.ok((await dav.gets(200, 'GET', `/dav/home/ann/${at}`)).bytes.equals(nth(bodies, at))),
+  );
+  assert.ok(new Set(await times(32, (at) => chunkOf(`/home/ann/${at}`))).size < 32);
+});
+
+test('a slow reader gets its own bytes while quick ones reuse buffers', async () => {
+  await knownBucket('large');
+  const bodies = await times(3, () => randomBytes(20_000_000));
+  await times(3, (at) => ann.must('PUT', `/large/${at}`, { body: nth(bodies, at) }));
+  const slow = await new Promise<IncomingMessage>((respond) =>
+    get(ann.url + ann.presigned('GET', '/large/0'), respond),
+  );
+  await times(6, async (at) =>
+    assert.ok((await ann.must('GET', `/large/${at % 3}`)).bytes.equals(nth(bodies, at % 3))),
+  );
+  assert.ok((await buffer(slow)).equals(nth(bodies, 0)));
+});
+
+test('an object that is deleted permanently leaves no byte in the bundle that it shared', async () => {
+  await knownBucket('erased');
+  const bodies = await putMany(ann, '/erased', 24);
+  while ((await seedersHolding(nth(bodies, 20), cluster)) < 3) await pause(200);
+  await ann.must('DELETE', '/erased/20');
+  await cluster.must(['shell', '--fail-fast'], { stdin: 'trash empty --yes; gc run --now' });
+  assert.is(await seedersHolding(nth(bodies, 20), cluster), 0);
+  await times(20, async (at) => assert.ok((await ann.must('GET', `/erased/${at}`)).bytes.equals(nth(bodies, at))));
+});
+
+test('with one seeder frozen, small requests are served by the others', async () => {
+  await knownBucket('frozen');
+  const before = await putMany(ann, '/frozen/before', 24);
+  process.kill(Number(cluster.pid('seeder-2')), 'SIGSTOP');
+  try {
+    await putMany(ann, '/frozen/during', 24);
+    await times(24, async (at) =>
+      assert.ok((await ann.must('GET', `/frozen/before/${at}`)).bytes.equals(nth(before, at))),
+    );
+  } finally {
+    process.kill(Number(cluster.pid('seeder-2')), 'SIGCONT');
+  }
+});
+
+test.run();
