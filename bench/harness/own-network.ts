@@ -11,10 +11,13 @@ export interface Program {
 }
 
 export class OwnNetwork implements Disposable {
-  readonly host = '10.56.0.1';
-  readonly #name = `offshore-bench-${process.pid}`;
+  readonly host: string;
+  readonly #name: string;
+  readonly #branches: OwnNetwork[] = [];
 
-  constructor() {
+  constructor(number = 0) {
+    this.host = `10.56.${number}.1`;
+    this.#name = `offshore-bench-${process.pid}-${number}`;
     if (process.getuid?.() !== 0) throw new Unavailable('a network namespace needs root');
     try {
       ip('netns', 'add', this.#name);
@@ -31,7 +34,26 @@ export class OwnNetwork implements Disposable {
     return { program: 'nsenter', args: [`--net=/run/netns/${this.#name}`, program, ...args] };
   }
 
+  /** Another namespace, whose only link leads here. Branches reach each other through this one. */
+  branch(number: number): OwnNetwork {
+    const branch = new OwnNetwork(number);
+    this.#branches.push(branch);
+    const wire = `branch-${number}`;
+    ip('-n', this.#name, 'link', 'add', wire, 'up', 'type', 'veth', 'peer', 'name', 'hub', 'netns', branch.#name);
+    ip('-n', branch.#name, 'link', 'set', 'hub', 'up');
+    ip('-n', this.#name, 'route', 'add', branch.host, 'dev', wire);
+    ip('-n', branch.#name, 'route', 'add', 'default', 'via', this.host, 'dev', 'hub', 'onlink');
+    ip('netns', 'exec', this.#name, 'sh', '-c', 'echo 1 > /proc/sys/net/ipv4/ip_forward');
+    return branch;
+  }
+
+  /** Of a branch. */
+  limitSending(mbitPerSecond: number): void {
+    ip('netns', 'exec', this.#name, ...`tc qdisc add dev hub root tbf rate ${mbitPerSecond}mbit burst 128k latency 50ms`.split(' '));
+  }
+
   [Symbol.dispose](): void {
+    for (const branch of this.#branches) branch[Symbol.dispose]();
     spawnSync('ip', ['netns', 'delete', this.#name], { stdio: 'ignore' });
   }
 }

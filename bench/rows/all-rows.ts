@@ -3,18 +3,17 @@
 import { ec } from './ec.ts';
 import { failover } from './failover.ts';
 import { getLarge } from './get-large.ts';
-import { getSmall } from './get-small.ts';
 import { idleUsed } from './idle-used.ts';
 import { meta } from './meta.ts';
 import { mountedPrograms } from './mounted-programs.ts';
 import { glusterfs, moosefs } from './mounted-systems.ts';
+import { frozenSeeder, objectStores } from './object-stores.ts';
 import { putLarge } from './put-large.ts';
-import { putSmall } from './put-small.ts';
 import { repair } from './repair.ts';
 import type { Row } from './row.ts';
 import { scale } from './scale.ts';
-import { seed } from './seed.ts';
+import { threeLinks } from './three-links.ts';
 import { tls } from './tls.ts';
 import { s3 } from './s3.ts';
 
-export const rows: readonly Row[] = [putLarge, getLarge, putSmall, getSmall, tls, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, seed, scale];
+export const rows: readonly Row[] = [putLarge, getLarge, objectStores, frozenSeeder, threeLinks, tls, s3, meta, ec, repair, failover, idleUsed, moosefs, glusterfs, ...mountedPrograms, scale];

@@ -1,0 +1,117 @@
+// A light S3 client for many small requests. Every object is new random bytes, and every download is compared.
+
+import { hash, randomFillSync } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
+import { httpSend } from '../../src/platform/http-send.ts';
+import { nodeClock } from '../../src/platform/node-clock.ts';
+import type { Message } from '../../src/protocol/send.ts';
+import { signingKeyOf, signV4 } from '../../src/security/s3-signature.ts';
+
+export interface S3Endpoint {
+  readonly url: string;
+  readonly id: string;
+  readonly secret: string;
+}
+
+export interface Load {
+  readonly objects: number;
+  readonly bytes: number;
+  readonly clients: number;
+}
+
+export type Verb = 'PUT' | 'GET' | 'HEAD' | 'list' | 'DELETE';
+
+const bucket = '/load';
+const region = 'us-east-1';
+const signedHeaders = 'host;x-amz-content-sha256;x-amz-date';
+const folders = 20;
+const readyTriesMax = 30;
+export const listings = 200;
+
+export class S3Load implements Disposable {
+  readonly #endpoint: S3Endpoint;
+  readonly #signal: AbortSignal;
+  readonly #send = httpSend({}, { clock: nodeClock });
+  readonly #signingKeys = new Map<string, string>();
+  /** Of the last upload: its number, and the checksums of its objects. */
+  #set = 0;
+  readonly #sums: number[] = [];
+
+  constructor(endpoint: S3Endpoint, signal: AbortSignal) {
+    this.#endpoint = endpoint;
+    this.#signal = signal;
+  }
+
+  /** Creates the bucket. A store that has just started may fail its first writes. */
+  async untilReady(): Promise<void> {
+    await this.#request('PUT', bucket);
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return void (await this.run('PUT', { objects: 16, bytes: 4096, clients: 1 }));
+      } catch (error) {
+        if (tries === readyTriesMax) throw error;
+        await sleep(1000, undefined, { signal: this.#signal });
+      }
+    }
+  }
+
+  /** Other verbs work on the objects of the last `PUT`. Returns how many milliseconds each request took. */
+  async run(verb: Verb, { objects, bytes, clients }: Load): Promise<readonly number[]> {
+    if (verb === 'PUT') this.#set += 1;
+    const times: number[] = [];
+    let next = 0;
+    const client = async (): Promise<void> => {
+      const body = randomFillSync(Buffer.alloc(verb === 'PUT' ? bytes : 0));
+      while (next < (verb === 'list' ? listings : objects)) {
+        const startMs = performance.now();
+        next += 1;
+        await this.#step(verb, next - 1, body);
+        times.push(performance.now() - startMs);
+      }
+    };
+    await Promise.all(Array.from({ length: clients }, client));
+    return times;
+  }
+
+  [Symbol.dispose](): void {
+    this.#send.close();
+  }
+
+  async #step(verb: Verb, number: number, body: Buffer): Promise<unknown> {
+    const folder = `set-${this.#set}/${number % folders}/`;
+    if (verb === 'list')
+      return this.#request('GET', `${bucket}?list-type=2&max-keys=100&prefix=${encodeURIComponent(folder)}`);
+    const path = `${bucket}/${folder}${number}`;
+    if (verb === 'PUT') {
+      body.writeDoubleLE(Math.random());
+      this.#sums[number] = crc32(body);
+      return this.#request(verb, path, [body]);
+    }
+    const parts = await this.#request(verb, path);
+    if (verb === 'GET' && parts.reduce((sum, part) => crc32(part, sum), 0) !== this.#sums[number])
+      throw new Error(`${path} has wrong bytes`);
+    return parts;
+  }
+
+  async #request(method: Message['method'], path: string, body: Message['body'] = []): Promise<readonly Uint8Array[]> {
+    const { url, id, secret } = this.#endpoint;
+    const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+    const date = time.slice(0, 8);
+    const key = this.#signingKeys.get(date) ?? signingKeyOf(secret, { date, region });
+    this.#signingKeys.set(date, key);
+    const [resource, query = ''] = path.split('?');
+    const signed = `host:${url.slice('http://'.length)}\nx-amz-content-sha256:UNSIGNED-PAYLOAD\nx-amz-date:${time}\n`;
+    const canonical = [method, resource, query, signed, signedHeaders, 'UNSIGNED-PAYLOAD'].join('\n');
+    const scope = `${date}/${region}/s3/aws4_request`;
+    const signature = signV4(key, `AWS4-HMAC-SHA256\n${time}\n${scope}\n${hash('sha256', canonical)}`);
+    const headers = {
+      'x-amz-date': time,
+      'x-amz-content-sha256': 'UNSIGNED-PAYLOAD',
+      authorization: `AWS4-HMAC-SHA256 Credential=${id}/${scope}, SignedHeaders=${signedHeaders}, Signature=${signature}`,
+    };
+    const answer = await this.#send({ to: url, method, path, headers, body }, this.#signal);
+    if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${Buffer.concat(answer.body)}`);
+    return answer.body;
+  }
+}

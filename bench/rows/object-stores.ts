@@ -1,0 +1,140 @@
+// S3 requests as programs send them, beside other object stores, and while a seeder is frozen.
+
+import { rm } from 'node:fs/promises';
+import { KiB, MiB } from '../../src/base/limits.ts';
+import { addS3Key } from '../../test/s3/s3-user.ts';
+import type { Bench } from '../harness/bench.ts';
+import { Contender } from '../harness/contender.ts';
+import { withOwnCluster } from '../harness/own-cluster.ts';
+import { type Problem, problemOf } from '../harness/problem.ts';
+import type { Result } from '../harness/result.ts';
+import { type Load, listings, S3Load, type Verb } from '../harness/s3-load.ts';
+import { quotients, summarize } from '../harness/statistics.ts';
+import { type ObjectStore, otherStores } from '../references/object-stores.ts';
+import type { Row } from './row.ts';
+
+interface Work extends Load {
+  readonly name: string;
+  readonly verb: Verb;
+}
+
+interface Entrant {
+  readonly store: ObjectStore;
+  readonly contenders: ReadonlyMap<Work, Contender>;
+  /** Why it dropped out. */
+  problem?: Problem;
+}
+
+const ourStore: ObjectStore = {
+  name: 'offshore',
+  serve: (bench, use) =>
+    withOwnCluster(bench, { s3: 1 }, async (cluster) =>
+      use({ url: cluster.live.url('s3-1'), ...(await addS3Key(cluster.live)) }, () => cluster.groups),
+    ),
+};
+
+export const objectStores: Row = {
+  name: 'object-stores',
+  about: 'small and medium S3 requests; references: Garage, MinIO and SeaweedFS, where they are on the PATH',
+  packages: [],
+  async run(bench) {
+    const works = worksOf(bench);
+    const enter = (store: ObjectStore): Entrant => ({
+      store,
+      contenders: new Map(
+        works.map((work) => [
+          work,
+          new Contender(store.name, { amount: work.verb === 'list' ? listings : work.objects }, bench),
+        ]),
+      ),
+    });
+    const [ours, others] = [enter(ourStore), otherStores.map(enter)];
+    const all = [ours, ...others];
+    for (let round = 0; round < bench.sizes.rounds; round += 1) {
+      const first = round % all.length;
+      for (const entrant of [...all.slice(first), ...all.slice(0, first)].filter(({ problem }) => !problem)) {
+        bench.say(`round ${round + 1}: ${entrant.store.name}`);
+        await play(entrant, bench).catch((error: unknown) => {
+          if (entrant === ours || bench.signal.aborted) throw error;
+          entrant.problem = problemOf(error);
+        });
+      }
+    }
+    return works.flatMap((work) => others.flatMap((other) => compare(work, { ours, other })));
+  },
+};
+
+export const frozenSeeder: Row = {
+  name: 'frozen-seeder',
+  about: 'the 99th percentile of small S3 requests, from the moment that one of three seeders is frozen',
+  packages: [],
+  async run(bench) {
+    const load = { objects: Math.ceil(bench.sizes.files / 4), bytes: 4 * KiB, clients: 32 };
+    const turns = (['GET', 'PUT'] as const).map((verb) => ({
+      verb,
+      contender: new Contender('offshore', { amount: 1 }, bench),
+    }));
+    for (let round = 0; round < bench.sizes.rounds; round += 1) {
+      for (const { verb, contender } of turns) {
+        await withOwnCluster(bench, { s3: 1 }, async ({ live, groups }) => {
+          using client = new S3Load({ url: live.url('s3-1'), ...(await addS3Key(live)) }, bench.signal);
+          await client.untilReady();
+          for (const each of ['PUT', 'GET', 'PUT'] as const) await client.run(each, load);
+          const work = async (): Promise<number> => {
+            process.kill(Number(live.pid(`seeder-${1 + (round % 3)}`)), 'SIGSTOP');
+            const times = (await client.run(verb, load)).toSorted((left, right) => left - right);
+            return times[Math.floor(times.length * 0.99)] ?? 0;
+          };
+          await contender.take({ groups: () => groups, work });
+        });
+      }
+    }
+    return turns.map(({ verb, contender }) => ({
+      name: `${verb} 4 KiB, ${load.clients} clients, 99th percentile`,
+      unit: 'ms',
+      better: 'less',
+      ours: contender.side(),
+      figureAim: 1000,
+    }));
+  },
+};
+
+function worksOf({ sizes: { files } }: Bench): readonly Work[] {
+  const works = (about: string, load: Load, verbs: readonly Verb[]): readonly Work[] =>
+    verbs.map((verb) => ({
+      ...load,
+      verb,
+      name: `${verb} ${verb === 'list' ? '100 keys' : about}, ${load.clients} at once`,
+    }));
+  const share = (part: number): number => Math.ceil(files / part);
+  return [
+    ...works('4 KiB', { objects: share(4), bytes: 4 * KiB, clients: 32 }, ['PUT', 'GET', 'HEAD', 'list', 'DELETE']),
+    ...works('4 KiB', { objects: share(40), bytes: 4 * KiB, clients: 1 }, ['PUT', 'GET']),
+    ...works('1 MiB', { objects: share(40), bytes: MiB, clients: 8 }, ['PUT', 'GET']),
+  ];
+}
+
+async function play({ store, contenders }: Entrant, bench: Bench): Promise<void> {
+  const [first] = contenders.keys();
+  const serving = store.serve(bench, async (endpoint, groups) => {
+    using client = new S3Load(endpoint, bench.signal);
+    await client.untilReady();
+    for (const verb of ['PUT', 'GET', 'DELETE'] as const) await client.run(verb, first as Load);
+    for (const [work, contender] of contenders)
+      await contender.take({ groups, work: async () => void (await client.run(work.verb, work)) });
+  });
+  await serving.finally(() => rm(`${bench.folder}/store`, { recursive: true, force: true }));
+}
+
+function compare(work: Work, { ours, other }: { readonly ours: Entrant; readonly other: Entrant }): readonly Result[] {
+  const [mine, its] = [ours.contenders.get(work), other.contenders.get(work)];
+  if (mine === undefined || its === undefined) return [];
+  const about = {
+    name: `${work.name}, beside ${its.name}`,
+    unit: 'operations/s',
+    better: 'more',
+    ours: mine.side(),
+  } as const;
+  if (other.problem !== undefined) return [{ ...about, missing: { name: its.name, ...other.problem } }];
+  return [{ ...about, reference: its.side(), ratio: summarize(quotients(mine.figures, its.figures)).median }];
+}
