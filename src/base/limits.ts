@@ -517,6 +517,8 @@ export const limits = {
   firstContactMsMax: 4 * second,
   transfersDefault: 4,
   chunksInFlightDefault: 4,
+  /** Of a download: two at each of three copies, so that no link is idle while the oldest chunk arrives. */
+  chunksAheadDefault: 6,
   /** Up to so many changed chunks of one file travel each by itself, more of them in packs. */
   chunksSentSingly: 8,
   /** A mount sends up to so many bytes without a touch, and under a stamp that it read up to so long ago. */

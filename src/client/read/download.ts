@@ -172,7 +172,7 @@ class ChunkedFile implements RemoteFile {
 
   /** Chunks that are worked on at once. */
   #ahead(wish: number | undefined): number {
-    return Math.max(1, Math.min(wish ?? limits.chunksInFlightDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)));
+    return Math.max(1, Math.min(wish ?? limits.chunksAheadDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)));
   }
 
   async #slice(slice: ChunkSlice, signal: AbortSignal, { fetch, cache }: Pick<ReadOptions, 'fetch' | 'cache'> = {}): Promise<Uint8Array> {
