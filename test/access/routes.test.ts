@@ -226,6 +226,8 @@ test('callers without a credential reach only these routes', () => {
     'healthz',
     'readyz',
     'version',
+    // Only the switch to frames: each frame passes the gate.
+    'calls',
     'authority',
     'login',
     'joinNode',

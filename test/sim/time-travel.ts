@@ -1,6 +1,6 @@
 // Changes that bring back what was: an undo, something out of the trash, a path as it was at a moment. The tree that they must give is one that was there.
 
-import { isErrorCode } from '../../src/base/error-codes.ts';
+import { type ErrorCodeName, isErrorCode } from '../../src/base/error-codes.ts';
 import { isOffshoreError, OffshoreError } from '../../src/base/errors.ts';
 import type { LogIndex } from '../../src/base/ids.ts';
 import { randomInt } from '../../src/base/rng.ts';
@@ -28,7 +28,7 @@ export function takeBack(ground: Ground, { operation, before, sinceMs, removes }
 async function undo(files: RemoteFiles, operation: OperationId, { signal, operationId }: Call): Promise<undefined> {
   const plan = await orPruned<UndoPlan>(files.history.plan({ kind: 'operation', operation }, signal));
   const { taken, refused: [refused] } = await files.history.undo(plan, { signal, operationId, conflicts: 'refuse' });
-  if (refused !== undefined) throw new OffshoreError(isErrorCode(refused.reason) ? refused.reason : 'precondition-failed', { ...refused });
+  if (refused !== undefined) throw new OffshoreError(isErrorCode(refused.code ?? '') ? refused.code as ErrorCodeName : 'precondition-failed', { ...refused });
   if (taken === 0) throw new OffshoreError('pruned', { operation });
 }
 
