@@ -6,7 +6,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { randomBytes, createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { acceptance, answerTo, durableWrite, mustFollow, statusOf, type Durable } from '../support/ack-order.ts';
+import { acceptance, answerTo, durableWrite, framesAsHttp, mustFollow, statusOf, type Durable } from '../support/ack-order.ts';
 import { parseTrace, type TracedCall } from '../support/strace.ts';
 import { untilWhole } from './cluster-status.ts';
 import { pause, withCluster, type LiveCluster } from './live-cluster.ts';
@@ -41,7 +41,7 @@ class Tracer {
       this.#child.kill('SIGINT');
       await ended;
     }
-    return parseTrace(await readFile(this.#path, 'latin1'));
+    return framesAsHttp(parseTrace(await readFile(this.#path, 'latin1')));
   }
 }
 

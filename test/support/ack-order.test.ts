@@ -2,8 +2,9 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { encodeRequest, encodeResponse } from '../../src/protocol/call-frame.ts';
 import { encodeFrame } from '../../src/raft/driver/wire.ts';
-import { acceptance, answerTo, durableWrite, mustFollow, statusOf } from './ack-order.ts';
+import { acceptance, answerTo, durableWrite, framesAsHttp, mustFollow, statusOf } from './ack-order.ts';
 import { parseTrace } from './strace.ts';
 
 const client = 'TCP:[127.0.0.1:7101->127.0.0.1:5000]';
@@ -24,7 +25,7 @@ const sync = `12 1.2 fdatasync(29<${segment}>) = 0`;
 const answer = `10 1.3 writev(25<${client}>, [{iov_base=${text('HTTP/1.1 201 Created')}, iov_len=20}], 1) = 20`;
 
 function judge(...lines: readonly string[]): void {
-  const calls = parseTrace(lines.join('\n'));
+  const calls = framesAsHttp(parseTrace(lines.join('\n')));
   mustFollow(answerTo(calls, 'PUT /v1/chunks'), durableWrite(calls, /\.seg$/, 'the chunk'));
 }
 
@@ -36,6 +37,13 @@ test('write, sync, answer passes', () => {
 
 test('an answer before the sync fails', () => {
   assert.throws(() => judge(request, write, answer, sync), /before the sync/);
+});
+
+test('a request and an answer in call frames are judged as in HTTP', () => {
+  const asked = `10 1.0 read(25<${client}>, ${text(encodeRequest({ method: 'PUT', path: '/v1/chunks/x/ab', headers: {}, body: [] })[0])}, 65536) = 36`;
+  const answered = `10 1.3 write(25<${client}>, ${text(encodeResponse({ status: 201, headers: {}, body: [] })[0])}, 16) = 16`;
+  judge(asked, write, sync, answered);
+  assert.throws(() => judge(asked, write, answered, sync), /before the sync/);
 });
 
 test('an answer after the sync began and before it ended fails', () => {

@@ -1,6 +1,7 @@
 // Shows in a trace that acknowledgements leave after the sync that covers them. For each write of something named, and each answer
 // that speaks of it: write, then a sync of the same file that began after the write, then the answer. It must be able to say no.
 
+import { framePrefixBytes, parseRequestHead, parseResponseHead } from '../../src/protocol/call-frame.ts';
 import { FrameReader } from '../../src/raft/driver/frame-reader.ts';
 import type { Frame } from '../../src/raft/driver/wire.ts';
 import type { TracedCall } from './strace.ts';
@@ -27,6 +28,19 @@ export function durableWrite(calls: readonly TracedCall[], file: RegExp, named: 
   const sync = calls.find((call) => syncCalls.has(call.name) && call.target === write.target && writtenAt !== undefined && call.begin > writtenAt && call.outcome === 'ok');
   if (sync === undefined) throw new Error(`${write.target} was written and never synced`);
   return { write, sync };
+}
+
+/** A busy connection switches to call frames at any time. This rewrites their heads as HTTP, so that both are judged alike. */
+export function framesAsHttp(calls: readonly TracedCall[]): readonly TracedCall[] {
+  return calls.map((call) => {
+    if (!call.target.startsWith('TCP') || call.bytes[framePrefixBytes] !== '[') return call;
+    const head = call.bytes.slice(framePrefixBytes, framePrefixBytes + Buffer.from(call.bytes, 'latin1').readUInt32BE(0));
+    const [request, response] = [parseRequestHead(head), parseResponseHead(head)];
+    if (response !== undefined) return { ...call, bytes: `HTTP/1.1 ${response.status}` };
+    if (request === undefined) return call;
+    const headers = Object.entries(request.headers).map(([name, value]) => `${name}: ${value}`);
+    return { ...call, bytes: [`${request.method} ${request.path} HTTP/1.1`, ...headers].join('\r\n') };
+  });
 }
 
 /** The answer to the request whose first bytes contain `request`; on the same connection, the next HTTP status line. */
