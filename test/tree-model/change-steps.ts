@@ -18,12 +18,14 @@ import { attachCopy, copyFile, describe, link, makeDirectories, makeDirectory, m
 const isYes = fc.boolean();
 const mode = fc.constantFrom(0o600, 0o644, 0o750, 0o4755);
 
-const put = deed<{ to: Where; body: Uint8Array }>('put', { to: fileOrPlace, body: bytes }, ({ to, body }, story) => {
+/** Standard input has no mode, so a file that it replaces keeps its own. */
+const put = deed<{ to: Where; body: Uint8Array; bits: number | undefined }>('put', { to: fileOrPlace, body: bytes, bits: fc.constantFrom(undefined, undefined, undefined, 0o644, 0o600) }, ({ to, body, bits }, story) => {
   const path = pathOf(to, story);
+  const attributes = bits === undefined ? {} : { mode: bits };
   return {
-    changes: [write(path, () => body, { mode: 0o644 })],
-    client: (files, signal) => files.upload(fileOf(body), path, { attributes: { mode: 0o644 }, signal }),
-    shell: ['put', '-T', '--', '-', { path }], stdin: body,
+    changes: [write(path, () => body, attributes)],
+    client: (files, signal) => files.upload(fileOf(body), path, { attributes, signal }),
+    ...(bits === undefined ? { shell: ['put', '-T', '--', '-', { path }], stdin: body } : {}),
   };
 });
 

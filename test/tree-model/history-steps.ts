@@ -3,17 +3,17 @@
 import * as fc from 'fast-check';
 import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
+import type { ErrorCodeName } from '../../src/base/error-codes.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import { mustBeDone } from '../../src/client/wire/session.ts';
 import type { RemovedNode, UndoTarget } from '../../src/model/history.ts';
-import type { Operation } from '../../src/model/operation.ts';
+import type { GroupedOperation } from '../../src/model/operation.ts';
 import { parentOf } from '../../src/shell/core/remote-path.ts';
 import { momentText } from './desk.ts';
 import { type FileTree, isTaken, nodeOf, Refused, top } from './file-tree.ts';
 import { momentOf, type Then, then } from './moments.ts';
 import { deed, mustEnd, pathOf, somePlace, something, step, type Step, type Where } from './step.ts';
-import { attach, attachCopy, type Change, makeDirectories, remove } from './tree-changes.ts';
+import { attach, attachCopy, type Change, makeDirectories, remove, together } from './tree-changes.ts';
 
 /** Calls of the library are nobody's commands, so the shell is told which operation is meant. */
 const undo = step('undo', {}, async (_, at) => {
@@ -32,7 +32,7 @@ const redo = step('redo', {}, async (_, at) => {
 function takeBack(target: UndoTarget) {
   return async ({ history }: RemoteFiles, signal: AbortSignal): Promise<void> => {
     const plan = await history.plan(target, signal);
-    if (plan.conflicting > 0) throw new OffshoreError('precondition-failed');
+    if (plan.conflicting > 0) throw new OffshoreError((plan.conflicts[0]?.code ?? 'precondition-failed') as ErrorCodeName);
     assert.equal((await history.undo(plan, { signal, conflicts: 'refuse' })).refused, []);
   };
 }
@@ -43,7 +43,7 @@ const restore = deed<{ at: Then; of: Where; to: Where | undefined }>('restore', 
   const path = pathOf(of, { tree });
   const target = to === undefined ? path : pathOf(to, story);
   return {
-    changes: !isTaken(tree, path) ? [refuse] : target === '/' ? exchange(tree, story.tree) : [...above(target), attachCopy({ tree, path }, target, 'allowed')],
+    changes: [together(!isTaken(tree, path) ? [refuse] : target === '/' ? exchange(tree, story.tree) : [...above(target), attachCopy({ tree, path }, target, 'allowed')])],
     client: (files, signal) => files.history.copy({ path, when }, target, { replace: 'allowed', times: 'kept', signal }),
     shell: ['restore', '--at', momentText(when), '--', path, ...(to === undefined ? [] : [target])],
   };
@@ -79,11 +79,11 @@ const fromTrash = step<{ nth: number; to: Where | undefined }>('restore from the
   const id = node && story.nodes.get(node.ino);
   if (path === undefined || node === undefined || id === undefined || story.wasTakenApart(id)) return;
   const target = to === undefined ? path : pathOf(to, story);
-  const operations: readonly Operation[] = [
+  const operations: readonly GroupedOperation[] = [
     ...(parentOf(target) === '/' ? [] : [{ kind: 'make-directory', path: parentOf(target), mode: 0o755, parents: 'make' } as const]), { kind: 'attach', ino: node.ino, path: target, replace: 'never' },
   ];
-  await mustEnd(story.perform([...above(target), attach(id, target, 'never')]), {
-    client: async (files, signal) => { for (const outcome of await files.run(operations, { signal })) mustBeDone(outcome, { path }); },
+  await mustEnd(story.perform([together([...above(target), attach(id, target, 'never')])]), {
+    client: (files, signal) => files.history.runWhole(operations, { signal }),
     shell: ['trash', 'restore', '--', path, ...(to === undefined ? [] : [target])],
   }, at);
 });

@@ -23,8 +23,8 @@ export class Story {
   readonly #moments: Moment[] = [];
   /** Trees before each step that was not taken back. */
   #done: FileTree[] = [];
-  /** Trees before each undo, as long as nothing else happened since. */
-  #undone: FileTree[] = [];
+  /** The tree before the last change, if that was an undo. */
+  #undone: FileTree | undefined;
   #removed: readonly NodeId[] = [];
   readonly #takenApart = new Set<NodeId>();
 
@@ -34,7 +34,7 @@ export class Story {
     const answers = changes.map((change) => this.#try(change));
     if (this.tree !== before) {
       this.#done.push(before);
-      this.#undone = [];
+      this.#undone = undefined;
     }
     return answers.find((answer) => answer !== 'ok') ?? 'ok';
   }
@@ -44,21 +44,23 @@ export class Story {
     const before = this.#done.at(-1);
     if (before === undefined) return 'not-found';
     const now = this.tree;
-    if (this.#takeBack(before) !== 'ok') return 'precondition-failed';
+    const answer = this.#takeBack(before);
+    if (answer !== 'ok') return answer;
     this.#done.pop();
-    this.#undone.push(now);
+    this.#undone = now;
     return 'ok';
   }
 
   get canRedo(): boolean {
-    return this.#undone.length > 0;
+    return this.#undone !== undefined;
   }
 
   /** Takes the last undo back. */
   redo(): Answer {
     const now = this.tree;
-    if (this.#takeBack(mustExist(this.#undone.at(-1), 'something was taken back')) !== 'ok') return 'precondition-failed';
-    this.#undone.pop();
+    const answer = this.#takeBack(mustExist(this.#undone, 'something was taken back'));
+    if (answer !== 'ok') return answer;
+    this.#undone = undefined;
     this.#done.push(now);
     return 'ok';
   }

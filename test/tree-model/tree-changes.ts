@@ -5,11 +5,16 @@ import { type FileTree, type ModelDirectory, type ModelNode, mustFind, newDirect
 
 export type Change = (tree: FileTree) => FileTree;
 
+/** A transaction: all or nothing, and quotas see only its result. */
+export function together(changes: readonly Change[]): Change {
+  return (tree) => changes.reduce((next, change) => change(next), tree);
+}
+
 /** A missing file is made; one that is there keeps everything but its bytes, under all of its names. */
 export function write(path: string, body: (old: Uint8Array) => Uint8Array, more: { readonly mode?: number } = {}): Change {
   return (tree) => {
     const spot = spotOf(tree, path);
-    if (spot.id === undefined) return withNew(tree, spot, newFile(body(new Uint8Array())));
+    if (spot.id === undefined) return withNew(tree, spot, { ...newFile(body(new Uint8Array())), ...more });
     const node = nodeOf(tree, spot.id);
     if (node.kind === 'directory') throw new Refused('is-a-directory');
     return withNode(tree, spot.id, { ...node, ...more, body: body(node.body) });
