@@ -3,8 +3,8 @@
 /** Returns a float in [0, 1). The only source of randomness that a core may receive. */
 export type Rng = () => number;
 
-/** Equal seeds give equal sequences on every platform. */
-export function seededRng(seed: number): Rng {
+/** Equal seeds give equal sequences on every platform. `more`: up to three further words of 32 bits. */
+export function seededRng(seed: number, ...more: readonly number[]): Rng {
   // splitmix32 spreads a small seed over the four words of state.
   let mix = seed >>> 0;
   const next32 = (): number => {
@@ -15,9 +15,9 @@ export function seededRng(seed: number): Rng {
     return (z ^ (z >>> 16)) >>> 0;
   };
   let a = next32();
-  let b = next32();
-  let c = next32();
-  let d = next32();
+  let b = next32() ^ (more[0] ?? 0);
+  let c = next32() ^ (more[1] ?? 0);
+  let d = next32() ^ (more[2] ?? 0);
   return () => {
     const product = Math.imul(b, 5);
     const result = Math.imul((product << 7) | (product >>> 25), 9) >>> 0;
