@@ -40,8 +40,8 @@ test('an answer before the sync fails', () => {
 });
 
 test('a request and an answer in call frames are judged as in HTTP', () => {
-  const asked = `10 1.0 read(25<${client}>, ${text(encodeRequest({ method: 'PUT', path: '/v1/chunks/x/ab', headers: {}, body: [] })[0])}, 65536) = 36`;
-  const answered = `10 1.3 write(25<${client}>, ${text(encodeResponse({ status: 201, headers: {}, body: [] })[0])}, 16) = 16`;
+  const asked = `10 1.0 read(25<${client}>, ${text(encodeRequest({ method: 'PUT', path: '/v1/chunks/x/ab', headers: {}, body: [] })[0] ?? '')}, 65536) = 36`;
+  const answered = `10 1.3 write(25<${client}>, ${text(encodeResponse({ status: 201, headers: {}, body: [] })[0] ?? '')}, 16) = 16`;
   judge(asked, write, sync, answered);
   assert.throws(() => judge(asked, write, answered, sync), /before the sync/);
 });
