@@ -114,6 +114,7 @@ test('copying: into directories, what is in them, links, and onto itself', () =>
       'cp -r d/x/ new',
       'cp -T a b e',
       'cp -n a b',
+      'cp -n a dang',
       'cp d a e',
     ],
   ]));

@@ -82,8 +82,8 @@ local:PATH (or file:///PATH) is on this machine. Such a copy is made as put and 
     if (source.path === to) throw new UsageProblem(`${quoteName(source.typed)} and ${quoteName(to)} are the same file`);
     const existing = await statIfThere(remote, to, 'never', this.signal);
     if (existing !== undefined) {
-      if (this.noClobber) return;
       if (existing.kind === 'symlink' && node.kind === 'file') await this.#mustLeadOn(remote, to);
+      if (this.noClobber) return;
       if (existing.kind === 'directory') throw new OffshoreError('is-a-directory', {}, { message: `Cannot overwrite directory ${quoteName(to)}` });
       if (this.interactive && !this.force && !await this.confirm(`replace ${quoteName(to)}?`)) return;
     }
