@@ -52,7 +52,7 @@ export class HttpConnection {
   #next: Message | undefined;
   readonly #admit: ((message: Message) => Promise<Headers>) | undefined;
   #pending: Pending | undefined;
-  /** Parts of messages that the kernel has not taken yet. */
+  /** Long messages that the kernel has not taken yet. */
   #unsent = 0;
   /** The pending message was written. Before that, bytes of the peer are no answer to it: the peer is not judged yet. */
   #isAsked = false;
@@ -122,6 +122,8 @@ export class HttpConnection {
 
   #write(parts: readonly Uint8Array[]): void {
     this.#isAsked = true;
+    // TLS reports a write only at the end of the turn, and a quick response can come before that.
+    if (totalBytes(parts) <= limits.socketBufferBytes) return writeParts(this.#socket, parts);
     this.#unsent += 1;
     writeParts(this.#socket, parts, () => { this.#unsent -= 1; });
   }
