@@ -1,6 +1,7 @@
 // MKCOL, DELETE, MOVE and COPY. Each is one transaction that checks conditions and locks: other clients see all of it, or nothing.
 
 import { OffshoreError } from '../base/errors.ts';
+import { limits } from '../base/limits.ts';
 import { buildTree } from '../client/history/tree-copy.ts';
 import type { HttpReply } from '../http/reply.ts';
 import { isBelow } from '../model/edit-lock.ts';
@@ -56,11 +57,15 @@ export async function remove(call: DavCall): Promise<HttpReply> {
   for (let tries = 1; ; tries += 1) {
     const { path, node } = await call.find();
     depthOf(call, { path, node }, ['infinity']);
+    // Nothing is below a file, and a request without tokens has no lock to release: the transaction checks the rest.
+    const isPlain = node?.kind === 'file' && call.tokens.length === 0;
+    const leaving = isPlain ? [call.checkLocks(path, 'name')] : await call.leaving(path);
     const outcome = await call.run(
-      [...(await call.guards({ path, node })), ...(await call.leaving(path)), { kind: 'remove', path, what: 'tree' }],
+      [...(await call.guards({ path, node })), ...leaving, { kind: 'remove', path, what: isPlain ? 'file' : 'tree' }],
       recent.operationId('remove', path),
     );
-    if (mustRetry(outcome, tries)) continue;
+    const hasBecomeFolder = !outcome.ok && outcome.code === 'is-a-directory' && tries < limits.retriesDefault;
+    if (hasBecomeFolder || mustRetry(outcome, tries)) continue;
     if (!outcome.ok)
       throw new OffshoreError(outcome.code === 'not-a-directory' ? 'not-found' : outcome.code, outcome.details);
     if (node?.kind === 'file') recent.noteVacated(path, node);
