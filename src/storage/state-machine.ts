@@ -1,4 +1,4 @@
-// Port between Raft and what it replicates. The driver applies committed entries in order, one durable batch a group,
+// Port between Raft and what it replicates. The driver applies committed entries in order, in groups,
 // and moves whole states by pulling pinned snapshots. The state knows how far it is: progress lives in the same batch as its effects.
 
 import type { ClusterAge, LogIndex, Term } from '../base/ids.ts';
@@ -28,16 +28,23 @@ export interface StatePin {
   release(): Promise<void>;
 }
 
+/** `later`: the state may keep the effects in memory until the next `flush`. The log has the entries durably. */
+export type StateWrite = 'now' | 'later';
+
 export interface StateMachine<Result> {
   progress(): StateProgress;
   /** Largest cluster age seen in an applied entry; a new leader counts on from it. */
   clusterAge(): ClusterAge;
   /**
-   * Applies a group in order; resolves when effects and progress are durable. One result an entry, in order.
+   * Applies a group in order; resolves when every reader sees its effects, and unless `write` is `later`, when they are durable. One result an entry, in order.
    * A throw means the state is damaged or the disk failed: the process must end (S7).
    */
-  apply(group: readonly CommittedEntry[]): Promise<readonly Result[]>;
-  /** Only between two `apply` calls. */
+  apply(group: readonly CommittedEntry[], write?: StateWrite): Promise<readonly Result[]>;
+  /** Makes everything that was applied durable. Throws as `apply` does. */
+  flush(): Promise<void>;
+  /** A restart finds the state at least so far. */
+  storedIndex(): LogIndex;
+  /** Only between two `apply` calls, and after a `flush`. */
   pin(): StatePin;
   close(): Promise<void>;
 }

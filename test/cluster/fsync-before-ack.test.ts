@@ -143,16 +143,15 @@ function showCoordinator(traceOf: (name: string) => readonly TracedCall[], durab
   process.stderr.write(`${name} coordinates: two copies durable, then ${(((answer?.beginTime ?? NaN) - second) * 1000).toFixed(2)} ms later its answer\n`);
 }
 
-/** The client's answer comes after the leader's own log and its own state hold the entry durably. */
+/** The client's answer comes after the leader's own log holds the entry durably. Its state follows. */
 function showLeader(name: string, trace: readonly TracedCall[], file: string): void {
   const log = durableWrite(trace, /raft-log\/\d+\.log$/, file);
-  const state = durableWrite(trace, /states\/[^/]+\/\d+\.log$/, file);
+  assert.ok(durableWrite(trace, /states\/[^/]+\/\d+\.log$/, file).write.begin > log.sync.begin, 'the state is written after the log');
   const asked = trace.filter((call) => call.begin < log.write.begin && call.bytes.includes('POST /v1/batch')).at(-1);
   assert.ok(asked !== undefined, 'the batch came to the leader');
   const answer = answerTo(trace, 'POST /v1/batch', asked.begin - 1);
   assert.is(statusOf(answer), 200);
   seen(`${name} answers the batch (${file}), its log`, log, answer);
-  seen(`${name} answers the batch (${file}), its state`, state, answer);
 }
 
 test.run();

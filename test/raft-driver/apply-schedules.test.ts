@@ -36,6 +36,12 @@ class CountingMachine implements StateMachine<number> {
     return 0 as ClusterAge;
   }
 
+  async flush(): Promise<void> {}
+
+  storedIndex(): LogIndex {
+    return this.progress().index;
+  }
+
   async apply(group: readonly CommittedEntry[]): Promise<readonly number[]> {
     this.groups += 1;
     this.busy += 1;
@@ -86,6 +92,7 @@ test('entries are applied once and in order, answers and tasks come between, and
         prepared.push(entry.index);
         return { entry: { index: entry.index as LogIndex, term: entry.term as Term, data: entry.data }, note: `${entry.index}` };
       },
+      mayDelay: () => false,
       applied: (group, results) => {
         assert.equal(group.map(({ note }) => note), results.map(String), 'results belong to their entries');
         assert.ok(group.length <= limits.applyGroupEntriesMax);

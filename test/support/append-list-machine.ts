@@ -70,6 +70,12 @@ export class AppendListMachine implements StateMachine<ListResult> {
     return page.map((entry) => decodeUtf8(entry.value) ?? '?');
   }
 
+  async flush(): Promise<void> {}
+
+  storedIndex(): LogIndex {
+    return this.progress().index;
+  }
+
   pin(): StatePin {
     const pin = this.#kv.pin();
     return {

@@ -10,6 +10,10 @@ export const callLimits = {
   sharedCallBytesMax: 512 * KiB,
   sharedBodiesMax: 256,
   sharedBodyBytesMax: 2 * MiB,
+  /** A request's body of up to this size is read whole, and sent without a touch: asking would cost more than it saves. */
+  wholeBodyBytesMax: 2 * MiB,
+  /** Listings share a call up to the rows of one full page. Each counts as at least so many. */
+  sharedPageRowsMin: 50,
   /** Ranges of one chunk that are so near each other are one read of the disk. */
   sharedSpanBytesMax: 128 * KiB,
   /** A small read or write goes to another seeder after four times the usual time, and no earlier than this. */
@@ -28,9 +32,14 @@ export const callLimits = {
   sharedViewBytesMax: 2 * MiB,
   /** A follower that nothing waits for applies at most this often: large groups cost less for each entry. */
   followerApplyMs: 100,
+  /** The state's changed rows stay in memory so long, unless a query needs them or there are more than `unwrittenRowsMax`. */
+  stateFlushMs: 100,
+  unwrittenRowsMax: 4096,
   /** A leader waits so long for another entry before it announces a new commit index by itself. */
   heldCommitMs: 20,
-  /** Fewer operations read their rows as they go: a round trip to another thread would take longer. */
+  /** A leader's read waits so long for the followers that confirmed the last one, before the others are asked too. */
+  spareHeartbeatMs: 5,
+  /** Batches with fewer operations read their rows as they go: finding them ahead would take longer. */
   prefetchedOperationsMin: 4,
 
   /** A connection to a node switches to frames after so many requests: a single command would gain less than the switch costs. */

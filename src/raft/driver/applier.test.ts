@@ -30,7 +30,7 @@ function apply(from: number, to: number): Message {
   return makeMessage('MsgStorageApply', { to: localApplyThread, entries, responses: [makeMessage('MsgStorageApplyResp', { index: to })] });
 }
 
-test('entries are applied in order and answered when they are durable', async () => {
+test('entries are applied in order and then answered', async () => {
   const { applier, machine, delivered } = makeApplier();
   applier.enqueue(apply(1, 3));
   applier.enqueue(apply(4, 5));
@@ -59,7 +59,19 @@ test('a follower gathers entries for a while, and applies them at once when they
   assert.equal(groups, [1, 3]);
   applier.catchUp();
   await settle();
+  applier.close();
   assert.equal([groups, clock.pending], [[1, 3, 2], 0]);
+});
+
+test('the state is flushed soon after a group, and a flush that fails ends the process (S7)', async () => {
+  const { applier, clock, machine, failures } = makeApplier();
+  const error = new Error('the disk failed');
+  machine.flush = () => Promise.reject(error);
+  applier.enqueue(apply(1, 1));
+  await applier.whenIdle();
+  assert.equal(failures, []);
+  await clock.advance(limits.stateFlushMs);
+  assert.equal(failures, [error]);
 });
 
 test('a task runs between two groups, before any further one', async () => {

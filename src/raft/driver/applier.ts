@@ -1,4 +1,4 @@
-// Feeds committed entries to the state machine: in order, in bounded groups, one durable batch a group. Between two groups
+// Feeds committed entries to the state machine: in order, in bounded groups, and has it flushed soon after. Between two groups
 // the state stands still: that is when it is pinned or replaced. Whatever goes wrong here ends the process (S7).
 
 import type { CancelTimer, Clock } from '../../base/clock.ts';
@@ -19,12 +19,12 @@ export interface ApplierDeps<Result, Note> {
   readonly machine: () => StateMachine<Result>;
   /** Called in log order, once an entry, right before its group: applies configuration changes to the core. */
   readonly prepare: (entry: Entry) => PreparedEntry<Note>;
-  /** The group is durable. */
+  /** Every reader sees the group. */
   readonly applied: (group: readonly PreparedEntry<Note>[], results: readonly Result[], ms: number) => void;
   readonly deliver: (messages: readonly Message[]) => void;
   readonly failed: (error: unknown) => void;
   /** Whether committed entries may wait to be applied with later ones, because nothing needs them now. */
-  readonly mayDelay?: () => boolean;
+  readonly mayDelay: () => boolean;
 }
 
 interface Task {
@@ -42,6 +42,8 @@ export class Applier<Result, Note> {
   readonly #thread: LocalThread;
   /** Set while entries wait. */
   #cancelDelay: CancelTimer | undefined;
+  /** Set while the state may have effects in memory only. */
+  #cancelFlush: CancelTimer | undefined;
   #appliedMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ApplierDeps<Result, Note>) {
@@ -57,7 +59,7 @@ export class Applier<Result, Note> {
     const { clock, mayDelay } = this.#deps;
     const isFirst = this.#messages.push(message) === 1;
     const delayMs = this.#appliedMs + limits.followerApplyMs - clock.monotonicMs();
-    if (delayMs <= 0 || mayDelay?.() !== true || message.entries.some(({ type }) => type !== 'normal')) this.catchUp();
+    if (delayMs <= 0 || !mayDelay() || message.entries.some(({ type }) => type !== 'normal')) this.catchUp();
     else if (isFirst) this.#cancelDelay = clock.schedule(delayMs, () => this.catchUp());
   }
 
@@ -84,6 +86,16 @@ export class Applier<Result, Note> {
     return this.#thread.whenIdle();
   }
 
+  /** Before the state is closed, which flushes it. */
+  close(): void {
+    this.#cancelFlush?.();
+  }
+
+  #flush(): void {
+    this.#cancelFlush = undefined;
+    this.#deps.machine().flush().catch((error: unknown) => this.#deps.failed(error));
+  }
+
   #failed(error: unknown): void {
     for (const task of this.#tasks.splice(0)) task.drop(error);
     this.#deps.failed(error);
@@ -94,7 +106,8 @@ export class Applier<Result, Note> {
     if (group.length > 0) {
       const startedMs = this.#deps.clock.monotonicMs();
       this.#appliedMs = startedMs;
-      const results = await this.#deps.machine().apply(group.map((prepared) => prepared.entry));
+      const results = await this.#deps.machine().apply(group.map((prepared) => prepared.entry), 'later');
+      this.#cancelFlush ??= this.#deps.clock.schedule(limits.stateFlushMs, () => this.#flush());
       this.#deps.applied(group, results, this.#deps.clock.monotonicMs() - startedMs);
     }
     this.#deps.deliver(answered.flatMap((message) => message.responses));

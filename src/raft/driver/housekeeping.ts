@@ -25,6 +25,7 @@ export interface HousekeepingDeps {
   readonly diskFloors: DiskFloors;
   readonly floors: FloorWatch;
   readonly watchdog: DiskWatchdog;
+  /** Durably. */
   readonly applied: () => LogIndex;
   readonly observe: (event: RaftEvent) => void;
   /** Runs a call on the core outside a turn. */

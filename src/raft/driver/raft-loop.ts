@@ -33,6 +33,7 @@ import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { decodeTicket } from './snapshot-ticket.ts';
 import { StateOffers } from './state-offers.ts';
+import { SpareHeartbeats } from './spare-heartbeats.ts';
 import { StateSide } from './state-side.ts';
 import { Ticker } from './ticker.ts';
 import { Transport } from './transport.ts';
@@ -57,6 +58,7 @@ export class RaftLoop<Result> {
   readonly #receiver: SnapshotReceiver;
   readonly #house: Housekeeping;
   readonly #held: HeldCommits;
+  readonly #spare: SpareHeartbeats;
   readonly #offers = new StateOffers();
   readonly #campaign: EarlyCampaign;
   readonly #electionMs: number;
@@ -74,7 +76,8 @@ export class RaftLoop<Result> {
     this.leader = new LeaderWatch({ self: self.id }, deps);
     this.transport = this.#makeTransport();
     this.side = this.#makeSide();
-    this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => this.#guard(() => this.transport.send(messages)) });
+    this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
+    this.#spare = new SpareHeartbeats({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
     this.snapshots = new SnapshotSender({ clock: deps.clock, failed: this.#failed, pin: () => this.side.pin(), nextId: () => this.#nextPinId() });
     this.#receiver = this.#makeReceiver();
     this.#append = new AppendThread({
@@ -220,7 +223,7 @@ export class RaftLoop<Result> {
     return new Housekeeping({ tail: logTail }, {
       core: this.#core, store, append: this.#append, snapshots: this.snapshots, transport: this.transport, floors: this.floors,
       diskFloors: new DiskFloors({ folder }, this.#deps), watchdog: new DiskWatchdog({ hungAfterMs: this.#electionMs }),
-      applied: () => this.side.applied.index, observe: this.#deps.observe, failed: this.#failed,
+      applied: () => this.side.state.machine.storedIndex(), observe: this.#deps.observe, failed: this.#failed,
       outsideTurn: (call) => {
         this.#guard(call);
         this.wake();
@@ -238,6 +241,7 @@ export class RaftLoop<Result> {
     this.#phase = 'ended';
     this.#ticker.stop();
     this.#held.close();
+    this.#spare.close();
     this.#campaign.disarm();
     this.proposals.close(error);
     this.reads.close(error);
@@ -253,10 +257,11 @@ export class RaftLoop<Result> {
     // A leader's proposals gather while entries are being written: their own write could not begin before, and followers get them in one message.
     const gathering = this.leader.leads && this.#append.busy;
     if (!gathering) this.proposer.proposeQueued();
-    if (this.#ticker.takeDue()) this.#tick();
+    const ticks = this.#ticker.takeDue();
+    if (ticks) this.#tick();
     const context = this.reads.startRound();
     if (context !== undefined) this.#core.readIndex(context);
-    if (this.#core.hasReady()) this.#handleReady(this.#core.ready());
+    if (this.#core.hasReady()) this.#handleReady(this.#core.ready(), context === undefined || ticks ? 'all' : 'majority');
     else this.#offers.judge([]);
     if (!this.#mayDelayApply()) this.side.catchUp();
     if (this.#inbox.size > 0 || (!gathering && this.proposals.queued > 0) || this.#core.hasReady()) this.wake();
@@ -265,6 +270,7 @@ export class RaftLoop<Result> {
   #stepPeer(message: Message): void {
     const status = this.#core.basicStatus();
     if (!canBeTrue(message, status)) return this.transport.hangUp(message.from as NodeId);
+    this.#spare.heard(message);
     // This tracker led when it was sent; whoever asks will ask again.
     if (isForLeader(message) && status.role !== 'leader') return;
     // Below the second floor nothing is taken that must be written; votes, heartbeats and reads go on.
@@ -282,12 +288,14 @@ export class RaftLoop<Result> {
     this.#house.tick();
   }
 
-  #handleReady(ready: Ready): void {
+  /** `heartbeats`: those of a tick must reach every follower, those of a read only a majority. */
+  #handleReady(ready: Ready, heartbeats: 'all' | 'majority'): void {
     const term = ready.hardState?.term ?? this.#termSeen;
     if (ready.softState !== undefined || term !== this.#termSeen) this.#roleMayHaveChanged();
     if (term !== this.#termSeen) this.#campaign.giveWay();
     this.#termSeen = term;
     for (const read of ready.readStates) this.reads.answered({ context: read.context, index: read.index as LogIndex }, this.side.applied.index);
+    if (ready.readStates.length > 0) this.#spare.confirmed();
     this.#offers.judge(ready.messages);
     const outgoing: Message[] = [];
     for (const message of ready.messages) {
@@ -295,7 +303,7 @@ export class RaftLoop<Result> {
       else if (message.to === localApplyThread) this.side.enqueue(message);
       else outgoing.push(message);
     }
-    this.#sendOut(this.#held.pass(outgoing));
+    this.#sendOut(this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing)));
   }
 
   #sendOut(messages: readonly Message[]): void {

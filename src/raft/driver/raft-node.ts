@@ -184,6 +184,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   /** Forgets now what the log holds beside the state, as far as no follower needs it. Resolves when that is durable. */
   async compactLog(signal: AbortSignal): Promise<Trimmed> {
     const { loop } = this.#mustRun();
+    await this.useMachine((machine) => machine.flush());
     const trimmed = loop.compactNow();
     while (loop.running && loop.status().firstIndex <= trimmed.through) await sleep(this.#timing.tickMs, this.#deps.clock, signal);
     return trimmed;

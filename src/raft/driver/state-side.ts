@@ -51,7 +51,7 @@ export class StateSide<Result> {
     });
   }
 
-  /** Durable effects reach to here. */
+  /** Readers see the effects up to here. */
   get applied(): LogPlace {
     return this.#applied;
   }
@@ -69,7 +69,10 @@ export class StateSide<Result> {
   }
 
   pin(): Promise<StatePin> {
-    return this.#applier.exclusively(async () => this.state.machine.pin());
+    return this.#applier.exclusively(async () => {
+      await this.state.machine.flush();
+      return this.state.machine.pin();
+    });
   }
 
   /** For readers beside Raft: stays readable when a received state takes the place of this one. */
@@ -119,6 +122,7 @@ export class StateSide<Result> {
 
   async #close(): Promise<void> {
     await this.#applier.whenIdle();
+    this.#applier.close();
     // Its failure was reported; the state in use is closed all the same.
     await this.#cleaned.catch(() => undefined);
     await this.state.close();

@@ -16,7 +16,7 @@ export class EmptyScans {
     this.#notedThrough = index;
   }
 
-  /** These rows changed with the entries up to `index`, which are in the store by now. */
+  /** These rows changed with the entries up to `index`. */
   note(keys: readonly Key[], index: LogIndex): void {
     for (const key of keys) this.#changedAt[key.charCodeAt(tableAt)] = index;
     this.#notedThrough = index;

@@ -1,8 +1,8 @@
-// The trackers' state machine: applies committed entries to a store of its own, one durable batch a group that holds effects, progress and state hash.
+// The trackers' state machine: applies committed entries to a store of its own, in durable batches that hold effects, progress and state hash.
 // Owns the store. Decides nothing about commands: `core/apply.ts` does. Any throw of `apply` must end the process (S7).
 
 import { Turns } from '../../async/turns.ts';
-import { mustExist } from '../../base/assert.ts';
+import { assert, mustExist } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex, Term } from '../../base/ids.ts';
@@ -10,7 +10,7 @@ import { limits } from '../../base/limits.ts';
 import type { Sha256 } from '../../model/chunk.ts';
 import { singlesOf } from '../../model/operation.ts';
 import type { Kv, KvWrite } from '../kv/kv.ts';
-import type { CommittedEntry, StateMachine, StatePin, StateProgress } from '../state-machine.ts';
+import type { CommittedEntry, StateMachine, StatePin, StateProgress, StateWrite } from '../state-machine.ts';
 import { applyEntry } from './core/apply.ts';
 import { ChangeCounts } from './core/change-counts.ts';
 import type { CommandResult, Entry } from './core/command.ts';
@@ -29,6 +29,7 @@ import { pinnedView } from './pinned-view.ts';
 import { RowCache } from './row-cache.ts';
 import { SharedViews } from './shared-view.ts';
 import { pinState } from './snapshot-stream.ts';
+import { UnwrittenRows } from './unwritten-rows.ts';
 import { StoredHash } from './stored-hash.ts';
 import type { Rows } from './core/tables.ts';
 
@@ -73,6 +74,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   readonly #hash: StoredHash;
   readonly #emptyScans: EmptyScans;
   readonly #views: SharedViews;
+  readonly #unwritten = new UnwrittenRows();
+  /** The last batch that was handed to the store. It stays rejected after a failure. */
+  #written: { readonly index: LogIndex; readonly done: Promise<void> };
+  #storedIndex: LogIndex;
+  #decoded: { readonly rows: Rows; uses: number } | undefined;
   /** While a group is written, the store may be ahead of `#progress`. */
   #isWriting = false;
   #progress: StateProgress;
@@ -89,13 +95,15 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     this.#heads = keyHeads(options.group);
     this.#hash = opened.hash;
     this.#progress = opened.progress;
+    this.#storedIndex = opened.progress.index;
+    this.#written = { index: opened.progress.index, done: Promise.resolve() };
     this.#clusterAge = opened.clusterAge;
     this.#level = opened.level;
     this.#treeLeases = opened.treeLeases;
     // So that a tracker that has just started can be compared too.
     if (opened.progress.index > 0) this.#marks.push({ index: opened.progress.index, hash: opened.hash.total() });
     this.#emptyScans = new EmptyScans(opened.progress.index);
-    this.#views = new SharedViews(options, { kv: deps.kv, emptyScans: this.#emptyScans, applied: () => this.#progress.index, cached: (key) => this.#cache.get(key) });
+    this.#views = new SharedViews(options, { kv: deps.kv, emptyScans: this.#emptyScans, applied: () => this.#progress.index, cached: (key) => this.#cache.get(key), flush: () => (this.#storedIndex < this.#progress.index ? this.flush() : undefined) });
     this.queries = new MetaQueries({ group: options.group }, { ...deps, views: this.#views });
   }
 
@@ -140,7 +148,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
 
   /** Like `rows`, but decoded once for all callers at this index. Only for use before the next `await`. */
   appliedRows(): Rows {
-    return this.#views.newest();
+    if (this.#decoded === undefined || this.#decoded.uses >= limits.sharedReadsMax) this.#decoded = { rows: this.#draft(), uses: 0 };
+    this.#decoded.uses += 1;
+    return this.#decoded.rows;
   }
 
   stats(): MachineStats {
@@ -152,11 +162,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     return this.#marks;
   }
 
-  async apply(group: readonly CommittedEntry[]): Promise<readonly (readonly CommandResult[])[]> {
+  async apply(group: readonly CommittedEntry[], write: StateWrite = 'now'): Promise<readonly (readonly CommandResult[])[]> {
     if (group.length === 0) return [];
     const entries = group.map((committed) => (committed.data.length === 0 ? undefined : mustDecode(committed)));
     await this.#prefetch(entries);
-    const draft = new Draft({ get: (key) => this.#read(key) }, this.#options.group);
+    const draft = this.#draft();
     let progress = this.#progress;
     const turns = new Turns({ msMax: limits.applyBlockMsMax }, this.#deps);
     const results: (readonly CommandResult[])[] = [];
@@ -166,18 +176,35 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       const entry = entries[i];
       results.push(entry === undefined ? [] : await this.#applyOne(draft, committed.index, entry, turns));
     }
-    await this.#commit(draft, progress);
+    // Other commands are followed by steps outside the state, such as removing a secret's file, which must not get ahead of it.
+    const mayWait = write === 'later' && entries.every((entry) => entry?.commands.every(({ kind }) => kind === 'batch') === true);
+    await this.#commit(draft, progress, mayWait ? 'later' : 'now');
     for (const [i, { index }] of group.entries()) this.holderEntries.note(index, entries[i]?.commands ?? []);
     return results;
   }
 
+  flush(): Promise<void> {
+    return this.#written.index >= this.#progress.index ? this.#written.done : this.#write([], this.#progress);
+  }
+
+  storedIndex(): LogIndex {
+    return this.#storedIndex;
+  }
+
   pin(): StatePin {
+    assert(this.#storedIndex === this.#progress.index, 'a state is flushed before it is pinned');
     return pinState(this.#deps.kv, { group: this.#options.group, progress: this.#progress });
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
+    // What cannot be written is applied again at the next start.
+    await this.flush().catch(() => undefined);
     this.#views.expire();
-    return this.#deps.kv.close();
+    await this.#deps.kv.close();
+  }
+
+  #draft(): Draft {
+    return new Draft({ get: (key) => this.#read(key) }, this.#options.group);
   }
 
   /** Heartbeats and clients do not wait for a thousand operations. The draft is this group's alone, so that nothing changes under it meanwhile. */
@@ -201,22 +228,24 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     await turns.next();
   }
 
-  /** Effects, state hash and progress in one durable batch; only then does the cache learn them. */
-  async #commit(draft: Draft, progress: StateProgress): Promise<void> {
+  /** A group that is written `now` becomes visible only once it is durable. */
+  async #commit(draft: Draft, progress: StateProgress, write: StateWrite): Promise<void> {
     const writes: KvWrite[] = [];
     const changes = draft.changes();
+    const waits = write === 'later' && this.#unwritten.count + changes.length <= limits.unwrittenRowsMax;
     for (const change of changes) {
       const key = toBytes(change.key);
       this.#hash.note(key, change);
-      writes.push(change.after === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: change.after });
+      const row: KvWrite = change.after === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: change.after };
+      if (waits) this.#unwritten.set(change.key, row);
+      else writes.push(row);
     }
-    writes.push(...this.#hash.takeWrites());
-    const value = mustExist(progressTable.encode({ index: progress.index, term: progress.term, confState: progress.confState }), 'a place in the log has a stored form');
-    writes.push({ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value });
-    this.#isWriting = true;
-    await this.#deps.kv.write(writes, 'synced');
-    this.#isWriting = false;
-    this.#views.expire();
+    if (!waits) {
+      this.#isWriting = true;
+      await this.#write(writes, progress);
+      this.#isWriting = false;
+    }
+    this.#decoded = undefined;
     for (const change of changes) this.#cache.learn(change.key, change.after ?? null);
     const leaseChanges = this.changeCounts.of([treeLeasesFact]);
     for (const { key } of changes) this.changeCounts.note(key);
@@ -229,8 +258,27 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     this.#level = draft.get(foundedFact, 'only')?.level ?? this.#level;
   }
 
-  #read(key: Key): Uint8Array | undefined {
+  /** Unwritten rows, further ones, state hash and progress in one durable batch. */
+  #write(further: readonly KvWrite[], progress: StateProgress): Promise<void> {
+    const value = mustExist(progressTable.encode({ index: progress.index, term: progress.term, confState: progress.confState }), 'a place in the log has a stored form');
+    const last: KvWrite = { kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value };
+    const done = this.#unwritten.writeWith(async (unwritten) => {
+      await this.#deps.kv.write([...unwritten, ...further, ...this.#hash.takeWrites(), last], 'synced');
+      this.#storedIndex = progress.index;
+      this.#views.expire();
+    });
+    this.#written = { index: progress.index, done };
+    return done;
+  }
+
+  /** `null`: there is no such row. `undefined`: only the store knows. */
+  #inMemory(key: Key): Uint8Array | null | undefined {
     const cached = this.#cache.get(key);
+    return cached === undefined ? this.#unwritten.get(key) : cached;
+  }
+
+  #read(key: Key): Uint8Array | undefined {
+    const cached = this.#inMemory(key);
     if (cached !== undefined) return cached ?? undefined;
     const value = this.#deps.kv.get(toBytes(key));
     if (!this.#isWriting) this.#cache.set(key, value ?? null);
@@ -240,9 +288,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   /** Brings what the commands will read into memory without holding the thread: each round learns which rows the next one needs. */
   async #prefetch(entries: readonly (Entry | undefined)[]): Promise<void> {
     const commands = entries.flatMap((entry) => entry?.commands ?? []);
-    if (commands.every((each) => each.kind === 'batch') && commands.flatMap((each) => singlesOf(each.operations)).length < limits.prefetchedOperationsMin) return;
+    if (commands.every((each) => each.kind === 'batch' && singlesOf(each.operations).length < limits.prefetchedOperationsMin)) return;
     for (let round = 0; round < prefetchRounds; round += 1) {
-      const keys = [...keysOf(commands, this.#heads, (key) => this.#cache.get(key))];
+      const keys = [...keysOf(commands, this.#heads, (key) => this.#inMemory(key))];
       if (keys.length === 0) return;
       const values = await this.#deps.kv.getMany(keys.map(toBytes));
       keys.forEach((key, i) => this.#cache.set(key, values[i] ?? null));

@@ -7,7 +7,7 @@ import type { Kv, KvPin } from '../kv/kv.ts';
 import { keyHeads } from './core/draft.ts';
 import { type Key, toBytes } from './core/key.ts';
 import { RowMemo } from './core/row-memo.ts';
-import type { Rows, Table } from './core/tables.ts';
+import type { Table } from './core/tables.ts';
 import type { EmptyScans } from './empty-scans.ts';
 import { type PinnedView, pinnedView } from './pinned-view.ts';
 
@@ -15,6 +15,8 @@ export interface SharedViewsDeps {
   readonly kv: Kv;
   readonly emptyScans: EmptyScans;
   readonly applied: () => LogIndex;
+  /** Brings the store up to `applied`; undefined when it is there. */
+  readonly flush: () => Promise<void> | undefined;
   /** A row as of `applied`. `null`: there is none. `undefined`: not in memory. */
   readonly cached: (key: Key) => Uint8Array | null | undefined;
 }
@@ -37,6 +39,8 @@ export class SharedViews {
   }
 
   async read<Answer>(query: (view: PinnedView, pin: KvPin) => Promise<Answer>): Promise<Answer> {
+    const flushed = this.#deps.flush();
+    if (flushed !== undefined) await flushed;
     this.#newest ??= this.#pin();
     const shared = this.#newest;
     shared.users += 1;
@@ -47,13 +51,7 @@ export class SharedViews {
     }
   }
 
-  /** Valid until `expire`. */
-  newest(): Rows {
-    this.#newest ??= this.#pin();
-    return this.#newest.view;
-  }
-
-  /** When the state has changed, and before it is closed. */
+  /** When the store has changed, and before it is closed. */
   expire(): void {
     if (this.#newest !== undefined) leave(this.#newest);
     this.#newest = undefined;

@@ -6,8 +6,22 @@ export const stateBugs: readonly PlantedBug[] = [
   {
     id: 'progress-in-a-second-batch', pitfall: 'P7', what: 'How far the state is gets written after what was applied, in a batch of its own.',
     file: 'src/storage/meta/machine.ts',
-    find: "writes.push({ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value });\n    this.#isWriting = true;\n    await this.#deps.kv.write(writes, 'synced');",
-    replace: "this.#isWriting = true;\n    await this.#deps.kv.write(writes, 'synced');\n    await this.#deps.kv.write([{ kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value }], 'synced');",
+    find: "...this.#hash.takeWrites(), last], 'synced');",
+    replace: "...this.#hash.takeWrites()], 'synced');\n      await this.#deps.kv.write([last], 'synced');",
+    detectors: ['simulator'],
+  },
+  {
+    id: 'query-misses-unwritten-rows', what: 'A query reads the store without the rows that are still in memory.',
+    file: 'src/storage/meta/shared-view.ts',
+    find: 'const flushed = this.#deps.flush();',
+    replace: 'const flushed = undefined;',
+    detectors: ['simulator', 'test/meta/unwritten.test.ts'],
+  },
+  {
+    id: 'log-compacted-beyond-the-stored-state', what: 'The log forgets entries whose rows the state has in memory only.',
+    file: 'src/raft/driver/raft-loop.ts',
+    find: 'this.side.state.machine.storedIndex()',
+    replace: 'this.side.applied.index',
     detectors: ['simulator'],
   },
   {

@@ -51,7 +51,7 @@ export function detachNode(context: Context, found: FoundEntry): number {
   if (!others.some((name) => isLive(draft, name))) {
     if (standing.removed !== undefined) draft.remove(detachedTable, { since: standing.removed, ino });
     draft.put(standingTable, ino, { ...standing, parent: 0, removed: now(context) });
-    draft.put(detachedTable, { since: now(context), ino }, { bytes, inodes, left: 'all' });
+    draft.insert(detachedTable, { since: now(context), ino }, { bytes, inodes, left: 'all' });
     if (inode.kind === 'file' && others.length === 0) draft.remove(contentIndexTable, { contentId: inode.contentId, ino });
   }
   if (inode.links > 1) saveNames(context, ino, others);

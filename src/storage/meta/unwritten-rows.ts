@@ -1,0 +1,36 @@
+// Rows that entries have changed and that the store does not have yet. The log holds those entries durably, so a crash
+// loses nothing: they are applied again. A row that changes many times in between is written once.
+
+import type { KvWrite } from '../kv/kv.ts';
+import type { Key } from './core/key.ts';
+
+export class UnwrittenRows {
+  #waiting = new Map<Key, KvWrite>();
+  /** Handed to the store, newest first. */
+  #writing: ReadonlyMap<Key, KvWrite>[] = [];
+
+  /** Of the rows that were not handed to the store yet. */
+  get count(): number {
+    return this.#waiting.size;
+  }
+
+  /** `null`: the row was removed. `undefined`: the store has its newest value. */
+  get(key: Key): Uint8Array | null | undefined {
+    let write = this.#waiting.get(key);
+    for (const rows of this.#writing) write ??= rows.get(key);
+    return write === undefined ? undefined : write.kind === 'put' ? write.value : null;
+  }
+
+  set(key: Key, write: KvWrite): void {
+    this.#waiting.set(key, write);
+  }
+
+  /** `store` must keep the order of its calls. Rows that it fails to write stay readable. */
+  async writeWith(store: (writes: Iterable<KvWrite>) => Promise<void>): Promise<void> {
+    const rows = this.#waiting;
+    this.#waiting = new Map();
+    this.#writing = [rows, ...this.#writing];
+    await store(rows.values());
+    this.#writing = this.#writing.filter((each) => each !== rows);
+  }
+}

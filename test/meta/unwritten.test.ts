@@ -1,0 +1,60 @@
+// Batches of clients are applied in memory and written later. Every reader sees them at once, and a crash only loses
+// what the log applies again.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../src/base/limits.ts';
+import type { Command } from '../../src/storage/meta/core/command.ts';
+import { direntTable } from '../../src/storage/meta/core/records-names.ts';
+import { rootIno } from '../../src/storage/meta/core/resolve.ts';
+import { inlineFile, openMachine, operationId, StateWorld } from './state-world.ts';
+
+const batch = (...paths: readonly string[]): Command => ({
+  kind: 'batch',
+  operation: operationId,
+  user: 'ann',
+  operations: paths.map((path) => inlineFile(path, path)),
+});
+
+const applyLater = (world: StateWorld, command: Command) => world.machine.apply([world.committed([command])], 'later');
+
+test('a batch is not written at once, and queries and the gate see it all the same', async () => {
+  const world = await StateWorld.ready();
+  const before = world.index;
+  await applyLater(world, batch('/a'));
+  assert.is(world.machine.storedIndex(), before);
+  assert.ok(world.machine.rows.get(direntTable, { parent: rootIno, name: 'a' }));
+  assert.is((await world.machine.queries.stat('/a', 'never')).bytes, 2);
+  assert.is(world.machine.storedIndex(), world.index);
+});
+
+test('after a crash the log leads to the same state again', async () => {
+  const world = await StateWorld.ready();
+  await applyLater(world, batch('/a'));
+  await world.machine.flush();
+  for (const path of ['/a', '/b', '/a']) await applyLater(world, batch(path));
+  world.disk.copyFolder({ from: 'state', to: 'crashed' });
+  const restarted = await openMachine(world.disk, 'crashed');
+  assert.is(restarted.progress().index, world.index - 3);
+  await restarted.apply(world.log.slice(-3));
+  assert.equal(await restarted.queries.stateHash(), await world.machine.queries.stateHash());
+});
+
+test('other commands, too many rows and closing write everything before them', async () => {
+  const world = await StateWorld.ready();
+  const many = Array.from({ length: limits.unwrittenRowsMax / 5 }, (_, at) => `/${at}`);
+  const steps = [
+    () => applyLater(world, { kind: 'register-session', user: 'ann' }),
+    () => applyLater(world, batch(...many)),
+    () => world.machine.close(),
+  ];
+  for (const [at, step] of steps.entries()) {
+    await applyLater(world, batch(`/before-${at}`));
+    await step();
+    assert.is(world.machine.storedIndex(), world.index);
+  }
+  const reopened = await openMachine(world.disk);
+  for (const at of steps.keys()) assert.ok(await reopened.queries.stat(`/before-${at}`, 'never'));
+});
+
+test.run();
