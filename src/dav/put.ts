@@ -27,7 +27,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
   if (target.node?.kind === 'directory') throw new DavError(405, 'This is a folder');
   let consulted = await call.mustHold(target);
   const length = Number(header('content-length') ?? Number.NaN);
-  const isSmall = length <= limits.s3SmallBodyBytesMax;
+  const isSmall = length <= limits.wholeBodyBytesMax;
   if (!isSmall) await mustBeUnlocked(call, path);
   const checksums = checked.hasChecksum || hasChecksums(target.node) ? new Checksums() : undefined;
   // Finder announces the length of its chunked bodies, and behind some proxies they arrive empty.

@@ -130,6 +130,7 @@ export const routes = {
   s3Ticket: { roles: tracker, who: ['s3'], always: true, method: 'POST', pattern: '/v1/s3/tickets', about: 'Checks the signature of an S3 request, and answers its user, scopes and the signing key of its day; leader only.' },
   s3Place: { roles: tracker, who: ['s3', 's3-user'], always: true, method: 'GET', pattern: '/v1/s3/place', about: 'A bucket, and what stands at one key of it: `bucket`, `key`, `version`.' },
   s3Places: { roles: tracker, who: ['s3-user'], always: true, method: 'POST', pattern: '/v1/s3/places', about: 'The places of several keys in one call, with the manifests of the objects that are to be read.' },
+  s3Pages: { roles: tracker, who: ['s3-user'], always: true, method: 'POST', pattern: '/v1/s3/pages', about: 'Several pages of keys in one call.' },
   s3Keys: { roles: tracker, who: ['s3-user'], always: true, method: 'GET', pattern: '/v1/s3/keys', about: 'A page of keys in the order of S3: `bucket`, `prefix`, `delimiter`, `after`, `afterVersion`, `from`, `versions=all`, `limit`.' },
 
   jobs: { roles: tracker, who: operators, method: 'GET', pattern: '/v1/jobs', about: 'Long actions of administrators, ended ones included.' },

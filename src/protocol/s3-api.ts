@@ -153,6 +153,19 @@ export type KeyRow = TypeOf<typeof keyRow>;
 export const s3KeysAnswer = v.object({ rows: v.array(keyRow), next: v.exactOptional(v.string()) });
 export type S3KeysAnswer = TypeOf<typeof s3KeysAnswer>;
 
+export const s3PagesRequest = v.object({
+  pages: v.pipe(
+    v.array(v.object({ ...s3KeysQuery.entries, limit: v.pipe(whole, v.minValue(1)) })),
+    v.check(
+      (pages) =>
+        pages.reduce((rows, { limit }) => rows + Math.max(limit, limits.sharedPageRowsMin), 0) <= limits.s3PageMax + 1,
+      'must ask for at most one full page of rows together',
+    ),
+  ),
+});
+
+export const s3PagesAnswer = v.object({ results: v.array(sharedResult(s3KeysAnswer)) });
+
 const maybe = v.optional;
 const texts = v.array(text);
 const pairs = v.array(v.tuple([text, text]));
@@ -233,20 +246,19 @@ function isBareRecord(json: unknown): json is { readonly content: string; readon
   );
 }
 
-/** Requests that share a call, or a state of a tracker, share these lists. */
-const bucketRecords = new WeakMap<object, BucketRecord>();
-
-export function bucketRecordOf(node: Labelled): BucketRecord {
-  if (node.extended === undefined) return {};
-  const record = bucketRecords.get(node.extended) ?? parseBucketRecord(node);
-  bucketRecords.set(node.extended, record);
-  return record;
-}
+/** By the attribute's value: a few buckets are read again and again. */
+const bucketRecords = new Map<string, BucketRecord>();
 
 /** A bucket with object lock always has versioning, so that a damaged record cannot hide locked versions. */
-function parseBucketRecord(node: Labelled): BucketRecord {
-  const read = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
-  const record: BucketRecord = read.success ? read.output : {};
+export function bucketRecordOf(node: Labelled): BucketRecord {
+  const value = node.extended?.find(({ name }) => name === s3Attributes.bucket)?.value ?? '';
+  let record = bucketRecords.get(value);
+  if (record === undefined) {
+    const read = v.safeParse(bucketRecord, attributeJson(node, s3Attributes.bucket), { abortEarly: true });
+    record = read.success ? read.output : {};
+    if (bucketRecords.size >= limits.parsedBucketsMax) bucketRecords.clear();
+    bucketRecords.set(value, record);
+  }
   return hasAttribute(node, s3Attributes.lock)
     ? { ...record, versioning: { status: 'Enabled', since: record.versioning?.since ?? 0 } }
     : record;

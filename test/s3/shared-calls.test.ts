@@ -123,6 +123,49 @@ test('a request without a look obeys what changed just before it', async () => {
   assert.equal(told, [403, 403, 403, 403, 404, 404]);
 });
 
+test('a key that is removed under load is refused from the next request on', async () => {
+  await knownBucket('revoked');
+  const key = await addS3Key(cluster, '--user', 'ann');
+  const user = new S3User(cluster.url('s3-1'), key);
+  const requests = [
+    ['HEAD', '/revoked/first'],
+    ['GET', '/revoked?list-type=2'],
+    ['PUT', '/revoked/third'],
+  ] as const;
+  const statuses = () => Promise.all(requests.map(async ([method, path]) => (await user.ask(method, path)).status));
+  assert.equal(await statuses(), [200, 200, 200]);
+  let isRemoved = false;
+  const removal = cluster.must(['key', 'remove', key.id]).finally(() => {
+    isRemoved = true;
+  });
+  while (!isRemoved) await statuses();
+  await removal;
+  assert.equal(await statuses(), [403, 403, 403]);
+});
+
+test('concurrent listings each get their own page, or their own refusal', async () => {
+  await Promise.all([ann.must('PUT', '/listed'), bob.must('PUT', '/unlisted')]);
+  await shell.must(['chmod', '700', '/s3/listed']);
+  await cluster.must(['chmod', '700', '/s3/unlisted']);
+  await times(4, (folder) => putMany(ann, `/listed/${folder}`, 3 + folder));
+  await times(60, async (at) => {
+    const [folder, count] = [at % 4, nth([2, 100, 1000], at % 3)];
+    const bucket = at % 5 === 4 ? 'unlisted' : 'listed';
+    const { status, text } = await ann.ask('GET', `/${bucket}?list-type=2&max-keys=${count}&prefix=${folder}%2F`);
+    const keys = [...text.matchAll(/<Key>(.*?)<\/Key>/g)].map(([, key]) => key);
+    const wanted = Array.from({ length: Math.min(count, 3 + folder) }, (_, name) => `${folder}/${name}`);
+    assert.equal([status, keys], bucket === 'listed' ? [200, wanted] : [403, []]);
+  });
+});
+
+test('an object that is too large for a bundle is stored once, however often it is sent', async () => {
+  await knownBucket('medium');
+  const body = randomBytes(1 << 20);
+  await times(4, (at) => ann.must('PUT', `/medium/${at}`, { body }));
+  assert.is(new Set(await times(4, (at) => chunkOf(`/s3/medium/${at}`))).size, 1);
+  assert.ok(body.equals((await ann.must('GET', '/medium/3')).bytes));
+});
+
 test('versioning that was just turned on keeps the object that a plain PUT replaces', async () => {
   await knownBucket('versioned');
   await ann.must('PUT', '/versioned?versioning', versioning('Enabled'));

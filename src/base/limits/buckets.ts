@@ -13,6 +13,8 @@ export const bucketLimits = {
   s3WayOperationsMax: 100,
   /** Entries that a tracker looks at for one page of keys; then it says where to go on. */
   s3KeyStepsMax: 10_000,
+  /** Settings of buckets that a process keeps parsed; when there are more, all are dropped. */
+  parsedBucketsMax: 128,
   /** How often the leader looks through a bucket for what has fallen due, and its rest between two looks at the buckets. */
   s3SweepMs: 6 * hour,
   s3SweepRestMs: 10 * second,

@@ -35,8 +35,6 @@ export const httpLimits = {
   gatewaySettingsMsMax: 15 * second,
   /** Keys whose user a gateway remembers. */
   gatewayKeysMax: 4096,
-  /** A body of up to this size is read whole before it is stored. */
-  s3SmallBodyBytesMax: 256 * KiB,
   s3CacheBytes: 256 * MiB,
   /** A chunk is cached when it is read again within so many others. */
   s3CacheSeenMax: 16_384,

@@ -1,5 +1,6 @@
 // Small files that are uploaded at the same time share a bundle: one chunk, one request and one fsync. They are sent without
 // a touch and under a recent stamp. A client has one user, so a bundle never holds the files of two.
+// A file that is too large for a bundle is sent in the same way, as a chunk of its own.
 
 import { SharedCalls } from '../../async/shared-calls.ts';
 import { mustExist } from '../../base/assert.ts';
@@ -32,12 +33,13 @@ export class SharedBodies {
 
   /** Whether a file of this length can be stored here. */
   takes(bytes: number): boolean {
-    return bytes > limits.inlineBytesMax && bytes <= Math.min(limits.bundledBytesMax, this.#context.chunkBytes);
+    return bytes > limits.inlineBytesMax && bytes <= Math.min(limits.wholeBodyBytesMax, this.#context.chunkBytes);
   }
 
   /** The bytes are durable, and must be published within a few minutes. After `reupload` the caller uses `upload`, and also for zeros: then this returns undefined. */
   async store(bytes: Uint8Array, storageClass: string, signal: AbortSignal): Promise<StoredBody | undefined> {
     if (isZero(bytes)) return undefined;
+    if (bytes.length > limits.bundledBytesMax) return (await this.#storeAll([bytes], storageClass, signal))[0];
     const calls = this.#calls.get(storageClass) ?? this.#open(storageClass);
     return calls.run(bytes, signal);
   }
@@ -61,9 +63,10 @@ export class SharedBodies {
     const { layouts, level, hasher, writer } = context;
     const grant = await layouts.grant(storageClass, signal, 'recent');
     const files = await Promise.all(bodies.map(async (bytes) => ({ bytes, chunk: await hasher.name(bytes) })));
+    const pace = bodies.every(({ length }) => length <= limits.bundledBytesMax) ? 'small' : 'usual';
     const send = async (chunk: FileToJoin, holding: number): Promise<Omit<StoredBody, 'content'>> => {
       const named = { chunk: chunk.chunk, bytes: chunk.bytes.length };
-      const { reach } = writer.judge(named, await writer.send(chunk, grant, signal, 'small'), grant);
+      const { reach } = writer.judge(named, await writer.send(chunk, grant, signal, pace), grant);
       let left = holding;
       const abandon = async (): Promise<void> => {
         left -= 1;

@@ -7,14 +7,7 @@ import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { usersAnswer } from '../../protocol/access-api.ts';
 import { headerNames } from '../../protocol/headers.ts';
-import {
-  type S3Place,
-  type S3Ticket,
-  type S3TicketRequest,
-  s3KeysAnswer,
-  s3Place,
-  s3TicketAnswer,
-} from '../../protocol/s3-api.ts';
+import { type S3Place, type S3Ticket, type S3TicketRequest, s3Place, s3TicketAnswer } from '../../protocol/s3-api.ts';
 import type { Send } from '../../protocol/send.ts';
 import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
@@ -23,6 +16,7 @@ import { ClientPool } from '../access/client-pool.ts';
 import { clientSend } from '../access/client-send.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import type { RoleDeps } from '../role.ts';
+import { SharedPages } from './shared-pages.ts';
 import { SharedPlaces } from './shared-places.ts';
 
 interface S3ClusterDeps extends RoleDeps {
@@ -88,10 +82,11 @@ export class ClusterForS3 implements S3Cluster {
     const files = createServingClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
     const own = files.trackerClient;
     const places = new SharedPlaces({ trackers: own, clock });
+    const pages = new SharedPages({ trackers: own, clock });
     return {
       files,
       place: (query, signal) => places.find(query, signal),
-      keys: (query, signal) => own.read('s3Keys', query, s3KeysAnswer, signal, 'lead'),
+      keys: (query, signal) => pages.list(query, signal),
       close: () => files.close().finally(() => send.close()),
     };
   }

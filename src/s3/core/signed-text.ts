@@ -224,7 +224,7 @@ function mustBeNow({ nowMs }: S3Request, text: string | undefined): number {
   return timeMs;
 }
 
-/** `20261226T013000Z`. */
+/** As `20261226T013000Z`. */
 const signingTimeOf = withLastResult((ms: number) => new Date(ms).toISOString().replace(/[-:]|\.\d+/g, ''));
 
 const parseSigningTime = withLastResult((text: string | undefined): number | undefined => {

@@ -1,9 +1,11 @@
 // XML as S3 speaks it: elements with text or with elements, and nothing else. Writes it, and finds things in what was read.
 
+import { withLastResult } from '../../base/last-result.ts';
 import type { Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 
-type Content = string | number | boolean | undefined | readonly (Element | undefined)[];
+/** `xml`: content that is written already, and escaped. */
+type Content = string | number | boolean | undefined | { readonly xml: string } | readonly (Element | undefined)[];
 /** An element whose content is undefined is left out. Its name may have attributes behind it. */
 export type Element = readonly [name: string, content: Content];
 
@@ -13,16 +15,17 @@ export const xmlHead = '<?xml version="1.0" encoding="UTF-8"?>\n';
 export function toDocument([name, content]: Element): string {
   return (
     xmlHead +
-    write([['Error', 'ErrorResponse', 'PostResponse'].includes(name) ? name : `${name} xmlns="${namespace}"`, content])
+    toXml([['Error', 'ErrorResponse', 'PostResponse'].includes(name) ? name : `${name} xmlns="${namespace}"`, content])
   );
 }
 
-function write(element: Element | undefined): string {
+export function toXml(element: Element | undefined): string {
   if (element?.[1] === undefined) return '';
   const [name, content] = element;
   let text = `<${name}>`;
   if (typeof content !== 'object') text += typeof content === 'string' ? escapeText(content) : content;
-  else for (const child of content) text += write(child);
+  else if ('xml' in content) text += content.xml;
+  else for (const child of content) text += toXml(child);
   const nameEnd = name.indexOf(' ');
   return `${text}</${nameEnd < 0 ? name : name.slice(0, nameEnd)}>`;
 }
@@ -31,7 +34,7 @@ const escaped = /[^ !#-%'-;=?-\ufffd]/g;
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
 
 /** Control characters become references, as on AWS; a client whose parser refuses those asks for `encoding-type=url`. */
-function escapeText(text: string): string {
+export function escapeText(text: string): string {
   if (text.search(escaped) < 0) return text;
   return text.replace(escaped, (sign) => entities[sign] ?? `&#x${sign.charCodeAt(0).toString(16)};`);
 }
@@ -68,8 +71,12 @@ export function mustKnow(parent: Xml | undefined, names: readonly string[]): voi
 
 /** ISO 8601, for any time that a file can have. */
 export function timeText(ms: number): string {
-  return new Date(Math.min(Math.max(ms, -62_135_596_800_000), 253_402_300_799_000)).toISOString();
+  const time = Math.trunc(Math.min(Math.max(ms, -62_135_596_800_000), 253_402_300_799_000));
+  const second = Math.floor(time / 1000);
+  return `${secondText(second)}${String(time - 1000 * second).padStart(3, '0')}Z`;
 }
+
+const secondText = withLastResult((second: number) => new Date(1000 * second).toISOString().slice(0, -4));
 
 /** Undefined for text that is no ISO 8601 time with its zone. */
 export function parseTime(text: string): number | undefined {

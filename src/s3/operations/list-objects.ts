@@ -10,7 +10,7 @@ import { person } from '../core/acl.ts';
 import { S3Error } from '../core/errors.ts';
 import { countIn, encode, encodePath, mustVersionId } from '../core/request.ts';
 import { isDeleteMarker, orderOf, versionIdOf } from '../core/versions.ts';
-import { type Element, timeText } from '../core/xml.ts';
+import { type Element, escapeText, timeText, toXml } from '../core/xml.ts';
 import { type Entered, enterWays, inBucket } from '../entered.ts';
 
 type Query = ReadonlyMap<string, string>;
@@ -150,35 +150,26 @@ async function toElements(
   { cluster, signal }: Call,
   rows: readonly KeyRow[],
   { shown, owners }: Pick<ListOptions, 'shown'> & { readonly owners: boolean },
-): Promise<readonly Element[]> {
+): Promise<readonly (Element | undefined)[]> {
   const names = new Map<number, string>();
   for (const { object } of owners ? rows : [])
     if (object !== undefined && !names.has(object.uid))
       names.set(object.uid, await cluster.userName(object.uid, signal));
-  const objects = rows.flatMap(({ key, object, version }): readonly Element[] => {
-    if (object === undefined) return [];
+  const objects = rows.map(({ key, object, version }): Element | undefined => {
+    if (object === undefined) return undefined;
     const name = names.get(object.uid);
     const isMarker = version !== undefined && isDeleteMarker(version.name);
-    const bytes: readonly Element[] = isMarker
-      ? []
-      : [
-          ['ETag', `"${object.etag}"`],
-          ['Size', object.bytes],
-          ['StorageClass', object.reducedRedundancy ? 'REDUCED_REDUNDANCY' : 'STANDARD'],
-        ];
-    return [
-      [
-        version === undefined ? 'Contents' : isMarker ? 'DeleteMarker' : 'Version',
-        [
-          ['Key', shown(key)],
-          ['VersionId', version && versionIdOf(version.name)],
-          ['IsLatest', version?.isLatest],
-          ['LastModified', timeText(object.modifiedMs)],
-          ...bytes,
-          name === undefined ? undefined : person('Owner', name),
-        ],
-      ],
-    ];
+    // Written directly: a page has a thousand of these.
+    let xml = `<Key>${escapeText(shown(key) ?? '')}</Key>`;
+    if (version !== undefined)
+      xml += toXml(['VersionId', versionIdOf(version.name)]) + toXml(['IsLatest', version.isLatest]);
+    xml += `<LastModified>${timeText(object.modifiedMs)}</LastModified>`;
+    if (!isMarker) {
+      xml += `<ETag>&quot;${escapeText(object.etag)}&quot;</ETag><Size>${object.bytes}</Size>`;
+      xml += `<StorageClass>${object.reducedRedundancy ? 'REDUCED_REDUNDANCY' : 'STANDARD'}</StorageClass>`;
+    }
+    if (name !== undefined) xml += toXml(person('Owner', name));
+    return [version === undefined ? 'Contents' : isMarker ? 'DeleteMarker' : 'Version', { xml }];
   });
   return [
     ...objects,

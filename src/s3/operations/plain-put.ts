@@ -37,7 +37,7 @@ export async function putPlain(call: Call, labels: ObjectLabels): Promise<Receiv
   const path = pathIn(bucket, namesOf(key));
   const { settings, storageClass } = folder;
   const payload = payloadOf(call, settings);
-  if ((payload.bytes ?? Infinity) > limits.bundledBytesMax || lockHeaders.some((name) => headers.has(name)))
+  if ((payload.bytes ?? Infinity) > limits.wholeBodyBytesMax || lockHeaders.some((name) => headers.has(name)))
     return undefined;
   const body = await payload.whole();
   const client = clientFor(call, { as: 'caller' });

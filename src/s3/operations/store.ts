@@ -139,7 +139,7 @@ export async function recordFor(
 
 /** A short body is read whole: a stream takes the memory of a full chunk. */
 export async function sourceOf(payload: Payload): Promise<UploadSource> {
-  return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.s3SmallBodyBytesMax
+  return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.wholeBodyBytesMax
     ? inMemory(await payload.whole())
     : { kind: 'stream', stream: payload.parts(), bytes: payload.bytes };
 }

@@ -53,7 +53,7 @@ export async function listKeys(
   const rows: KeyRow[] = [];
   let steps = 0;
   for await (const found of findKeys(
-    { view, prefix, cursor, foldsDirectories: delimiter === '/', mayList },
+    { view, prefix, cursor, foldsDirectories: delimiter === '/', wanted: query.limit + 1, mayList },
     bucket,
     query.versions ?? 'newest',
   )) {

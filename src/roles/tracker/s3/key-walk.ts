@@ -20,6 +20,8 @@ export interface WalkPlan {
   readonly cursor: { from: string };
   /** A directory below the prefix that surely holds a key is one step. */
   readonly foldsDirectories: boolean;
+  /** About how many entries of the prefix's own directory the reader will take. */
+  readonly wanted?: number;
   readonly mayList: (directory: NodeInfo) => boolean;
 }
 
@@ -54,10 +56,18 @@ async function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Wal
   const { view, prefix, cursor } = plan;
   const head = u64(directory);
   const rest = (): string => (cursor.from.startsWith(base) ? cursor.from.slice(base.length) : '');
-  const end = bodyAfter(head + (prefix.startsWith(base) ? prefix.slice(base.length) : ''));
   const waiting = waitingAt(view, directory, { base, rest: rest() });
   let from = head;
-  for (let size = 16; !isPast(cursor.from, base); size = Math.min(4 * size, limits.listPageDefault)) {
+  const ownPrefix = prefix.startsWith(base) ? prefix.slice(base.length) : undefined;
+  const end = bodyAfter(head + (ownPrefix ?? ''));
+  // No name has a slash, so above the prefix's directory only the way down is left.
+  const isAbove = ownPrefix?.includes('/') === true;
+  const firstSize = ownPrefix === undefined ? 16 : (plan.wanted ?? 16);
+  for (
+    let size = firstSize;
+    !isAbove && !isPast(cursor.from, base);
+    size = Math.min(4 * size, limits.listPageDefault)
+  ) {
     if (from < head + rest()) from = head + rest();
     const page =
       end !== undefined && from >= end

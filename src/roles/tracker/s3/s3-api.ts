@@ -8,7 +8,10 @@ import type { NodeInfo } from '../../../model/node-info.ts';
 import type { OperationId } from '../../../model/operation.ts';
 import { bucketsName, bucketsPath } from '../../../model/s3.ts';
 import {
+  type S3KeysAnswer,
+  type S3KeysQuery,
   s3KeysQuery,
+  s3PagesRequest,
   type S3Place,
   type S3PlaceQuery,
   s3PlaceQuery,
@@ -86,17 +89,29 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   });
   mount(app, 's3Keys', async (c, signal) => {
     const query = readQuery(c, s3KeysQuery);
-    const path = pathIn(query.bucket);
-    return answerJson(
-      c,
-      await readAs(c, deps, { path, extent: 'tree' }, signal, (view, actor) => {
-        const bucket = mustBucket(view, query.bucket);
-        const may = actor && new May(view, actor);
-        if (may?.canList(bucket.ino) !== true) throw denied(path);
-        return listKeys(view, bucket, query, (directory) => may.has(directory, 'rx'));
-      }),
-    );
+    return answerJson(c, await readAs(c, deps, treeOf(query), signal, (view, actor) => pageOf(view, query, actor)));
   });
+  mount(app, 's3Pages', async (c, signal) => {
+    const { pages } = await readJson(c, s3PagesRequest, limits.jsonBodyBytesMax, signal);
+    const { by } = frameOf(c).caller;
+    const results = await deps.recalls.readEach(undefined, signal, (view, isFree) => {
+      const actor = by && mustActor(view, by, nowOf(deps));
+      const list = async (query: S3KeysQuery) => (isFree(() => treeOf(query)) ? pageOf(view, query, actor) : undefined);
+      return Promise.all(pages.map((query) => resultOf(() => list(query))));
+    });
+    return answerJson(c, { results });
+  });
+}
+
+function pageOf(view: PinnedView, query: S3KeysQuery, actor: Actor | undefined): Promise<S3KeysAnswer> {
+  const bucket = mustBucket(view, query.bucket);
+  const may = actor && new May(view, actor);
+  if (may?.canList(bucket.ino) !== true) throw denied(pathIn(query.bucket));
+  return listKeys(view, bucket, query, (directory) => may.has(directory, 'rx'));
+}
+
+function treeOf({ bucket }: S3KeysQuery): Look {
+  return { path: pathIn(bucket), extent: 'tree', follow: 'none' };
 }
 
 function lookOf({ bucket, key }: S3PlaceQuery): Look {
@@ -153,12 +168,12 @@ function ticketFor(view: PinnedView, { id, day, text, signature }: S3TicketReque
 async function readAs<Value>(
   c: Context,
   deps: S3ApiDeps,
-  look: Omit<Look, 'follow'>,
+  look: Look,
   signal: AbortSignal,
   read: (view: PinnedView, actor: Actor | undefined) => Promise<Value>,
 ): Promise<Value> {
   const { by } = frameOf(c).caller;
-  const looking = { holder: undefined, reach: { looks: [{ ...look, follow: 'none' as const }] } };
+  const looking = { holder: undefined, reach: { looks: [look] } };
   return (
     await deps.recalls.read(looking, signal, (queries) =>
       queries.pinned((view) => read(view, by && mustActor(view, by, nowOf(deps)))),
