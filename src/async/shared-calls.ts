@@ -44,7 +44,8 @@ interface Request<Item, Result> {
 export class SharedCalls<Item, Result> {
   readonly #options: SharedCallsOptions<Item>;
   readonly #deps: SharedCallsDeps<Item, Result>;
-  readonly #waiting = new Set<Request<Item, Result>>();
+  /** An array: a Set that is filled and emptied keeps its old entries alive until a full garbage collection. */
+  #waiting: Request<Item, Result>[] = [];
   /** The call that the next one waits for. */
   #current: { readonly flight: Flight; readonly sinceMs: number } | undefined;
   #expected = { requests: 0, untilMs: 0 };
@@ -59,11 +60,11 @@ export class SharedCalls<Item, Result> {
   run(item: Item, signal: AbortSignal): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(toAbortError(signal));
-      if (this.#waiting.size >= limits.sharedWaitersMax)
-        return reject(new OffshoreError('overloaded', { waiting: this.#waiting.size }));
+      if (this.#waiting.length >= limits.sharedWaitersMax)
+        return reject(new OffshoreError('overloaded', { waiting: this.#waiting.length }));
       const request: Request<Item, Result> = { item, resolve, reject, stopListening: nothing, flight: undefined };
       request.stopListening = onAbort(signal, () => this.#leave(request, signal));
-      this.#waiting.add(request);
+      this.#waiting.push(request);
       this.#plan();
     });
   }
@@ -71,13 +72,13 @@ export class SharedCalls<Item, Result> {
   #leave(request: Request<Item, Result>, signal: AbortSignal): void {
     request.reject(toAbortError(signal));
     const { flight } = request;
-    if (this.#waiting.delete(request) || flight === undefined) return;
+    if (flight === undefined) return void this.#waiting.splice(this.#waiting.indexOf(request), 1);
     flight.requesters -= 1;
     if (flight.requesters === 0) flight.canceller.abort(notNeeded);
   }
 
   #plan(): void {
-    if (this.#waiting.size === 0) return;
+    if (this.#waiting.length === 0) return;
     const { clock } = this.#deps;
     const dueMs = this.#dueMs();
     if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
@@ -88,9 +89,9 @@ export class SharedCalls<Item, Result> {
 
   /** 0: now. */
   #dueMs(): number {
-    if (this.#waiting.size >= this.#options.itemsMax) return 0;
+    if (this.#waiting.length >= this.#options.itemsMax) return 0;
     if (this.#current !== undefined) return this.#current.sinceMs + limits.sharedStallMs;
-    return this.#waiting.size < this.#expected.requests ? this.#expected.untilMs : 0;
+    return this.#waiting.length < this.#expected.requests ? this.#expected.untilMs : 0;
   }
 
   #begin(): void {
@@ -100,7 +101,7 @@ export class SharedCalls<Item, Result> {
     const group = this.#board(flight);
     if (group.length === 0) return;
     // What did not fit need not wait for this call.
-    this.#current = this.#waiting.size > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
+    this.#current = this.#waiting.length > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
     this.#expected = { requests: 0, untilMs: 0 };
     void this.#fly(group, flight);
     this.#plan();
@@ -113,10 +114,10 @@ export class SharedCalls<Item, Result> {
     for (const request of this.#waiting) {
       bytes += bytesOf(request.item);
       if (group.length >= itemsMax || (bytes > bytesMax && group.length > 0)) break;
-      this.#waiting.delete(request);
       request.flight = flight;
       flight.requesters = group.push(request);
     }
+    this.#waiting = this.#waiting.slice(group.length);
     return group;
   }
 
@@ -136,7 +137,7 @@ export class SharedCalls<Item, Result> {
     this.#current = undefined;
     if (this.#options.gathering === 'linger')
       this.#expected = {
-        requests: group.length + this.#waiting.size,
+        requests: group.length + this.#waiting.length,
         untilMs: clock.monotonicMs() + limits.sharedLingerMs,
       };
     this.#plan();

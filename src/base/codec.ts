@@ -3,7 +3,7 @@
 // Records are written and read by the million, so bytes are put together by hand: a view of a small array first moves it out of the heap.
 
 import { assert } from './assert.ts';
-import { decodeAscii, decodeUtf8, toUtf8 } from './utf8.ts';
+import { decodeUtf8, toUtf8 } from './utf8.ts';
 
 /** The bytes are not what the format says; they are damaged or from a stranger. Never a bug of the reader. */
 export class DecodeError extends Error {
@@ -218,7 +218,7 @@ export class ByteReader {
   text(): string {
     const length = this.varint();
     const at = this.#take(length);
-    const text = decodeAscii(this.#bytes, at, length) ?? decodeUtf8(this.#bytes.subarray(at, at + length));
+    const text = decodeUtf8(this.#bytes, at, length);
     if (text === undefined) throw new DecodeError('text is not UTF-8');
     return text;
   }

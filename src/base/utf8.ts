@@ -82,7 +82,7 @@ function rankOf(unit: number): number {
 }
 
 /** Most names and all identifiers; undefined for other characters, and for a long text. */
-export function decodeAscii(bytes: Uint8Array, start: number, length: number): string | undefined {
+function decodeAscii(bytes: Uint8Array, start: number, length: number): string | undefined {
   if (length > 1024) return undefined;
   const codes = new Array<number>(length);
   for (let i = 0; i < length; i += 1) {
@@ -94,8 +94,8 @@ export function decodeAscii(bytes: Uint8Array, start: number, length: number): s
 }
 
 /** The string, or undefined when the bytes are not well-formed UTF-8 (overlong forms and surrogates included). */
-export function decodeUtf8(bytes: Uint8Array): string | undefined {
-  return decodeAscii(bytes, 0, bytes.length) ?? decodeAny(bytes);
+export function decodeUtf8(bytes: Uint8Array, start = 0, length = bytes.length - start): string | undefined {
+  return decodeAscii(bytes, start, length) ?? decodeAny(bytes.subarray(start, start + length));
 }
 
 function decodeAny(bytes: Uint8Array): string | undefined {

@@ -1,5 +1,7 @@
 // Dates as HTTP writes them (RFC 9110, section 5.6.7): one form to send, and the two old ones that must still be read.
 
+import { withLastResult } from '../base/last-result.ts';
+
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const time = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)`;
 const forms = [
@@ -13,10 +15,14 @@ const forms = [
 
 /** Undefined for years that the form has no digits for. */
 export function formatHttpDate(ms: number): string | undefined {
-  const date = new Date(ms);
+  return formatSecond(Math.floor(Math.trunc(ms) / 1000));
+}
+
+const formatSecond = withLastResult((second: number) => {
+  const date = new Date(1000 * second);
   const year = date.getUTCFullYear();
   return year >= 0 && year <= 9999 ? date.toUTCString() : undefined;
-}
+});
 
 /** Milliseconds since 1970; undefined for a text that is no date, which counts as no header. */
 export function parseHttpDate(text: string, nowMs: number): number | undefined {

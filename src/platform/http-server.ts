@@ -121,28 +121,35 @@ export function timeOutOnlySilentPeer(outgoing: ServerResponse, isReadingBody: (
 
 /** What must end before the server is closed. */
 class Traffic {
-  readonly active = new Set<ServerResponse>();
+  /** By connection: one Set of all responses would keep every one of them alive until a full garbage collection. */
+  readonly #connections = new Map<Socket, { last: IncomingMessage; active: ServerResponse[] }>();
   readonly upgraded = new Set<Socket>();
   readonly framed = new Map<Socket, FramedConnection>();
-  readonly #last = new WeakMap<Socket, IncomingMessage>();
   #closing = false;
 
   on(socket: Socket): Exchanges {
-    return { last: this.#last.get(socket), owed: [...this.active].filter((each) => each.req.socket === socket && !each.writableFinished) };
+    const { last, active = [] } = this.#connections.get(socket) ?? {};
+    return { last, owed: active.filter((each) => !each.writableFinished) };
   }
 
   watch(server: Server): void {
     server.on('request', (incoming: IncomingMessage, outgoing: ServerResponse) => {
-      this.#last.set(incoming.socket, incoming);
-      // Node never closes a pipelined response whose connection ends before its turn.
-      if (outgoing.socket === null) incoming.once('close', () => incoming.socket.destroyed && this.active.delete(outgoing));
-      this.active.add(outgoing);
+      const { socket } = incoming;
+      const connection = this.#connections.get(socket) ?? this.#add(socket, incoming);
+      connection.last = incoming;
+      connection.active.push(outgoing);
       if (this.#closing) endAfterAnswer(outgoing);
-      outgoing.once('close', () => {
-        this.active.delete(outgoing);
+      outgoing.on('close', () => {
+        connection.active = connection.active.filter((each) => each !== outgoing);
         if (this.#closing) setImmediate(() => server.closeIdleConnections());
       });
     });
+  }
+
+  #add(socket: Socket, last: IncomingMessage): { last: IncomingMessage; active: ServerResponse[] } {
+    const connection = { last, active: [] };
+    this.#connections.set(socket.once('close', () => this.#connections.delete(socket)), connection);
+    return connection;
   }
 
   get isClosing(): boolean {
@@ -151,7 +158,7 @@ class Traffic {
 
   beginClose(): void {
     this.#closing = true;
-    for (const outgoing of this.active) endAfterAnswer(outgoing);
+    for (const { active } of this.#connections.values()) active.forEach(endAfterAnswer);
     for (const socket of this.upgraded) socket.destroy();
     for (const connection of this.framed.values()) connection.close();
   }

@@ -13,6 +13,7 @@ import type { ClusterId, Incarnation, NodeId, NodeName } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, StreamLoss } from '../raft/driver/stream.ts';
 import { rejections } from '../raft/driver/stream.ts';
+import { writeParts } from './calls/framed-connection.ts';
 import { streamPulse } from './stream-pulse.ts';
 
 const upgradeToken = 'offshore-raft/1';
@@ -134,9 +135,7 @@ class OutgoingStream implements RaftStream {
 
   send(frames: readonly Uint8Array[]): 'accepted' | 'full' {
     if (this.#socket.destroyed || this.#socket.writableLength + totalBytes(frames) > limits.streamBufferBytesMax) return 'full';
-    this.#socket.cork();
-    for (const frame of frames) this.#socket.write(frame);
-    this.#socket.uncork();
+    writeParts(this.#socket, frames);
     return 'accepted';
   }
 

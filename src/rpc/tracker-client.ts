@@ -217,7 +217,7 @@ function isRead(ask: Ask): boolean {
 }
 
 /** After these the request may or may not have been carried out: no answer, or one from a tracker that is about to end (status 500). */
-function isSilence(error: OffshoreError): boolean {
+export function isSilence(error: OffshoreError): boolean {
   const { status } = error.row;
   return error.code === 'unreachable' || error.code === 'timeout' || error.code === 'aborted' || error.code === 'bad-answer' || error.code === 'outcome-unknown' || status === 500;
 }

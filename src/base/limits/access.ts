@@ -33,6 +33,8 @@ export const accessLimits = {
   /** A ticket lasts so long, and its client renews it earlier. */
   ticketMs: 15 * minute,
   ticketRenewMs: 10 * minute,
+  /** Tickets whose proof a node remembers; further ones are verified with each request. */
+  verifiedTicketsMax: 1024,
   /** Seeders and gateways ask the leader for the list of nodes so often; after a surprise at once, but with this rest between two questions. */
   passRenewMs: 30 * second,
   passRestMs: 250,

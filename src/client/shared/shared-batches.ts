@@ -7,7 +7,7 @@ import { limits } from '../../base/limits.ts';
 import { type BatchAnswer, type BatchRequest, batchAnswer } from '../../protocol/batch-api.ts';
 import { fromProblem } from '../../protocol/problem.ts';
 import { batchesAnswer } from '../../protocol/shared-api.ts';
-import type { Mutated, TrackerClient } from '../../rpc/tracker-client.ts';
+import { isSilence, type Mutated, type TrackerClient } from '../../rpc/tracker-client.ts';
 import { SharedRoute } from './shared-route.ts';
 
 interface Batch {
@@ -46,7 +46,7 @@ export class SharedBatches {
     });
     if (result.value !== undefined) return { value: result.value, unsure: batch.unsure };
     const failure = fromProblem(result, 'tracker');
-    const wasUnsure = batch.unsure || (failure !== undefined && mayHaveRun(failure));
+    const wasUnsure = batch.unsure || (failure !== undefined && isSilence(failure));
     try {
       const { value, unsure } = await this.#trackers.mutate('batch', request, batchAnswer, signal);
       return { value, unsure: unsure || wasUnsure };
@@ -55,8 +55,4 @@ export class SharedBatches {
       throw new OffshoreError('outcome-unknown', error.details, { cause: error });
     }
   }
-}
-
-function mayHaveRun({ code, row }: OffshoreError): boolean {
-  return code === 'outcome-unknown' || code === 'timeout' || code === 'aborted' || row.status === 500;
 }

@@ -14,7 +14,7 @@ import type { SeederInfo } from '../../model/layout.ts';
 import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
-import { pathTo, routes } from '../../protocol/routes.ts';
+import { pathTo } from '../../protocol/routes.ts';
 import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
@@ -166,7 +166,7 @@ export class SeederClient {
 
   /** The ranges as one body, as they came: the caller verifies them. A late response is a `timeout`. */
   async getRanges(seeder: SeederInfo, request: ReadRangesRequest, signal: AbortSignal): Promise<Uint8Array> {
-    const message = { method: 'POST', path: routes.readRanges.pattern, headers: { ...this.#identity.headers(), [headerNames.contentType]: jsonType }, body: [encodeJson(request)] } as const;
+    const message = { method: 'POST', path: pathTo('readRanges'), headers: { ...this.#identity.headers(), [headerNames.contentType]: jsonType }, body: [encodeJson(request)] } as const;
     return concatBytes((await this.#exchange({ seeder, ms: smallLateMs(this.#smallReads), message, latency: this.#smallReads }, signal)).body);
   }
 

@@ -2,6 +2,7 @@
 // when its head has arrived, and its body is read only once the handler has admitted it.
 
 import type { Socket } from 'node:net';
+import type { Writable } from 'node:stream';
 import { Canceller } from '../../async/canceller.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -162,7 +163,7 @@ export class FramedConnection {
 }
 
 /** In one system call. `done` is called also when the socket is destroyed before. */
-export function writeParts(socket: Socket, parts: readonly Uint8Array[], done: () => void): void {
+export function writeParts(socket: Writable, parts: readonly Uint8Array[], done?: () => void): void {
   if (parts.length > 1) socket.cork();
   for (const [at, part] of parts.entries()) socket.write(part, at === parts.length - 1 ? done : undefined);
   if (parts.length > 1) socket.uncork();

@@ -27,6 +27,8 @@ export class NodeAccess implements Gate {
   readonly #trackers: TrackerClient;
   readonly #passes: Passes;
   readonly #closing = new AbortController();
+  /** Tickets that the keys of this pass have proved. */
+  #verified: { readonly own: object; readonly tickets: Map<string, Ticket> } | undefined;
 
   constructor(identity: NodeIdentity, { trackers }: { readonly trackers: readonly string[] }, deps: RoleDeps) {
     const { clock } = deps;
@@ -150,10 +152,15 @@ export class NodeAccess implements Gate {
     const pass = this.#passes.held;
     const own = pass?.own;
     if (pass === undefined || own === undefined) return undefined;
-    const ticket = readTicket(header, (day) => {
-      const key = own.ticketKeys.find((each) => each.day === day)?.key;
-      return key === undefined ? undefined : Buffer.from(key, 'hex');
-    });
+    if (this.#verified?.own !== own) this.#verified = { own, tickets: new Map() };
+    const { tickets } = this.#verified;
+    const ticket =
+      tickets.get(header) ??
+      readTicket(header, (day) => {
+        const key = own.ticketKeys.find((each) => each.day === day)?.key;
+        return key === undefined ? undefined : Buffer.from(key, 'hex');
+      });
+    if (ticket !== undefined && tickets.size < limits.verifiedTicketsMax) tickets.set(header, ticket);
     const age = own.age + Math.min(limits.ageGuessedMsMax, this.#deps.clock.monotonicMs() - pass.askedMs);
     return ticket !== undefined && age < ticket.ends ? ticket : undefined;
   }

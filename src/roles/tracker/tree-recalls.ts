@@ -38,6 +38,8 @@ export class TreeRecalls {
   /** However many requests wait for a lease, it is recalled once. */
   readonly #proposing = new Coalesce<string, void>();
   #waiting = 0;
+  /** The last barrier found nothing to apply first. */
+  #wasCurrent = false;
 
   constructor(deps: TreeRecallsDeps) {
     this.#deps = deps;
@@ -69,19 +71,31 @@ export class TreeRecalls {
     signal: AbortSignal,
     query: (view: PinnedView, isFree: (look: () => Look) => boolean, queries: MetaQueries) => Promise<T>,
   ): Promise<T> {
-    const { raft } = this.#deps;
-    await raft.readBarrier(signal);
-    return readLocal(raft, (queries) =>
-      queries.pinned((view) => {
-        const leases = view.get(treeLeasesFact, 'only') ?? [];
-        const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
-        return query(
-          view,
-          (look) => tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0,
-          queries,
-        );
-      }),
-    );
+    const { raft, clock } = this.#deps;
+    const read = (): Promise<T> =>
+      readLocal(raft, (queries) =>
+        queries.pinned((view) => {
+          const leases = view.get(treeLeasesFact, 'only') ?? [];
+          const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
+          return query(
+            view,
+            (look) => tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0,
+            queries,
+          );
+        }),
+      );
+    const applied = metaMachine(raft).progress().index;
+    const barrier = raft.readBarrier(signal);
+    // The query runs while the barrier's messages are under way. Its result counts only if the barrier confirms its state.
+    let early: Promise<T> | undefined;
+    const readEarly = (): void => {
+      early = read();
+      early.catch(() => undefined);
+    };
+    const cancel = this.#wasCurrent ? clock.schedule(0, readEarly) : undefined;
+    const isCurrent = applied >= (await barrier.finally(cancel));
+    this.#wasCurrent = isCurrent;
+    return (isCurrent ? early : undefined) ?? read();
   }
 
   /** The batch is proposed again, under the same sequence numbers, until nobody's lease is in its way. */

@@ -2,7 +2,7 @@
 // cluster's secret encrypts in turn. A rotation encrypts that one key anew; after a theft it does not, and all keys for S3 end.
 
 import { OffshoreError } from '../../../base/errors.ts';
-import { day, limits } from '../../../base/limits.ts';
+import { day } from '../../../base/limits.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { dayProofOf, isSameSecret } from '../../../security/s3-signature.ts';
 import { seal, unseal } from '../../../security/sealed-text.ts';
@@ -16,8 +16,6 @@ const keyName = 'key of S3 secrets';
 export class S3Secrets {
   readonly #secrets: Pick<SecretFolder, 'of'> | undefined;
   #opened: { readonly sealed: string; readonly key: Buffer } | undefined;
-  /** Under the opened key. Decrypting the secret again would be a third of the cost of a small request. */
-  readonly #proofs = new Map<string, string>();
 
   constructor(deps: { readonly secrets: Pick<SecretFolder, 'of'> | undefined }) {
     this.#secrets = deps.secrets;
@@ -52,19 +50,8 @@ export class S3Secrets {
   keyOf(rows: Rows, proof: string, nowMs: number): string | undefined {
     const [, id, digits, mac = ''] = /^([A-Z2-7]{20})\.(\d{1,9})\.([\w-]{43})$/.exec(proof) ?? [];
     if (id === undefined || Math.abs(Number(digits) - Math.floor(nowMs / day)) > 1) return undefined;
-    const expected = this.#dayProof(rows, id, Number(digits));
-    return expected !== undefined && isSameSecret(mac, expected) ? id : undefined;
-  }
-
-  #dayProof(rows: Rows, id: string, today: number): string | undefined {
-    const sealed = rows.get(s3SecretTable, id);
-    if (sealed === undefined || this.#key(rows) === undefined) return undefined;
-    const name = `${id} ${today} ${sealed}`;
-    const known = this.#proofs.get(name);
-    const secret = known === undefined ? this.secretOf(rows, id) : undefined;
-    if (secret === undefined) return known;
-    if (this.#proofs.size >= limits.s3TicketsMax) this.#proofs.clear();
-    return this.#proofs.set(name, dayProofOf(secret, today)).get(name);
+    const secret = this.secretOf(rows, id);
+    return secret !== undefined && isSameSecret(mac, dayProofOf(secret, Number(digits))) ? id : undefined;
   }
 
   #key(rows: Rows): Buffer | undefined {
@@ -74,7 +61,6 @@ export class S3Secrets {
     const secret = this.#secrets?.of(fact.authority);
     const key = secret && unseal(secret.stateKey(), keyName, kept.sealed);
     if (key === undefined) throw new OffshoreError('starting', { reason: 'this tracker lacks the secret' });
-    this.#proofs.clear();
     this.#opened = { sealed: kept.sealed, key: Buffer.from(key, 'hex') };
     return this.#opened.key;
   }

@@ -5,6 +5,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
+import { second } from '../../../base/limits/measures.ts';
 import type { Asker, Moment } from '../../../model/access.ts';
 import type { KeyPair } from '../../../model/access-strings.ts';
 import { isAlmighty, isOperator } from '../../../model/permission.ts';
@@ -19,9 +20,12 @@ import {
   keyTable,
   type LinkRow,
   linkTable,
+  s3KeyFact,
+  s3SecretTable,
   userTable,
 } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/tables.ts';
+import type { MetaMachine } from '../../../storage/meta/machine.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
@@ -37,12 +41,17 @@ export interface TrackerGateDeps {
   readonly used: (credential: Asker) => void;
 }
 
+const accessTables = [keyTable, userTable, s3SecretTable, s3KeyFact, accessFact];
+
 export class TrackerGate implements Gate {
   readonly #deps: TrackerGateDeps;
   /** When each address last asked without a key, the latest last. */
   readonly #keyless = new Map<string, number>();
   /** The keys and the links of each user whose use was queued since `sinceMs`. */
   #uses = { sinceMs: 0, ids: new Map<string, Set<string>>() };
+  #signers:
+    | { readonly machine: MetaMachine; readonly version: string; readonly callers: Map<string, Caller> }
+    | undefined;
 
   constructor(deps: TrackerGateDeps) {
     this.#deps = deps;
@@ -110,7 +119,7 @@ export class TrackerGate implements Gate {
     if (peer.standing === 'unknown') return undefined;
     if (peer.standing === 'removed') throw new OffshoreError('member-removed', { name: peer.name });
     const forS3 = header(headerNames.s3);
-    if (forS3 !== undefined) return this.#s3(forS3, peer);
+    if (forS3 !== undefined) return this.#knownS3(forS3, peer);
     const token = header(headerNames.link);
     return token === undefined ? { parties: [peer.role], peer } : this.#link(parseLinkToken(token), peer);
   }
@@ -146,6 +155,20 @@ export class TrackerGate implements Gate {
     const by: Asker = { kind: 'link', id: token.id };
     const actor = mustActor(rows, by, this.#now());
     return { parties: ['link'], user: actor.name, by, actor, isMediated: true };
+  }
+
+  /** The caller of a signed request is found once a second, and again when any key, user or secret has changed. */
+  #knownS3(credential: string, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
+    const machine = this.#machine();
+    if (machine === undefined || peer.role !== 's3' || !/^caller 0 [A-Z2-7]/.test(credential))
+      return this.#s3(credential, peer);
+    const version = `${Math.floor(this.#deps.clock.wallMs() / second)} ${machine.changeCounts.of(accessTables)}`;
+    if (this.#signers?.machine !== machine || this.#signers.version !== version)
+      this.#signers = { machine, version, callers: new Map() };
+    const { callers } = this.#signers;
+    const caller = callers.get(credential) ?? this.#s3(credential, peer);
+    if (caller !== undefined && callers.size < limits.s3TicketsMax) callers.set(credential, caller);
+    return caller;
   }
 
   /** `AS BUCKET PROOF`: 0 stands for no bucket, and `-` for a request without a signature. */
@@ -186,8 +209,12 @@ export class TrackerGate implements Gate {
   }
 
   #rows(): Rows | undefined {
+    return this.#machine()?.rows;
+  }
+
+  #machine(): MetaMachine | undefined {
     try {
-      return metaMachine(this.#deps.raft).rows;
+      return metaMachine(this.#deps.raft);
     } catch (error) {
       if (isOffshoreError(error)) return undefined;
       throw error;

@@ -1,8 +1,5 @@
 // Routes that change the namespace: sessions and batches. Leader only; a follower points to the leader.
 
-import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
-import { withExpectation } from '../s3/plain-change.ts';
-import { resultOf } from '../shared-result.ts';
 import type { Context, Hono } from 'hono';
 import { assert, mustExist } from '../../../base/assert.ts';
 import { fromBase64 } from '../../../base/base64.ts';
@@ -12,6 +9,7 @@ import { forLevel, isGrouped, type GroupedOperation, type Operation, type Single
 import { type BatchAnswer, type BatchRequest, batchRequest, closeSessionRequest, type SessionAnswer } from '../../../protocol/batch-api.ts';
 import type { WireOperation, WireSingleOperation } from '../../../protocol/operation-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
+import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand, Command, CommandResult } from '../../../storage/meta/core/command.ts';
 import { crowdingSessions } from '../../../storage/meta/held/crowding-sessions.ts';
@@ -20,6 +18,8 @@ import { answerJson, frameOf, inRaft, knockOf, mount, mustFitSchema, readJson } 
 import { drawSecret } from '../../../platform/node-crypto.ts';
 import { recallBounded, refuseBounded } from '../bounded-leases.ts';
 import type { Proposer } from '../proposer.ts';
+import { withExpectation } from '../s3/plain-change.ts';
+import { resultOf } from '../shared-result.ts';
 import { metaMachine, readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
