@@ -111,11 +111,11 @@ export class Script {
     assert(isSo(), `${what} in time`);
   }
 
-  /** Time passes until the promise settles. */
+  /** Time passes until the promise settles, and until `world.decided`, which follows the stored state, knows what it has done. */
   async play<T>(promise: Promise<T>): Promise<T> {
     let state: 'pending' | 'settled' = 'pending';
     const settle = (): void => { state = 'settled'; };
-    promise.then(settle, settle);
+    promise.finally(() => this.tracker.tracker?.raft.machine().flush()).then(settle, settle);
     await this.until('it ends', () => state === 'settled');
     return promise;
   }
