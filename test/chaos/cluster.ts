@@ -97,7 +97,8 @@ export class ChaosCluster implements AsyncDisposable {
 
   /** As a member; undefined when it does not answer. */
   async idOf(tracker: TrackerProcess): Promise<NodeId | undefined> {
-    return (await this.#self(tracker))?.id;
+    // A kept connection is refused once when its certificate is from before a rotation of the secret. Clients then connect again.
+    return ((await this.#self(tracker)) ?? (await this.#self(tracker)))?.id;
   }
 
   /** Until others can ask it something; not longer than a start may take. */
