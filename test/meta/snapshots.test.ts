@@ -33,11 +33,13 @@ test('snapshots show their trees for as long as they are there, and nothing of t
     };
     for (const [number, { operations, then }] of steps.entries()) {
       const [stamp, index] = [world.index, world.index + 1];
-      await world.run(operations.map((wanted) => {
-        const made = toSend(wanted, 'none', { model, stamp });
-        model.perform(made, index);
-        return made;
-      }));
+      const sent = operations.map((wanted) => toSend(wanted, 'none', { model, stamp }));
+      const outcomes = await world.run(sent);
+      // The model never forgets, so it would accept a page that only forgotten history had held.
+      for (const [at, made] of sent.entries()) {
+        const outcome = outcomes[at];
+        if (outcome?.ok !== false || outcome.code !== 'reupload') model.perform(made, index);
+      }
       if (then === 'forget') await forgetAll(world);
       if (then !== 'snapshot') continue;
       await world.must({ kind: 'make-snapshot', name: `s${number}` });
