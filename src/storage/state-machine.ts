@@ -44,8 +44,8 @@ export interface StateMachine<Result> {
   flush(): Promise<void>;
   /** A restart finds the state at least so far. */
   storedIndex(): LogIndex;
-  /** Only between two `apply` calls, and after a `flush`. */
-  pin(): StatePin;
+  /** Flushes first. Only between two `apply` calls. */
+  pin(): Promise<StatePin>;
   close(): Promise<void>;
 }
 

@@ -47,7 +47,7 @@ async function hashOf(machine: MetaMachine): Promise<readonly string[]> {
 }
 
 async function rowsOf(machine: MetaMachine): Promise<KvEntry[]> {
-  const pin = machine.pin();
+  const pin = await machine.pin();
   const rows: KvEntry[] = [];
   for (;;) {
     const page = await pin.page(rows.at(-1)?.key, 4096);
@@ -179,7 +179,7 @@ test('an entry from a newer program ends apply and changes nothing', async () =>
 
 test('a pin never changes while entries are applied', async () => {
   const world = await busyWorld(5);
-  const pin = world.machine.pin();
+  const pin = await world.machine.pin();
   const first = await pin.page(undefined, 1 << 20);
   await world.mkdir('/later');
   assert.equal(await pin.page(undefined, 1 << 20), first);

@@ -19,7 +19,7 @@ const foldersIn = (parent: string): MetaFolders => new MetaFolders({ parent, gro
 async function worldWithRows(): Promise<{ readonly world: StateWorld; readonly rows: readonly KvEntry[] }> {
   const world = await StateWorld.ready();
   for (let at = 0; at < 40; at += 1) await world.run([inlineFile(`/file-${at}`, `${at}`)]);
-  const pin = world.machine.pin();
+  const pin = await world.machine.pin();
   return { world, rows: await pin.page(undefined, 1 << 24) };
 }
 
@@ -36,7 +36,7 @@ test('after a restart a transfer goes on behind the last row, and the state is a
   await second.seal(world.machine.progress());
   const copy = await folders.open('state-1-9');
   assert.equal((await copy.queries.stateHash()).ranges, (await world.machine.queries.stateHash()).ranges);
-  const pin = copy.pin();
+  const pin = await copy.pin();
   assert.equal(await pin.page(undefined, 1 << 24), rows, 'nothing of the transfer itself is left');
   await pin.release();
   await copy.close();

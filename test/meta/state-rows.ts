@@ -32,7 +32,7 @@ export class StateRows {
   }
 
   static async of(machine: MetaMachine): Promise<StateRows> {
-    const pin = machine.pin();
+    const pin = await machine.pin();
     const entries: KvEntry[] = [];
     for (let page = await pin.page(undefined, 1 << 22); page.length > 0; page = await pin.page(entries.at(-1)?.key, 1 << 22)) entries.push(...page);
     await pin.release();

@@ -76,7 +76,7 @@ export class AppendListMachine implements StateMachine<ListResult> {
     return this.progress().index;
   }
 
-  pin(): StatePin {
+  async pin(): Promise<StatePin> {
     const pin = this.#kv.pin();
     return {
       progress: this.#progress,

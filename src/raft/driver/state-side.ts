@@ -69,10 +69,7 @@ export class StateSide<Result> {
   }
 
   pin(): Promise<StatePin> {
-    return this.#applier.exclusively(async () => {
-      await this.state.machine.flush();
-      return this.state.machine.pin();
-    });
+    return this.#applier.exclusively(() => this.state.machine.pin());
   }
 
   /** For readers beside Raft: stays readable when a received state takes the place of this one. */

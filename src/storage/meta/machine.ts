@@ -2,7 +2,7 @@
 // Owns the store. Decides nothing about commands: `core/apply.ts` does. Any throw of `apply` must end the process (S7).
 
 import { Turns } from '../../async/turns.ts';
-import { assert, mustExist } from '../../base/assert.ts';
+import { mustExist } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex, Term } from '../../base/ids.ts';
@@ -191,8 +191,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     return this.#storedIndex;
   }
 
-  pin(): StatePin {
-    assert(this.#storedIndex === this.#progress.index, 'a state is flushed before it is pinned');
+  async pin(): Promise<StatePin> {
+    while (this.#storedIndex < this.#progress.index) await this.flush();
     return pinState(this.#deps.kv, { group: this.#options.group, progress: this.#progress });
   }
 

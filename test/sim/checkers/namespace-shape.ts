@@ -11,9 +11,8 @@ import { StateRows } from '../../meta/state-rows.ts';
 
 /** References, counters, history and digests, counted again from the rows that they sum up. */
 export async function checkState(raft: TrackerRaft): Promise<void> {
-  const rows = await raft.useMachine(async (machine) => {
+  const rows = await raft.useMachine((machine) => {
     assert(machine instanceof MetaMachine, 'a tracker carries the metadata machine');
-    while (machine.storedIndex() < machine.progress().index) await machine.flush();
     return StateRows.of(machine);
   });
   const [first] = audit(rows);
