@@ -142,4 +142,17 @@ test('the log is kept while a follower fetches a state', async () => {
   await cluster.until(() => seat.node.status().applied >= leader.node.status().applied, 'it catches up');
 });
 
+test('the log keeps every entry that the state has applied but not yet stored', async () => {
+  await using cluster = await RaftCluster.start({ names, logTail });
+  const leader = await cluster.leader();
+  const machine = mustExist(leader.folders.current, 'a state is open');
+  const stored = machine.storedIndex();
+  machine.storedIndex = () => stored;
+  for (let at = 0; at < 100; at += 1) await cluster.append(`item ${at}`, leader);
+  await cluster.tick(20);
+  assert.ok(leader.node.status().first <= stored + 1);
+  machine.storedIndex = () => machine.progress().index;
+  await cluster.until(() => leader.node.status().first > 30, 'the log is compacted');
+});
+
 test.run();

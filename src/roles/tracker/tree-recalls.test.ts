@@ -3,6 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError, type OffshoreError } from '../../base/errors.ts';
+import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { Operation } from '../../model/operation.ts';
@@ -195,6 +196,26 @@ test('a client that moves a directory with a quota into its tree has to give the
     recalls.push(world.state.machine.treeLeases()[0]?.recalled !== undefined);
   }
   assert.equal(recalls, [false, true]);
+});
+
+test('a shared read that ran during its barrier is repeated if the barrier found newer entries', async () => {
+  const world = await TrackerWorld.ready();
+  await world.state.put('/f', 'old');
+  const size = () =>
+    world.recalls.readEach(
+      undefined,
+      never,
+      async (_view, _isFree, queries) => (await queries.stat('/f', 'never')).bytes,
+    );
+  assert.is(await size(), 3);
+  let confirm: (index: LogIndex) => void = () => undefined;
+  world.raft.readBarrier = () => new Promise((resolve) => (confirm = resolve));
+  const reading = size();
+  await world.clock.advance(1);
+  await rest();
+  await world.state.put('/f', 'newest');
+  confirm(world.state.index);
+  assert.is(await reading, 6);
 });
 
 test.run();

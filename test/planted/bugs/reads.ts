@@ -39,6 +39,13 @@ export const readBugs: readonly PlantedBug[] = [
     detectors: ['simulator'],
   },
   {
+    id: 'early-read-always-counts', what: 'A shared read that ran during its barrier counts, although the barrier found entries that it had not seen.',
+    file: 'src/roles/tracker/tree-recalls.ts',
+    find: 'return (isCurrent ? early : undefined) ?? read();',
+    replace: 'return early ?? read();',
+    detectors: ['src/roles/tracker/tree-recalls.test.ts'],
+  },
+  {
     id: 'read-before-it-is-applied', what: 'A read is answered when its index is known, not when it is applied.',
     file: 'src/raft/driver/reads.ts',
     find: '      if (at > index) continue;\n',

@@ -18,6 +18,13 @@ export const stateBugs: readonly PlantedBug[] = [
     detectors: ['simulator', 'test/meta/unwritten.test.ts'],
   },
   {
+    id: 'log-compacted-beyond-the-stored-state', what: 'The log forgets entries whose rows the state has in memory only.',
+    file: 'src/raft/driver/raft-loop.ts',
+    find: 'this.side.state.machine.storedIndex()',
+    replace: 'this.side.applied.index',
+    detectors: ['test/raft-driver/snapshot.test.ts'],
+  },
+  {
     id: 'applied-by-the-own-clock', what: 'Each tracker stamps what it applies with its own time instead of the leader\'s.',
     file: 'src/storage/meta/machine.ts',
     find: 'applyEntry(draft, { index, entry }, this.#deps.sha256)',
