@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fromBase64, fromBase64Url, toBase64, toBase64Url } from './base64.ts';
+import '../../test/support/properties.ts';
 
 test('base64 is that of the platform, both ways', () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {

@@ -16,6 +16,7 @@ import { answer, contentOf, type NamespaceInput, type NamespaceOutput } from './
 import { registerModel } from './models/register.ts';
 import type { DirectoryNode } from './models/small-tree.ts';
 import { swapRegisterModel } from './models/swap-register.ts';
+import '../support/properties.ts';
 
 /** Random times, many of them equal, and one answer in five lost. */
 function histories<Input, Output>(answered: readonly (readonly [Input, Output])[]): fc.Arbitrary<History<Input, Output>> {

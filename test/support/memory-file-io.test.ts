@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert';
 import { seededRng } from '../../src/base/rng.ts';
 import { diskError } from './disk-error.ts';
 import { MemoryFileIo } from './memory-file-io.ts';
+import './properties.ts';
 
 const all = (): number => 0;
 const none = (): number => 0.99;

@@ -8,6 +8,7 @@ import type { Operation } from '../../model/operation.ts';
 import { splitOperations } from './batch-split.ts';
 import { isRegularPage, isZero, pageOfChunk, slicesOfRange } from './chunk-plan.ts';
 import { planPacks } from './pack-plan.ts';
+import '../../../test/support/properties.ts';
 
 test('the slices of a range are exactly its bytes, in order', () => {
   fc.assert(fc.property(fc.nat(5000), fc.nat(6000), fc.nat(6000), fc.integer({ min: 1, max: 700 }), (bytes, start, end, chunkBytes) => {

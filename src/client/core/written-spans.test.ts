@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../base/limits.ts';
 import type { ByteSpan } from './chunk-plan.ts';
 import { spansBefore, withSpan } from './written-spans.ts';
+import '../../../test/support/properties.ts';
 
 test('spans cover exactly what was written, in order and apart', () => {
   const span = fc.tuple(fc.nat(60), fc.integer({ min: 1, max: 12 })).map(([start, length]): ByteSpan => ({ start, end: start + length }));

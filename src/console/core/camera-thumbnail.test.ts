@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { cameraThumbnail } from './camera-thumbnail.ts';
+import '../../../test/support/properties.ts';
 
 const small = 'ffd8ffdb0000ffd9';
 

@@ -6,6 +6,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, ContentId, LogIndex, WallMillis } from '../../base/ids.ts';
 import type { Share } from '../../model/share.ts';
 import { readToken, type ShareTime, toToken } from './share-token.ts';
+import '../../../test/support/properties.ts';
 
 const key = { number: 2, secret: '5a'.repeat(32) };
 const time = (age: number, wallMs: number): ShareTime => ({ age: age as ClusterAge, wallMs: wallMs as WallMillis });

@@ -7,6 +7,7 @@ import { isOffshoreError } from '../../../src/base/errors.ts';
 import { inlineFile, StateWorld } from '../../meta/state-world.ts';
 import { namespaceModel, toListOutput, toNamespaceOutput, toStatOutput } from './namespace.ts';
 import type { NamespaceInput, NamespaceOutput } from './namespace-rules.ts';
+import '../../support/properties.ts';
 
 const name = fc.constantFrom('a', 'b', 'c');
 const path = fc.oneof(
