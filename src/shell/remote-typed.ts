@@ -51,4 +51,9 @@ export class FreshNames {
       );
     this.#names.add(to);
   }
+
+  /** No file has got this name after all. */
+  release(to: string): void {
+    this.#names.delete(to);
+  }
 }

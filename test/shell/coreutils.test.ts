@@ -62,6 +62,8 @@ test('moving: onto directories, links and names that are not there yet', () =>
       'mv d/. e',
       'mv a h',
       'mv d/x f/x e',
+      'mv nope/x d/x e',
+      'ln nope/x d/x e',
       'mv a a e',
       'mv a b nope',
       "mv '' e",

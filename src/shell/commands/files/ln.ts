@@ -54,7 +54,12 @@ export class Ln extends ShellCommand {
     if (place.kind === 'into') this.#fresh.add(path, target.typed);
     // -f would remove the file first, and leave a link to itself.
     if (this.symbolic && this.force && this.remotePath(target.typed) === path && await statIfThere(remote, path, 'never', this.signal) !== undefined) throw sameFile(target.typed, path);
-    if (!this.dryRun) await (this.symbolic ? this.#makeSymbolic(remote, path, target.typed) : this.#makeHard(remote, path, target));
+    try {
+      if (!this.dryRun) await (this.symbolic ? this.#makeSymbolic(remote, path, target.typed) : this.#makeHard(remote, path, target));
+    } catch (error) {
+      this.#fresh.release(path);
+      throw error;
+    }
     if (this.json) await this.jsonLine({ type: this.symbolic ? 'symlink' : 'link', path, target: target.path, dryRun: this.dryRun });
     else if (this.verbose > 0 || this.dryRun) await this.line(`${quoteName(path)} ${this.symbolic ? '->' : '=>'} ${quoteName(target.path)}`);
   }

@@ -42,6 +42,7 @@ export class Mv extends PlacingCommand {
     if (place === undefined) return this.statusFor(1);
     const wanted: Move[] = [];
     const fresh = new FreshNames();
+    const sourceOf = new Map<string, string>();
     await this.each(sources, 'cannot move', async ({ path, typed }) => {
       const to = placeIn(place, baseName(path));
       // -n replaces nothing, whatever it is.
@@ -52,7 +53,10 @@ export class Mv extends PlacingCommand {
       if (place.kind === 'at' && path !== '/') await this.#mustFit(remote, { path, typed }, place);
       if (path === to) throw new UsageProblem(`${quoteName(typed)} and ${quoteName(target.typed)} are the same file`);
       if (this.interactive && !this.force && !this.noClobber && await this.#exists(to) && !await this.confirm(`replace ${quoteName(to)}?`)) return;
+      const earlier = sourceOf.get(to);
+      if (earlier !== undefined && !await this.#exists(earlier)) fresh.release(to);
       if (place.kind === 'into') fresh.add(to, typed);
+      sourceOf.set(to, path);
       wanted.push({ path, typed, to });
     });
     // All in one go: thousands of names that a pattern found must not wait for each other.
