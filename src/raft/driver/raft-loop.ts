@@ -118,6 +118,11 @@ export class RaftLoop<Result> {
     });
   }
 
+  /** For a caller that goes on working in this turn of the event loop, while the messages are under way. */
+  turnNow(): void {
+    this.#guard(() => this.#takeTurn());
+  }
+
   status(): Status {
     return this.#core.status();
   }
@@ -297,13 +302,14 @@ export class RaftLoop<Result> {
     for (const read of ready.readStates) this.reads.answered({ context: read.context, index: read.index as LogIndex }, this.side.applied.index);
     if (ready.readStates.length > 0) this.#spare.confirmed();
     this.#offers.judge(ready.messages);
-    const outgoing: Message[] = [];
+    // Peers first: they work while this tracker does.
+    const outgoing = ready.messages.filter(({ to }) => to !== localAppendThread && to !== localApplyThread);
+    this.#sendOut(this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing)));
     for (const message of ready.messages) {
       if (message.to === localAppendThread) this.#append.enqueue(message);
       else if (message.to === localApplyThread) this.side.enqueue(message);
-      else outgoing.push(message);
+      if (message.to === localAppendThread && this.leader.leads) this.side.anticipate(message.entries);
     }
-    this.#sendOut(this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing)));
   }
 
   #sendOut(messages: readonly Message[]): void {

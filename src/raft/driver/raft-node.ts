@@ -103,10 +103,11 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   /** Linearizable on any tracker: when it resolves, the state has applied everything acknowledged before the call. */
-  async readBarrier(signal: AbortSignal): Promise<LogIndex> {
+  async readBarrier(signal: AbortSignal, begins: 'after-turn' | 'now' = 'after-turn'): Promise<LogIndex> {
     const { loop } = this.#mustRun();
     const barrier = loop.reads.barrier(signal);
-    loop.wake();
+    if (begins === 'now') loop.turnNow();
+    else loop.wake();
     return barrier;
   }
 

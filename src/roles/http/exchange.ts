@@ -117,7 +117,11 @@ export function readQuery<const Schema extends GenericSchema>(c: Context, schema
 }
 
 export function answerJson(c: Context, value: unknown, status = 200): Promise<Response> {
-  return answer(c, { status, headers: { [headerNames.contentType]: jsonType }, body: [encodeJson(value)] });
+  return answer(c, jsonAnswer(value, status));
+}
+
+export function jsonAnswer(value: unknown, status = 200): AnswerParts {
+  return { status, headers: { [headerNames.contentType]: jsonType }, body: [encodeJson(value)] };
 }
 
 /** Resolves when the answer was handed to the kernel, or when nobody is there any more to take it. */

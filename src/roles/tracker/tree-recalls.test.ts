@@ -202,11 +202,10 @@ test('a shared read that ran during its barrier is repeated if the barrier found
   const world = await TrackerWorld.ready();
   await world.state.put('/f', 'old');
   const size = () =>
-    world.recalls.readEach(
+    world.recalls.beginReads(
       undefined,
       never,
-      async (_view, _isFree, queries) => (await queries.stat('/f', 'never')).bytes,
-    );
+    )(async (_view, _isFree, queries) => (await queries.stat('/f', 'never')).bytes);
   assert.is(await size(), 3);
   let confirm: (index: LogIndex) => void = () => undefined;
   world.raft.readBarrier = () => new Promise((resolve) => (confirm = resolve));

@@ -30,6 +30,8 @@ export interface Looking {
   readonly reach: Reach;
 }
 
+type SharedQuery<T> = (view: PinnedView, isFree: (look: () => Look) => boolean, queries: MetaQueries) => Promise<T>;
+
 /** What the query answered, or the trees that are in its way. */
 type Answer<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
 
@@ -65,37 +67,23 @@ export class TreeRecalls {
     }
   }
 
-  /** Many linearizable reads after one barrier. A read that reaches another client's tree gets no result, so that the others need not wait. */
-  async readEach<T>(
-    holder: string | undefined,
-    signal: AbortSignal,
-    query: (view: PinnedView, isFree: (look: () => Look) => boolean, queries: MetaQueries) => Promise<T>,
-  ): Promise<T> {
-    const { raft, clock } = this.#deps;
-    const read = (): Promise<T> =>
-      readLocal(raft, (queries) =>
-        queries.pinned((view) => {
-          const leases = view.get(treeLeasesFact, 'only') ?? [];
-          const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
-          return query(
-            view,
-            (look) => tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0,
-            queries,
-          );
-        }),
-      );
-    const applied = metaMachine(raft).progress().index;
-    const barrier = raft.readBarrier(signal);
-    // The query runs while the barrier's messages are under way. Its result counts only if the barrier confirms its state.
-    let early: Promise<T> | undefined;
-    const readEarly = (): void => {
-      early = read();
-      early.catch(() => undefined);
+  /**
+   * Begins one barrier for many linearizable reads, so that it overlaps the parsing of their request. A read that reaches
+   * another client's tree gets no result, so that the others need not wait.
+   */
+  beginReads(holder: string | undefined, signal: AbortSignal): <T>(query: SharedQuery<T>) => Promise<T> {
+    const { raft } = this.#deps;
+    const barrier = raft.readBarrier(signal, 'now');
+    barrier.catch(() => undefined);
+    return async (query) => {
+      const applied = metaMachine(raft).progress().index;
+      // The query runs while the barrier's messages are under way. Its result counts only if the barrier confirms its state.
+      const early = this.#wasCurrent ? this.#readFree(holder, query) : undefined;
+      early?.catch(() => undefined);
+      const isCurrent = applied >= (await barrier);
+      this.#wasCurrent = isCurrent;
+      return (isCurrent ? early : undefined) ?? this.#readFree(holder, query);
     };
-    const cancel = this.#wasCurrent ? clock.schedule(0, readEarly) : undefined;
-    const isCurrent = applied >= (await barrier.finally(cancel));
-    this.#wasCurrent = isCurrent;
-    return (isCurrent ? early : undefined) ?? read();
   }
 
   /** The batch is proposed again, under the same sequence numbers, until nobody's lease is in its way. */
@@ -110,6 +98,18 @@ export class TreeRecalls {
         await this.#untilFree(Array.isArray(trees) ? trees.map((ino) => Number(ino) as Ino) : [], endMs, signal);
       }
     }
+  }
+
+  #readFree<T>(holder: string | undefined, query: SharedQuery<T>): Promise<T> {
+    return readLocal(this.#deps.raft, (queries) =>
+      queries.pinned((view) => {
+        const leases = view.get(treeLeasesFact, 'only') ?? [];
+        const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
+        const isFree = (look: () => Look): boolean =>
+          tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0;
+        return query(view, isFree, queries);
+      }),
+    );
   }
 
   /** Until the leases that there are now on these trees have ended; others may have been granted by then. */

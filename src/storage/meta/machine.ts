@@ -61,6 +61,15 @@ export interface MachineStats {
   readonly longestTurnMs: number;
 }
 
+/** What a group does to the state; nothing of it is visible or written yet. */
+interface Evaluated {
+  readonly group: readonly CommittedEntry[];
+  readonly entries: readonly (Entry | undefined)[];
+  readonly draft: Draft;
+  readonly results: readonly (readonly CommandResult[])[];
+  readonly progress: StateProgress;
+}
+
 const prefetchRounds = 8;
 
 export class MetaMachine implements StateMachine<readonly CommandResult[]> {
@@ -79,6 +88,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   #written: { readonly index: LogIndex; readonly done: Promise<void> };
   #storedIndex: LogIndex;
   #decoded: { readonly rows: Rows; uses: number } | undefined;
+  /** Evaluated on the current state. */
+  #anticipated: Promise<Evaluated | undefined> | undefined;
+  #isApplying = false;
   /** While a group is written, the store may be ahead of `#progress`. */
   #isWriting = false;
   #progress: StateProgress;
@@ -164,23 +176,25 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
 
   async apply(group: readonly CommittedEntry[], write: StateWrite = 'now'): Promise<readonly (readonly CommandResult[])[]> {
     if (group.length === 0) return [];
-    const entries = group.map((committed) => (committed.data.length === 0 ? undefined : mustDecode(committed)));
-    await this.#prefetch(entries);
-    const draft = this.#draft();
-    let progress = this.#progress;
-    const turns = new Turns({ msMax: limits.applyBlockMsMax }, this.#deps);
-    const results: (readonly CommandResult[])[] = [];
-    for (const [i, committed] of group.entries()) {
-      if (committed.index <= progress.index) throw new OffshoreError('state-damaged', { reason: 'entry applied twice', index: committed.index });
-      progress = { index: committed.index, term: committed.term, confState: committed.confState ?? progress.confState };
-      const entry = entries[i];
-      results.push(entry === undefined ? [] : await this.#applyOne(draft, committed.index, entry, turns));
-    }
+    this.#isApplying = true;
+    // Also one that is discarded must have ended: it fills the cache from the store.
+    const anticipated = this.#anticipated && await this.#anticipated;
+    this.#anticipated = undefined;
+    const begun = anticipated !== undefined && startsWith(group, anticipated.group) ? anticipated : undefined;
+    const { draft, entries, results, progress } = await this.#evaluate(group, begun);
     // Other commands are followed by steps outside the state, such as removing a secret's file, which must not get ahead of it.
     const mayWait = write === 'later' && entries.every((entry) => entry?.commands.every(({ kind }) => kind === 'batch') === true);
     await this.#commit(draft, progress, mayWait ? 'later' : 'now');
     for (const [i, { index }] of group.entries()) this.holderEntries.note(index, entries[i]?.commands ?? []);
+    this.#count(entries);
+    this.#isApplying = false;
     return results;
+  }
+
+  anticipate(group: readonly CommittedEntry[]): void {
+    if (this.#isApplying || this.#anticipated !== undefined || group[0]?.index !== this.#progress.index + 1) return;
+    // An entry that cannot be applied ends the process only once it is committed.
+    this.#anticipated = this.#evaluate(group, undefined).catch(() => undefined);
   }
 
   flush(): Promise<void> {
@@ -197,6 +211,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   }
 
   async close(): Promise<void> {
+    await this.#anticipated;
     // What cannot be written is applied again at the next start.
     await this.flush().catch(() => undefined);
     this.#views.expire();
@@ -207,6 +222,25 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     return new Draft({ get: (key) => this.#read(key) }, this.#options.group);
   }
 
+  /** Continues `begun`, which covers the first entries of the group. */
+  async #evaluate(group: readonly CommittedEntry[], begun: Evaluated | undefined): Promise<Evaluated> {
+    if (begun?.group.length === group.length) return begun;
+    const rest = group.slice(begun?.group.length ?? 0);
+    const entries = rest.map((committed) => (committed.data.length === 0 ? undefined : mustDecode(committed)));
+    await this.#prefetch(entries);
+    const draft = begun?.draft ?? this.#draft();
+    let progress = begun?.progress ?? this.#progress;
+    const turns = new Turns({ msMax: limits.applyBlockMsMax }, this.#deps);
+    const results = [...(begun?.results ?? [])];
+    for (const [i, committed] of rest.entries()) {
+      if (committed.index <= progress.index) throw new OffshoreError('state-damaged', { reason: 'entry applied twice', index: committed.index });
+      progress = { index: committed.index, term: committed.term, confState: committed.confState ?? progress.confState };
+      const entry = entries[i];
+      results.push(entry === undefined ? [] : await this.#applyOne(draft, committed.index, entry, turns));
+    }
+    return { group, entries: begun === undefined ? entries : [...begun.entries, ...entries], draft, results, progress };
+  }
+
   /** Heartbeats and clients do not wait for a thousand operations. The draft is this group's alone, so that nothing changes under it meanwhile. */
   async #applyOne(draft: Draft, index: LogIndex, entry: Entry, turns: Turns): Promise<readonly CommandResult[]> {
     const steps = applyEntry(draft, { index, entry }, this.#deps.sha256);
@@ -214,13 +248,18 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     for (; step.done !== true; step = steps.next()) {
       if (turns.over) await this.#giveWay(turns);
     }
-    const { entries, operations, longestTurnMs } = this.#stats;
-    this.#stats = {
-      entries: entries + 1,
-      operations: operations + entry.commands.reduce((sum, command) => sum + (command.kind === 'batch' ? command.operations.length : 1), 0),
-      longestTurnMs: Math.max(longestTurnMs, turns.ms),
-    };
+    if (turns.ms > this.#stats.longestTurnMs) this.#stats = { ...this.#stats, longestTurnMs: turns.ms };
     return step.value;
+  }
+
+  #count(applied: readonly (Entry | undefined)[]): void {
+    let { entries, operations } = this.#stats;
+    for (const entry of applied) {
+      if (entry === undefined) continue;
+      entries += 1;
+      for (const command of entry.commands) operations += command.kind === 'batch' ? command.operations.length : 1;
+    }
+    this.#stats = { entries, operations, longestTurnMs: this.#stats.longestTurnMs };
   }
 
   async #giveWay(turns: Turns): Promise<void> {
@@ -296,6 +335,11 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       keys.forEach((key, i) => this.#cache.set(key, values[i] ?? null));
     }
   }
+}
+
+/** Entries with equal index and term are equal (Raft 5.3). */
+function startsWith(group: readonly CommittedEntry[], first: readonly CommittedEntry[]): boolean {
+  return first.every(({ index, term }, at) => group[at]?.index === index && group[at].term === term);
 }
 
 /** A committed entry that cannot be read is damage, unless a newer program wrote it: both end the process, with different advice. */

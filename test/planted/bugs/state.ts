@@ -25,6 +25,13 @@ export const stateBugs: readonly PlantedBug[] = [
     detectors: ['test/raft-driver/snapshot.test.ts'],
   },
   {
+    id: 'anticipated-entry-of-another-term', what: 'What a leader evaluated for an entry is applied, although another leader has replaced the entry.',
+    file: 'src/storage/meta/machine.ts',
+    find: ' && group[at].term === term',
+    replace: '',
+    detectors: ['test/meta/anticipated.test.ts'],
+  },
+  {
     id: 'applied-by-the-own-clock', what: 'Each tracker stamps what it applies with its own time instead of the leader\'s.',
     file: 'src/storage/meta/machine.ts',
     find: 'applyEntry(draft, { index, entry }, this.#deps.sha256)',

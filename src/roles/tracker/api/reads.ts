@@ -5,20 +5,21 @@ import { limits } from '../../../base/limits.ts';
 import type { ManifestAnswer, NodeAnswer } from '../../../protocol/namespace-api.ts';
 import { readsRequest, type SharedRead } from '../../../protocol/shared-api.ts';
 import type { Look } from '../../../storage/meta/core/tree-reach.ts';
-import { answerJson, frameOf, mount, readJson } from '../../http/exchange.ts';
+import { answer, frameOf, jsonAnswer, mount, readJson } from '../../http/exchange.ts';
 import { seenBy } from '../access/desk.ts';
 import { resultOf } from '../shared-result.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { toWireContent } from './namespace.ts';
 
-export function mountReadsApi(app: Hono, { recalls }: { readonly recalls: Pick<TreeRecalls, 'readEach'> }): void {
+export function mountReadsApi(app: Hono, { recalls }: { readonly recalls: Pick<TreeRecalls, 'beginReads'> }): void {
   mount(app, 'reads', async (c, signal) => {
+    const readAll = recalls.beginReads(holderOf(c), signal);
     const { reads } = await readJson(c, readsRequest, limits.jsonBodyBytesMax, signal);
     const { isMediated = false } = frameOf(c).caller;
-    const results = await recalls.readEach(holderOf(c), signal, ({ index }, isFree, queries) => {
+    const response = await readAll(async ({ index }, isFree, queries) => {
       const seen = seenBy(c, queries);
-      const answer = async (read: SharedRead): Promise<NodeAnswer | ManifestAnswer | undefined> => {
+      const find = async (read: SharedRead): Promise<NodeAnswer | ManifestAnswer | undefined> => {
         const { path } = read;
         if (!isFree(() => lookOf(read))) return undefined;
         if (read.route === 'node') return { index, node: await seen.stat(path, read.follow) };
@@ -27,9 +28,9 @@ export function mountReadsApi(app: Hono, { recalls }: { readonly recalls: Pick<T
         if (file.body.kind === 'bundled' && file.bundles === 'hidden' && !isMediated) return undefined;
         return { index, node: file.node, content: toWireContent(file, 0) };
       };
-      return Promise.all(reads.map((read) => resultOf(() => answer(read))));
+      return jsonAnswer({ results: await Promise.all(reads.map((read) => resultOf(() => find(read)))) });
     });
-    return answerJson(c, { results });
+    return answer(c, response);
   });
 }
 

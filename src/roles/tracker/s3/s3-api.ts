@@ -32,7 +32,7 @@ import { direntTable } from '../../../storage/meta/core/records-names.ts';
 import { rootIno } from '../../../storage/meta/core/resolve.ts';
 import type { Look } from '../../../storage/meta/core/tree-reach.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
-import { answerJson, frameOf, mount, readJson, readQuery } from '../../http/exchange.ts';
+import { answer, answerJson, frameOf, jsonAnswer, mount, readJson, readQuery } from '../../http/exchange.ts';
 import { type DeskDeps, nowOf, readRows } from '../access/desk.ts';
 import type { S3Secrets } from '../access/s3-secrets.ts';
 import { metaMachine } from '../tracker-raft.ts';
@@ -44,7 +44,7 @@ import { listKeys } from './key-list.ts';
 import { mustBucket, Places, placeOf } from './place.ts';
 
 export interface S3ApiDeps extends DeskDeps {
-  readonly recalls: Pick<TreeRecalls, 'read' | 'readEach' | 'change'>;
+  readonly recalls: Pick<TreeRecalls, 'read' | 'beginReads' | 'change'>;
   readonly s3Secrets: S3Secrets;
   readonly drawSecret: () => string;
 }
@@ -53,9 +53,9 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   mount(app, 's3Ticket', async (c, signal) => {
     const request = await readJson(c, s3TicketRequest, 8 * limits.headersBytesMax, signal);
     mustLead(deps.raft);
-    const answer = await readRows(deps, signal, (view) => ticketFor(view, request, deps));
-    if (answer.ticket !== undefined) await makeBucketsDirectory(deps, signal);
-    return answerJson(c, answer);
+    const found = await readRows(deps, signal, (view) => ticketFor(view, request, deps));
+    if (found.ticket !== undefined) await makeBucketsDirectory(deps, signal);
+    return answerJson(c, found);
   });
   mount(app, 's3Place', async (c, signal) => {
     const query = readQuery(c, s3PlaceQuery);
@@ -68,9 +68,10 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
     );
   });
   mount(app, 's3Places', async (c, signal) => {
+    const readAll = deps.recalls.beginReads(undefined, signal);
     const { places: queries } = await readJson(c, s3PlacesRequest, limits.jsonBodyBytesMax, signal);
     const { by } = frameOf(c).caller;
-    const answer = await deps.recalls.readEach(undefined, signal, async (view, isFree): Promise<S3PlacesAnswer> => {
+    const response = await readAll(async (view, isFree) => {
       const places = new Places(view, by && mustActor(view, by, nowOf(deps)));
       const positions = new Map<NodeInfo, number>();
       const at = (node: NodeInfo): number => positions.get(node) ?? positions.set(node, positions.size).size - 1;
@@ -83,18 +84,20 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
       };
       const results: S3PlacesAnswer['results'][number][] = [];
       for (const query of queries) results.push(await resultOf(() => find(query)));
-      return { common: { ...places.common, ...scopesOf(c, view, deps) }, nodes: [...positions.keys()], results };
+      const common = { ...places.common, ...scopesOf(c, view, deps) };
+      return jsonAnswer({ common, nodes: [...positions.keys()], results } satisfies S3PlacesAnswer);
     });
-    return answerJson(c, answer);
+    return answer(c, response);
   });
   mount(app, 's3Keys', async (c, signal) => {
     const query = readQuery(c, s3KeysQuery);
     return answerJson(c, await readAs(c, deps, treeOf(query), signal, (view, actor) => pageOf(view, query, actor)));
   });
   mount(app, 's3Pages', async (c, signal) => {
+    const readAll = deps.recalls.beginReads(undefined, signal);
     const { pages } = await readJson(c, s3PagesRequest, limits.jsonBodyBytesMax, signal);
     const { by } = frameOf(c).caller;
-    const results = await deps.recalls.readEach(undefined, signal, (view, isFree) => {
+    const results = await readAll((view, isFree) => {
       const actor = by && mustActor(view, by, nowOf(deps));
       const list = async (query: S3KeysQuery) => (isFree(() => treeOf(query)) ? pageOf(view, query, actor) : undefined);
       return Promise.all(pages.map((query) => resultOf(() => list(query))));

@@ -1,0 +1,62 @@
+// A leader evaluates entries while they are replicated. Nothing of that is visible, and the state is the same as without it.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Term } from '../../src/base/ids.ts';
+import { direntTable } from '../../src/storage/meta/core/records-names.ts';
+import { rootIno } from '../../src/storage/meta/core/resolve.ts';
+import { settle } from '../support/manual-clock.ts';
+import { inlineFile, operationId, StateWorld } from './state-world.ts';
+
+const entryOf = (world: StateWorld, path: string) =>
+  world.committed([{ kind: 'batch', operation: operationId, user: 'ann', operations: [inlineFile(path, path)] }]);
+
+const has = (world: StateWorld, name: string): boolean =>
+  [world.machine.rows, world.machine.appliedRows()].some(
+    (rows) => rows.get(direntTable, { parent: rootIno, name }) !== undefined,
+  );
+
+for (const [anticipated, committed] of [
+  [2, 2],
+  [1, 3],
+  [3, 1],
+] as const) {
+  test(`with ${anticipated} entries anticipated and ${committed} committed first, results and state are as usual`, async () => {
+    const play = async (count: number) => {
+      const world = await StateWorld.ready();
+      const entries = ['/a', '/a/b', '/c', '/a'].map((path) => entryOf(world, path));
+      world.machine.anticipate(entries.slice(0, count));
+      const first = await world.machine.apply(entries.slice(0, committed), 'later');
+      assert.is(has(world, 'c'), committed > 2);
+      const rest = await world.machine.apply(entries.slice(committed), 'later');
+      return [first, rest, world.machine.stats().entries, await world.machine.queries.stateHash()];
+    };
+    assert.equal(await play(anticipated), await play(0));
+  });
+}
+
+test('an anticipated entry is invisible, and has no effect when another leader replaces it', async () => {
+  const world = await StateWorld.ready();
+  const [lost, other] = [entryOf(world, '/lost'), entryOf(world, '/kept')];
+  world.machine.anticipate([lost]);
+  await settle();
+  assert.not.ok(has(world, 'lost'));
+  await world.machine.apply([{ ...other, index: lost.index, term: (lost.term + 1) as Term }]);
+  assert.equal([has(world, 'lost'), has(world, 'kept')], [false, true]);
+});
+
+test('an entry that cannot be read is damage only once it is committed', async () => {
+  const world = await StateWorld.ready();
+  const damaged = { ...entryOf(world, '/a'), data: Uint8Array.of(1) };
+  world.machine.anticipate([damaged]);
+  await settle();
+  assert.is(
+    await world.machine.apply([damaged]).then(
+      () => 'applied',
+      () => 'refused',
+    ),
+    'refused',
+  );
+});
+
+test.run();
