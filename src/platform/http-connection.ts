@@ -11,7 +11,7 @@ import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { callsProtocol, encodeRequest } from '../protocol/call-frame.ts';
 import { routes } from '../protocol/routes.ts';
 import { FrameAnswerReader } from './calls/frame-answer.ts';
-import { writeParts } from './calls/framed-connection.ts';
+import { writeParts } from './calls/write-parts.ts';
 import { AnswerReader, type WholeAnswer } from './http-answer.ts';
 import type { PeerCertificate } from '../security/peers.ts';
 import type { Dial } from './tls/dial.ts';

@@ -13,7 +13,7 @@ import type { ClusterId, Incarnation, NodeId, NodeName } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, StreamLoss } from '../raft/driver/stream.ts';
 import { rejections } from '../raft/driver/stream.ts';
-import { writeParts } from './calls/framed-connection.ts';
+import { writeParts } from './calls/write-parts.ts';
 import { streamPulse } from './stream-pulse.ts';
 
 const upgradeToken = 'offshore-raft/1';

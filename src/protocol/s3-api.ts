@@ -153,12 +153,15 @@ export type KeyRow = TypeOf<typeof keyRow>;
 export const s3KeysAnswer = v.object({ rows: v.array(keyRow), next: v.exactOptional(v.string()) });
 export type S3KeysAnswer = TypeOf<typeof s3KeysAnswer>;
 
+/** What a listing counts as in a shared call, and how much one call may have. */
+export const pageRows = ({ limit }: { readonly limit: number }): number => Math.max(limit, limits.sharedPageRowsMin);
+export const pageRowsMax = limits.s3PageMax + 1;
+
 export const s3PagesRequest = v.object({
   pages: v.pipe(
     v.array(v.object({ ...s3KeysQuery.entries, limit: v.pipe(whole, v.minValue(1)) })),
     v.check(
-      (pages) =>
-        pages.reduce((rows, { limit }) => rows + Math.max(limit, limits.sharedPageRowsMin), 0) <= limits.s3PageMax + 1,
+      (pages) => pages.reduce((rows, page) => rows + pageRows(page), 0) <= pageRowsMax,
       'must ask for at most one full page of rows together',
     ),
   ),

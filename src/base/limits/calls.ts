@@ -30,6 +30,8 @@ export const callLimits = {
   sharedRetryMs: 10 * second,
   /** Decoded rows that the queries at one index share; when there are more, all are dropped. */
   sharedViewBytesMax: 2 * MiB,
+  /** Callers that share the decoded rows of the applied state; then the rows are dropped. */
+  appliedRowsUsesMax: 128,
   /** A follower that nothing waits for applies at most this often: large groups cost less for each entry. */
   followerApplyMs: 100,
   /** The state's changed rows stay in memory so long, unless a query needs them or there are more than `unwrittenRowsMax`. */

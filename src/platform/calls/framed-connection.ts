@@ -2,13 +2,13 @@
 // when its head has arrived, and its body is read only once the handler has admitted it.
 
 import type { Socket } from 'node:net';
-import type { Writable } from 'node:stream';
 import { Canceller } from '../../async/canceller.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } from '../../protocol/call-frame.ts';
 import type { Answer } from '../../protocol/send.ts';
+import { writeParts } from './write-parts.ts';
 
 export interface FramedRequest extends RequestHead {
   readonly socket: Socket;
@@ -160,11 +160,4 @@ export class FramedConnection {
     if (this.#socket.isPaused()) this.#socket.resume();
     if (!this.#socket.destroyed) this.#begin();
   }
-}
-
-/** In one system call. `done` is called also when the socket is destroyed before. */
-export function writeParts(socket: Writable, parts: readonly Uint8Array[], done?: () => void): void {
-  if (parts.length > 1) socket.cork();
-  for (const [at, part] of parts.entries()) socket.write(part, at === parts.length - 1 ? done : undefined);
-  if (parts.length > 1) socket.uncork();
 }

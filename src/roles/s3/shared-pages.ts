@@ -3,10 +3,17 @@
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { SharedRoute } from '../../client/shared/shared-route.ts';
-import { type S3KeysAnswer, type S3KeysQuery, s3KeysAnswer, s3PagesAnswer } from '../../protocol/s3-api.ts';
+import {
+  pageRows,
+  pageRowsMax,
+  type S3KeysAnswer,
+  type S3KeysQuery,
+  s3KeysAnswer,
+  s3PagesAnswer,
+} from '../../protocol/s3-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
-const rowBytes = Math.floor(limits.sharedCallBytesMax / (limits.s3PageMax + 1));
+const rowBytes = Math.floor(limits.sharedCallBytesMax / pageRowsMax);
 
 export class SharedPages {
   readonly #trackers: TrackerClient;
@@ -15,7 +22,7 @@ export class SharedPages {
   constructor({ trackers, clock }: { readonly trackers: TrackerClient; readonly clock: Clock }) {
     this.#trackers = trackers;
     this.#route = new SharedRoute<S3KeysQuery, S3KeysAnswer>(
-      { itemsMax: limits.sharedReadsMax, bytesOf: ({ limit }) => rowBytes * Math.max(limit, limits.sharedPageRowsMin) },
+      { itemsMax: limits.sharedReadsMax, bytesOf: (page) => rowBytes * pageRows(page) },
       {
         clock,
         call: async (pages, signal) => (await trackers.query('s3Pages', { pages }, s3PagesAnswer, signal)).results,

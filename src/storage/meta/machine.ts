@@ -160,7 +160,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
 
   /** Like `rows`, but decoded once for all callers at this index. Only for use before the next `await`. */
   appliedRows(): Rows {
-    if (this.#decoded === undefined || this.#decoded.uses >= limits.sharedReadsMax) this.#decoded = { rows: this.#draft(), uses: 0 };
+    if (this.#decoded === undefined || this.#decoded.uses >= limits.appliedRowsUsesMax) this.#decoded = { rows: this.#draft(), uses: 0 };
     this.#decoded.uses += 1;
     return this.#decoded.rows;
   }
