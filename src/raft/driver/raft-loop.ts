@@ -65,7 +65,6 @@ export class RaftLoop<Result> {
   #phase: 'ready' | 'running' | 'ended' = 'ready';
   #turn: 'none' | 'scheduled' = 'none';
   #termSeen = 0;
-  #pinsMade = 0;
 
   constructor(parts: LoopParts<Result>, deps: LoopDeps<Result>) {
     const { self, store, timing } = parts;
@@ -78,7 +77,7 @@ export class RaftLoop<Result> {
     this.side = this.#makeSide();
     this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
     this.#spare = new SpareHeartbeats({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
-    this.snapshots = new SnapshotSender({ clock: deps.clock, failed: this.#failed, pin: () => this.side.pin(), nextId: () => this.#nextPinId() });
+    this.snapshots = new SnapshotSender({ clock: deps.clock, failed: this.#failed, pin: () => this.side.pin(), idPrefix: `${self.id}-${parts.run}` });
     this.#receiver = this.#makeReceiver();
     this.#append = new AppendThread({
       store, clock: deps.clock, deliver: this.#deliver, failed: this.#failed,
@@ -234,11 +233,6 @@ export class RaftLoop<Result> {
         this.wake();
       },
     });
-  }
-
-  #nextPinId(): string {
-    this.#pinsMade += 1;
-    return `${this.#parts.self.id}-${this.#parts.run}-${this.#pinsMade}`;
   }
 
   #end(error: OffshoreError): void {

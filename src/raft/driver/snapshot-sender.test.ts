@@ -19,7 +19,7 @@ function makeSender(pageMs = 0) {
   const clock = new ManualClock();
   const counts = { pinned: 0, released: 0, at: 100 };
   const sender = new SnapshotSender({
-    clock, nextId: () => `s-${counts.pinned}`, failed: (error) => { throw error; },
+    clock, idPrefix: 's', failed: (error) => { throw error; },
     pin: async () => {
       counts.pinned += 1;
       return {

@@ -27,8 +27,8 @@ export interface SnapshotSenderDeps {
   readonly clock: Clock;
   /** Pins the state between two groups of the applier. */
   readonly pin: () => Promise<StatePin>;
-  /** Names differ from run to run: an id must never mean another state. */
-  readonly nextId: () => string;
+  /** Differs from run to run: an id must never mean another state. */
+  readonly idPrefix: string;
   readonly failed: (error: unknown) => void;
 }
 
@@ -46,6 +46,7 @@ export class SnapshotSender {
   readonly #held = new Map<string, HeldState>();
   #pinning: 'no' | 'yes' = 'no';
   #closings = 0;
+  #pinsMade = 0;
   /** Index of the last change of who takes part. */
   #membersIndex = 0;
 
@@ -162,7 +163,8 @@ export class SnapshotSender {
   }
 
   #hold(pin: StatePin): void {
-    const id = this.#deps.nextId();
+    this.#pinsMade += 1;
+    const id = `${this.#deps.idPrefix}-${this.#pinsMade}`;
     this.#held.set(id, { id, pin, fetching: new Map(), askedMs: this.#deps.clock.monotonicMs(), pagesInFlight: 0, fate: 'held' });
   }
 
