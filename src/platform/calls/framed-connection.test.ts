@@ -92,6 +92,22 @@ test('a request that is refused before its body is read gets its response, and t
     },
   ));
 
+test('the connection stays open when the body of a refused request arrives after the response', () =>
+  withServer(
+    (framed) => (framed.path === '/no' ? framed.respond({ status: 413, headers: {}, body: [] }) : echo(framed)),
+    async ({ server }) => {
+      const socket = await upgraded(server);
+      const frameOf = (path: string) =>
+        Buffer.concat(encodeRequest({ method: 'PUT', path, headers: {}, body: [Buffer.from('body')] }));
+      const response = () => Promise.race([once(socket, 'data'), once(socket, 'close').then(() => 'closed')]);
+      socket.write(frameOf('/no').subarray(0, -3));
+      assert.match(String(await response()), /\[413,/);
+      socket.write(Buffer.concat([frameOf('/no').subarray(-3), frameOf('/next')]));
+      assert.match(String(await response()), /PUT \/next.*body$/);
+      socket.destroy();
+    },
+  ));
+
 test('a cancelled request aborts its handler', async () => {
   const controller = new AbortController();
   let aborted: Promise<unknown> | undefined;

@@ -34,7 +34,7 @@ interface Current {
   missing: number;
   body: { readonly bytes: Buffer; readonly done: (bytes: Uint8Array) => void } | undefined;
   fail: ((error: OffshoreError) => void) | undefined;
-  isAnswered: boolean;
+  response: 'none' | 'sending' | 'sent';
 }
 
 const nothing = Buffer.alloc(0);
@@ -64,7 +64,7 @@ export class FramedConnection {
     // A handler may take its time; a peer that sends or receives may not.
     socket.setTimeout(limits.serverKeepAliveMs).on('timeout', () => {
       const current = this.#current;
-      if (current === undefined || current.body !== undefined || current.isAnswered) destroy();
+      if (current === undefined || current.body !== undefined || current.response !== 'none') destroy();
       else socket.setTimeout(limits.serverKeepAliveMs);
     });
     deps.onIdle(true);
@@ -82,10 +82,10 @@ export class FramedConnection {
     else this.#takeBody(current);
   }
 
-  /** What follows the response of a refused request is discarded. */
+  /** The rest of a refused body is discarded. Its sender may have handed all of it to the kernel, and will then reuse the connection. */
   #takeBody(current: Current): void {
     const { body } = current;
-    if (body !== undefined || current.isAnswered) {
+    if (body !== undefined || current.response !== 'none') {
       const taken = Math.min(current.missing, this.#received.length);
       if (body !== undefined) this.#received.copy(body.bytes, body.bytes.length - current.missing, 0, taken);
       current.missing -= taken;
@@ -95,6 +95,7 @@ export class FramedConnection {
     }
     if (this.#received.length > limits.socketBufferBytes) this.#socket.pause();
     else if (this.#socket.isPaused()) this.#socket.resume();
+    if (current.response === 'sent' && current.missing === 0) this.#finish();
   }
 
   #begin(): void {
@@ -107,7 +108,7 @@ export class FramedConnection {
     if (head === undefined) return void this.#socket.destroy();
     const bodyBytes = received.readUInt32BE(4);
     const canceller = new Canceller();
-    const current: Current = { canceller, missing: bodyBytes, body: undefined, fail: undefined, isAnswered: false };
+    const current: Current = { canceller, missing: bodyBytes, body: undefined, fail: undefined, response: 'none' };
     this.#current = current;
     this.#received = received.subarray(headEnd);
     this.#deps.onIdle(false);
@@ -140,21 +141,22 @@ export class FramedConnection {
 
   #respond(current: Current, answer: Answer): Promise<void> {
     const socket = this.#socket;
-    if (current.isAnswered || socket.destroyed) return Promise.resolve();
-    current.isAnswered = true;
+    if (current.response !== 'none' || socket.destroyed) return Promise.resolve();
+    current.response = 'sending';
     current.body = undefined;
     this.#advance();
     return new Promise((resolve) => {
       writeParts(socket, encodeResponse(answer), () => {
         resolve();
-        this.#finish(current);
+        current.response = 'sent';
+        if (this.#isClosing) socket.end();
+        else this.#takeBody(current);
       });
     });
   }
 
-  #finish(current: Current): void {
-    // The rest of a refused body is discarded until the peer, which has its response, hangs up.
-    if (current.missing > 0 || this.#isClosing) return void this.#socket.end();
+  #finish(): void {
+    if (this.#isClosing) return void this.#socket.end();
     this.#current = undefined;
     this.#deps.onIdle(true);
     if (this.#socket.isPaused()) this.#socket.resume();
