@@ -1,6 +1,6 @@
 // Runs the tests: bundles all *.test.ts of src, test and bench once, then one process a file, a few at a time, each with a
 // deadline. uvu alone passes a file without tests and waits for ever for a hung one: both are failures here, and so is a file that
-// leaves processes behind. `node scripts/test.mjs [part of a path]…`. The last line is `N passed, N failed`.
+// leaves processes behind. `node scripts/test.mjs [--repeat=N] [part of a path]…`. The last line is `N passed, N failed`.
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -8,6 +8,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import * as esbuild from 'esbuild';
 import { build } from '../build.mjs';
 import { compiledWat } from './compiled-wat.mjs';
@@ -34,7 +35,7 @@ const outputKept = 64 * 1024;
 const outDir = `.build/tests-${process.pid}`;
 
 /** `{ passed, failed }` over single tests. */
-export async function runTests(filters = []) {
+export async function runTests(filters = [], { repeat = 1 } = {}) {
   const files = ['src', 'test', 'bench'].flatMap((folder) => filesBelow(folder, ['.test.ts'])).filter((path) => filters.length === 0 || filters.some((filter) => path.includes(filter)));
   if (files.length === 0) {
     console.log(`no test files${filters.length === 0 ? '' : ` match ${filters.join(' ')}`}`);
@@ -60,10 +61,12 @@ export async function runTests(filters = []) {
   const runAll = (paths, { atOnce, limitMs }) => Promise.all(Array.from({ length: atOnce }, async () => {
     for (let path = paths.shift(); path !== undefined; path = paths.shift()) add(path, await runFile(path, path.startsWith('test/install/') ? installDeadlineMs : limitMs));
   }));
-  await runAll(bundled.built.filter((path) => !isHeavy(path)), { atOnce: parallel, limitMs: deadlineMs });
+  const runs = Array(repeat).fill(bundled.built).flat();
+  // Repeated runs look for races, which show when processes compete for the cores.
+  await runAll(runs.filter((path) => !isHeavy(path)), { atOnce: repeat > 1 ? 3 * parallel : parallel, limitMs: deadlineMs });
   await Promise.all([
-    runAll(bundled.built.filter((path) => isHeavy(path) && !waiting.test(path)), { atOnce: heavyParallel, limitMs: heavyDeadlineMs }),
-    runAll(bundled.built.filter((path) => waiting.test(path)), { atOnce: 1, limitMs: heavyDeadlineMs }),
+    runAll(runs.filter((path) => isHeavy(path) && !waiting.test(path)), { atOnce: heavyParallel, limitMs: heavyDeadlineMs }),
+    runAll(runs.filter((path) => waiting.test(path)), { atOnce: 1, limitMs: heavyDeadlineMs }),
   ]);
   return totals;
 }
@@ -173,7 +176,8 @@ function report(path, { failed, problem, output, ms }) {
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  const { passed, failed } = await runTests(process.argv.slice(2));
+  const { values, positionals } = parseArgs({ allowPositionals: true, options: { repeat: { type: 'string', default: '1' } } });
+  const { passed, failed } = await runTests(positionals, { repeat: Number(values.repeat) });
   console.log(`${passed} passed, ${failed} failed`);
   process.exitCode = failed === 0 ? 0 : 1;
 }
