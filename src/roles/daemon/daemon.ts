@@ -21,6 +21,7 @@ import { mustBeMounted } from '../../platform/mounted-disk.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { onStopSignals } from '../../platform/process-signals.ts';
+import { tuneCompiler } from '../../platform/tune-compiler.ts';
 import { learnHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
@@ -105,6 +106,8 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
     };
     void (async () => {
       for (const [at, each] of roles.entries()) if (await start(each, at) === 'failed') return;
+      // Only now, so that code which runs once at the start is not optimized.
+      tuneCompiler(roles.every(({ role }) => role === 'seeder') ? 'as-usual' : 'early');
     })();
   });
 }
