@@ -22,20 +22,21 @@ export const callLimits = {
   latencyBelievedMs: 2 * second,
   /** Requests that wait for one kind of call; more are refused with `overloaded`. */
   sharedWaitersMax: 16_384,
-  /** After a call has ended, the next one waits so long for its callers to return. */
+  /** After a call has ended, the next one waits for its callers while they return within so long of each other, and at most `sharedLingerMsMax`. */
   sharedLingerMs: 4,
+  sharedLingerMsMax: 30,
   /** A call that takes longer no longer holds up the next one. */
   sharedStallMs: 50,
   /** A node that lacks the route for shared calls is asked again after this time. */
   sharedRetryMs: 10 * second,
   /** Decoded rows that the queries at one index share; when there are more, all are dropped. */
   sharedViewBytesMax: 2 * MiB,
-  /** Callers that share the decoded rows of the applied state; then the rows are dropped. */
-  appliedRowsUsesMax: 128,
+  /** Decoded rows that one group of entries leaves to the next; beyond it they are all dropped. */
+  spareDraftBytesMax: 256 * KiB,
   /** A follower that nothing waits for applies at most this often: large groups cost less for each entry. */
   followerApplyMs: 100,
   /** The state's changed rows stay in memory so long, unless a query needs them or there are more than `unwrittenRowsMax`. */
-  stateFlushMs: 100,
+  stateFlushMs: 1000,
   unwrittenRowsMax: 4096,
   /** A leader waits so long for another entry before it announces a new commit index by itself. */
   heldCommitMs: 20,

@@ -87,7 +87,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   /** The last batch that was handed to the store. It stays rejected after a failure. */
   #written: { readonly index: LogIndex; readonly done: Promise<void> };
   #storedIndex: LogIndex;
-  #decoded: { readonly rows: Rows; uses: number } | undefined;
+  /** Has no changes, and holds rows of the applied state decoded. An evaluation takes it, and returns it when it is committed. */
+  #spareDraft: Draft | undefined;
   /** Evaluated on the current state. */
   #anticipated: Promise<Evaluated | undefined> | undefined;
   #isApplying = false;
@@ -158,11 +159,10 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     },
   };
 
-  /** Like `rows`, but decoded once for all callers at this index. Only for use before the next `await`. */
+  /** Like `rows`, but each row is decoded once until it changes. Only for use before the next `await`. */
   appliedRows(): Rows {
-    if (this.#decoded === undefined || this.#decoded.uses >= limits.appliedRowsUsesMax) this.#decoded = { rows: this.#draft(), uses: 0 };
-    this.#decoded.uses += 1;
-    return this.#decoded.rows;
+    this.#spareDraft = this.#takeDraft();
+    return this.#spareDraft;
   }
 
   stats(): MachineStats {
@@ -218,8 +218,14 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     await this.#deps.kv.close();
   }
 
-  #draft(): Draft {
-    return new Draft({ get: (key) => this.#read(key) }, this.#options.group);
+  #takeDraft(): Draft {
+    const spare = this.#spareDraft;
+    this.#spareDraft = undefined;
+    return spare !== undefined && this.#mayKeep(spare) ? spare : new Draft({ get: (key) => this.#read(key) }, this.#options.group);
+  }
+
+  #mayKeep(draft: Draft): boolean {
+    return draft.bytesHeld <= Math.min(limits.spareDraftBytesMax, this.#options.cacheBytes);
   }
 
   /** Continues `begun`, which covers the first entries of the group. */
@@ -228,7 +234,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     const rest = group.slice(begun?.group.length ?? 0);
     const entries = rest.map((committed) => (committed.data.length === 0 ? undefined : mustDecode(committed)));
     await this.#prefetch(entries);
-    const draft = begun?.draft ?? this.#draft();
+    const draft = begun?.draft ?? this.#takeDraft();
     let progress = begun?.progress ?? this.#progress;
     const turns = new Turns({ msMax: limits.applyBlockMsMax }, this.#deps);
     const results = [...(begun?.results ?? [])];
@@ -276,7 +282,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       const key = toBytes(change.key);
       this.#hash.note(key, change);
       const row: KvWrite = change.after === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: change.after };
-      if (waits) this.#unwritten.set(change.key, row);
+      if (waits) this.#unwritten.set(change.key, row, change.before === undefined ? 'new' : 'existing');
       else writes.push(row);
     }
     if (!waits) {
@@ -284,7 +290,6 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       await this.#write(writes, progress);
       this.#isWriting = false;
     }
-    this.#decoded = undefined;
     for (const change of changes) this.#cache.learn(change.key, change.after ?? null);
     const leaseChanges = this.changeCounts.of([treeLeasesFact]);
     for (const { key } of changes) this.changeCounts.note(key);
@@ -295,6 +300,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     if (this.#marks.length > limits.stateMarksMax) this.#marks.shift();
     this.#clusterAge = draft.get(clockFact, 'only') ?? this.#clusterAge;
     this.#level = draft.get(foundedFact, 'only')?.level ?? this.#level;
+    draft.settle();
+    this.#spareDraft = this.#mayKeep(draft) ? draft : undefined;
   }
 
   /** Unwritten rows, further ones, state hash and progress in one durable batch. */

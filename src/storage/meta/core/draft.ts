@@ -17,16 +17,19 @@ export interface RowChange {
 
 interface Cell {
   readonly key: Key;
-  readonly before: Uint8Array | undefined;
+  before: Uint8Array | undefined;
   readonly form: { readonly encode: (row: never) => Uint8Array | undefined; readonly decode: (bytes: Uint8Array) => unknown };
   /** `asStored`: nobody has asked yet what `before` says. */
   row: unknown;
   changed: boolean;
+  /** It is in `#written`. */
+  isListed: boolean;
   /** The row as bytes, once sealed. */
   encoded: Uint8Array | undefined;
 }
 
 const asStored = Symbol('as stored');
+const cellOverheadBytes = 300;
 
 type Undo = Readonly<Pick<Cell, 'row' | 'changed' | 'encoded'>> & { readonly cell: Cell };
 
@@ -37,6 +40,9 @@ export class Draft implements Rows {
   readonly #heads: readonly string[];
   readonly #cells = new Map<Key, Cell>();
   readonly #named = new RowMemo<Cell>();
+  /** Also cells whose change was rolled back. */
+  #written: Cell[] = [];
+  #bytesRead = 0;
   /** What was written since the last savepoint, and while more is held what was written before it. */
   #journal: Undo[] = [];
   #savedAt = 0;
@@ -66,7 +72,7 @@ export class Draft implements Rows {
     const key = this.#key(table, name);
     let cell = this.#cells.get(key);
     if (cell === undefined) {
-      cell = { key, before: undefined, form: table, row: undefined, changed: false, encoded: undefined };
+      cell = { key, before: undefined, form: table, row: undefined, changed: false, isListed: false, encoded: undefined };
       this.#cells.set(key, cell);
     }
     this.#set(cell, row);
@@ -117,7 +123,7 @@ export class Draft implements Rows {
   /** Rows that differ from the view. */
   changes(): RowChange[] {
     const changes: RowChange[] = [];
-    for (const cell of this.#cells.values()) {
+    for (const cell of this.#written) {
       if (!cell.changed) continue;
       const after = cell.row === undefined ? undefined : mustExist(encodedRow(cell), 'a row that stays was sealed');
       if (after === undefined && cell.before === undefined) continue;
@@ -125,6 +131,26 @@ export class Draft implements Rows {
       changes.push({ key: cell.key, before: cell.before, after });
     }
     return changes;
+  }
+
+  /** Call when the view has taken over `changes()`. The draft is then as good as a new one, and keeps the rows that it has only read decoded. */
+  settle(): void {
+    for (const cell of this.#written) {
+      cell.isListed = false;
+      if (!cell.changed) continue;
+      cell.before = cell.row === undefined ? undefined : encodedRow(cell);
+      cell.row = cell.before === undefined ? undefined : asStored;
+      cell.changed = false;
+      cell.encoded = undefined;
+      this.#bytesRead += cell.before?.length ?? 0;
+    }
+    this.#written = [];
+    this.#journal = [];
+  }
+
+  /** An estimate of its memory once it is settled. */
+  get bytesHeld(): number {
+    return this.#bytesRead + cellOverheadBytes * this.#cells.size;
   }
 
   #undo(from: number): void {
@@ -150,13 +176,16 @@ export class Draft implements Rows {
     const known = this.#cells.get(key);
     if (known !== undefined) return known;
     const before = this.#view.get(key);
-    const cell: Cell = { key, before, form: table, row: before === undefined ? undefined : asStored, changed: false, encoded: undefined };
+    const cell: Cell = { key, before, form: table, row: before === undefined ? undefined : asStored, changed: false, isListed: false, encoded: undefined };
+    this.#bytesRead += before?.length ?? 0;
     this.#cells.set(key, cell);
     return cell;
   };
 
   #set(cell: Cell, row: unknown): void {
     this.#journal.push({ cell, row: cell.row, changed: cell.changed, encoded: cell.encoded });
+    if (!cell.isListed) this.#written.push(cell);
+    cell.isListed = true;
     cell.row = row;
     cell.changed = true;
     cell.encoded = undefined;

@@ -18,7 +18,8 @@ export function carryRetention(context: Context): void {
   if (moved === undefined || context.level < 5 || !hasRules(draft)) return;
   for (const { ino, from } of moved) {
     // Most are removals and renames within a directory.
-    if (from === directoryOf(draft, ino) && draft.get(namesTable, ino) === undefined) continue;
+    const hasOneName = draft.get(inodeTable, ino)?.links === 1 || draft.get(namesTable, ino) === undefined;
+    if (hasOneName && from === directoryOf(draft, ino)) continue;
     const old = wayFrom(context, ino, from);
     if (old !== undefined) carry(context, ino, old);
     spreadRetention(context, ino);

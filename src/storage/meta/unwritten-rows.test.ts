@@ -1,0 +1,34 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type Key, toBytes } from './core/key.ts';
+import { UnwrittenRows } from './unwritten-rows.ts';
+
+/** Steps: `+` creates the row, `-` removes it, and `w` writes. Returns what each write has. */
+async function writesOf(steps: string, exists: boolean) {
+  const rows = new UnwrittenRows();
+  const key = toBytes('k');
+  const written: string[] = [];
+  let isThere = exists;
+  for (const step of steps) {
+    if (step === 'w') {
+      await rows.writeWith(async (writes) => void written.push([...writes].map(({ kind }) => kind).join()));
+      continue;
+    }
+    const write = step === '+' ? ({ kind: 'put', key, value: key } as const) : ({ kind: 'delete', key } as const);
+    rows.set('k' as Key, write, isThere ? 'existing' : 'new');
+    isThere = step === '+';
+  }
+  return written;
+}
+
+test('a row that is created and removed between two writes is not written', async () => {
+  assert.equal(await writesOf('+-w', false), ['']);
+  assert.equal(await writesOf('++-+w', false), ['put']);
+});
+
+test('a row that the store has, or is about to get, is removed there', async () => {
+  assert.equal(await writesOf('-+-w', true), ['delete']);
+  assert.equal(await writesOf('+w-w', false), ['put', 'delete']);
+});
+
+test.run();
