@@ -62,6 +62,38 @@ test('a call begins as soon as the callers of the last one are back', async () =
   assert.equal(groups(), ['a b', 'c d']);
 });
 
+test('after a lone request the next one leaves without waiting for the event loop', async () => {
+  const { clock, calls, groups, run } = setUp();
+  run('a');
+  await clock.advance(0);
+  calls[0]?.end();
+  await clock.advance(0);
+  for (const item of ['b', 'c', 'd']) run(item);
+  assert.equal(groups(), ['a', 'b']);
+  calls[1]?.end();
+  await clock.advance(limits.sharedLingerMs);
+  assert.equal(groups(), ['a', 'b', 'c d']);
+});
+
+test('a call waits while callers keep returning, but not after a gap and not beyond its bound', async () => {
+  const stepMs = limits.sharedLingerMs - 1;
+  const sentAfter = async (returning: number, thenMs: number) => {
+    const { clock, calls, run } = setUp();
+    for (let count = 0; count < 50; count += 1) run('a');
+    await clock.advance(0);
+    calls[0]?.end();
+    for (let count = 0; count < returning; count += 1) {
+      await clock.advance(stepMs);
+      run('b');
+    }
+    await clock.advance(thenMs);
+    return calls[1]?.items.length;
+  };
+  assert.is(await sentAfter(3, stepMs), undefined);
+  assert.is(await sentAfter(3, limits.sharedLingerMs), 3);
+  assert.is(await sentAfter(20, 0), Math.ceil(limits.sharedLingerMsMax / stepMs) - 1);
+});
+
 test('a stalled call does not hold up the next one', async () => {
   const { clock, groups, run } = setUp();
   run('a');

@@ -10,7 +10,8 @@ import { Canceller } from './canceller.ts';
 
 /**
  * When a call begins. `after-turn`: when none is in flight and the event loop has handled all input that is ready.
- * `linger`: also waits a moment for as many requests as the last call had, since their clients tend to return.
+ * `linger`: also waits for as many requests as the last call had, since their clients tend to return, but only while they keep coming.
+ * After a lone request, the next one leaves at once in both cases.
  */
 export type Gathering = 'after-turn' | 'linger';
 
@@ -48,7 +49,10 @@ export class SharedCalls<Item, Result> {
   #waiting: Request<Item, Result>[] = [];
   /** The call that the next one waits for. */
   #current: { readonly flight: Flight; readonly sinceMs: number } | undefined;
-  #expected = { requests: 0, untilMs: 0 };
+  #expected = nobody;
+  #lastArrivalMs = 0;
+  /** The last call had one request, and no other came meanwhile. */
+  #isLone = false;
   #timer: { readonly dueMs: number; readonly cancel: CancelTimer } | undefined;
 
   constructor(options: SharedCallsOptions<Item>, deps: SharedCallsDeps<Item, Result>) {
@@ -64,7 +68,9 @@ export class SharedCalls<Item, Result> {
         return reject(new OffshoreError('overloaded', { waiting: this.#waiting.length }));
       const request: Request<Item, Result> = { item, resolve, reject, stopListening: nothing, flight: undefined };
       request.stopListening = onAbort(signal, () => this.#leave(request, signal));
-      this.#waiting.push(request);
+      const isFirst = this.#waiting.push(request) === 1 && this.#current === undefined;
+      if (isFirst && this.#isLone) return this.#begin();
+      if (this.#expected.requests > 0) this.#lastArrivalMs = this.#deps.clock.monotonicMs();
       this.#plan();
     });
   }
@@ -83,15 +89,23 @@ export class SharedCalls<Item, Result> {
     const dueMs = this.#dueMs();
     if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
     this.#timer?.cancel();
-    const cancel = clock.schedule(Math.max(0, dueMs - clock.monotonicMs()), () => this.#begin());
+    const cancel = clock.schedule(Math.max(0, dueMs - clock.monotonicMs()), () => this.#wake(dueMs));
     this.#timer = { dueMs, cancel };
+  }
+
+  #wake(plannedMs: number): void {
+    this.#timer = undefined;
+    const dueMs = this.#dueMs();
+    if (dueMs > plannedMs && dueMs > this.#deps.clock.monotonicMs()) this.#plan();
+    else this.#begin();
   }
 
   /** 0: now. */
   #dueMs(): number {
     if (this.#waiting.length >= this.#options.itemsMax) return 0;
     if (this.#current !== undefined) return this.#current.sinceMs + limits.sharedStallMs;
-    return this.#waiting.length < this.#expected.requests ? this.#expected.untilMs : 0;
+    if (this.#waiting.length >= this.#expected.requests) return 0;
+    return Math.min(this.#lastArrivalMs + limits.sharedLingerMs, this.#expected.untilMs);
   }
 
   #begin(): void {
@@ -102,7 +116,8 @@ export class SharedCalls<Item, Result> {
     if (group.length === 0) return;
     // What did not fit need not wait for this call.
     this.#current = this.#waiting.length > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
-    this.#expected = { requests: 0, untilMs: 0 };
+    this.#expected = nobody;
+    this.#isLone = false;
     void this.#fly(group, flight);
     this.#plan();
   }
@@ -135,13 +150,16 @@ export class SharedCalls<Item, Result> {
     for (const { stopListening } of group) stopListening();
     if (this.#current?.flight !== flight) return;
     this.#current = undefined;
-    if (this.#options.gathering === 'linger')
-      this.#expected = {
-        requests: group.length + this.#waiting.length,
-        untilMs: clock.monotonicMs() + limits.sharedLingerMs,
-      };
+    const requests = group.length + this.#waiting.length;
+    this.#isLone = requests === 1;
+    if (this.#options.gathering === 'linger' && requests > 1) {
+      this.#lastArrivalMs = clock.monotonicMs();
+      this.#expected = { requests, untilMs: this.#lastArrivalMs + limits.sharedLingerMsMax };
+    }
     this.#plan();
   }
 }
+
+const nobody = { requests: 0, untilMs: 0 };
 
 function nothing(): void {}

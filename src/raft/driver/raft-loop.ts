@@ -16,7 +16,6 @@ import { DiskWatchdog } from './disk-watchdog.ts';
 import { EarlyCampaign, turnOf } from './early-campaign.ts';
 import type { EntryNote } from './entry-preparer.ts';
 import { FloorWatch } from './floor-watch.ts';
-import { HeldCommits } from './held-commits.ts';
 import { Housekeeping, type Trimmed } from './housekeeping.ts';
 import { Inbox } from './inbox.ts';
 import { LeaderWatch } from './leader-watch.ts';
@@ -25,6 +24,7 @@ import type { InstalledState, LogPlace } from './log-store.ts';
 import type { LoopDeps, LoopParts } from './loop-parts.ts';
 import { makeCore, step } from './make-core.ts';
 import { canBeTrue, isForLeader, mustBeFetched } from './message-check.ts';
+import { Outbox } from './outbox.ts';
 import { Proposals } from './proposals.ts';
 import { Proposer } from './proposer.ts';
 import type { FetchedPart } from './raft-status.ts';
@@ -33,7 +33,6 @@ import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import { decodeTicket } from './snapshot-ticket.ts';
 import { StateOffers } from './state-offers.ts';
-import { SpareHeartbeats } from './spare-heartbeats.ts';
 import { StateSide } from './state-side.ts';
 import { Ticker } from './ticker.ts';
 import { Transport } from './transport.ts';
@@ -57,8 +56,7 @@ export class RaftLoop<Result> {
   readonly #append: AppendThread;
   readonly #receiver: SnapshotReceiver;
   readonly #house: Housekeeping;
-  readonly #held: HeldCommits;
-  readonly #spare: SpareHeartbeats;
+  readonly #outbox: Outbox;
   readonly #offers = new StateOffers();
   readonly #campaign: EarlyCampaign;
   readonly #electionMs: number;
@@ -75,8 +73,7 @@ export class RaftLoop<Result> {
     this.leader = new LeaderWatch({ self: self.id }, deps);
     this.transport = this.#makeTransport();
     this.side = this.#makeSide();
-    this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
-    this.#spare = new SpareHeartbeats({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
+    this.#outbox = new Outbox({ clock: deps.clock, send: (messages) => this.#guard(() => this.#sendOut(messages)) });
     this.snapshots = new SnapshotSender({ clock: deps.clock, failed: this.#failed, pin: () => this.side.pin(), idPrefix: `${self.id}-${parts.run}` });
     this.#receiver = this.#makeReceiver();
     this.#append = new AppendThread({
@@ -239,8 +236,7 @@ export class RaftLoop<Result> {
     if (this.#phase === 'ended') return;
     this.#phase = 'ended';
     this.#ticker.stop();
-    this.#held.close();
-    this.#spare.close();
+    this.#outbox.close();
     this.#campaign.disarm();
     this.proposals.close(error);
     this.reads.close(error);
@@ -269,7 +265,7 @@ export class RaftLoop<Result> {
   #stepPeer(message: Message): void {
     const status = this.#core.basicStatus();
     if (!canBeTrue(message, status)) return this.transport.hangUp(message.from as NodeId);
-    this.#spare.heard(message);
+    this.#outbox.heard(message);
     // This tracker led when it was sent; whoever asks will ask again.
     if (isForLeader(message) && status.role !== 'leader') return;
     // Below the second floor nothing is taken that must be written; votes, heartbeats and reads go on.
@@ -287,18 +283,15 @@ export class RaftLoop<Result> {
     this.#house.tick();
   }
 
-  /** `heartbeats`: those of a tick must reach every follower, those of a read only a majority. */
   #handleReady(ready: Ready, heartbeats: 'all' | 'majority'): void {
     const term = ready.hardState?.term ?? this.#termSeen;
     if (ready.softState !== undefined || term !== this.#termSeen) this.#roleMayHaveChanged();
     if (term !== this.#termSeen) this.#campaign.giveWay();
     this.#termSeen = term;
     for (const read of ready.readStates) this.reads.answered({ context: read.context, index: read.index as LogIndex }, this.side.applied.index);
-    if (ready.readStates.length > 0) this.#spare.confirmed();
     this.#offers.judge(ready.messages);
     // Peers first: they work while this tracker does.
-    const outgoing = ready.messages.filter(({ to }) => to !== localAppendThread && to !== localApplyThread);
-    this.#sendOut(this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing)));
+    this.#sendOut(this.#outbox.pass(ready, heartbeats));
     for (const message of ready.messages) {
       if (message.to === localAppendThread) this.#append.enqueue(message);
       else if (message.to === localApplyThread) this.side.enqueue(message);
@@ -364,7 +357,9 @@ export class RaftLoop<Result> {
 
   #arrived(message: Message, bytes: number): void {
     this.#inbox.fromPeer(message, bytes);
-    this.wake();
+    // A heartbeat with a context, or its response, holds up a read, and gains nothing from waiting for other input.
+    if (message.context.length > 0 && this.#turn === 'none') this.turnNow();
+    else this.wake();
   }
 
   /** A state that it may have been fetching is offered again as soon as it answers: it is back before its silence would have been noticed. */
