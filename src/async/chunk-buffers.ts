@@ -34,6 +34,15 @@ export class ChunkBuffers {
     this.#freeBytes += buffer.byteLength;
   }
 
+  isLent({ buffer }: Uint8Array): boolean {
+    return this.#lent.has(buffer);
+  }
+
+  /** For a lent buffer that comes back from another thread, as a new object. */
+  adopt({ buffer }: Uint8Array): void {
+    this.#lent.add(buffer);
+  }
+
   /** The caller keeps no reference to these bytes, so the socket that sends them is their last user. */
   handOver(bytes: Uint8Array): Uint8Array {
     if (this.#lent.has(bytes.buffer)) this.#handedOver.add(bytes);

@@ -1,5 +1,5 @@
 // Port: naming a chunk by its bytes. Implementation: platform/hash-pool, which computes off the main thread.
-// An implementation must not keep, change or detach the bytes: the caller sends them afterwards.
+// Except in `nameOwned`, an implementation must not keep, change or detach the bytes: the caller sends them afterwards.
 
 import type { ChunkId } from '../base/ids.ts';
 
@@ -13,6 +13,8 @@ export interface HashedChunk {
 export interface ChunkHasher {
   /** Answers in any order; the caller bounds how many it asks for at once. */
   name(bytes: Uint8Array): Promise<ChunkId>;
+  /** Spares a copy where the caller has the only view of a buffer. That view may be detached; the returned one replaces it. */
+  nameOwned?(bytes: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }>;
   /** The checksums too, for whoever stores the chunk; a third more work. */
   hash(bytes: Uint8Array): Promise<HashedChunk>;
 }

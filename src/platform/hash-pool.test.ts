@@ -3,6 +3,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { chunkBuffers } from '../async/chunk-buffers.ts';
+import { mustExist } from '../base/assert.ts';
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { hashInline, hashPool } from './hash-pool.ts';
@@ -20,6 +22,20 @@ test('small, large and shared bytes hash alike on every path', async () => {
     assert.equal(hashed[i], hashInline(bytes));
     assert.is(await pool.name(bytes), hashed[i]?.chunk);
   }
+  await pool.close();
+});
+
+test('a pooled buffer is hashed without a copy and stays in the pool; other memory is left as it is', async () => {
+  const pool = hashPool({ threads: 1 });
+  const [sent, pooled] = [randomBytes(700_001), mustExist(chunkBuffers.take(700_001), 'it is pooled')];
+  pooled.set(sent);
+
+  const [moved, kept] = [await pool.nameOwned(pooled), await pool.nameOwned(sent)];
+
+  assert.equal([moved.chunk, kept.chunk], Array(2).fill(hashInline(sent).chunk));
+  assert.equal([pooled.length, sent.equals(moved.bytes), kept.bytes === sent], [0, true, true]);
+  chunkBuffers.giveBack(moved.bytes);
+  assert.is(chunkBuffers.take(700_001)?.buffer, moved.bytes.buffer);
   await pool.close();
 });
 

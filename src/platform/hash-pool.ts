@@ -1,5 +1,5 @@
 // Names chunks off the main thread: SHA-256 of the body and CRC-32 of its blocks, in a few worker threads started when first needed.
-// It must never detach or keep a caller's bytes: they are read where they are when shared, else copied into a shared slot of the thread.
+// It never keeps a caller's bytes: they are read where they are when shared, transferred and back by `nameOwned`, else copied into a shared slot of the thread.
 // Sharing pays only for a few buffers used again and again: a thread lets go of shared memory late (400 fresh buffers of 4 MiB, one
 // after the other: 1.1 GB resident, against 97 MB when they are copied; the copy costs the main thread 1.3 ms each).
 
@@ -7,6 +7,7 @@ import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
+import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { mustExist } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { ChunkId } from '../base/ids.ts';
@@ -14,7 +15,7 @@ import { limits } from '../base/limits.ts';
 import type { ChunkHasher, HashedChunk } from '../erasure/chunk-hasher.ts';
 import { expectBodies } from './expect-bodies.ts';
 
-export interface HashPool extends ChunkHasher {
+export interface HashPool extends Required<ChunkHasher> {
   /** Hashes that are under way fail as `aborted`. */
   close(): Promise<void>;
 }
@@ -22,14 +23,18 @@ export interface HashPool extends ChunkHasher {
 interface Job {
   readonly bytes: Uint8Array;
   readonly wants: Task['wants'];
-  resolve(hashed: HashedChunk): void;
+  readonly memory: 'kept' | 'transferred';
+  resolve(result: Result): void;
   reject(error: Error): void;
 }
 
-/** What a thread is sent: a view of shared memory. The same names are used in `threadSource`. */
+/** `bytes`: of a buffer that was transferred. */
+type Result = HashedChunk & { readonly bytes?: Uint8Array };
+
+/** What a thread is sent. The same names are used in `threadSource`. */
 interface Task {
   readonly wants: 'name' | 'checksums';
-  readonly buffer: SharedArrayBuffer;
+  readonly buffer: ArrayBufferLike;
   readonly offset: number;
   readonly length: number;
 }
@@ -43,7 +48,9 @@ parentPort.on('message', ({ wants, buffer, offset, length }) => {
   const bytes = new Uint8Array(buffer, offset, length);
   const blockCrcs = new Uint32Array(wants === 'name' ? 0 : Math.ceil(length / blockBytes));
   for (let i = 0; i < blockCrcs.length; i += 1) blockCrcs[i] = crc32(bytes.subarray(i * blockBytes, (i + 1) * blockBytes));
-  parentPort.postMessage({ chunk: createHash('sha256').update(bytes).digest('hex'), blockCrcs });
+  const hashed = { chunk: createHash('sha256').update(bytes).digest('hex'), blockCrcs };
+  if (buffer instanceof SharedArrayBuffer) parentPort.postMessage(hashed);
+  else parentPort.postMessage(Object.assign(hashed, { bytes }), [buffer]);
 });
 `;
 
@@ -76,15 +83,23 @@ class ThreadPool implements HashPool {
     return bytes.length <= limits.hashInlineBytesMax ? nameInline(bytes) : (await this.#enqueue(bytes, 'name')).chunk;
   }
 
+  async nameOwned(owned: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }> {
+    // Other memory may be part of something larger.
+    if (!chunkBuffers.isLent(owned)) return { chunk: await this.name(owned), bytes: owned };
+    const { chunk, bytes = owned } = await this.#enqueue(owned, 'name', 'transferred');
+    chunkBuffers.adopt(bytes);
+    return { chunk, bytes };
+  }
+
   async hash(bytes: Uint8Array): Promise<HashedChunk> {
     return bytes.length <= limits.hashInlineBytesMax ? hashInline(bytes) : this.#enqueue(bytes, 'checksums');
   }
 
-  async #enqueue(bytes: Uint8Array, wants: Task['wants']): Promise<HashedChunk> {
+  async #enqueue(bytes: Uint8Array, wants: Task['wants'], memory: Job['memory'] = 'kept'): Promise<Result> {
     if (this.#closed) throw new OffshoreError('aborted', { reason: 'hashing was stopped' });
     if (this.#waiting.length >= limits.hashQueueMax) throw new OffshoreError('overloaded', { queue: 'hash' });
-    return new Promise<HashedChunk>((resolve, reject) => {
-      this.#waiting.push({ bytes, wants, resolve, reject });
+    return new Promise<Result>((resolve, reject) => {
+      this.#waiting.push({ bytes, wants, memory, resolve, reject });
       this.#next();
     });
   }
@@ -127,7 +142,7 @@ class HashThread {
   constructor(events: { readonly onIdle: () => void; readonly onEnd: () => void }) {
     this.#worker = new Worker(threadSource, { eval: true, workerData: limits.blockBytes });
     this.#worker.unref();
-    this.#worker.on('message', (hashed: HashedChunk) => {
+    this.#worker.on('message', (hashed: Result) => {
       const job = mustExist(this.#job, 'a thread answers only while it has a job');
       this.#job = undefined;
       this.#worker.unref();
@@ -150,7 +165,7 @@ class HashThread {
   run(job: Job): void {
     this.#job = job;
     this.#worker.ref();
-    this.#worker.postMessage(this.#toTask(job));
+    this.#worker.postMessage(this.#toTask(job), job.memory === 'transferred' ? [job.bytes.buffer as ArrayBuffer] : []);
   }
 
   async stop(): Promise<void> {
@@ -158,8 +173,8 @@ class HashThread {
   }
 
   /** Copying 4 MiB into a slot that is in cache already costs a tenth of hashing them; structured cloning costs several times that. */
-  #toTask({ bytes, wants }: Job): Task {
-    if (bytes.buffer instanceof SharedArrayBuffer) return { wants, buffer: bytes.buffer, offset: bytes.byteOffset, length: bytes.length };
+  #toTask({ bytes, wants, memory }: Job): Task {
+    if (memory === 'transferred' || bytes.buffer instanceof SharedArrayBuffer) return { wants, buffer: bytes.buffer, offset: bytes.byteOffset, length: bytes.length };
     if (this.#slot === undefined || this.#slot.byteLength < bytes.length) this.#slot = new SharedArrayBuffer(Math.max(limits.chunkBytesMax, bytes.length));
     // `set` into shared memory copies byte by byte when the source is not aligned, five times as slowly.
     Buffer.from(this.#slot, 0, bytes.length).fill(bytes);

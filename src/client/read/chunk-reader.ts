@@ -134,9 +134,11 @@ export class ChunkReader {
 
   async #fetch(copy: SeederInfo, chunk: ChunkToRead, tries: Tries, signal: AbortSignal): Promise<Uint8Array> {
     return this.#tried(copy, chunk, tries, signal, async () => {
-      const bytes = await this.#deps.seeders.get(copy, chunk, signal);
-      if (await this.#deps.hasher.name(bytes) === chunk.chunk) return bytes;
-      this.#deps.seeders.blame(copy);
+      const { seeders, hasher } = this.#deps;
+      const bytes = await seeders.get(copy, chunk, signal);
+      const named = await hasher.nameOwned?.(bytes) ?? { chunk: await hasher.name(bytes), bytes };
+      if (named.chunk === chunk.chunk) return named.bytes;
+      seeders.blame(copy);
       throw new OffshoreError('chunk-corrupt', { chunk: chunk.chunk, node: copy.name });
     });
   }
