@@ -44,9 +44,10 @@ export class KnownFolders {
     this.#clock = clock;
   }
 
-  find(call: Asking): KnownFolder | undefined {
+  /** An entry expires only for PUT: its storage class can come from outside the directories that the leader checks. */
+  find(call: Asking, method: 'PUT' | 'DELETE'): KnownFolder | undefined {
     const folder = this.#folders.get(nameOf(call));
-    const isUsable = folder !== undefined && folder.untilMs > this.#clock.monotonicMs();
+    const isUsable = folder !== undefined && (method === 'DELETE' || folder.untilMs > this.#clock.monotonicMs());
     return isUsable && !isMarker(call.request.key) && !call.request.headers.has('x-amz-expected-bucket-owner')
       ? folder
       : undefined;

@@ -76,7 +76,7 @@ export async function deleteObjects(call: Call): Promise<HttpReply> {
 
 /** Without a look at the key, in a folder where the caller has just written. False when the key needs one. */
 async function removeKnown(call: Call): Promise<boolean> {
-  const folder = call.folders.find(call);
+  const folder = call.folders.find(call, 'DELETE');
   if (folder === undefined) return false;
   const path = pathIn(call.request.bucket, namesOf(call.request.key));
   const client = clientFor(call, { as: 'caller' });

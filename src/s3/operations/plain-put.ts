@@ -32,7 +32,7 @@ const lockHeaders = ['mode', 'retain-until-date', 'legal-hold'].map((name) => `x
 export async function putPlain(call: Call, labels: ObjectLabels): Promise<Received | undefined> {
   const { request, signal, folders, clock } = call;
   const { bucket, key, headers } = request;
-  const folder = folders.find(call);
+  const folder = folders.find(call, 'PUT');
   if (folder === undefined || (labels.acl ?? 'private') !== 'private' || isConditional(headers)) return undefined;
   const path = pathIn(bucket, namesOf(key));
   const { settings, storageClass } = folder;
