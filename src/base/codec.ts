@@ -60,12 +60,16 @@ export class ByteWriter {
   /** LEB128 of a safe integer at or above 0: 1 to 8 bytes. */
   varint(value: number): this {
     if (!isCount(value)) return this.#refuse('varint takes a safe integer at or above 0');
+    if (value < 0x80) return this.u8(value);
+    let length = 2;
+    for (let bound = 0x4000; value >= bound; bound *= 0x80) length += 1;
+    let at = this.#grow(length);
+    const bytes = this.#bytes;
     let rest = value;
-    while (rest >= 0x80) {
-      this.u8((rest % 0x80) | 0x80);
-      rest = Math.floor(rest / 0x80);
-    }
-    return this.u8(rest);
+    // `|` keeps the low bits of any safe integer, and the array keeps eight of them.
+    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes[at++] = rest | 0x80;
+    bytes[at] = rest;
+    return this;
   }
 
   /** Bytes without a length: the reader must know how many there are. */
@@ -99,7 +103,8 @@ export class ByteWriter {
   /** What was written; the writer must not be used afterwards. */
   finish(): Uint8Array {
     assert(this.#broken === undefined, this.#broken ?? '');
-    const [bytes, length] = [this.#bytes, this.#length];
+    const bytes = this.#bytes;
+    const length = this.#length;
     this.#bytes = used;
     this.#length = 0;
     if (bytes.length !== scratchBytes) return bytes.subarray(0, length);
@@ -130,14 +135,15 @@ export class ByteWriter {
 
   #grow(by: number): number {
     const at = this.#length;
-    const needed = at + by;
-    if (needed > this.#bytes.length) {
-      const bigger = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
-      bigger.set(this.#bytes.subarray(0, at));
-      this.#bytes = bigger;
-    }
-    this.#length = needed;
+    this.#length = at + by;
+    if (at + by > this.#bytes.length) this.#enlarge();
     return at;
+  }
+
+  #enlarge(): void {
+    const bigger = new Uint8Array(Math.max(this.#length, this.#bytes.length * 2));
+    bigger.set(this.#bytes);
+    this.#bytes = bigger;
   }
 }
 
@@ -186,7 +192,9 @@ export class ByteReader {
     let value = 0;
     let scale = 1;
     for (let i = 0; i < 8; i += 1) {
-      const byte = this.u8();
+      const byte = this.#bytes[this.#at];
+      if (byte === undefined) throw new DecodeError('input ends too early');
+      this.#at += 1;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
         // One number has one form, so that what is read and written again keeps its bytes, and its hash.
@@ -244,9 +252,9 @@ export class ByteReader {
   }
 
   #take(length: number): number {
-    if (length > this.remaining) throw new DecodeError('input ends too early');
     const at = this.#at;
-    this.#at += length;
+    if (at + length > this.#bytes.length) throw new DecodeError('input ends too early');
+    this.#at = at + length;
     return at;
   }
 }

@@ -228,8 +228,11 @@ const bucketRecord = v.object({
 
 /** Of a file that was changed since, only the labels. Undefined for a node that S3 never wrote. */
 export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
+  const value = node.extended?.find(({ name }) => name === s3Attributes.object)?.value;
+  if (value === undefined) return undefined;
+  const bare = bareRecord.exec(Buffer.from(value, 'base64').toString('latin1'));
+  if (bare !== null && bare[2] === node.contentId) return { etag: bare[1], content: bare[2] };
   const json = attributeJson(node, s3Attributes.object);
-  if (isBareRecord(json) && json.content === node.contentId) return json;
   const read = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
   if (read?.success !== true) return undefined;
   const { otherChecksum, ...record } = read.output;
@@ -238,16 +241,8 @@ export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): Ob
   return otherChecksum === undefined ? record : { ...record, checksum: otherChecksum };
 }
 
-/** Most records have nothing else, and the schema would take half of a listing's time. */
-function isBareRecord(json: unknown): json is { readonly content: string; readonly etag: string } {
-  const { content, etag } = Object(json) as Readonly<Record<string, unknown>>;
-  return (
-    typeof content === 'string' &&
-    typeof etag === 'string' &&
-    plainForm.test(etag) &&
-    Object.keys(Object(json)).length === 2
-  );
-}
+/** Most records have nothing else, and parsing them would take half of a listing's time. */
+const bareRecord = /^\{"etag":"([\w-]+)","content":"(\w+)"\}$/;
 
 /** By the attribute's value: a few buckets are read again and again. */
 const bucketRecords = new Map<string, BucketRecord>();

@@ -17,6 +17,7 @@ type Known = { readonly pipe?: readonly [Known, ...Step[]] } & (
   | { readonly type: 'exact_optional'; readonly wrapped: Known }
   | { readonly type: 'array'; readonly item: Known }
   | { readonly type: 'object' | 'loose_object'; readonly entries: Readonly<Record<string, Known>> }
+  | { readonly type: 'lazy'; readonly getter: (input: undefined) => Known }
   | { readonly type: 'variant'; readonly options: readonly Known[] }
 );
 type Step =
@@ -114,6 +115,8 @@ function toFirstTest(schema: Known): Test {
     case 'object':
     case 'loose_object':
       return toFieldsTest(Object.entries(schema.entries).map(([name, field]) => [name, toTest(field)]));
+    case 'lazy':
+      return toTest(schema.getter(undefined));
     case 'variant': {
       const options = schema.options.map(toTest);
       return (value) => options.some((test) => test(value));

@@ -36,7 +36,11 @@ export type KindsOf<Model extends { readonly kind: string }> = {
 /** The schema of a union of `model/` whose members are told apart by `kind`. */
 export function kindsOf<Model extends { readonly kind: string }>(kinds: KindsOf<Model>): v.GenericSchema<Model> {
   const options = Object.entries<object>(kinds).map(([kind, fields]) => v.object({ kind: v.literal(kind), ...fields }));
-  return v.variant('kind', options) as unknown as v.GenericSchema<Model>;
+  const any = v.variant('kind', options);
+  // A variant would try one option after the other, and word an error message for each.
+  const byKind = new Map<unknown, Schema>(Object.keys(kinds).map((kind, at) => [kind, options[at] as Schema]));
+  const choose = (input: unknown): Schema => byKind.get((input as Partial<Model> | null | undefined)?.kind) ?? any;
+  return v.lazy(choose) as unknown as v.GenericSchema<Model>;
 }
 
 /** The same schema for values that mean more than it can tell: the number of a seeder, the name of a node. */

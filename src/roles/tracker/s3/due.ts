@@ -51,11 +51,15 @@ export async function dueKeys(
   const removals: (readonly GroupedOperation[])[] = [];
   if (rules.length === 0) return { removals };
   let steps = 0;
-  for await (const found of findKeys(
+  for (const found of findKeys(
     { view, prefix: '', cursor: { from }, foldsDirectories: false, mayList: () => true },
     bucket,
     'all',
   )) {
+    if (found.kind === 'pause') {
+      await found.done;
+      continue;
+    }
     steps += 1;
     if (found.key > from && (steps > limits.listPageDefault || removals.length >= limits.s3RemovalsAtOnce))
       return { removals, next: found.key };

@@ -18,10 +18,11 @@ import { describe } from '../../../storage/meta/core/describe.ts';
 import { fromBytes, readUtf8, toBytes, u64, utf8 } from '../../../storage/meta/core/key.ts';
 import { direntTable } from '../../../storage/meta/core/records-names.ts';
 import { bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
-import { type Step, type WalkPlan, walkKeys } from './key-walk.ts';
+import { type Pause, type Step, type WalkPlan, walkKeys } from './key-walk.ts';
 
 /** One key of both trees. `shelf`: the directory of its older versions. Without `isFound` the walk only passed here. */
 export interface FoundKey {
+  readonly kind: 'key';
   readonly key: string;
   readonly isFound: boolean;
   readonly current: NodeInfo | undefined;
@@ -52,11 +53,15 @@ export async function listKeys(
   const cursor = { from: [prefix, behind, resumed].sort().at(-1) ?? prefix };
   const rows: KeyRow[] = [];
   let steps = 0;
-  for await (const found of findKeys(
+  for (const found of findKeys(
     { view, prefix, cursor, foldsDirectories: delimiter === '/', wanted: query.limit + 1, mayList },
     bucket,
     query.versions ?? 'newest',
   )) {
+    if (found.kind === 'pause') {
+      await found.done;
+      continue;
+    }
     steps += 1;
     if (steps > limits.s3KeyStepsMax && found.key > cursor.from) return { rows, next: toBase64Url(toBytes(found.key)) };
     if (!found.isFound || !found.key.startsWith(prefix)) continue;
@@ -77,11 +82,11 @@ export async function listKeys(
   return { rows };
 }
 
-export async function* findKeys(
+export function* findKeys(
   plan: Omit<WalkPlan, 'tree'>,
   bucket: NodeInfo,
   versions: 'all' | 'newest',
-): AsyncGenerator<FoundKey, void, undefined> {
+): Generator<FoundKey | Pause, void, undefined> {
   const top =
     versions === 'all' ? plan.view.get(direntTable, { parent: bucket.ino, name: reserved.versions }) : undefined;
   const objects = walkKeys({ ...plan, tree: 'objects' }, bucket.ino);
@@ -89,22 +94,32 @@ export async function* findKeys(
     top?.kind === 'directory' && plan.mayList(describe(plan.view, top.ino))
       ? walkKeys({ ...plan, tree: 'older' }, top.ino)
       : undefined;
-  const next = async (walk: AsyncGenerator<Step, void, undefined> | undefined): Promise<Step | undefined> =>
-    (await walk?.next())?.value ?? undefined;
-  let [object, older] = [await next(objects), await next(shelves)];
+  let object = objects();
+  let older = shelves?.();
   while (object !== undefined || older !== undefined) {
-    const key =
-      older === undefined || (object !== undefined && object.key < older.key) ? (object?.key ?? '') : older.key;
-    const [one, other] = [object?.key === key ? object : undefined, older?.key === key ? older : undefined];
-    const [current, shelf] = [
-      one?.kind === 'key' ? one.node : undefined,
-      other?.kind === 'key' && other.node.children !== 0 ? other.node : undefined,
-    ];
-    const isFound = current !== undefined || shelf !== undefined || one?.kind === 'folded' || other?.kind === 'folded';
-    if (key >= plan.cursor.from) yield { key, isFound, current, shelf };
-    if (one !== undefined) object = await next(objects);
-    if (other !== undefined) older = await next(shelves);
+    if (object?.kind === 'pause') {
+      yield object;
+      object = objects();
+    } else if (older?.kind === 'pause') {
+      yield older;
+      older = shelves?.();
+    } else {
+      const found = firstOf(object, older);
+      if (found.key >= plan.cursor.from) yield found;
+      if (object?.key === found.key) object = objects();
+      if (older?.key === found.key) older = shelves?.();
+    }
   }
+}
+
+function firstOf(object: Step | undefined, older: Step | undefined): FoundKey {
+  const key = older === undefined || (object !== undefined && object.key < older.key) ? (object?.key ?? '') : older.key;
+  const one = object?.key === key ? object : undefined;
+  const other = older?.key === key ? older : undefined;
+  const current = one?.kind === 'key' ? one.node : undefined;
+  const shelf = other?.kind === 'key' && other.node.children !== 0 ? other.node : undefined;
+  const isFound = current !== undefined || shelf !== undefined || one?.kind === 'folded' || other?.kind === 'folded';
+  return { kind: 'key', key, isFound, current, shelf };
 }
 
 /** Newest first, from the name `from` on. */

@@ -1,6 +1,7 @@
 // Walks a tree in the order of S3's keys, which compares whole keys by their bytes: the directory `a` sorts as `a/`, behind `a-b` and `a.txt`.
 // Keys are binary strings here, one character a byte. It holds one page of each directory on the way, and the directories that wait for their turn.
 
+import { mustExist } from '../../../base/assert.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
@@ -37,22 +38,37 @@ interface Waiting {
   readonly ino: Ino;
 }
 
-/** The steps of one directory, and the walks of the directories in it. */
-type Walk = AsyncGenerator<Step | { readonly kind: 'descend'; readonly walk: Walk }, void, undefined>;
+/** The walk must read from the store: await `done` before the next step. Async generators would make promises for every key. */
+export interface Pause {
+  readonly kind: 'pause';
+  readonly done: Promise<unknown>;
+}
 
-/** Keeps its own stack: with nested generators every step would pass through each level above it. */
-export async function* walkKeys(plan: WalkPlan, top: Ino): AsyncGenerator<Step, void, undefined> {
+/** The steps of one directory, and the walks of the directories in it. */
+type Walk = Generator<Step | Pause | { readonly kind: 'descend'; readonly walk: Walk }, void, undefined>;
+
+/** Keeps its own stack: with nested generators every step would pass through each level above it. Undefined is the end. */
+export function walkKeys(plan: WalkPlan, top: Ino): () => Step | Pause | undefined {
   const stack = [walkDirectory(plan, top, '')];
-  for (let walk = stack.at(-1); walk !== undefined; walk = stack.at(-1)) {
-    const next = await walk.next();
-    if (next.done === true) stack.pop();
-    else if (next.value.kind === 'descend') stack.push(next.value.walk);
-    else yield next.value;
-  }
+  return () => {
+    for (let walk = stack.at(-1); walk !== undefined; walk = stack.at(-1)) {
+      const next = walk.next();
+      if (next.done === true) stack.pop();
+      else if (next.value.kind === 'descend') stack.push(next.value.walk);
+      else return next.value;
+    }
+    return undefined;
+  };
+}
+
+function* awaited<Value>(promise: Promise<Value>): Generator<Pause, Value, undefined> {
+  const results: Value[] = [];
+  yield { kind: 'pause', done: promise.then((value) => results.push(value)) };
+  return mustExist(results[0], 'a pause is awaited');
 }
 
 /** `base`: what the keys in this directory begin with. */
-async function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
+function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
   const { view, prefix, cursor } = plan;
   const head = u64(directory);
   const rest = (): string => (cursor.from.startsWith(base) ? cursor.from.slice(base.length) : '');
@@ -72,7 +88,7 @@ async function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Wal
     const page =
       end !== undefined && from >= end
         ? []
-        : await view.scan(direntTable, { from, ...(end === undefined ? {} : { to: end }) }, size);
+        : yield* awaited(view.scan(direntTable, { from, ...(end === undefined ? {} : { to: end }) }, size));
     for (const { body, row } of page) {
       const name = body.slice(head.length);
       const key = base + name;
@@ -92,7 +108,7 @@ async function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Wal
   for (const each of waiting) yield* below(plan, each);
 }
 
-async function* below(plan: WalkPlan, { key, ino }: Waiting): Walk {
+function* below(plan: WalkPlan, { key, ino }: Waiting): Walk {
   const { view, tree, prefix, cursor } = plan;
   if (
     isPast(cursor.from, key) ||
