@@ -11,6 +11,7 @@ export function lateHashPool(): HashPool {
   const load = async (): Promise<HashPool> => (await import('../../platform/hash-pool.ts')).hashPool();
   return {
     name: async (bytes) => (await (loading ??= load())).name(bytes),
+    nameOwned: async (bytes) => (await (loading ??= load())).nameOwned(bytes),
     hash: async (bytes) => (await (loading ??= load())).hash(bytes),
     close: async () => (await loading)?.close(),
   };
