@@ -1,6 +1,7 @@
 // Cuts a source into chunks, in order, one buffer each. It takes the bytes of a chunk from the upload's budget, of a file before it
 // reads them and of a stream once they have arrived; the consumer of the piece releases them. A piece shorter than `chunkBytes` is the last one.
 
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import type { Release } from '../../async/semaphore.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -22,16 +23,27 @@ export interface CutOptions {
   readonly skew?: number;
   /** Numbers of a file's chunks that are passed over; it may grow meanwhile. */
   readonly settled?: ReadonlySet<number>;
-  /** For the pieces of a file, which are overwritten after their `release`. */
+  /** For the pieces of a file. With it, all pieces may be overwritten after their `release`, also those of a stream. */
   readonly memory?: PieceMemory;
 }
 
-export function cut(source: UploadSource, options: CutOptions, budget: BudgetShare, signal: AbortSignal): AsyncGenerator<Piece> {
-  return source.kind === 'file' ? cutFile(source, options, budget, signal) : cutStream(source.stream, options, budget, signal);
+export function cut(
+  source: UploadSource,
+  options: CutOptions,
+  budget: BudgetShare,
+  signal: AbortSignal,
+): AsyncGenerator<Piece> {
+  return source.kind === 'file'
+    ? cutFile(source, options, budget, signal)
+    : cutStream(source.stream, options, budget, signal);
 }
 
 /** The pieces when one was looked at already, which may have been settled since. */
-export async function* withFirst(first: IteratorResult<Piece, unknown>, rest: AsyncGenerator<Piece>, settled: ReadonlySet<number> = new Set()): AsyncGenerator<Piece> {
+export async function* withFirst(
+  first: IteratorResult<Piece, unknown>,
+  rest: AsyncGenerator<Piece>,
+  settled: ReadonlySet<number> = new Set(),
+): AsyncGenerator<Piece> {
   if (first.done !== true) {
     if (settled.has(first.value.number)) first.value.release();
     else yield first.value;
@@ -40,13 +52,22 @@ export async function* withFirst(first: IteratorResult<Piece, unknown>, rest: As
 }
 
 /** Exactly these bytes of a file; a file that became shorter meanwhile is `changed`. */
-export async function readPiece(source: FileSource, at: { readonly path: string; readonly offset: number; readonly bytes: number }, into?: Uint8Array): Promise<Uint8Array> {
+export async function readPiece(
+  source: FileSource,
+  at: { readonly path: string; readonly offset: number; readonly bytes: number },
+  into?: Uint8Array,
+): Promise<Uint8Array> {
   const bytes = at.bytes === 0 ? new Uint8Array(0) : await source.read(at.offset, at.bytes, into);
   if (bytes.length !== at.bytes) throw new OffshoreError('changed', { path: at.path, offset: at.offset });
   return bytes;
 }
 
-async function* cutFile(source: FileSource, options: CutOptions, budget: BudgetShare, signal: AbortSignal): AsyncGenerator<Piece> {
+async function* cutFile(
+  source: FileSource,
+  options: CutOptions,
+  budget: BudgetShare,
+  signal: AbortSignal,
+): AsyncGenerator<Piece> {
   const { chunkBytes, skew = 0, settled } = options;
   const memory = source.bytes > chunkBytes ? options.memory : undefined;
   const leave = memory?.join();
@@ -57,7 +78,11 @@ async function* cutFile(source: FileSource, options: CutOptions, budget: BudgetS
       if (settled?.has(number) !== true) {
         const release = await budget.acquire(bytes, signal);
         const place = memory?.take(release);
-        yield { number, bytes: await readPiece(source, { path: options.path, offset, bytes }, place?.into), release: place?.release ?? release };
+        yield {
+          number,
+          bytes: await readPiece(source, { path: options.path, offset, bytes }, place?.into),
+          release: place?.release ?? release,
+        };
       }
       offset = end;
     }
@@ -70,17 +95,23 @@ async function* cutFile(source: FileSource, options: CutOptions, budget: BudgetS
  * The unfinished chunk is outside of the budget, or slow streams would take all of it and none could finish. Its buffer grows with the bytes that
  * have arrived; a stream that has delivered a whole chunk gets whole buffers.
  */
-async function* cutStream(stream: AsyncIterable<Uint8Array>, options: CutOptions, budget: BudgetShare, signal: AbortSignal): AsyncGenerator<Piece> {
+async function* cutStream(
+  stream: AsyncIterable<Uint8Array>,
+  options: CutOptions,
+  budget: BudgetShare,
+  signal: AbortSignal,
+): AsyncGenerator<Piece> {
   let open: Uint8Array = emptyBytes;
   let filled = 0;
   let number = 0;
   let room = options.chunkBytes - (options.skew ?? 0);
   for await (const part of stream) {
-    for (let at = 0; at < part.length;) {
+    for (let at = 0; at < part.length; ) {
       const taken = Math.min(part.length - at, room - filled);
       if (filled + taken > open.length) {
         const wanted = number > 0 ? room : Math.max(limits.streamBufferBytesMin, 4 * open.length, filled + taken);
-        const grown = new Uint8Array(Math.min(room, wanted));
+        const pooled = wanted >= room && options.memory !== undefined ? chunkBuffers.take(room) : undefined;
+        const grown = pooled ?? new Uint8Array(Math.min(room, wanted));
         grown.set(open.subarray(0, filled));
         open = grown;
       }
@@ -88,12 +119,27 @@ async function* cutStream(stream: AsyncIterable<Uint8Array>, options: CutOptions
       filled += taken;
       at += taken;
       if (filled < room) continue;
-      yield { number, bytes: open, release: await budget.acquire(room, signal) };
+      yield { number, bytes: open, release: returning(open, await budget.acquire(room, signal)) };
       open = emptyBytes;
       filled = 0;
       number += 1;
       room = options.chunkBytes;
     }
   }
-  if (filled > 0) yield { number, bytes: open.subarray(0, filled), release: await budget.acquire(open.length, signal) };
+  if (filled > 0)
+    yield {
+      number,
+      bytes: open.subarray(0, filled),
+      release: returning(open, await budget.acquire(open.length, signal)),
+    };
+}
+
+/** A release may be called again, when the buffer is another reader's already. */
+function returning(bytes: Uint8Array, release: Release): Release {
+  let held: Uint8Array | undefined = bytes;
+  return () => {
+    if (held !== undefined) chunkBuffers.giveBack(held);
+    held = undefined;
+    release();
+  };
 }

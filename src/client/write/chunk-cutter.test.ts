@@ -1,0 +1,36 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { patternBytes } from '../../../test/support/fake-client.ts';
+import { Semaphore } from '../../async/semaphore.ts';
+import { limits } from '../../base/limits.ts';
+import { BudgetShare } from './budget-share.ts';
+import { cut, type Piece } from './chunk-cutter.ts';
+import { PieceMemory } from './piece-memory.ts';
+
+const chunkBytes = limits.pooledBytesMin;
+const parts = [1, 2, 3].map((seed) => patternBytes(chunkBytes, seed));
+
+/** Releases the first piece each time that it has read one. */
+async function piecesOf(options: { memory?: PieceMemory }) {
+  const stream = (async function* () {
+    yield* parts;
+  })();
+  const budget = new BudgetShare(new Semaphore({ permits: 3 * chunkBytes, waitersMax: 1 }));
+  const { signal } = new AbortController();
+  const pieces: Piece[] = [];
+  for await (const piece of cut({ kind: 'stream', stream }, { path: '/f', chunkBytes, ...options }, budget, signal)) {
+    pieces.push(piece);
+    pieces[0]?.release();
+  }
+  return pieces.map(({ bytes }) => parts.findIndex((part) => Buffer.from(part).equals(bytes)));
+}
+
+test('a released piece of a stream is reused once, however often it is released', async () => {
+  assert.equal(await piecesOf({ memory: new PieceMemory(chunkBytes) }), [1, 1, 2]);
+});
+
+test('pieces stay as they are for a caller that has not allowed their reuse', async () => {
+  assert.equal(await piecesOf({}), [0, 1, 2]);
+});
+
+test.run();
