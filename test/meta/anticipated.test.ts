@@ -12,9 +12,7 @@ const entryOf = (world: StateWorld, path: string) =>
   world.committed([{ kind: 'batch', operation: operationId, user: 'ann', operations: [inlineFile(path, path)] }]);
 
 const has = (world: StateWorld, name: string): boolean =>
-  [world.machine.rows, world.machine.appliedRows()].some(
-    (rows) => rows.get(direntTable, { parent: rootIno, name }) !== undefined,
-  );
+  world.machine.rows.get(direntTable, { parent: rootIno, name }) !== undefined;
 
 for (const [anticipated, committed] of [
   [2, 2],
@@ -43,6 +41,21 @@ test('an anticipated entry is invisible, and has no effect when another leader r
   assert.not.ok(has(world, 'lost'));
   await world.machine.apply([{ ...other, index: lost.index, term: (lost.term + 1) as Term }]);
   assert.equal([has(world, 'lost'), has(world, 'kept')], [false, true]);
+});
+
+test('rows that were read between two groups follow every change, whether it is written at once or later', async () => {
+  const world = await StateWorld.ready();
+  const remove = { kind: 'remove', path: '/a', what: 'file' };
+  for (const write of ['now', 'later', 'later', 'now']) {
+    for (const operation of [inlineFile('/a', write), remove]) {
+      const entry = world.committed([{ kind: 'batch', operation: operationId, user: 'ann', operations: [operation] }]);
+      world.machine.anticipate([entry]);
+      await settle();
+      assert.is(has(world, 'a'), operation === remove);
+      await world.machine.apply([entry], write);
+      assert.is(has(world, 'a'), operation !== remove);
+    }
+  }
 });
 
 test('an entry that cannot be read is damage only once it is committed', async () => {

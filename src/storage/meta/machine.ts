@@ -151,19 +151,13 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     return this.#treeLeases;
   }
 
-  /** The newest rows, read at once and mostly from memory: for the gate, which looks at a key with every request. */
+  /** The newest rows, read at once and mostly decoded already: for the gate, which looks at a key with every request. */
   readonly rows: Rows = {
     get: (table, name) => {
-      const bytes = this.#read(((this.#heads[table.number] as string) + table.key(name)) as Key);
-      return bytes === undefined ? undefined : table.decode(bytes);
+      this.#spareDraft = this.#takeDraft();
+      return this.#spareDraft.get(table, name);
     },
   };
-
-  /** Like `rows`, but each row is decoded once until it changes. Only for use before the next `await`. */
-  appliedRows(): Rows {
-    this.#spareDraft = this.#takeDraft();
-    return this.#spareDraft;
-  }
 
   stats(): MachineStats {
     return this.#stats;
@@ -327,7 +321,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     const cached = this.#inMemory(key);
     if (cached !== undefined) return cached ?? undefined;
     const value = this.#deps.kv.get(toBytes(key));
-    if (!this.#isWriting) this.#cache.set(key, value ?? null);
+    if (!this.#isWriting) this.#cache.noteRead(key, value);
     return value;
   }
 

@@ -10,7 +10,7 @@ const overheadBytes = 120;
 /** Written often and read seldom: kept only when they have been read. */
 const coldTables: ReadonlySet<number> = new Set([
   tableNumbers.change, tableNumbers.content, tableNumbers.contentIndex, tableNumbers.detached, tableNumbers.feed, tableNumbers.history,
-  tableNumbers.page, tableNumbers.unreferenced, tableNumbers.condemned, tableNumbers.staged,
+  tableNumbers.page, tableNumbers.unreferenced, tableNumbers.condemned, tableNumbers.staged, tableNumbers.operation, tableNumbers.outcomes,
 ]);
 
 export class RowCache {
@@ -39,6 +39,11 @@ export class RowCache {
     this.#old = this.#young;
     this.#young = new Map();
     this.#youngBytes = 0;
+  }
+
+  /** What was just read from the store. A row that a cold table lacks is about to be created, and is seldom read again. */
+  noteRead(key: Key, value: Uint8Array | undefined): void {
+    if (value !== undefined || !coldTables.has(key.charCodeAt(tableAt))) this.set(key, value ?? null);
   }
 
   /** What was just written: replaces what is held, and is worth holding itself unless its table is cold. */

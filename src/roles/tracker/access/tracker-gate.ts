@@ -5,9 +5,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import { second } from '../../../base/limits/measures.ts';
 import type { Asker, Moment } from '../../../model/access.ts';
-import type { KeyPair } from '../../../model/access-strings.ts';
 import { isAlmighty, isOperator } from '../../../model/permission.ts';
 import { headerNames } from '../../../protocol/headers.ts';
 import { isSecretOf, parseBearer } from '../../../security/key-pair.ts';
@@ -20,8 +18,6 @@ import {
   keyTable,
   type LinkRow,
   linkTable,
-  s3KeyFact,
-  s3SecretTable,
   userTable,
 } from '../../../storage/meta/core/access/records.ts';
 import type { Rows } from '../../../storage/meta/core/tables.ts';
@@ -29,6 +25,7 @@ import type { MetaMachine } from '../../../storage/meta/machine.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
+import { KnownCallers } from './known-callers.ts';
 import type { S3Secrets } from './s3-secrets.ts';
 
 export interface TrackerGateDeps {
@@ -41,20 +38,19 @@ export interface TrackerGateDeps {
   readonly used: (credential: Asker) => void;
 }
 
-const accessTables = [keyTable, userTable, s3SecretTable, s3KeyFact, accessFact];
-
 export class TrackerGate implements Gate {
   readonly #deps: TrackerGateDeps;
   /** When each address last asked without a key, the latest last. */
   readonly #keyless = new Map<string, number>();
   /** The keys and the links of each user whose use was queued since `sinceMs`. */
   #uses = { sinceMs: 0, ids: new Map<string, Set<string>>() };
-  #signers:
-    | { readonly machine: MetaMachine; readonly version: string; readonly callers: Map<string, Caller> }
-    | undefined;
+  readonly #signers: KnownCallers;
+  readonly #bearers: KnownCallers;
 
   constructor(deps: TrackerGateDeps) {
     this.#deps = deps;
+    this.#signers = new KnownCallers(deps);
+    this.#bearers = new KnownCallers(deps);
   }
 
   /** As far as this tracker has applied the log; undefined also while it has no state. */
@@ -112,7 +108,7 @@ export class TrackerGate implements Gate {
     const bearer = header(headerNames.key);
     const peer = certificate === undefined ? undefined : this.#deps.list?.peers.judge(certificate);
     if (bearer !== undefined) {
-      const user = this.#user(parseBearer(bearer), header(headerNames.as));
+      const user = this.#user(bearer, header(headerNames.as));
       return user && peer?.standing === 'listed' && peer.role === 'gateway' ? { ...user, isMediated: true } : user;
     }
     if (peer === undefined) return stranger;
@@ -124,11 +120,15 @@ export class TrackerGate implements Gate {
     return token === undefined ? { parties: [peer.role], peer } : this.#link(parseLinkToken(token), peer);
   }
 
-  #user(key: KeyPair | undefined, as: string | undefined): Caller | undefined {
+  #user(bearer: string, as: string | undefined): Caller | undefined {
+    const machine = this.#machine();
+    const known = machine && as === undefined ? this.#bearers.get(machine, bearer) : undefined;
+    if (known !== undefined) return known;
+    const key = parseBearer(bearer);
     if (key === undefined) throw new OffshoreError('key-refused');
     if (as !== undefined && !/^\d{1,10}$/.test(as))
       throw new OffshoreError('bad-request', { field: headerNames.as, problem: 'is a uid' });
-    const rows = this.#rows();
+    const rows = machine?.rows;
     if (rows?.get(keyTable, key.id) === undefined) return undefined;
     const now = this.#now();
     const row = liveKey(rows, key.id, now);
@@ -139,12 +139,11 @@ export class TrackerGate implements Gate {
     if (row.use === 'metrics') return { parties: ['metrics'] };
     const by: Asker = { kind: 'key', id: key.id, ...(as === undefined ? {} : { as: Number(as) }) };
     const actor = mustActor(rows, by, now);
-    return {
-      parties: partiesOf[isAlmighty(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'],
-      user: actor.name,
-      by,
-      actor,
-    };
+    const parties = partiesOf[isAlmighty(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'];
+    const caller = { parties, user: actor.name, by, actor };
+    // A key that expires must be refused from that very moment.
+    if (as === undefined && row.ends === undefined) this.#bearers.set(bearer, caller);
+    return caller;
   }
 
   #link(token: LinkToken | undefined, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
@@ -157,17 +156,12 @@ export class TrackerGate implements Gate {
     return { parties: ['link'], user: actor.name, by, actor, isMediated: true };
   }
 
-  /** The caller of a signed request is found once a second, and again when any key, user or secret has changed. */
   #knownS3(credential: string, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
     const machine = this.#machine();
     if (machine === undefined || peer.role !== 's3' || !/^caller 0 [A-Z2-7]/.test(credential))
       return this.#s3(credential, peer);
-    const version = `${Math.floor(this.#deps.clock.wallMs() / second)} ${machine.changeCounts.of(accessTables)}`;
-    if (this.#signers?.machine !== machine || this.#signers.version !== version)
-      this.#signers = { machine, version, callers: new Map() };
-    const { callers } = this.#signers;
-    const caller = callers.get(credential) ?? this.#s3(credential, peer);
-    if (caller !== undefined && callers.size < limits.s3TicketsMax) callers.set(credential, caller);
+    const caller = this.#signers.get(machine, credential) ?? this.#s3(credential, peer);
+    if (caller !== undefined) this.#signers.set(credential, caller);
     return caller;
   }
 

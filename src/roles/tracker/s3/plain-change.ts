@@ -22,7 +22,7 @@ export function withExpectation(request: BatchRequest, { by, actor }: Caller, ra
     return request;
   // A leader has applied everything that was acknowledged.
   mustLead(raft);
-  const rows = metaMachine(raft).appliedRows();
+  const { rows } = metaMachine(raft);
   const names = operation.path.slice(bucketsPath.length + 1).split('/');
   const parent = unchangedDirectory(rows, names, request.directories ?? []);
   if (parent === undefined) return request;

@@ -1,0 +1,45 @@
+// The callers of recent credentials. Each is found once a second, and again when any key, user or secret has changed.
+
+import type { Clock } from '../../../base/clock.ts';
+import { limits } from '../../../base/limits.ts';
+import { second } from '../../../base/limits/measures.ts';
+import {
+  accessFact,
+  keyTable,
+  s3KeyFact,
+  s3SecretTable,
+  userTable,
+} from '../../../storage/meta/core/access/records.ts';
+import type { MetaMachine } from '../../../storage/meta/machine.ts';
+import type { Caller } from '../../http/gate.ts';
+
+const accessTables = [keyTable, userTable, s3SecretTable, s3KeyFact, accessFact];
+
+export class KnownCallers {
+  readonly #clock: Pick<Clock, 'wallMs'>;
+  #version: { readonly machine: MetaMachine; readonly second: number; readonly changes: number } | undefined;
+  #callers = new Map<string, Caller>();
+
+  constructor({ clock }: { readonly clock: Pick<Clock, 'wallMs'> }) {
+    this.#clock = clock;
+  }
+
+  get(machine: MetaMachine, credential: string): Caller | undefined {
+    const now = {
+      machine,
+      second: Math.floor(this.#clock.wallMs() / second),
+      changes: machine.changeCounts.of(accessTables),
+    };
+    const known = this.#version;
+    if (known?.machine === machine && known.second === now.second && known.changes === now.changes)
+      return this.#callers.get(credential);
+    this.#version = now;
+    this.#callers = new Map();
+    return undefined;
+  }
+
+  /** After a `get` that found nothing, and before the next `await`. */
+  set(credential: string, caller: Caller): void {
+    if (this.#callers.size < limits.s3TicketsMax) this.#callers.set(credential, caller);
+  }
+}
