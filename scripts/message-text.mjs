@@ -63,7 +63,7 @@ export function messageText(routes, schemas) {
   const left = Object.keys(schemas).filter((name) => /(?:Query|Request|Answer)$/.test(name) && !used.has(name));
   if (left.length > 0) throw new Error(`scripts/message-text.mjs: of which route is ${left.join(', ')}?`);
   const parts = shared.flatMap((name) => {
-    const { type, options } = schemas[name];
+    const { type, options } = unwrapped(schemas[name]);
     if (type !== 'variant') return [`${name} = ${write({ ...schemas[name] }, names)}`];
     return [`${name} =`, ...options.map((option) => `  | ${write(option, names)}`)];
   });
@@ -81,6 +81,8 @@ function write(schema, names) {
     }
     case 'array':
       return `[${write(schema.item, names)}]`;
+    case 'lazy':
+      return write(unwrapped(schema), names);
     case 'variant':
       return schema.options.map((option) => write(option, names)).join(' | ');
     case 'picklist':
@@ -90,6 +92,11 @@ function write(schema, names) {
     default:
       return { string: 'text', boolean: 'true | false' }[schema.type] ?? schema.type;
   }
+}
+
+/** A schema of `kindsOf` is its variant for input without a kind. */
+function unwrapped(schema) {
+  return schema.type === 'lazy' ? schema.getter(undefined) : schema;
 }
 
 /** Most are numbers: those have no type. */

@@ -45,8 +45,8 @@ test('an anticipated entry is invisible, and has no effect when another leader r
 
 test('rows that were read between two groups follow every change, whether it is written at once or later', async () => {
   const world = await StateWorld.ready();
-  const remove = { kind: 'remove', path: '/a', what: 'file' };
-  for (const write of ['now', 'later', 'later', 'now']) {
+  const remove = { kind: 'remove', path: '/a', what: 'file' } as const;
+  for (const write of ['now', 'later', 'later', 'now'] as const) {
     for (const operation of [inlineFile('/a', write), remove]) {
       const entry = world.committed([{ kind: 'batch', operation: operationId, user: 'ann', operations: [operation] }]);
       world.machine.anticipate([entry]);
