@@ -8,7 +8,7 @@ import type { ChunkIndex, HeldChunk } from './chunk-index.ts';
 import { carryStampsTask, dropTask, moveTask } from './chunk-tasks.ts';
 import { familyRange } from './core/index-codec.ts';
 import { sameLocation } from './core/record-format.ts';
-import { segmentToCompact, type SegmentUse } from './core/segment-plan.ts';
+import { segmentToCompact, segmentToRepack, type SegmentUse } from './core/segment-plan.ts';
 import type { SegmentPool } from './segment-pool.ts';
 import type { SegmentReader } from './segment-reader.ts';
 import { scanSegment, type ScannedRecord } from './segment-scan.ts';
@@ -94,11 +94,18 @@ export class Compactor {
 
   #begin(): { readonly slot: number; readonly records: AsyncGenerator<ScannedRecord> } | undefined {
     const sealed = this.#sealed();
-    const chosen = sealed.find(({ slot, heldBytes }) => this.#broken.has(slot) && heldBytes > 0) ?? segmentToCompact(sealed, this.#deps.pool.room);
+    const chosen = sealed.find(({ slot, heldBytes }) => this.#broken.has(slot) && heldBytes > 0) ?? this.#worthRewriting(sealed);
     if (chosen === undefined) return undefined;
     this.#broken.delete(chosen.slot);
     const read = (offset: number, length: number): Promise<Uint8Array> => this.#deps.reader.bytes(chosen.slot, offset, length);
     return { slot: chosen.slot, records: scanSegment(read, { slot: chosen.slot, from: 0, end: chosen.bytes, tag: this.#tag, generation: 0 }) };
+  }
+
+  #worthRewriting(sealed: readonly SegmentUse[]): SegmentUse | undefined {
+    const { pool: { room, segmentBytes }, writer } = this.#deps;
+    const withDeadBytes = segmentToCompact(sealed, room);
+    if (withDeadBytes !== undefined || room !== 'exhausted') return withDeadBytes;
+    return segmentToRepack(sealed, { segmentBytes, activeRoomBytes: writer.roomBytes });
   }
 
   #sealed(): SegmentUse[] {

@@ -84,6 +84,10 @@ export class SegmentPool {
     return this.#free.length + this.#creatable();
   }
 
+  get segmentBytes(): number {
+    return this.#options.segmentBytes;
+  }
+
   get diskBytes(): number {
     return this.#disk.totalBytes;
   }

@@ -38,6 +38,20 @@ test('space comes back also where only a twentieth of every segment was deleted'
   for (const [i, { key }] of stored.entries()) assert.is(await store.verify(key), i % 20 === 0 ? 'missing' : 'intact');
 });
 
+test('a full store makes the unused ends of its segments available to smaller chunks', async () => {
+  const store = await new StoreDisk({ capacityBytes: 8 * 6 * MiB }).open({ segmentBytes: 6 * MiB });
+  // Two fit a segment, and leave more than a MiB of it unused.
+  const large = await fill(store, 1, 2400 * KiB);
+  const small: TestChunk[] = [];
+  for (let before = -1; small.length > before; await idle(store)) {
+    before = small.length;
+    small.push(...(await fill(store, 5000 + small.length, 256 * KiB)));
+  }
+
+  assert.is(small.length, (large.length / 2) * 5);
+  for (const { key } of [...large, ...small]) assert.is(await store.verify(key), 'intact');
+});
+
 test('rewritten bundles never take the room that compaction needs to finish', async () => {
   const store = await new StoreDisk({ capacityBytes: 12 * 64 * KiB }).open();
   const stored = await fill(store);

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GiB, limits, MiB } from '../../../base/limits.ts';
-import { floorBytesFor, offeredSpace, segmentBytesFor, segmentsCreatable, segmentToCompact, type SegmentUse } from './segment-plan.ts';
+import { floorBytesFor, offeredSpace, segmentBytesFor, segmentsCreatable, segmentToCompact, segmentToRepack, type SegmentUse } from './segment-plan.ts';
 
 function segment(slot: number, heldBytes: number, quarantinedBytes = 0): SegmentUse {
   return { slot, generation: slot, bytes: 1000, tail: 990, heldBytes, quarantinedBytes };
@@ -49,6 +49,16 @@ test('with next to no room left a few dead chunks in a segment are worth a rewri
   assert.is(segmentToCompact(sealed(4 * MiB), 'scarce'), undefined);
   assert.is(segmentToCompact(sealed(4 * MiB), 'exhausted')?.slot, 1);
   assert.is(segmentToCompact(sealed(MiB / 2), 'exhausted'), undefined);
+});
+
+test('the longest unused end is repacked when it is clearly longer than what the active segment has left', () => {
+  const segmentBytes = 8 * MiB;
+  const endingWith = (slot: number, unusedBytes: number, more = {}) => ({ ...segment(slot, segmentBytes - unusedBytes), bytes: segmentBytes, tail: segmentBytes - unusedBytes, ...more });
+  const sealed = [endingWith(1, MiB), endingWith(2, 3 * MiB), endingWith(3, 2 * MiB)];
+  assert.is(segmentToRepack(sealed, { segmentBytes, activeRoomBytes: MiB })?.slot, 2);
+  assert.is(segmentToRepack(sealed, { segmentBytes, activeRoomBytes: 3 * MiB - 1 }), undefined);
+  const excluded = [endingWith(1, MiB, { quarantinedBytes: 1 }), endingWith(2, MiB, { bytes: 16 * MiB }), endingWith(3, MiB, { heldBytes: 0 })];
+  assert.is(segmentToRepack(excluded, { segmentBytes, activeRoomBytes: 0 }), undefined);
 });
 
 test('a segment with nothing to move is left to recycling', () => {

@@ -57,6 +57,24 @@ export function segmentToCompact(sealed: readonly SegmentUse[], room: StoreRoom)
   return best;
 }
 
+/**
+ * A segment is sealed when the next chunk does not fit, so its end stays unused. On a full disk the one with the longest such end is
+ * rewritten if that is clearly more than the active segment has left: afterwards the end is in the active segment, where puts can use it.
+ * This terminates, because the unused ends of sealed segments shrink in total with each rewrite.
+ */
+export function segmentToRepack(sealed: readonly SegmentUse[], store: { readonly segmentBytes: number; readonly activeRoomBytes: number }): SegmentUse | undefined {
+  let best: SegmentUse | undefined;
+  let unusedBytesMin = store.activeRoomBytes + deadBytesMin(store.segmentBytes, 'exhausted');
+  for (const each of sealed) {
+    // A segment from before the capacity was lowered would not fit one of today's.
+    if (each.heldBytes === 0 || each.quarantinedBytes > 0 || each.bytes > store.segmentBytes) continue;
+    if (each.bytes - each.tail < unusedBytesMin) continue;
+    best = each;
+    unusedBytesMin = each.bytes - each.tail;
+  }
+  return best;
+}
+
 function deadBytesMin(segmentBytes: number, room: StoreRoom): number {
   const eighth = segmentBytes / 8;
   return room === 'exhausted' ? Math.min(eighth, Math.max(limits.compactDeadBytesMin, segmentBytes * limits.compactDeadShareWhenFull)) : eighth;
