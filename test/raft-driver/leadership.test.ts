@@ -126,6 +126,25 @@ test('leadership is handed over on request, and by a leader that stops', async (
   assert.is(await cluster.append('y', third), 2);
 });
 
+test('leadership is handed over also right after a quorum check, when no follower has answered yet', async () => {
+  await using cluster = await RaftCluster.start({ names });
+  for (const order of ['transfer', 'stop']) {
+    const { node, name } = await cluster.leader();
+    await cluster.append(order);
+    const held: (() => void)[] = [];
+    cluster.network.carry = (deliver) => void held.push(deliver);
+    const followers = () => node.status().peers.filter(({ member }) => member.name !== name);
+    await cluster.until(() => followers().every(({ active }) => active === 'silent'), 'the quorum was checked');
+
+    const handedOver = order === 'stop' ? node.stop() : node.transferLeadership('best', signal());
+    await cluster.tick();
+    cluster.network.carry = setImmediate;
+    for (const deliver of held) deliver();
+    await cluster.while(handedOver);
+    assert.ok(cluster.leaders().some((seat) => seat.name !== name), order);
+  }
+});
+
 test('a leader whose process dies is replaced long before the election timeout', async () => {
   await using cluster = await RaftCluster.start({ names, timing: { tickMs: 10, heartbeatTicks: 1, electionTicks: 300 } });
   const old = await cluster.leader();

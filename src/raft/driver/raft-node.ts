@@ -156,7 +156,8 @@ export class RaftNode<Result> implements AsyncDisposable {
   async transferLeadership(to: NodeId | 'best', signal: AbortSignal): Promise<void> {
     const { loop } = this.#mustRun();
     if (!loop.leader.leads) throw loop.proposer.notLeader();
-    const target = to === 'best' ? bestSuccessor(loop.status(), (peer) => loop.floors.of(peer)) : to;
+    const target = to === 'best' ? await this.#findSuccessor(loop, signal) : to;
+    if (!loop.leader.leads) throw loop.proposer.notLeader();
     if (target === undefined) throw new OffshoreError('no-leader', {}, { message: 'No other tracker can take over' });
     if (target === loop.leader.lead) return;
     loop.transferLeader(target);
@@ -295,10 +296,23 @@ export class RaftNode<Result> implements AsyncDisposable {
     const untilMs = clock.monotonicMs() + limits.stopDrainMs;
     const never = new AbortController().signal;
     while (loop.proposals.size > 0 && loop.running && clock.monotonicMs() < untilMs) await sleep(this.#timing.tickMs, clock, never);
-    const successor = loop.leader.leads && loop.running ? bestSuccessor(loop.status(), (peer) => loop.floors.of(peer)) : undefined;
+    const successor = await this.#findSuccessor(loop, never);
     if (successor === undefined) return;
     loop.transferLeader(successor);
     await this.#untilHandedOver(loop, never).catch(() => undefined);
+  }
+
+  /** The quorum check resets who is known to answer, so finding nobody is final only after the next heartbeats. */
+  async #findSuccessor(loop: RaftLoop<Result>, signal: AbortSignal): Promise<NodeId | undefined> {
+    const { clock } = this.#deps;
+    const untilMs = clock.monotonicMs() + this.#electionMs / 2;
+    while (loop.leader.leads && loop.running) {
+      const status = loop.status();
+      const successor = bestSuccessor(status, (peer) => loop.floors.of(peer));
+      if (successor !== undefined || status.progress.size === 1 || clock.monotonicMs() >= untilMs) return successor;
+      await sleep(this.#timing.tickMs, clock, signal);
+    }
+    return undefined;
   }
 
   /** The core gives up after an election timeout. */
