@@ -121,13 +121,15 @@ export class EditedChunks {
     const packed = new Map(
       named.flatMap(({ chunk, bytes }) => (chunk === undefined ? [] : [[chunk, { chunk, bytes }] as const])),
     );
-    const states = await makeDurable(packed, this.#grant, this.#context, signal, this.#shortcuts);
+    const states = await makeDurable(packed, this.#grant, this.#context, signal, {
+      shortcuts: this.#shortcuts,
+      sent: this.#sent,
+    });
     for (const { number, bytes, chunk } of named) {
       const state = chunk === undefined ? undefined : mustExist(states.get(chunk), 'every chunk has a state');
       if (state !== undefined && 'error' in state) throw state.error;
       const entry: ManifestEntry =
         chunk === undefined ? { kind: 'hole', bytes: bytes.length } : { kind: 'chunk', chunk, bytes: bytes.length };
-      if (entry.kind === 'chunk' && state?.shared === false) this.#sent.push(entry);
       this.#note(number, entry, state?.reach, state === undefined || state.shared ? 0 : bytes.length);
     }
   }

@@ -11,7 +11,7 @@ import type { PackedChunk } from '../../protocol/seeder-api.ts';
 import { isZero } from '../core/chunk-plan.ts';
 import type { Reach } from '../core/reach.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
-import type { Holders, WriteResult } from './chunk-writer.ts';
+import type { Holders, NamedChunk, WriteResult } from './chunk-writer.ts';
 import { type FileToJoin, joinFiles } from './join-files.ts';
 import { noShortcuts, type Shortcuts, skipsTouch } from './shortcuts.ts';
 import type { UploadContext } from './upload-context.ts';
@@ -89,7 +89,7 @@ async function storeClass<File extends NamedBytes>(
         chunks.set(loaded.chunk, { chunk: loaded.chunk, bytes: loaded.bytes });
       }
     }
-    const states = await makeDurable(chunks, grant, context, signal, shortcuts);
+    const states = await makeDurable(chunks, grant, context, signal, { shortcuts });
     return files.map((loaded): Attempted<File> => {
       const place = places.get(loaded);
       const chunk = place?.bundle.chunk ?? loaded.chunk;
@@ -126,13 +126,13 @@ async function bundleAll<File extends NamedBytes>(
   return places;
 }
 
-/** Packs by coordinator; what enough seeders have does not travel. */
+/** Packs by coordinator; what enough seeders have does not travel. `sent` gets the others before they leave: a cancelled call may still store them. */
 export async function makeDurable(
   chunks: ReadonlyMap<ChunkId, PackedChunk>,
   grant: WriteGrant,
   context: UploadContext,
   signal: AbortSignal,
-  shortcuts: Shortcuts,
+  { shortcuts, sent }: { readonly shortcuts: Shortcuts; readonly sent?: NamedChunk[] },
 ): Promise<ReadonlyMap<ChunkId, ChunkState>> {
   const { writer } = context;
   const states = new Map<ChunkId, ChunkState>();
@@ -145,7 +145,10 @@ export async function makeDurable(
     const known = { chunk: chunk.chunk, bytes: chunk.bytes.length };
     const { reach, enough } = writer.judge(known, holdersOf(chunk.chunk), grant);
     if (enough) states.set(chunk.chunk, { reach, shared: true });
-    else missing.push(chunk);
+    else {
+      missing.push(chunk);
+      sent?.push(known);
+    }
   }
   const bytes = missing.reduce((sum, each) => sum + each.bytes.length, 0);
   const send = (): Promise<ReadonlyMap<ChunkId, WriteResult>> => writer.sendMany(missing, grant, signal);
