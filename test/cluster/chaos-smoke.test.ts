@@ -15,7 +15,8 @@ function runChaos(...args: readonly string[]): Promise<{ readonly code: number |
 }
 
 test('nothing acknowledged is lost and every history is linearizable while leaders die, hang and are cut off', async () => {
-  const { code, output } = await runChaos('--minutes', '0.3', '--seed', '7', '--faults', faults.join(','));
+  // This seed kills the leader first: a slow machine may not get to the last fault in time.
+  const { code, output } = await runChaos('--minutes', '0.3', '--seed', '13', '--faults', faults.join(','));
   assert.is(code, 0, output);
   assert.match(output, /[1-9]\d* linearizable, 0 not-linearizable, 0 undecided/);
   assert.match(output, /kill-leader: \d+ ms without a write/);

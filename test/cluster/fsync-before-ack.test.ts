@@ -95,6 +95,7 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
       receipts.push(await put(cluster, 'chunked'));
       receipts.push(await put(cluster, 'inline'));
       // The third copy of the chunk is finished behind the acknowledgement.
+      await untilWhole(cluster);
       await pause(1500);
     } finally {
       for (const [name, tracer] of tracers) traces.set(name, await tracer.detach());

@@ -3,7 +3,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { FreezableDisk } from '../support/freezable-disk.ts';
-import { LiveCluster, pause } from './live-cluster.ts';
+import { until } from './cluster-status.ts';
+import { LiveCluster } from './live-cluster.ts';
 
 interface TrackerLine {
   readonly name: string;
@@ -36,14 +37,15 @@ test('a leader whose disk hangs is replaced within seconds, shows as hung, and c
     await cluster.must(['mkdir', '/while-it-hangs'], { timeoutMs: 20_000 });
     const ms = performance.now() - startMs;
     process.stderr.write(`a write went through ${ms.toFixed(0)} ms after the leader's disk hung\n`);
-    const during = await trackers(cluster);
+    let during = await trackers(cluster);
+    // A busy machine can miss a probe. Few looks, because the disk thaws by itself.
+    for (let looks = 0; looks < 3 && during.get('tracker-1')?.role === 'unreachable'; looks += 1) during = await trackers(cluster);
 
     disk.thaw();
     assert.not.equal(during.get('tracker-1')?.role, 'leader');
     assert.is(during.get('tracker-1')?.disk, 'hung');
     assert.ok([...during.values()].some((each) => each.role === 'leader' && each.disk === 'ample'));
-    for (let waited = 0; (await trackers(cluster)).get('tracker-1')?.disk === 'hung' && waited < 40; waited += 1) await pause(250);
-    assert.is((await trackers(cluster)).get('tracker-1')?.disk, 'ample');
+    await until('the disk is back', 30, async () => (await trackers(cluster)).get('tracker-1')?.disk === 'ample' || 'not yet');
     assert.is((await cluster.must(['ls', '/'])).stdout, 'while-it-hangs\n');
   } finally {
     disk?.thaw();

@@ -49,6 +49,7 @@ function pages(): void {
     const { page } = window;
     const press = (name: string, within = page.locator('body')): Promise<void> =>
       window.tabTo(window.button(name, within).first()).then(() => window.keys('Enter'));
+    const listingHasFocus = (): Promise<void> => page.locator('[role=grid]:focus').waitFor();
     const follow = (name: string): Promise<void> =>
       window.tabTo(page.getByRole('link', { name, exact: true }).first()).then(() => window.keys('Enter'));
     const enter = (text: string): Promise<void> =>
@@ -111,11 +112,14 @@ function pages(): void {
     await enter('photos');
     await follow('Search all files');
     await follow('Photos');
+    await listingHasFocus();
     await press('Time machine');
     await window.sees(/After anna deleted/);
     await window.tabTo(page.getByRole('slider'));
     await window.keys('ArrowLeft');
     await press('Make this folder as it was');
+    await page.getByRole('slider').waitFor({ state: 'detached' });
+    await listingHasFocus();
     await window.sees('20 items');
     await follow('Cluster');
     await follow('Machines');
@@ -145,9 +149,10 @@ function pages(): void {
     await ben.button('Log in as ben').click();
     await ben.sees('Nothing here yet');
     await inDialog('Close');
+    // Before the page can notice by itself, and disable the button.
+    await ben.button('New folder').click();
     await window.button('Lock out', window.row('ben')).click();
     await window.sees('locked out');
-    await ben.button('New folder').click();
     await ben.page.keyboard.type('late\n');
     await ben.sees('Your login has ended');
     await ben.close();

@@ -46,14 +46,14 @@ async function replaceAt(cluster: LiveCluster, files: RemoteFiles, rowsWhenKille
   const { name } = before;
   // Otherwise a small state could come entry by entry.
   await files.trackers.compact(never);
-  kill(cluster, name);
+  await kill(cluster, name);
   await start(cluster, name, '--join');
   const startMs = performance.now();
   const replaced = replace(files, before, say);
 
   const killedAtRows = await untilFetched(cluster, name, rowsWhenKilled);
   const firstMemory = memoryOf(pidOf(cluster, name));
-  kill(cluster, name);
+  await kill(cluster, name);
   say(`killed ${name} when it had ${killedAtRows} rows`);
   await start(cluster, name);
   await replaced;
@@ -110,8 +110,10 @@ function pidOf(cluster: LiveCluster, name: string): number {
   return pid;
 }
 
-function kill(cluster: LiveCluster, name: string): void {
+/** The signal goes at once. The command waits until the process has ended, which takes a while when it is in `fsync`. */
+async function kill(cluster: LiveCluster, name: string): Promise<void> {
   process.kill(pidOf(cluster, name), 'SIGKILL');
+  await cluster.cluster('kill', name);
 }
 
 async function start(cluster: LiveCluster, ...words: readonly string[]): Promise<void> {

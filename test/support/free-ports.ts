@@ -4,8 +4,8 @@ import { createServer } from 'node:net';
 
 /** Below the range from which Linux gives ports to whoever connects: a port must still be free when its node comes back. `OFFSHORE_TEST_PORTS=21000-21999` names others. */
 const [lowest = 10_000, highest = 32_000] = process.env['OFFSHORE_TEST_PORTS']?.split('-').map(Number) ?? [];
-/** Trackers take +1…, seeders +101…, gateways +201…. */
-const portsOfCluster = [1, 2, 3, 4, 5, 101, 102, 103, 104, 105, 106, 107, 108, 201];
+/** Trackers take +1…, the S3 role +100, seeders +101…, gateways +200…. */
+const portsOfCluster = [1, 2, 3, 4, 5, 100, 101, 102, 103, 104, 105, 106, 107, 108, 200, 201, 202];
 
 /** The first of `count` free ports in a row. */
 export function freePorts(count: number): Promise<number> {
