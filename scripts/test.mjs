@@ -21,7 +21,7 @@ import { tellingTests } from './telling-tests.mjs';
  */
 const deadlineMs = 60_000 * Math.max(1, Number(process.env.OFFSHORE_PROPERTY_RUNS ?? 1));
 /** Tests that start clusters run last. Half of their time they wait, for silence to be noticed and for disks: two at a time share the machine well. */
-const heavy = ['test/cluster/', 'test/access/', 'test/s3/', 'test/console/', 'test/dav/', 'test/permissions/', 'test/fairness/', 'test/interfaces/', 'test/executable/', 'test/planted/', 'test/install/'];
+const heavy = ['test/cluster/', 'test/access/', 'test/s3/', 'test/console/', 'test/dav/', 'test/permissions/', 'test/fairness/', 'test/interfaces/', 'test/executable/', 'test/planted/', 'test/install/', 'test/compat/'];
 /** These wait nearly all the time, so they run one after the other beside the rest of the heavy ones. */
 const waiting = /^test\/(?:cluster\/(?:full-disk|mount-names|mount-leases|seeder-joins|held-trees|mount-locks|clean-stop|one-process-ends|outage)|access\/nodes)\.test/;
 const heavyDeadlineMs = 240_000;

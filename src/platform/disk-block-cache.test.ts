@@ -22,7 +22,7 @@ function fileIn(folder: string, number: number): string {
 
 /** What is kept is written a moment later. */
 async function readsBack(cache: BlockCache, id: ChunkId, start: number, bytes: Uint8Array): Promise<void> {
-  for (let turn = 0; turn < 1000; turn += 1) {
+  for (const endMs = performance.now() + 50_000; performance.now() < endMs; ) {
     const found = await cache.read(id, { start, end: start + bytes.length });
     if (found === undefined) continue;
     assert.equal(Buffer.from(found), Buffer.from(bytes));

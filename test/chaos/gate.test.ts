@@ -85,7 +85,7 @@ test('a connection made during a cut works once it is healed, and one that was g
     for (const socket of [kept, givenUp]) socket.write('hello');
     assert.is(await hear(kept), undefined);
     givenUp.destroy();
-    await new Promise((settle) => setTimeout(settle, 50));
+    for (let turn = 0; turn < 10; turn += 1) await new Promise((settle) => setTimeout(settle, 5));
     cut();
     assert.is(await hear(kept, 5000), 'hello');
     assert.is(await new Promise((settle) => echo.getConnections((_, count) => settle(count))), 1);

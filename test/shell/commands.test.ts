@@ -350,11 +350,7 @@ test('aliases, variables and source', () => world(async (options) => {
 }));
 
 test('an interrupt ends the command with 130 and the script with it', () => world(async (options) => {
-  let interrupt: () => void = () => undefined;
-  const running = script('sleep 100\necho never', { ...options, interrupts: (call) => { interrupt = call; return () => undefined; } });
-  await new Promise((resolve) => setTimeout(resolve, 30));
-  interrupt();
-  const result = await running;
+  const result = await script('sleep 100\necho never', { ...options, interrupts: (call) => { setTimeout(call, 30); return () => undefined; } });
   assert.is(result.status, 130);
   assert.is(result.stdout, '');
 }));

@@ -114,10 +114,15 @@ test('watch tells changes with the index to go on after, and ends after as many 
 test('tail -f prints what is added, also to a file that was replaced by a shorter one', () => world(async (options) => {
   await script('echo one | put - /log\n', options);
   let interrupt: () => void = () => undefined;
+  const watch = options.remote.watch.bind(options.remote);
+  const watching = new Promise<void>((resolve) => {
+    Object.assign(options.remote, { watch: (...given: Parameters<typeof watch>) => { resolve(); return watch(...given); } });
+  });
   const following = run(['tail', '-f', '/log'], { ...options, interrupts: (onInterrupt) => {
     interrupt = onInterrupt;
     return () => undefined;
   } });
+  await watching;
   await script('echo two >> offshore:/log\n', options);
   await new Promise((resolve) => setTimeout(resolve, 20));
   await script('echo new > offshore:/log\n', options);

@@ -70,6 +70,8 @@ test('a tree that is fetched again is the one that was stored: owners, set-id bi
     if (spawnSync('setfattr', ['-n', 'user.by', '-v', 'Ann', `${top}/page`]).status === 0)
       sh('setfattr -n user.none . ; setfattr -n user.x -v 0x00ff deep', top);
     await utimes(`${top}/deep/photo`, new Date('1965-05-05T12:00Z'), new Date('1965-05-05T12:00Z'));
+    // Times are kept in whole milliseconds, and one just below the next is rounded up.
+    await utimes(`${top}/program`, 1_700_000_000.2385, 1_700_000_000.2385);
     await lutimes(`${top}/home`, new Date('2001-01-01'), new Date('2001-01-01'));
     await utimes(`${top}/deep`, new Date('1969-12-31'), new Date('1969-12-31'));
     await must(offshore('put', '-r', 'X', '/'));

@@ -261,7 +261,8 @@ test('a frame that stops in the middle gives its buffer back, and its chunk come
   onStage(async ({ world, wire, store, freed }) => {
     wire.fault = { kind: 'hold', after: relayHeadBytes + 5000 };
     const asked = watch(store(bodyOf(2)));
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    // In several turns, so that the frame crosses both sockets even when the process stalls.
+    for (let turn = 0; turn < 10; turn += 1) await new Promise((resolve) => setTimeout(resolve, 5));
     assert.is(freed(), 0);
     await world.clock.advance(2 * limits.relayStillMsMax);
     await until('the chunk is stored', () => asked.state() === 'done');
