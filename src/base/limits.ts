@@ -310,6 +310,8 @@ export const limits = {
   /** What one step of that reads: whichever comes first. */
   scrubStepBytes: 8 * MiB,
   scrubStepRecords: 1024,
+  /** A seeder that held nothing looks again after this share of the time for a pass. */
+  scrubIdleShare: 1 / 256,
   /** How far scrubbing is gets written down this often; after a restart it reads so much again. */
   scrubNoteMs: 30 * second,
   /** Background work rests this many times as long as a step took. */

@@ -150,4 +150,16 @@ test('an empty seeder is done with a job at once, and does not spin', async () =
   assert.is(desk.lines.length, 1, 'one line for the job, none for empty passes');
 });
 
+test('what arrives at an empty seeder is not read again at once', async () => {
+  const desk = await deskOf([]);
+  desk.order({ scrubMs: (4 * limits.scrubNoteMs) / limits.scrubIdleShare });
+  await desk.pass(second);
+  await desk.store.put([toStore(bodyOf('new'), 1)]);
+
+  await desk.pass(3 * limits.scrubNoteMs);
+  assert.is(desk.read.length, 0);
+  await desk.pass(2 * limits.scrubNoteMs);
+  assert.is(desk.read.length, 1);
+});
+
 test.run();

@@ -28,9 +28,11 @@ interface LastStep {
   readonly endMs: number;
   readonly bytes: number;
   readonly restMs: number;
+  /** The store was empty. What has arrived since was hashed on arrival, so there is no hurry. */
+  readonly isIdle: boolean;
 }
 
-const noStep: LastStep = { endMs: 0, bytes: 0, restMs: 0 };
+const noStep: LastStep = { endMs: 0, bytes: 0, restMs: 0, isIdle: false };
 
 export class Scrubber {
   readonly #path: string;
@@ -71,6 +73,7 @@ export class Scrubber {
   async #restMs({ pass }: ScrubState): Promise<number> {
     const { scrubJob, scrubMs } = this.#deps.upkeep.orders;
     if (scrubJob !== undefined && scrubJob === pass.job) return this.#last.restMs;
+    if (this.#last.isIdle) return Math.max(this.#last.restMs, scrubMs * limits.scrubIdleShare);
     const { chunkBytes } = await this.#deps.store.space();
     return Math.max(this.#last.restMs, scrubMs * Math.min(1, this.#last.bytes / Math.max(1, chunkBytes)));
   }
@@ -80,7 +83,7 @@ export class Scrubber {
     const endStep = pace.beginStep();
     const { next, chunks, bytes, damaged, brokenRecords } = await store.scrub(state.pass.place);
     const isIdle = next === undefined && state.pass.job === undefined && state.pass.chunks + chunks === 0;
-    this.#last = { endMs: clock.monotonicMs(), bytes, restMs: isIdle ? limits.scrubNoteMs : endStep() };
+    this.#last = { endMs: clock.monotonicMs(), bytes, restMs: isIdle ? limits.scrubNoteMs : endStep(), isIdle };
     for (const { chunk } of damaged) log.warn('chunk.corrupt', { chunk });
     if (brokenRecords > 0) log.warn('store.records-damaged', { records: brokenRecords });
     metrics.count('offshore_chunks_scrubbed_total', {}, chunks);
