@@ -5,7 +5,7 @@
 import { limits } from '../base/limits.ts';
 
 export class ChunkBuffers {
-  /** By length, which is a power of two. */
+  /** By length, which is a power of two, and a little more for aligned ones. */
   readonly #free = new Map<number, ArrayBufferLike[]>();
   #freeBytes = 0;
   readonly #lent = new WeakSet<ArrayBufferLike>();
@@ -16,12 +16,16 @@ export class ChunkBuffers {
   /** Undefined for a length that is not pooled. The caller must overwrite all of it: it holds earlier bytes. */
   take(length: number): Uint8Array | undefined {
     if (length < limits.pooledBytesMin || length > limits.chunkBytesMax) return undefined;
-    const size = 2 ** Math.ceil(Math.log2(length));
-    const used = this.#free.get(size)?.pop();
-    if (used !== undefined) this.#freeBytes -= size;
-    const buffer = used ?? new ArrayBuffer(size);
-    this.#lent.add(buffer);
-    return new Uint8Array(buffer, 0, length);
+    const size = powerOfTwoFor(length);
+    return this.#lend(this.#reuse(size) ?? new ArrayBuffer(size), length);
+  }
+
+  /** The same for direct I/O: it starts on a page, and may be longer than a chunk by the pages that the chunk cuts. */
+  takeAligned(length: number): Uint8Array {
+    const slack = 2 * limits.pageBytes;
+    const size = powerOfTwoFor(Math.max(limits.pooledBytesMin, length - slack)) + slack;
+    // V8 maps the memory of a resizable buffer itself, in whole pages.
+    return this.#lend(this.#reuse(size) ?? new ArrayBuffer(size, { maxByteLength: size }), length);
   }
 
   /** Nothing reads or writes any part of this buffer any more. Memory that is not from here is ignored. */
@@ -53,6 +57,21 @@ export class ChunkBuffers {
   sent(bytes: Uint8Array): void {
     if (this.#handedOver.delete(bytes)) this.giveBack(bytes);
   }
+
+  #reuse(size: number): ArrayBufferLike | undefined {
+    const used = this.#free.get(size)?.pop();
+    if (used !== undefined) this.#freeBytes -= size;
+    return used;
+  }
+
+  #lend(buffer: ArrayBufferLike, length: number): Uint8Array {
+    this.#lent.add(buffer);
+    return new Uint8Array(buffer, 0, length);
+  }
+}
+
+function powerOfTwoFor(length: number): number {
+  return 2 ** Math.ceil(Math.log2(length));
 }
 
 export const chunkBuffers = new ChunkBuffers();

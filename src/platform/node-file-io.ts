@@ -9,7 +9,8 @@ import { dirname } from 'node:path';
 import { assert } from '../base/assert.ts';
 import { totalBytes } from '../base/bytes.ts';
 import { limits } from '../base/limits.ts';
-import type { DiskSpace, FileHandle, FileIo } from '../storage/file-io.ts';
+import type { Caching, DiskSpace, FileHandle, FileIo } from '../storage/file-io.ts';
+import { DirectFile, pageEnd, pageStart } from './direct-file.ts';
 
 const openFlags = {
   read: constants.O_RDONLY,
@@ -22,7 +23,7 @@ const temporaryEnding = '.tmp';
 
 export function nodeFileIo(): FileIo {
   return {
-    open: async (path, mode) => new NodeFileHandle(path, await fs.open(path, openFlags[mode], 0o640)),
+    open: async (path, mode) => new NodeFileHandle(path, await fs.open(path, openFlags[mode], 0o640), mode),
     readFile,
     replaceFile,
     rename: (from, to) => fs.rename(from, to),
@@ -91,13 +92,19 @@ async function orUndefined<T>(read: Promise<T>): Promise<T | undefined> {
 class NodeFileHandle implements FileHandle {
   readonly #path: string;
   readonly #file: fs.FileHandle;
+  readonly #mode: keyof typeof openFlags;
+  #directFile: DirectFile | undefined;
 
-  constructor(path: string, file: fs.FileHandle) {
+  constructor(path: string, file: fs.FileHandle, mode: keyof typeof openFlags) {
     this.#path = path;
     this.#file = file;
+    this.#mode = mode;
   }
 
-  async read(offset: number, length: number): Promise<Uint8Array> {
+  async read(offset: number, length: number, caching: Caching = 'cache'): Promise<Uint8Array> {
+    // Callers take a failed read for damage, so the usual way has the last word.
+    const direct = caching === 'bypass' && length <= limits.chunkBytesMax ? await this.#direct().read(offset, length).catch(() => undefined) : undefined;
+    if (direct !== undefined) return direct;
     const bytes = chunkBuffers.take(length) ?? new Uint8Array(length);
     let at = 0;
     while (at < length) {
@@ -108,16 +115,20 @@ class NodeFileHandle implements FileHandle {
     return bytes;
   }
 
-  /** pwritev may write less than asked: what is left is written again from where it stopped. */
-  async write(offset: number, parts: readonly Uint8Array[]): Promise<void> {
-    let rest = parts.filter((part) => part.length > 0);
-    let at = offset;
-    while (rest.length > 0) {
-      const { bytesWritten } = await this.#file.writev(rest.slice(0, limits.writePartsMax), at);
-      assert(bytesWritten > 0, 'a write that did not fail wrote something');
+  /** Whole pages are written before the two that are cut: the kernel fails a direct write that meets a dirty page which it cannot drop. */
+  async write(offset: number, parts: readonly Uint8Array[], caching: Caching = 'cache'): Promise<void> {
+    if (caching === 'cache') return this.#writeCached(offset, parts);
+    const from = pageEnd(offset);
+    const to = pageStart(offset + totalBytes(parts));
+    let at = from;
+    while (at < to) {
+      const length = Math.min(to - at, limits.chunkBytesMax);
+      const bytesWritten = await this.#direct().write(at, length, withoutFirst(parts, at - offset));
       at += bytesWritten;
-      rest = withoutFirst(rest, bytesWritten);
+      if (bytesWritten < length) break;
     }
+    if (at === from) return this.#writeCached(offset, parts);
+    await Promise.all([this.#writeCached(offset, firstOf(parts, from - offset)), this.#writeCached(at, withoutFirst(parts, at - offset))]);
   }
 
   async sync(): Promise<void> {
@@ -139,7 +150,25 @@ class NodeFileHandle implements FileHandle {
   }
 
   async close(): Promise<void> {
+    await this.#directFile?.close();
     await this.#file.close();
+  }
+
+  #direct(): DirectFile {
+    this.#directFile ??= new DirectFile(this.#file, this.#mode === 'read' ? openFlags.read : openFlags.update);
+    return this.#directFile;
+  }
+
+  /** pwritev may write less than asked: what is left is written again from where it stopped. */
+  async #writeCached(offset: number, parts: readonly Uint8Array[]): Promise<void> {
+    let rest = parts.filter((part) => part.length > 0);
+    let at = offset;
+    while (rest.length > 0) {
+      const { bytesWritten } = await this.#file.writev(rest.slice(0, limits.writePartsMax), at);
+      assert(bytesWritten > 0, 'a write that did not fail wrote something');
+      at += bytesWritten;
+      rest = withoutFirst(rest, bytesWritten);
+    }
   }
 
   /** Over the part that has no blocks yet. */
@@ -155,6 +184,15 @@ class NodeFileHandle implements FileHandle {
 function reserveBlocks(path: string, bytes: number): Promise<boolean> {
   return new Promise((resolve) => {
     execFile('fallocate', ['-l', String(bytes), path], (error) => resolve(error === null));
+  });
+}
+
+function firstOf(parts: readonly Uint8Array[], bytes: number): Uint8Array[] {
+  let left = bytes;
+  return parts.map((part) => {
+    const taken = part.subarray(0, left);
+    left -= taken.length;
+    return taken;
   });
 }
 

@@ -1,10 +1,13 @@
 // Port: files and folders with explicit durability. Implementations: platform/node-file-io, test/support/memory-file-io, the simulator's disk.
 
+/** `bypass`: nobody is expected to read these bytes soon, so they need not pass through the page cache. Only a hint; it makes nothing durable. */
+export type Caching = 'cache' | 'bypass';
+
 export interface FileHandle {
   /** Exactly `length` bytes from `offset`, fewer only at the end of the file. */
-  read(offset: number, length: number): Promise<Uint8Array>;
+  read(offset: number, length: number, caching?: Caching): Promise<Uint8Array>;
   /** Writes all parts one after the other from `offset`. */
-  write(offset: number, parts: readonly Uint8Array[]): Promise<void>;
+  write(offset: number, parts: readonly Uint8Array[], caching?: Caching): Promise<void>;
   /** fdatasync. After a failure the handle must not be used again. */
   sync(): Promise<void>;
   /** Reserves blocks so that later writes inside do not change the file's size. */

@@ -1,8 +1,10 @@
 // What every implementation of the file port must do while nothing crashes. `file-io.test.ts` runs it on each of them.
 
+import { randomBytes } from 'node:crypto';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { concatBytes } from '../../src/base/bytes.ts';
+import { MiB } from '../../src/base/limits.ts';
 import type { FileHandle, FileIo } from '../../src/storage/file-io.ts';
 
 export interface FileIoUnderTest {
@@ -41,6 +43,24 @@ const rules: Readonly<Record<string, (io: FileIo, folder: string) => Promise<voi
       const parts = Array.from({ length: 3000 }, (_, i) => bytes(i & 255, i >> 8));
       await file.write(0, parts);
       assert.equal(await file.read(0, 6000), concatBytes(parts));
+    });
+  },
+
+  'bypassing the cache changes no byte, wherever a write begins and ends': async (io, folder) => {
+    await withFile(io, `${folder}/file`, async (file) => {
+      const expected = Buffer.alloc(12 * MiB);
+      await file.preallocate(expected.length);
+      let offset = 0;
+      for (const length of [8192, 16, 100, 4096, 8176, MiB + 1, 9 * MiB + 4095, 5000]) {
+        // The cache holds what is about to be overwritten.
+        await file.read(offset, length);
+        const written = randomBytes(length);
+        await file.write(offset, [written.subarray(0, 7), bytes(), written.subarray(7)], 'bypass');
+        offset += written.copy(expected, offset);
+      }
+      assert.ok(expected.equals(await file.read(0, expected.length)));
+      for (const [from, length] of [[0, 4096], [4095, 2], [17, 4 * MiB], [1, 5 * MiB], [12 * MiB - 5000, 9000]] as const)
+        assert.ok(expected.subarray(from, from + length).equals(await file.read(from, length, 'bypass')), `${length} from ${from}`);
     });
   },
 

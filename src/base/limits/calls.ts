@@ -55,4 +55,12 @@ export const callLimits = {
   // Pooled buffers (src/async/chunk-buffers.ts). What is returned beyond the bound is left to the garbage collector.
   pooledBytesMin: 128 * KiB,
   pooledFreeBytesMax: 48 * MiB,
+
+  // Direct I/O on segments (docs/decisions/0285).
+  /** Offsets and lengths are multiples of this. */
+  pageBytes: 4 * KiB,
+  /** Shorter reads and writes go through the page cache. */
+  directBytesMin: 512 * KiB,
+  /** Long reads that a seeder remembers. One that is repeated goes through the page cache, and stays there. */
+  directReadsRemembered: 1024,
 } as const;

@@ -17,8 +17,8 @@ export interface FramedRequest extends RequestHead {
   readonly signal: AbortSignal;
   /** Of the response, once there is one. */
   status: number | undefined;
-  /** Throws `aborted`. */
-  readBody(): Promise<Uint8Array>;
+  /** `into` must be `bodyBytes` long. Throws `aborted`. */
+  readBody(into?: Uint8Array): Promise<Uint8Array>;
   /** Resolves when the kernel has the response, or when the peer is gone. Only the first call counts. */
   respond(answer: Answer): Promise<void>;
 }
@@ -32,7 +32,7 @@ interface Current {
   readonly canceller: Canceller;
   /** Of the body, not yet taken from the socket. */
   missing: number;
-  body: { readonly bytes: Buffer; readonly done: (bytes: Uint8Array) => void } | undefined;
+  body: { readonly bytes: Uint8Array; readonly done: (bytes: Uint8Array) => void } | undefined;
   fail: ((error: OffshoreError) => void) | undefined;
   response: 'none' | 'sending' | 'sent';
 }
@@ -120,7 +120,7 @@ export class FramedConnection {
       bodyBytes,
       signal: canceller.signal,
       status: undefined,
-      readBody: () => this.#readBody(current),
+      readBody: (into) => this.#readBody(current, into),
       respond: (answer) => {
         request.status ??= answer.status;
         return this.#respond(current, head.method === 'HEAD' ? { ...answer, body: [] } : answer);
@@ -129,11 +129,11 @@ export class FramedConnection {
     this.#deps.handle(request);
   }
 
-  #readBody(current: Current): Promise<Uint8Array> {
+  #readBody(current: Current, into: Uint8Array | undefined): Promise<Uint8Array> {
     return new Promise((done, fail) => {
       if (current.canceller.signal.aborted) return fail(current.canceller.signal.reason);
       if (current.missing === 0) return done(emptyBytes);
-      current.body = { bytes: Buffer.allocUnsafeSlow(current.missing), done };
+      current.body = { bytes: into ?? Buffer.allocUnsafeSlow(current.missing), done };
       current.fail = fail;
       this.#advance();
     });

@@ -4,6 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Context, Hono } from 'hono';
 import { getDotPath, safeParse, type GenericSchema, type InferOutput } from 'valibot';
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { mustExist } from '../../base/assert.ts';
 import { concatBytes, emptyBytes, totalBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -74,16 +75,16 @@ let sent: Response | undefined;
 
 /**
  * The whole body. Throws `body-too-large` before anything is read when the length says so, `overloaded` when too many bodies are
- * under way, `aborted` when the peer hangs up or `signal` says so.
+ * under way, `aborted` when the peer hangs up or `signal` says so. A `pooled` body may be given back to `chunkBuffers`.
  */
-export async function readBody(c: Context, bytesMax: number, signal: AbortSignal): Promise<Uint8Array> {
+export async function readBody(c: Context, bytesMax: number, signal: AbortSignal, memory: 'fresh' | 'pooled' = 'fresh'): Promise<Uint8Array> {
   const { incoming, outgoing, framed } = socketOf(c);
   const length = framed?.bodyBytes ?? contentLength(c);
   if (length !== undefined && length > bytesMax) throw tooLarge(bytesMax);
   const { budget, moved } = frameOf(c);
   if ((incoming ?? framed) !== undefined) budget.take(length ?? bytesMax);
   if (outgoing !== undefined) askForBody(outgoing);
-  const body = await (framed?.readBody() ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax }, signal)));
+  const body = await (framed?.readBody(memory === 'pooled' ? chunkBuffers.take(framed.bodyBytes) : undefined) ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax }, signal)));
   moved.in += body.length;
   return body;
 }

@@ -32,6 +32,27 @@ test('with three seeders it answers once two copies are durable, its own among t
   assert.is(three.store.lookup(keyOf(body))?.stamp, 12);
 });
 
+test('the bodies are unused only after the last copy, and never after a failed relay', async () => {
+  const world = worldOf([1, 2, 3]);
+  const one = world.seeder(1);
+  world.seeder(2);
+  world.seeder(3);
+  let calls = 0;
+  const counted = { ...request, onBodiesUnused: () => void (calls += 1) };
+  world.hang(3);
+  await one.coordinator.storeAndRelay([toStore(body, 12)], counted, never);
+  await world.settle();
+  assert.is(calls, 0);
+  world.heal();
+  await world.settle();
+  assert.is(calls, 1);
+
+  world.refuse(2, 'internal');
+  await one.coordinator.storeAndRelay([toStore(bodyOf('second'), 12)], counted, never);
+  await world.settle();
+  assert.is(calls, 1);
+});
+
 test('two relayed copies are enough while the own disk is slow: the own copy counts only when it is durable', async () => {
   const world = worldOf([1, 2, 3]);
   const one = world.seeder(1);

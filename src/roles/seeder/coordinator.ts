@@ -31,6 +31,8 @@ export interface WriteRequest {
   readonly stamp: LogIndex;
   /** `everywhere`: each place of the list must have its part, and have read it back. For what is given up elsewhere afterwards. */
   readonly reach?: 'everywhere';
+  /** Called by `storeAndRelay` after the last copy was acknowledged. Not after a failure: a socket may still hold the bodies then. */
+  readonly onBodiesUnused?: () => void;
 }
 
 /** What one seeder of the list is to store: the chunk, or its shard. */
@@ -117,6 +119,7 @@ export class Coordinator {
         const failed = flights.find(isShort);
         if (failed !== undefined) reject(tooFew(failed));
         else if (flights.every((flight) => flight.holders.length >= flight.min)) resolve();
+        if (flights.every(({ pending, failure }) => pending === 0 && failure === undefined)) request.onBodiesUnused?.();
       };
       this.#storeOwn(flights, request, settle, reject);
       this.#relayTo(this.#relayGroups(flights), request, settle);

@@ -4,7 +4,7 @@
 import { crc32 } from 'node:zlib';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import type { FileHandle, FileIo } from '../file-io.ts';
+import type { Caching, FileHandle, FileIo } from '../file-io.ts';
 import type { Location } from './core/record-format.ts';
 import { segmentPath } from './segment-pool.ts';
 
@@ -27,6 +27,8 @@ export class SegmentReader {
   readonly #io: FileIo;
   /** In order of last use, oldest first. */
   readonly #open = new Map<number, OpenFile>();
+  /** Where long reads began, oldest first. */
+  readonly #readOnce = new Set<string>();
   #closed = false;
 
   constructor(options: { readonly folder: string }, deps: { readonly io: FileIo }) {
@@ -50,7 +52,7 @@ export class SegmentReader {
     const file = this.#use(slot);
     try {
       const handle = await file.handle;
-      return await handle.read(offset, length).catch(() => new Uint8Array(0));
+      return await handle.read(offset, length, this.#cachingOf(slot, offset, length)).catch(() => new Uint8Array(0));
     } catch (error) {
       this.#open.delete(slot);
       if (isAbsent(error)) return new Uint8Array(0);
@@ -71,6 +73,17 @@ export class SegmentReader {
   async close(): Promise<void> {
     this.#closed = true;
     for (const slot of [...this.#open.keys()]) await this.forget(slot);
+  }
+
+  /** Most chunks are read once: for a download, a scrub or a repair. Only those that are read again are worth the page cache. */
+  #cachingOf(slot: number, offset: number, length: number): Caching {
+    if (length < limits.directBytesMin) return 'cache';
+    const place = `${slot} ${offset}`;
+    const isRepeated = this.#readOnce.delete(place);
+    this.#readOnce.add(place);
+    const [oldest] = this.#readOnce;
+    if (oldest !== undefined && this.#readOnce.size > limits.directReadsRemembered) this.#readOnce.delete(oldest);
+    return isRepeated ? 'cache' : 'bypass';
   }
 
   #use(slot: number): OpenFile {

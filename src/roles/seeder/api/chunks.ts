@@ -50,8 +50,9 @@ export function mountChunkApi(app: Hono, deps: ChunkApiDeps): void {
 async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
   mustMayWrite(c);
   const name = parseName(c);
-  const to = { request: parseWriteRequest(c, name.classCode), shard: parseShard(c, name.classCode) };
-  const bytes = await readBody(c, limits.chunkBytesMax, signal);
+  const [request, shard] = [parseWriteRequest(c, name.classCode), parseShard(c, name.classCode)];
+  const bytes = await readBody(c, limits.chunkBytesMax, signal, 'pooled');
+  const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(bytes) }, shard };
   if (bytes.length === 0) throw new OffshoreError('bad-request', { field: 'body', problem: 'a chunk has at least one byte' });
   const [stored] = await writeFor([{ chunk: name.chunk, bytes }], to, c, deps, signal);
   return answerJson(c, stored, 201);

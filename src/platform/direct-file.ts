@@ -1,0 +1,71 @@
+// Reads and writes whole pages of an open file past the page cache (O_DIRECT), through a second descriptor.
+// Where the system or the file system cannot, it says so, and the caller uses the page cache as usual.
+
+import { constants } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { chunkBuffers } from '../async/chunk-buffers.ts';
+import { limits } from '../base/limits.ts';
+import { errnoCodeOf } from './errno-code.ts';
+
+const { pageBytes } = limits;
+
+export function pageStart(offset: number): number {
+  return offset - (offset % pageBytes);
+}
+
+export function pageEnd(offset: number): number {
+  return pageStart(offset + pageBytes - 1);
+}
+
+export class DirectFile {
+  readonly #opened: Promise<FileHandle | undefined>;
+  #isRefused = false;
+
+  /** `flags`: the access mode of `file`. */
+  constructor(file: FileHandle, flags: number) {
+    // By descriptor, because the file's name may be another file's by now. Without /proc there is no direct I/O.
+    this.#opened = open(`/proc/self/fd/${file.fd}`, flags | constants.O_DIRECT).catch(() => undefined);
+  }
+
+  /** At most a chunk. Undefined unless all of it was read. */
+  async read(offset: number, length: number): Promise<Uint8Array | undefined> {
+    const from = pageStart(offset);
+    const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
+    const bytesRead = await this.#try(async (file) => (await file.read(pages, 0, pages.length, from)).bytesRead);
+    if (from + bytesRead >= offset + length) return pages.subarray(offset - from, offset - from + length);
+    chunkBuffers.giveBack(pages);
+    return undefined;
+  }
+
+  /** `offset` and `length` are whole pages, and `parts` have at least so many bytes. Returns how many were written. */
+  async write(offset: number, length: number, parts: readonly Uint8Array[]): Promise<number> {
+    const pages = chunkBuffers.takeAligned(length);
+    let filled = 0;
+    for (const part of parts) {
+      const taken = part.subarray(0, length - filled);
+      // `set` copies into a resizable buffer byte by byte.
+      if (taken.length > 0) Buffer.from(pages.buffer, filled, taken.length).fill(taken);
+      filled += taken.length;
+    }
+    const bytesWritten = await this.#try(async (file) => (await file.write(pages, 0, length, offset)).bytesWritten);
+    chunkBuffers.giveBack(pages);
+    return bytesWritten;
+  }
+
+  async close(): Promise<void> {
+    await (await this.#opened)?.close();
+  }
+
+  /** Returns the bytes moved. EINVAL means that the device needs another alignment, so it is not asked again. */
+  async #try(move: (file: FileHandle) => Promise<number>): Promise<number> {
+    const file = await this.#opened;
+    if (file === undefined || this.#isRefused) return 0;
+    try {
+      return await move(file);
+    } catch (error) {
+      if (errnoCodeOf(error) !== 'EINVAL') throw error;
+      this.#isRefused = true;
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,24 @@
+// Which reads of a segment pass through the page cache.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../base/limits.ts';
+import type { FileIo } from '../file-io.ts';
+import { SegmentReader } from './segment-reader.ts';
+
+test('a long read is cached only when it is repeated soon, and a short one always', async () => {
+  let caching = '';
+  const read = async (_offset: number, _length: number, asked: string) => {
+    caching = asked;
+    return new Uint8Array(0);
+  };
+  const reader = new SegmentReader({ folder: '/store' }, { io: { open: async () => ({ read }) } as unknown as FileIo });
+  const cachingOf = (offset: number, length: number = limits.directBytesMin) =>
+    reader.bytes(1, offset, length).then(() => caching);
+
+  assert.equal([await cachingOf(0, 4096), await cachingOf(0), await cachingOf(0)], ['cache', 'bypass', 'cache']);
+  for (let other = 1; other <= limits.directReadsRemembered; other += 1) assert.is(await cachingOf(other), 'bypass');
+  assert.is(await cachingOf(0), 'bypass');
+});
+
+test.run();
