@@ -69,8 +69,8 @@ export const collectionBugs: readonly PlantedBug[] = [
   {
     id: 'full-disks-stay-full', what: 'Only segments that are mostly dead are rewritten, however little room is left.',
     file: 'src/storage/chunks/compactor.ts',
-    find: 'this.#deps.pool.room',
-    replace: "'ample'",
+    find: 'segmentToCompact(sealed, room)',
+    replace: "segmentToCompact(sealed, 'ample')",
     detectors: ['src/storage/chunks/segment-chunk-store.test.ts'],
   },
 ];
