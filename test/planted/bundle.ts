@@ -1,5 +1,7 @@
 // Bundles a program of the tests, with a planted bug when there is one. The altered file exists in the bundle only.
 
+import { randomUUID } from 'node:crypto';
+import { rename } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as esbuild from 'esbuild';
 import { alteredText, type PlantedBug } from './planted-bug.ts';
@@ -14,10 +16,13 @@ export async function bundle(entry: string, bug: PlantedBug | undefined): Promis
   const outfile = `${outputFolder}/${process.pid}/${entry.replaceAll('/', '-').replace(/\.ts$/, '')}-${bug?.id ?? 'as-it-is'}.mjs`;
   const { tellingTests } = await import(resolve('scripts/telling-tests.mjs')) as { readonly tellingTests: esbuild.Plugin };
   const { compiledWat } = await import(resolve('scripts/compiled-wat.mjs')) as { readonly compiledWat: esbuild.Plugin };
+  // Another detector may be starting the same bundle, and must not see half of it.
+  const written = `${outfile}.${randomUUID()}.mjs`;
   const { metafile } = await esbuild.build({
-    entryPoints: [entry], outfile, bundle: true, metafile: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external',
+    entryPoints: [entry], outfile: written, bundle: true, metafile: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external',
     keepNames: true, banner: { js: tellCpuTime }, logLevel: 'silent', plugins: [tellingTests, compiledWat, ...(bug === undefined ? [] : [planting(bug)])],
   });
+  await rename(written, outfile);
   if (bug !== undefined && metafile.inputs[bug.file] === undefined) throw new Error(`${entry} does not run ${bug.file}: it cannot notice ${bug.id}`);
   return outfile;
 }
