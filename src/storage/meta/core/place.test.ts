@@ -286,7 +286,7 @@ test('a thousand seeders are planned in no time, and one more moves its share al
   const start = process.cpuUsage();
   const { moves } = planLayout(layoutOf(grown, [lists]), copies3);
   const { user, system } = process.cpuUsage(start);
-  assert.ok(user + system < 5_000_000, `${(user + system) / 1000} ms of processor time`);
+  assert.ok(user + system < 1_000_000, `${(user + system) / 1000} ms of processor time`);
   assert.ok(moves.length >= 48 && moves.length <= 50, `${moves.length} moves`);
   assertBalanced(grown, after(layoutOf(grown, [lists]), copies3), 3);
 });
