@@ -9,14 +9,23 @@ const hexDigits = '0123456789abcdef';
 const codesAtOnce = 4096;
 
 /** Lower-case hex, two digits a byte. */
-export function toHex(bytes: Uint8Array): string {
-  const codes = new Array<number>(2 * bytes.length);
-  for (let i = 0; i < bytes.length; i += 1) {
-    const byte = bytes[i] as number;
+export function toHex(bytes: Uint8Array, start = 0, length = bytes.length - start): string {
+  const codes = scratchCodes(2 * length);
+  for (let i = 0; i < length; i += 1) {
+    const byte = bytes[start + i] as number;
     codes[2 * i] = hexDigits.charCodeAt(byte >> 4);
     codes[2 * i + 1] = hexDigits.charCodeAt(byte & 15);
   }
   return textOfCodes(codes);
+}
+
+/** By length. */
+const scratch: (number[] | undefined)[] = Array.from({ length: 129 });
+
+/** Room for the codes of one text, valid until the next call. A new array would be eight times as large as the text. */
+export function scratchCodes(length: number): number[] {
+  if (length >= scratch.length) return new Array<number>(length);
+  return scratch[length] ??= new Array<number>(length).fill(0);
 }
 
 /** A text in one piece. One that grows by `+=` is a chain of pieces, which V8 keeps, and joins when the text is first read. */
@@ -29,13 +38,15 @@ export function textOfCodes(codes: readonly number[] | Uint8Array): string {
 
 /** Bytes of a hex text; the text must have been checked before (`isHex`). */
 export function fromHex(text: string): Uint8Array {
-  assert(text.length % 2 === 0, 'hex text has an even number of digits');
-  const bytes = new Uint8Array(text.length / 2);
-  for (let i = 0; i < bytes.length; i += 1) {
-    const value = hexValue(text.charCodeAt(2 * i)) * 16 + hexValue(text.charCodeAt(2 * i + 1));
-    bytes[i] = value;
-  }
+  const bytes = new Uint8Array(text.length >> 1);
+  putHex(bytes, 0, text);
   return bytes;
+}
+
+/** `fromHex` into a place that is there. */
+export function putHex(bytes: Uint8Array, at: number, text: string): void {
+  assert(text.length % 2 === 0, 'hex text has an even number of digits');
+  for (let i = 0; i < text.length; i += 2) bytes[at + (i >> 1)] = hexValue(text.charCodeAt(i)) * 16 + hexValue(text.charCodeAt(i + 1));
 }
 
 function hexValue(code: number): number {

@@ -118,4 +118,13 @@ test('a record is not read under the key of another', () => {
   }), runs(200));
 });
 
+test('a field is written whole where it makes the writer grow', () => {
+  const fields = [(w: ByteWriter) => w.u32(0x01020304), (w: ByteWriter) => w.u16(0x0102).u16(0x0304), (w: ByteWriter) => w.hex('01020304')];
+  for (const write of fields) {
+    for (let before = 1020; before <= 1024; before += 1) {
+      assert.equal([...write(new ByteWriter().raw(new Uint8Array(before))).finish().subarray(before)], [1, 2, 3, 4]);
+    }
+  }
+});
+
 test.run();

@@ -3,6 +3,8 @@
 // Records are written and read by the million, so bytes are put together by hand: a view of a small array first moves it out of the heap.
 
 import { assert } from './assert.ts';
+import { putHex, toHex } from './bytes.ts';
+import { Slab } from './slab.ts';
 import { decodeUtf8, toUtf8 } from './utf8.ts';
 
 /** The bytes are not what the format says; they are damaged or from a stranger. Never a bug of the reader. */
@@ -14,6 +16,7 @@ export class DecodeError extends Error {
 const scratchBytes = 1024;
 const scratch: Uint8Array[] = [];
 const used = new Uint8Array(0);
+const slab = new Slab();
 
 /** Grows as it is written to; `finish` hands the bytes out once, and never any for a value that has no form. */
 export class ByteWriter {
@@ -44,7 +47,8 @@ export class ByteWriter {
   }
 
   u32(value: number): this {
-    putU32(this.#bytes, this.#grow(4), value);
+    const at = this.#grow(4);
+    putU32(this.#bytes, at, value);
     return this;
   }
 
@@ -79,6 +83,13 @@ export class ByteWriter {
     return this;
   }
 
+  /** The bytes of a checked hex text, without a length. */
+  hex(text: string): this {
+    const at = this.#grow(text.length >> 1);
+    putHex(this.#bytes, at, text);
+    return this;
+  }
+
   /** Length as varint, then the bytes. */
   bytes(bytes: Uint8Array): this {
     return this.varint(bytes.length).raw(bytes);
@@ -103,18 +114,27 @@ export class ByteWriter {
   /** What was written; the writer must not be used afterwards. */
   finish(): Uint8Array {
     assert(this.#broken === undefined, this.#broken ?? '');
-    const bytes = this.#bytes;
     const length = this.#length;
-    this.#bytes = used;
-    this.#length = 0;
-    if (bytes.length !== scratchBytes) return bytes.subarray(0, length);
-    scratch.push(bytes);
-    return bytes.slice(0, length);
+    const bytes = this.#release();
+    return bytes.length === scratchBytes ? bytes.slice(0, length) : bytes.subarray(0, length);
   }
 
-  /** Like `finish`; undefined when a value had no form, for callers that write what others sent. */
+  /** Undefined when a value had no form, for callers that write what others sent. The bytes are part of a `Slab`: a cache must copy them. */
   finishIfSound(): Uint8Array | undefined {
-    return this.#broken === undefined ? this.finish() : undefined;
+    if (this.#broken !== undefined) return undefined;
+    if (this.#bytes.length !== scratchBytes) return this.finish();
+    const part = slab.take(this.#length);
+    const bytes = this.#release();
+    for (let i = 0; i < part.length; i += 1) part[i] = bytes[i] as number;
+    return part;
+  }
+
+  #release(): Uint8Array {
+    const bytes = this.#bytes;
+    this.#bytes = used;
+    this.#length = 0;
+    if (bytes.length === scratchBytes) scratch.push(bytes);
+    return bytes;
   }
 
   /** False, with some of it written, when there are other characters. */
@@ -217,6 +237,11 @@ export class ByteReader {
   raw(length: number): Uint8Array {
     const at = this.#take(length);
     return this.#bytes.subarray(at, at + length);
+  }
+
+  /** So many bytes as hex. */
+  hex(length: number): string {
+    return toHex(this.#bytes, this.#take(length), length);
   }
 
   bytes(): Uint8Array {

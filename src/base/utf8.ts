@@ -2,6 +2,7 @@
 // Unpaired surrogates have no form and never reach storage.
 
 import { mustExist } from './assert.ts';
+import { scratchCodes } from './bytes.ts';
 
 /** Bytes of a string that is known to be well formed (RFC 3629). */
 export function encodeUtf8(text: string): Uint8Array {
@@ -84,7 +85,7 @@ function rankOf(unit: number): number {
 /** Most names and all identifiers; undefined for other characters, and for a long text. */
 function decodeAscii(bytes: Uint8Array, start: number, length: number): string | undefined {
   if (length > 1024) return undefined;
-  const codes = new Array<number>(length);
+  const codes = scratchCodes(length);
   for (let i = 0; i < length; i += 1) {
     const code = bytes[start + i] as number;
     if (code >= 0x80) return undefined;

@@ -1,7 +1,7 @@
 // Manifests: the ordered chunks and holes of a file version, in pages named by the hash of their bytes.
 // The encoding of a page is frozen (docs/formats.md): its hash is its name everywhere.
 
-import { assert } from '../base/assert.ts';
+import { assert, mustExist } from '../base/assert.ts';
 import { fromHex, toHex } from '../base/bytes.ts';
 import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
 import type { ChunkId, ContentId, PageId } from '../base/ids.ts';
@@ -77,7 +77,7 @@ export function contentIdOf(content: { readonly bytes: number; readonly chunkByt
   const body = new ByteWriter(content.entries.length * 41 + 64).raw(contentTag).u64(content.bytes).u32(content.chunkBytes);
   for (const entry of content.entries) {
     if (entry.kind === 'hole') body.u8(tagHole).u64(entry.bytes);
-    else body.u8(tagChunk).u64(entry.bytes).raw(fromHex(entry.chunk));
+    else body.u8(tagChunk).u64(entry.bytes).hex(entry.chunk);
   }
-  return toHex(sha256([body.finish()])) as ContentId;
+  return toHex(sha256([mustExist(body.finishIfSound(), 'lengths are whole numbers')])) as ContentId;
 }

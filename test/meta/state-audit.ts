@@ -24,7 +24,7 @@ import { hashTable } from '../../src/storage/meta/core/records-local.ts';
 import { contentIndexTable, detachedTable, type Dirent, direntTable, hasContent, historyPrefix, historyTable, type Inode, inodeTable, namesTable, quotaTable, retentionTable, standingTable } from '../../src/storage/meta/core/records-names.ts';
 import { keptTable } from '../../src/storage/meta/core/records-snapshots.ts';
 import { changeSums, emptySums } from '../../src/storage/meta/core/slice-sums.ts';
-import { addRow, emptySums as emptyHashes, hashKey, rangeCount, sumBytes } from '../../src/storage/meta/core/state-hash.ts';
+import { changeRow, emptySums as emptyHashes, rangeCount, sumBytes } from '../../src/storage/meta/core/state-hash.ts';
 import { firstHashedTable, type Table } from '../../src/storage/meta/core/tables.ts';
 import { sha256 } from './state-world.ts';
 import type { StateRows, Version } from './state-rows.ts';
@@ -84,7 +84,7 @@ function maybeFact<V>(rows: StateRows, fact: Table<'only', V>): V | undefined {
 
 function auditHash(rows: StateRows): readonly string[] {
   const sums = emptyHashes();
-  for (const { key, value } of rows.entries) if ((key[tableAt] ?? 0) >= firstHashedTable) addRow(sums, hashKey(key), value);
+  for (const { key, value } of rows.entries) if ((key[tableAt] ?? 0) >= firstHashedTable) changeRow(sums, key, { after: value });
   const computed = Array.from({ length: rangeCount }, (_, range) => [hashTable.key(range), sumBytes(sums, range)] as const);
   return differences('hash of range', rows.all(hashTable), new Map(computed.filter(([, sum]) => sum.some((byte) => byte !== 0))));
 }

@@ -37,7 +37,7 @@ export const callLimits = {
   followerApplyMs: 100,
   /** The state's changed rows stay in memory so long, unless a query needs them or there are more than `unwrittenRowsMax`. */
   stateFlushMs: 1000,
-  unwrittenRowsMax: 4096,
+  unwrittenRowsMax: 8192,
   /** A leader waits so long for another entry before it announces a new commit index by itself. */
   heldCommitMs: 20,
   /** A leader's read waits so long for the followers that confirmed the last one, before the others are asked too. */

@@ -38,9 +38,8 @@ export class FrameReader {
       at = end;
     }
     // A copy: what waits must not hold on to the buffers of the socket.
-    const rest = bytes.slice(at);
-    this.#parts = rest.length === 0 ? [] : [rest];
-    this.#buffered = rest.length;
+    this.#buffered = bytes.length - at;
+    this.#parts = this.#buffered === 0 ? [] : [bytes.slice(at)];
     return frames;
   }
 }

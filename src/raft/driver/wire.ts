@@ -1,7 +1,8 @@
 // Frames between trackers (frozen per version): u32 length and u32 CRC32C of the body, then the body: version, kind,
 // fields as varints. Decoding trusts nothing: a frame that is damaged, too long or of a kind that never travels closes its stream.
 
-import { ByteReader, ByteWriter, DecodeError } from '../../base/codec.ts';
+import { mustExist } from '../../base/assert.ts';
+import { ByteReader, ByteWriter, DecodeError, getU32, putU32 } from '../../base/codec.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { limits } from '../../base/limits.ts';
 import { messageTypes, type Entry, type Message, type MessageType, type Snapshot } from '../core/types.ts';
@@ -42,8 +43,8 @@ export function encodeFrame(frame: Frame): Uint8Array {
   else writeMessage(writer.u8(0), frame.message);
   const length = writer.length - frameHeaderBytes;
   writer.patchU32(0, length);
-  const bytes = writer.finish();
-  new DataView(bytes.buffer, bytes.byteOffset).setUint32(4, crc32c(bytes.subarray(frameHeaderBytes)));
+  const bytes = mustExist(writer.finishIfSound(), 'the fields of a message are counts');
+  putU32(bytes, 4, crc32c(bytes.subarray(frameHeaderBytes)));
   return bytes;
 }
 
@@ -61,10 +62,9 @@ export function decodeFrameBody(body: Uint8Array): Frame {
 /** Length and checksum of the frame that begins at `at`; undefined while too few bytes are there. Throws DecodeError. */
 export function readFrameHeader(bytes: Uint8Array, at: number): { readonly length: number; readonly crc: number } | undefined {
   if (bytes.length - at < frameHeaderBytes) return undefined;
-  const view = new DataView(bytes.buffer, bytes.byteOffset + at, frameHeaderBytes);
-  const length = view.getUint32(0);
+  const length = getU32(bytes, at);
   if (length < 2 || length > limits.frameBytesMax) throw new DecodeError(`frame of ${length} bytes`);
-  return { length, crc: view.getUint32(4) };
+  return { length, crc: getU32(bytes, at + 4) };
 }
 
 function messageBytes(message: Message): number {

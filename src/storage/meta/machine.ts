@@ -29,7 +29,7 @@ import { pinnedView } from './pinned-view.ts';
 import { RowCache } from './row-cache.ts';
 import { SharedViews } from './shared-view.ts';
 import { pinState } from './snapshot-stream.ts';
-import { UnwrittenRows } from './unwritten-rows.ts';
+import { toWrite, UnwrittenRows } from './unwritten-rows.ts';
 import { StoredHash } from './stored-hash.ts';
 import type { Rows } from './core/tables.ts';
 
@@ -236,20 +236,15 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
       if (committed.index <= progress.index) throw new OffshoreError('state-damaged', { reason: 'entry applied twice', index: committed.index });
       progress = { index: committed.index, term: committed.term, confState: committed.confState ?? progress.confState };
       const entry = entries[i];
-      results.push(entry === undefined ? [] : await this.#applyOne(draft, committed.index, entry, turns));
+      const steps = entry && applyEntry(draft, { index: committed.index, entry }, this.#deps.sha256);
+      let step = steps?.next();
+      // Heartbeats and clients do not wait for a thousand operations. The draft is this group's alone, so nothing changes under it meanwhile.
+      for (; step?.done === false; step = steps?.next()) if (turns.over) await this.#giveWay(turns);
+      results.push(step?.value ?? []);
+      if (i + 1 < rest.length && turns.over) await this.#giveWay(turns);
     }
+    this.#noteTurn(turns);
     return { group, entries: begun === undefined ? entries : [...begun.entries, ...entries], draft, results, progress };
-  }
-
-  /** Heartbeats and clients do not wait for a thousand operations. The draft is this group's alone, so that nothing changes under it meanwhile. */
-  async #applyOne(draft: Draft, index: LogIndex, entry: Entry, turns: Turns): Promise<readonly CommandResult[]> {
-    const steps = applyEntry(draft, { index, entry }, this.#deps.sha256);
-    let step = steps.next();
-    for (; step.done !== true; step = steps.next()) {
-      if (turns.over) await this.#giveWay(turns);
-    }
-    if (turns.ms > this.#stats.longestTurnMs) this.#stats = { ...this.#stats, longestTurnMs: turns.ms };
-    return step.value;
   }
 
   #count(applied: readonly (Entry | undefined)[]): void {
@@ -263,8 +258,12 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
   }
 
   async #giveWay(turns: Turns): Promise<void> {
-    this.#stats = { ...this.#stats, longestTurnMs: Math.max(this.#stats.longestTurnMs, turns.ms) };
+    this.#noteTurn(turns);
     await turns.next();
+  }
+
+  #noteTurn({ ms }: Turns): void {
+    if (ms > this.#stats.longestTurnMs) this.#stats = { ...this.#stats, longestTurnMs: ms };
   }
 
   /** A group that is written `now` becomes visible only once it is durable. */
@@ -273,11 +272,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     const changes = draft.changes();
     const waits = write === 'later' && this.#unwritten.count + changes.length <= limits.unwrittenRowsMax;
     for (const change of changes) {
-      const key = toBytes(change.key);
-      this.#hash.note(key, change);
-      const row: KvWrite = change.after === undefined ? { kind: 'delete', key } : { kind: 'put', key, value: change.after };
-      if (waits) this.#unwritten.set(change.key, row, change.before === undefined ? 'new' : 'existing');
-      else writes.push(row);
+      this.#hash.note(change);
+      if (waits) this.#unwritten.set(change);
+      else writes.push(toWrite(change.key, change.after));
     }
     if (!waits) {
       this.#isWriting = true;
@@ -303,7 +300,7 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     const value = mustExist(progressTable.encode({ index: progress.index, term: progress.term, confState: progress.confState }), 'a place in the log has a stored form');
     const last: KvWrite = { kind: 'put', key: toBytes(this.#heads[progressTable.number] as string), value };
     const done = this.#unwritten.writeWith(async (unwritten) => {
-      await this.#deps.kv.write([...unwritten, ...further, ...this.#hash.takeWrites(), last], 'synced');
+      await this.#deps.kv.write(unwritten.concat(further, this.#hash.takeWrites(), [last]), 'synced');
       this.#storedIndex = progress.index;
       this.#views.expire();
     });

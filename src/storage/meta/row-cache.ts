@@ -3,6 +3,7 @@
 
 import { type Key, tableAt } from './core/key.ts';
 import { tableNumbers } from './core/tables.ts';
+import { PackedRows } from './packed-rows.ts';
 
 /** What a row costs besides its value: key, map entry. */
 const overheadBytes = 120;
@@ -15,8 +16,8 @@ const coldTables: ReadonlySet<number> = new Set([
 
 export class RowCache {
   readonly #generationBytes: number;
-  #young = new Map<Key, Uint8Array | null>();
-  #old = new Map<Key, Uint8Array | null>();
+  #young = new PackedRows();
+  #old = new PackedRows();
   #youngBytes = 0;
 
   constructor(options: { readonly bytes: number }) {
@@ -37,7 +38,7 @@ export class RowCache {
     this.#youngBytes += overheadBytes + key.length + (value?.length ?? 0);
     if (this.#youngBytes <= this.#generationBytes) return;
     this.#old = this.#young;
-    this.#young = new Map();
+    this.#young = new PackedRows();
     this.#youngBytes = 0;
   }
 
@@ -48,6 +49,6 @@ export class RowCache {
 
   /** What was just written: replaces what is held, and is worth holding itself unless its table is cold. */
   learn(key: Key, value: Uint8Array | null): void {
-    if (!coldTables.has(key.charCodeAt(tableAt)) || this.get(key) !== undefined) this.set(key, value);
+    if (!coldTables.has(key.charCodeAt(tableAt)) || this.#young.has(key) || this.#old.has(key)) this.set(key, value);
   }
 }

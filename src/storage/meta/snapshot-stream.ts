@@ -10,7 +10,7 @@ import { type Bookmark, toBookmarkWrite } from './bookmark.ts';
 import { keyHeads } from './core/draft.ts';
 import { tableAt, toBytes } from './core/key.ts';
 import { progressTable } from './core/records-local.ts';
-import { addRow, hashKey, hasTable, rangeCount, type RangeSums, sumBytes } from './core/state-hash.ts';
+import { changeRow, hasTable, rangeCount, type RangeSums, sumBytes } from './core/state-hash.ts';
 import { firstHashedTable } from './core/tables.ts';
 import { loadSums } from './stored-hash.ts';
 
@@ -29,7 +29,7 @@ export function pinState(kv: Kv, state: { readonly group: number; readonly progr
 /** Adds the rows to the sums of what they should add up to. */
 export function sumEntries(sums: RangeSums, entries: readonly KvEntry[]): void {
   for (const entry of entries) {
-    if (hasTable(entry.key) && (entry.key[tableAt] as number) >= firstHashedTable) addRow(sums, hashKey(entry.key), entry.value);
+    if (hasTable(entry.key) && (entry.key[tableAt] as number) >= firstHashedTable) changeRow(sums, entry.key, { after: entry.value });
   }
 }
 

@@ -6,7 +6,7 @@ import type { Kv, KvReader, KvWrite } from '../kv/kv.ts';
 import type { RowChange } from './core/draft.ts';
 import { keyHead, tableAt, toBytes } from './core/key.ts';
 import { hashTable } from './core/records-local.ts';
-import { addRow, emptySums, hashKey, isEmptySum, rangeCount, type RangeSums, removeRow, setSum, sumBytes, totalBytes } from './core/state-hash.ts';
+import { changeRow, emptySums, isEmptySum, rangeCount, type RangeSums, setSum, sumBytes, totalBytes } from './core/state-hash.ts';
 import { firstHashedTable } from './core/tables.ts';
 
 export class StoredHash {
@@ -23,12 +23,10 @@ export class StoredHash {
     return new StoredHash(rangeKeys(group), await loadSums(kv, group));
   }
 
-  note(key: Uint8Array, change: RowChange): void {
+  note(change: RowChange): void {
+    const key = toBytes(change.key);
     assert((key[tableAt] as number) >= firstHashedTable, 'apply writes hashed tables only');
-    const row = hashKey(key);
-    if (change.before !== undefined) removeRow(this.#sums, row, change.before);
-    if (change.after !== undefined) addRow(this.#sums, row, change.after);
-    this.#touched.add(row.range);
+    this.#touched.add(changeRow(this.#sums, key, change));
   }
 
   /** All ranges added up, 32 hex digits: equal states have equal totals. */

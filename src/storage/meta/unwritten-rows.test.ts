@@ -1,21 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Key, toBytes } from './core/key.ts';
+import { type Key, keyHead } from './core/key.ts';
 import { UnwrittenRows } from './unwritten-rows.ts';
 
 /** Steps: `+` creates the row, `-` removes it, and `w` writes. Returns what each write has. */
 async function writesOf(steps: string, exists: boolean) {
   const rows = new UnwrittenRows();
-  const key = toBytes('k');
+  const key = `${keyHead(1, 7)}k` as Key;
+  const value = Uint8Array.of(1);
   const written: string[] = [];
   let isThere = exists;
   for (const step of steps) {
     if (step === 'w') {
-      await rows.writeWith(async (writes) => void written.push([...writes].map(({ kind }) => kind).join()));
+      await rows.writeWith(async (writes) => void written.push(writes.map(({ kind }) => kind).join()));
       continue;
     }
-    const write = step === '+' ? ({ kind: 'put', key, value: key } as const) : ({ kind: 'delete', key } as const);
-    rows.set('k' as Key, write, isThere ? 'existing' : 'new');
+    rows.set({ key, before: isThere ? value : undefined, after: step === '+' ? value : undefined });
     isThere = step === '+';
   }
   return written;

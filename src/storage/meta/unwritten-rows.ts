@@ -2,41 +2,49 @@
 // loses nothing: they are applied again. A row that changes many times in between is written once.
 
 import type { KvWrite } from '../kv/kv.ts';
-import type { Key } from './core/key.ts';
+import type { RowChange } from './core/draft.ts';
+import { type Key, toBytes } from './core/key.ts';
+import { PackedRows } from './packed-rows.ts';
 
 export class UnwrittenRows {
-  #waiting = new Map<Key, KvWrite>();
-  /** Waiting rows that the store does not have, and will not get from a write under way. */
-  #new = new Set<Key>();
+  #waiting = new PackedRows();
+  /** Waiting rows that the store has, or will get from a write under way. */
+  #stored = new Set<Key>();
   /** Handed to the store, newest first. */
-  #writing: ReadonlyMap<Key, KvWrite>[] = [];
+  #writing: readonly PackedRows[] = [];
 
   /** Of the rows that were not handed to the store yet. */
   get count(): number {
-    return this.#waiting.size;
+    return this.#waiting.count;
   }
 
   /** `null`: the row was removed. `undefined`: the store has its newest value. */
   get(key: Key): Uint8Array | null | undefined {
-    let write = this.#waiting.get(key);
-    for (const rows of this.#writing) write ??= rows.get(key);
-    return write === undefined ? undefined : write.kind === 'put' ? write.value : null;
+    let value = this.#waiting.get(key);
+    for (const rows of this.#writing) if (value === undefined) value = rows.get(key);
+    return value;
   }
 
   /** A row that is created and removed between two writes is never written. */
-  set(key: Key, write: KvWrite, row: 'new' | 'existing'): void {
-    if (row === 'new' && !this.#waiting.has(key)) this.#new.add(key);
-    if (write.kind === 'delete' && this.#new.delete(key)) this.#waiting.delete(key);
-    else this.#waiting.set(key, write);
+  set({ key, before, after }: RowChange): void {
+    if (before !== undefined && !this.#waiting.has(key)) this.#stored.add(key);
+    if (after === undefined && !this.#stored.has(key)) this.#waiting.forget(key);
+    else this.#waiting.set(key, after ?? null);
   }
 
   /** `store` must keep the order of its calls. Rows that it fails to write stay readable. */
-  async writeWith(store: (writes: Iterable<KvWrite>) => Promise<void>): Promise<void> {
+  async writeWith(store: (writes: KvWrite[]) => Promise<void>): Promise<void> {
     const rows = this.#waiting;
-    this.#waiting = new Map();
-    this.#new = new Set();
+    this.#waiting = new PackedRows();
+    this.#stored = new Set();
     this.#writing = [rows, ...this.#writing];
-    await store(rows.values());
+    const writes: KvWrite[] = [];
+    rows.forEach((key, value) => void writes.push(toWrite(key, value ?? undefined)));
+    await store(writes);
     this.#writing = this.#writing.filter((each) => each !== rows);
   }
+}
+
+export function toWrite(key: Key, value: Uint8Array | undefined): KvWrite {
+  return value === undefined ? { kind: 'delete', key: toBytes(key) } : { kind: 'put', key: toBytes(key), value };
 }

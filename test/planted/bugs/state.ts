@@ -6,8 +6,8 @@ export const stateBugs: readonly PlantedBug[] = [
   {
     id: 'progress-in-a-second-batch', pitfall: 'P7', what: 'How far the state is gets written after what was applied, in a batch of its own.',
     file: 'src/storage/meta/machine.ts',
-    find: "...this.#hash.takeWrites(), last], 'synced');",
-    replace: "...this.#hash.takeWrites()], 'synced');\n      await this.#deps.kv.write([last], 'synced');",
+    find: "this.#hash.takeWrites(), [last]), 'synced');",
+    replace: "this.#hash.takeWrites()), 'synced');\n      await this.#deps.kv.write([last], 'synced');",
     detectors: ['simulator'],
   },
   {
@@ -34,15 +34,15 @@ export const stateBugs: readonly PlantedBug[] = [
   {
     id: 'applied-by-the-own-clock', what: 'Each tracker stamps what it applies with its own time instead of the leader\'s.',
     file: 'src/storage/meta/machine.ts',
-    find: 'applyEntry(draft, { index, entry }, this.#deps.sha256)',
-    replace: 'applyEntry(draft, { index, entry: { ...entry, wallMs: this.#deps.clock.wallMs() as typeof entry.wallMs } }, this.#deps.sha256)',
+    find: 'applyEntry(draft, { index: committed.index, entry }, this.#deps.sha256)',
+    replace: 'applyEntry(draft, { index: committed.index, entry: { ...entry, wallMs: this.#deps.clock.wallMs() as typeof entry.wallMs } }, this.#deps.sha256)',
     detectors: ['simulator'],
   },
   {
     id: 'hash-forgets-deletions', what: 'The stored state hash is not brought up to date when a row is deleted.',
     file: 'src/storage/meta/stored-hash.ts',
-    find: 'this.#touched.add(row.range);',
-    replace: 'if (change.after !== undefined) this.#touched.add(row.range);',
+    find: 'this.#touched.add(changeRow(this.#sums, key, change));',
+    replace: 'const range = changeRow(this.#sums, key, change);\n    if (change.after !== undefined) this.#touched.add(range);',
     detectors: ['simulator', 'test/meta/replicas.test.ts'],
   },
   {

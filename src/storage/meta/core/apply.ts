@@ -8,7 +8,7 @@ import type { LogIndex } from '../../../base/ids.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
 import { digestSalt } from '../../../model/inventory-digest.ts';
 import { collectNow, condemn, forgetCondemned } from './collect.ts';
-import type { Command, CommandResult, Entry, SystemCommand } from './command.ts';
+import type { CommandResult, Entry, SystemCommand } from './command.ts';
 import { type Context, Refusal, type Steps } from './context.ts';
 import { convert } from './convert.ts';
 import type { Draft } from './draft.ts';
@@ -43,11 +43,11 @@ export function* applyEntry(draft: Draft, input: { readonly index: LogIndex; rea
   let context = contextOf(draft, input, sha256);
   const results: CommandResult[] = [];
   for (const [ordinal, command] of entry.commands.entries()) {
-    results.push(yield* applyCommand(context, command, ordinal));
+    if (ordinal > 0) yield;
+    results.push(yield* (command.kind === 'batch' ? applyBatch(context, command) : applyCommand(context, command, ordinal)));
     if (command.kind === 'found' || command.kind === 'set-config' || command.kind === 'raise-level') {
       context = { ...contextOf(draft, input, sha256), position: context.position, feedEvents: context.feedEvents };
     }
-    yield;
   }
   return results;
 }
@@ -66,14 +66,11 @@ function contextOf(draft: Draft, { index, entry }: { readonly index: LogIndex; r
   };
 }
 
-function* applyCommand(context: Context, command: Command, ordinal: number): Steps<CommandResult> {
+function* applyCommand(context: Context, command: SystemCommand, ordinal: number): Steps<CommandResult> {
   if ((command.kind === 'raise-level' || command.kind === 'found') && command.level > supportedLevel) {
     throw new OffshoreError('version-unsupported', { what: 'level', level: command.level, supported: supportedLevel });
   }
   const founded = context.draft.get(foundedFact, 'only') !== undefined;
-  if (command.kind === 'batch') {
-    return founded ? yield* applyBatch(context, command) : { kind: 'batch', outcomes: command.operations.map(() => ({ ok: false, code: 'starting', details: {} }) as const) };
-  }
   if (!founded && command.kind !== 'found') return { kind: 'refused', code: 'starting', details: {} };
   const { feedEvents } = context;
   context.draft.savepoint();

@@ -15,7 +15,6 @@ import { makeDirectory, makeSymlink } from './make.ts';
 import { noteChange } from './note-change.ts';
 import { copy, publish } from './publish.ts';
 import { isStorable } from './outcome-codec.ts';
-import type { SessionRow } from './records-cluster.ts';
 import { remove } from './remove.ts';
 import { rename } from './rename.ts';
 import { acknowledge, areSequences, hasRoom, remember, remembered } from './sessions.ts';
@@ -36,20 +35,14 @@ import { markUnreadMoves } from './access/unread-moves.ts';
 import { editLock } from './edit-locks.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
-export function* runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
-  const { session } = batch;
-  if (session === undefined) return yield* runAll(context, batch);
-  if (!areSequences(session.firstSequence, batch.operations.length)) return batch.operations.map(() => unstorable('sequence numbers'));
-  const row = acknowledge(context, session.id, session.firstUnacked);
-  // Whether an expired session ran this before is forgotten, so it must not run now.
-  if (row === undefined) return batch.operations.map(() => unknownOutcome(session));
-  return yield* runInSession(context, batch, { session, row });
+export function runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
+  return batch.session === undefined ? runAll(context, batch) : runInSession(context, batch, batch.session);
 }
 
 function* runAll(context: Context, batch: BatchCommand): Steps<Outcome[]> {
   const outcomes: Outcome[] = [];
   for (const operation of batch.operations) {
-    outcomes.push(yield* run(context, batch, operation));
+    outcomes.push(operation.kind === 'together' ? yield* runGroup(context, batch, operation) : runSingle(context, batch, operation));
     yield;
   }
   return outcomes;
@@ -60,8 +53,11 @@ interface Run {
   readonly outcomes: Outcome[];
 }
 
-function* runInSession(context: Context, batch: BatchCommand, place: { readonly session: SessionMark; readonly row: SessionRow }): Steps<Outcome[]> {
-  const { session, row } = place;
+function* runInSession(context: Context, batch: BatchCommand, session: SessionMark): Steps<Outcome[]> {
+  if (!areSequences(session.firstSequence, batch.operations.length)) return batch.operations.map(() => unstorable('sequence numbers'));
+  const row = acknowledge(context, session.id, session.firstUnacked);
+  // Whether an expired session ran this before is forgotten, so it must not run now.
+  if (row === undefined) return batch.operations.map(() => unknownOutcome(session));
   const outcomes: Outcome[] = [];
   const runs: Run[] = [];
   const room = hasRoom(row, batch.operations.length);
@@ -72,12 +68,12 @@ function* runInSession(context: Context, batch: BatchCommand, place: { readonly 
       outcomes.push(known ?? { ok: false, code: 'overloaded', details: { session: session.id } });
       continue;
     }
-    const outcome = yield* run(context, batch, operation);
+    if (i > 0) yield;
+    const outcome = operation.kind === 'together' ? yield* runGroup(context, batch, operation) : runSingle(context, batch, operation);
     outcomes.push(outcome);
     const last = runs.at(-1);
     if (last !== undefined && last.first + last.outcomes.length === sequence) last.outcomes.push(outcome);
     else runs.push({ first: sequence, outcomes: [outcome] });
-    yield;
   }
   remember(context, session.id, row, runs);
   return outcomes;
@@ -87,11 +83,38 @@ function unknownOutcome(session: SessionMark): Outcome {
   return { ok: false, code: 'outcome-unknown', details: { session: session.id } };
 }
 
-function* run(context: Context, batch: BatchCommand, operation: Operation): Steps<Outcome> {
-  const { feedEvents, position } = context;
+/** The counters that a refused operation restores. */
+type Start = Pick<Context, 'feedEvents' | 'position'>;
+
+/** No generator, unlike `runGroup`: most operations are single, and each level of generators costs them time and memory. */
+function runSingle(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
+  const start = begin(context);
+  try {
+    checkLevel(context, operation);
+    return finish(context, start, withinQuotas(context, performOne(context, batch, operation)));
+  } catch (error) {
+    return finish(context, start, refused(error));
+  }
+}
+
+function* runGroup(context: Context, batch: BatchCommand, operation: Extract<Operation, { kind: 'together' }>): Steps<Outcome> {
+  const start = begin(context);
+  try {
+    checkLevel(context, operation);
+    return finish(context, start, withinQuotas(context, yield* performAll(context, batch, operation)));
+  } catch (error) {
+    return finish(context, start, refused(error));
+  }
+}
+
+function begin(context: Context): Start {
   context.draft.savepoint();
-  context.weighed = new Map();
-  const outcome = storable(context, yield* attempt(context, batch, operation));
+  if (context.weighed.size > 0) context.weighed = new Map();
+  return { feedEvents: context.feedEvents, position: context.position };
+}
+
+function finish(context: Context, { feedEvents, position }: Start, performed: Outcome): Outcome {
+  const outcome = storable(context, performed);
   context.wallMs = context.enteredMs;
   context.given = undefined;
   context.running = undefined;
@@ -104,17 +127,20 @@ function* run(context: Context, batch: BatchCommand, operation: Operation): Step
   return outcome;
 }
 
-function* attempt(context: Context, batch: BatchCommand, operation: Operation): Steps<Outcome> {
-  try {
-    const needed = levelOfOperation(operation);
-    if (needed > context.level) throw refusal('version-unsupported', { level: context.level, needed });
-    const outcome = operation.kind === 'together' ? yield* performAll(context, batch, operation) : performOne(context, batch, operation);
-    if (outcome.ok) checkQuotas(context);
-    return outcome;
-  } catch (error) {
-    if (error instanceof Refusal) return { ok: false, code: error.code, details: error.details };
-    throw error;
-  }
+function checkLevel({ level }: Context, operation: Operation): void {
+  const needed = levelOfOperation(operation);
+  if (needed > level) throw refusal('version-unsupported', { level, needed });
+}
+
+function withinQuotas(context: Context, outcome: Outcome): Outcome {
+  if (outcome.ok) checkQuotas(context);
+  return outcome;
+}
+
+/** Throws any other error again. */
+function refused(error: unknown): Outcome {
+  if (error instanceof Refusal) return { ok: false, code: error.code, details: error.details };
+  throw error;
 }
 
 /** Each is a change of its own, in the place that it would have in a batch, so that readers of changes need not know of groups. */
@@ -144,8 +170,7 @@ function tryOne(work: () => Outcome): Outcome {
   try {
     return work();
   } catch (error) {
-    if (error instanceof Refusal) return { ok: false, code: error.code, details: error.details };
-    throw error;
+    return refused(error);
   }
 }
 
@@ -164,7 +189,7 @@ function judged(context: Context, operation: SingleOperation, owners: 'by-mode' 
 
 /** With its row in the table of changes. */
 function performNoted(context: Context, batch: BatchCommand, operation: SingleOperation): Outcome {
-  context.touched = new Map();
+  if (context.touched.size > 0) context.touched = new Map();
   context.moved = undefined;
   const running = startRunning(context, operation, batch.operation);
   context.running = running;

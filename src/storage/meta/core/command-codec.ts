@@ -52,9 +52,8 @@ export function decodeEntry(bytes: Uint8Array): Entry {
   if (reader.u8() !== entryFormat) throw new OffshoreError('version-unsupported', { what: 'log entry' });
   const wallMs = readSigned(reader) as WallMillis;
   const clusterAge = reader.varint() as ClusterAge;
-  const count = reader.count(2);
-  if (count > limits.entryCommandsMax) throw new DecodeError('entry has too many commands');
-  const commands = Array.from({ length: count }, () => decodeCommand(reader.bytes()));
+  const commands = reader.list(2, () => decodeCommand(reader.bytes()));
+  if (commands.length > limits.entryCommandsMax) throw new DecodeError('entry has too many commands');
   reader.end();
   return { wallMs, clusterAge, commands };
 }
@@ -100,12 +99,12 @@ function readCommand(reader: ByteReader, kind: (typeof commandKinds)[number]): C
 
 function readBatch(reader: ByteReader): BatchCommand {
   const inSession = readVariant(reader, ['none', 'named'] as const) === 'named';
-  const session = inSession ? { session: { id: reader.varint() as SessionId, firstSequence: reader.varint(), firstUnacked: reader.varint() } } : {};
+  const session = inSession ? { id: reader.varint() as SessionId, firstSequence: reader.varint(), firstUnacked: reader.varint() } : undefined;
   const operation = readHexField(reader, 16) as OperationId;
   const user = reader.text();
-  const count = reader.count(2);
-  if (count > limits.entryCommandsMax) throw new DecodeError('batch has too many operations');
-  return { kind: 'batch', ...session, operation, user, operations: Array.from({ length: count }, () => readOperation(reader)) };
+  const operations = reader.list(2, () => readOperation(reader));
+  if (operations.length > limits.entryCommandsMax) throw new DecodeError('batch has too many operations');
+  return session === undefined ? { kind: 'batch', operation, user, operations } : { kind: 'batch', session, operation, user, operations };
 }
 
 function writeSystem(writer: ByteWriter, command: SystemCommand): void {

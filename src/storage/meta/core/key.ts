@@ -3,7 +3,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { Brand } from '../../../base/brand.ts';
-import { textOfCodes, toHex } from '../../../base/bytes.ts';
+import { scratchCodes, textOfCodes, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
 import { Slab } from '../../../base/slab.ts';
 import { decodeUtf8, encodeUtf8 } from '../../../base/utf8.ts';
@@ -46,7 +46,7 @@ export function utf8(text: string): string {
 
 /** Two code units a byte of hex become one. */
 export function hex(text: string): string {
-  const codes = new Array<number>(Math.ceil(text.length / 2));
+  const codes = scratchCodes(Math.ceil(text.length / 2));
   for (let i = 0; i < codes.length; i += 1) codes[i] = digit(text.charCodeAt(2 * i)) * 16 + digit(text.charCodeAt(2 * i + 1));
   return textOfCodes(codes);
 }

@@ -7,12 +7,19 @@ import { utf8 } from './key.ts';
 
 /** Names of an absolute path from the root on; the root itself has none. Throws `invalid-name` or `path-too-long`. */
 export function parsePath(path: string): string[] {
-  if (path.length > limits.pathBytesMax || textBytes(path) > limits.pathBytesMax) throw refusal('path-too-long', { path: beginning(path, 200) });
+  const isPlain = path.length <= limits.pathBytesMax && plain.test(path);
+  if (!isPlain && (path.length > limits.pathBytesMax || textBytes(path) > limits.pathBytesMax)) throw refusal('path-too-long', { path: beginning(path, 200) });
   if (path === '/') return [];
   if (!path.startsWith('/')) throw refusal('invalid-name', { path });
-  const names = path.split('/');
-  names.shift();
-  for (const name of names) checkName(name, path);
+  const names: string[] = [];
+  // `split` leaves compiled code, which costs more than the rest of this function.
+  for (let start = 1; start <= path.length;) {
+    const slash = path.indexOf('/', start);
+    const name = path.slice(start, slash < 0 ? path.length : slash);
+    if (!isPlain || name.length <= 2 || name.length > limits.nameBytesMax) checkName(name, path);
+    names.push(name);
+    start += name.length + 1;
+  }
   return names;
 }
 

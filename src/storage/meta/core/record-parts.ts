@@ -1,6 +1,6 @@
 // Pieces that several record formats share. Every record starts with a format byte, so that a later one can be told apart and read on.
 
-import { fromHex, isHex, toHex } from '../../../base/bytes.ts';
+import { isHex } from '../../../base/bytes.ts';
 import { ByteReader, ByteWriter, DecodeError } from '../../../base/codec.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
@@ -64,11 +64,11 @@ export function readSigned(reader: ByteReader): number {
 }
 
 export function writeHex(writer: ByteWriter, text: string): void {
-  writer.raw(fromHex(text));
+  writer.hex(text);
 }
 
 export function readHexField(reader: ByteReader, bytes: number): string {
-  return toHex(reader.raw(bytes));
+  return reader.hex(bytes);
 }
 
 /** Reads a text that must be `digits` lower-case hex digits. */

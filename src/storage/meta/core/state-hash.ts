@@ -8,36 +8,35 @@ import { bodyAt, tableAt } from './key.ts';
 export const rangeCount = 1024;
 const bucketsPerTable = 32;
 
-/** Four 32-bit lanes a range, in one array. */
-export type RangeSums = Uint32Array;
+/** Four 32-bit lanes a range, in one array. Signed, because V8 keeps numbers from 2^31 on as objects. */
+export type RangeSums = Int32Array;
 
 export function emptySums(): RangeSums {
-  return new Uint32Array(rangeCount * 4);
+  return new Int32Array(rangeCount * 4);
 }
 
-/** Signed 32-bit numbers: those above 2^31 would each be an object of their own. */
-type Lanes = readonly [number, number, number, number];
+/** The hash that was taken last, of a key and of a row. Results as objects would be most of what hashing allocates. */
+const keyLanes = new Int32Array(4);
+const rowLanes = new Int32Array(4);
+const noSeed = new Int32Array(4);
 
-export interface RowHash {
-  readonly range: number;
-  readonly key: Lanes;
+/**
+ * Takes the row's value `before` out of its range, and adds the value `after`. Returns the range: the rows of a table, and of the one 32 numbers on,
+ * in one of 32 buckets by hash of the key. So a difference all but names the table, and ranges stay even.
+ */
+export function changeRow(sums: RangeSums, key: Uint8Array, { before, after }: { readonly before?: Uint8Array | undefined; readonly after?: Uint8Array | undefined }): number {
+  murmur128(key, noSeed, keyLanes);
+  const range = ((key[tableAt] ?? 0) % bucketsPerTable) * bucketsPerTable + ((keyLanes[0] as number) & (bucketsPerTable - 1));
+  if (before !== undefined) addValue(sums, range, before, -1);
+  if (after !== undefined) addValue(sums, range, after, 1);
+  return range;
 }
 
-/** A range is the rows of a table, and of the one 32 numbers on, in one of 32 buckets by hash of the key: a difference all but names the table, and ranges stay even. */
-export function hashKey(key: Uint8Array): RowHash {
-  const lanes = murmur128(key, [0, 0, 0, 0]);
-  const table = key[tableAt] ?? 0;
-  return { range: (table % bucketsPerTable) * bucketsPerTable + (lanes[0] & (bucketsPerTable - 1)), key: lanes };
-}
-
-export function addRow(sums: RangeSums, row: RowHash, value: Uint8Array): void {
-  const lanes = murmur128(value, row.key);
-  for (let lane = 0; lane < 4; lane += 1) sums[row.range * 4 + lane] = (sums[row.range * 4 + lane] as number) + (lanes[lane] as number);
-}
-
-export function removeRow(sums: RangeSums, row: RowHash, value: Uint8Array): void {
-  const lanes = murmur128(value, row.key);
-  for (let lane = 0; lane < 4; lane += 1) sums[row.range * 4 + lane] = (sums[row.range * 4 + lane] as number) - (lanes[lane] as number);
+function addValue(sums: RangeSums, range: number, value: Uint8Array, sign: 1 | -1): void {
+  murmur128(value, keyLanes, rowLanes);
+  for (let lane = 0; lane < 4; lane += 1) {
+    sums[range * 4 + lane] = (sums[range * 4 + lane] as number) + Math.imul(sign, rowLanes[lane] as number);
+  }
 }
 
 /** The 16 bytes kept for a range. */
@@ -54,9 +53,14 @@ export function isEmptySum(sums: RangeSums, range: number): boolean {
 
 /** The sum over all ranges, 16 bytes. */
 export function totalBytes(sums: RangeSums): Uint8Array {
-  const total = new Uint32Array(4);
-  for (let at = 0; at < sums.length; at += 1) total[at & 3] = (total[at & 3] as number) + (sums[at] as number);
-  return sumBytes(total, 0);
+  let [a, b, c, d] = [0, 0, 0, 0];
+  for (let at = 0; at < sums.length; at += 4) {
+    a = (a + (sums[at] as number)) | 0;
+    b = (b + (sums[at + 1] as number)) | 0;
+    c = (c + (sums[at + 2] as number)) | 0;
+    d = (d + (sums[at + 3] as number)) | 0;
+  }
+  return sumBytes(Int32Array.of(a, b, c, d), 0);
 }
 
 export function setSum(sums: RangeSums, range: number, bytes: Uint8Array): void {
@@ -90,14 +94,16 @@ function word(bytes: Uint8Array, at: number): number {
 
 /** Up to four bytes of the tail, zero beyond the end. */
 function tailWord(bytes: Uint8Array, at: number): number {
-  return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24);
+  let value = 0;
+  for (let i = Math.min(at + 4, bytes.length) - 1; i >= at; i -= 1) value = (value << 8) | (bytes[i] as number);
+  return value;
 }
 
-function murmur128(bytes: Uint8Array, seed: Lanes): Lanes {
-  let h1 = seed[0];
-  let h2 = seed[1];
-  let h3 = seed[2];
-  let h4 = seed[3];
+export function murmur128(bytes: Uint8Array, seed: Int32Array, into: Int32Array): void {
+  let h1 = seed[0] as number;
+  let h2 = seed[1] as number;
+  let h3 = seed[2] as number;
+  let h4 = seed[3] as number;
   const length = bytes.length;
   const whole = length - (length & 15);
   for (let at = 0; at < whole; at += 16) {
@@ -127,5 +133,8 @@ function murmur128(bytes: Uint8Array, seed: Lanes): Lanes {
   h3 = finish(h3);
   h4 = finish(h4);
   h1 = (h1 + h2 + h3 + h4) | 0;
-  return [h1, (h2 + h1) | 0, (h3 + h1) | 0, (h4 + h1) | 0];
+  into[0] = h1;
+  into[1] = h2 + h1;
+  into[2] = h3 + h1;
+  into[3] = h4 + h1;
 }

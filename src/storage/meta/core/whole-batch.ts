@@ -7,14 +7,17 @@ import { singlesOf } from '../../../model/operation.ts';
 import { runBatch } from './batch.ts';
 import type { BatchCommand, CommandResult } from './command.ts';
 import { type Context, Refusal, type Steps } from './context.ts';
+import { foundedFact } from './records-facts.ts';
 import { leasesOf, TreesLeased } from './tree-leases.ts';
 import { treesChanged } from './tree-reach.ts';
 import { actorOfBatch } from './access/batch-user.ts';
-import { rebindKeys } from './access/restored-keys.ts';
+import { mayRestore, rebindKeys } from './access/restored-keys.ts';
 
 export const noTrees: ReadonlySet<Ino> = new Set();
 
 export function* applyBatch(context: Context, batch: BatchCommand): Steps<CommandResult> {
+  if (context.draft.get(foundedFact, 'only') === undefined)
+    return { kind: 'batch', outcomes: batch.operations.map(() => ({ ok: false, code: 'starting', details: {} })) };
   try {
     context.actor = context.level < 4 ? undefined : actorOfBatch(context, batch);
   } catch (error) {
@@ -23,18 +26,20 @@ export function* applyBatch(context: Context, batch: BatchCommand): Steps<Comman
   }
   context.credential = batch.by === undefined ? undefined : askerName(batch.by);
   context.draft.follower = context.level < 5 ? undefined : context.actor?.uid;
-  const result = yield* applyWhole(context, batch);
+  const leased = context.level < 3 ? noTrees : leasedToOthers(context, batch);
+  const result: CommandResult =
+    leased.size === 0
+      ? { kind: 'batch', outcomes: yield* runBatch(context, batch) }
+      : yield* applyWhole(context, batch, leased);
   context.draft.follower = undefined;
-  if (result.kind === 'batch') yield* rebindKeys(context, batch);
+  if (result.kind === 'batch' && mayRestore(context, batch)) yield* rebindKeys(context);
   context.credential = undefined;
   context.actor = undefined;
   return result;
 }
 
-function* applyWhole(context: Context, batch: BatchCommand): Steps<CommandResult> {
+function* applyWhole(context: Context, batch: BatchCommand, leased: ReadonlySet<Ino>): Steps<CommandResult> {
   const { draft, feedEvents, position } = context;
-  const leased = context.level < 3 ? noTrees : leasedToOthers(context, batch);
-  if (leased.size === 0) return { kind: 'batch', outcomes: yield* runBatch(context, batch) };
   const reached = new Set<Ino>();
   draft.hold();
   context.leased = leased;

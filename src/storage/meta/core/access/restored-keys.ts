@@ -15,9 +15,12 @@ import { above, lookUp } from '../tree-reach.ts';
 import { identityOf, lastPathOf } from './folders.ts';
 import { type KeyFolder, keyTable, peopleFact, userTable } from './records.ts';
 
-export function* rebindKeys(context: Context, { operations }: BatchCommand): Steps<void> {
+export function mayRestore({ level }: Context, { operations }: BatchCommand): boolean {
+  return level >= 5 && singlesOf(operations).some(({ kind }) => kind === 'attach' || kind === 'take-back');
+}
+
+export function* rebindKeys(context: Context): Steps<void> {
   const { draft } = context;
-  if (context.level < 5 || !singlesOf(operations).some(({ kind }) => kind === 'attach' || kind === 'take-back')) return;
   for (const { name } of draft.get(peopleFact, 'only')?.users ?? []) {
     for (const id of draft.get(userTable, name)?.keys ?? []) rebindKey(context, id);
     yield;

@@ -1,0 +1,68 @@
+// Rows in memory, with their values one after the other in one array, so that the garbage collector has only the keys to
+// look after. Bytes are never overwritten: a value that is replaced keeps its room until all rows are dropped.
+
+import { getU32, putU32 } from '../../base/codec.ts';
+import { type Key, tableAt, tablesMax } from './core/key.ts';
+
+const noRow = -1;
+/** Each value follows its length. */
+const lengthBytes = 4;
+const firstBytes = 4096;
+
+export class PackedRows {
+  #memory = new Uint8Array(0);
+  #end = 0;
+  #count = 0;
+  /** By table: a lookup in a large map misses the processor's caches several times, and most tables have few rows here. */
+  readonly #places = new Array<Map<Key, number> | undefined>(tablesMax).fill(undefined);
+
+  get count(): number {
+    return this.#count;
+  }
+
+  has(key: Key): boolean {
+    return this.#places[key.charCodeAt(tableAt)]?.has(key) === true;
+  }
+
+  /** `null`: there is no such row. `undefined`: not known here. */
+  get(key: Key): Uint8Array | null | undefined {
+    const at = this.#places[key.charCodeAt(tableAt)]?.get(key);
+    return at === undefined ? undefined : this.#valueAt(at);
+  }
+
+  /** Copies the value. */
+  set(key: Key, value: Uint8Array | null): void {
+    const table = key.charCodeAt(tableAt);
+    const places = this.#places[table] ?? new Map<Key, number>();
+    this.#places[table] = places;
+    this.#count -= places.size;
+    places.set(key, value === null ? noRow : this.#append(value));
+    this.#count += places.size;
+  }
+
+  forget(key: Key): void {
+    if (this.#places[key.charCodeAt(tableAt)]?.delete(key) === true) this.#count -= 1;
+  }
+
+  forEach(visit: (key: Key, value: Uint8Array | null) => void): void {
+    for (const places of this.#places) places?.forEach((at, key) => void visit(key, this.#valueAt(at)));
+  }
+
+  #valueAt(at: number): Uint8Array | null {
+    const memory = this.#memory;
+    return at === noRow ? null : memory.subarray(at + lengthBytes, at + lengthBytes + getU32(memory, at));
+  }
+
+  #append(value: Uint8Array): number {
+    const at = this.#end;
+    this.#end += lengthBytes + value.length;
+    if (this.#end > this.#memory.length) {
+      const larger = new Uint8Array(Math.max(firstBytes, 2 * this.#end));
+      larger.set(this.#memory);
+      this.#memory = larger;
+    }
+    putU32(this.#memory, at, value.length);
+    this.#memory.set(value, at + lengthBytes);
+    return at;
+  }
+}
