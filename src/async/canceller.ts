@@ -8,16 +8,19 @@ const abortEvent = { type: 'abort' } as Event;
 class Signal {
   aborted = false;
   reason: unknown = undefined;
-  listeners: Set<Listener> | undefined = undefined;
+  /** Most signals have one listener. It is older than all `others`. */
+  first: Listener | undefined = undefined;
+  others: Set<Listener> | undefined = undefined;
 
   addEventListener(_type: 'abort', listener: Listener): void {
-    if (this.aborted) return;
-    this.listeners ??= new Set();
-    this.listeners.add(listener);
+    if (this.aborted || this.first === listener) return;
+    if (this.first === undefined && !this.others?.size) this.first = listener;
+    else this.others = (this.others ?? new Set()).add(listener);
   }
 
   removeEventListener(_type: 'abort', listener: Listener): void {
-    this.listeners?.delete(listener);
+    if (this.first === listener) this.first = undefined;
+    else this.others?.delete(listener);
   }
 
   throwIfAborted(): void {
@@ -38,7 +41,9 @@ export class Canceller {
     if (signal.aborted) return;
     signal.aborted = true;
     signal.reason = reason;
-    for (const listener of signal.listeners ?? []) listener.call(signal, abortEvent);
-    signal.listeners = undefined;
+    signal.first?.(abortEvent);
+    for (const listener of signal.others ?? []) listener.call(signal, abortEvent);
+    signal.first = undefined;
+    signal.others = undefined;
   }
 }

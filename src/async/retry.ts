@@ -8,7 +8,7 @@ import { OffshoreError } from '../base/errors.ts';
 import type { Rng } from '../base/rng.ts';
 import { toAbortError } from './abort.ts';
 import { backoffMs, type Backoff } from './backoff.ts';
-import { withTimeout, type Deadline } from './deadline.ts';
+import { withTimeout } from './deadline.ts';
 import { sleep } from './sleep.ts';
 
 export type RetryWay = Exclude<Retry, 'never'>;
@@ -42,31 +42,25 @@ export async function retry<T>(
   attempt: (attempt: Attempt) => Promise<T>, options: RetryOptions, deps: RetryDeps, signal: AbortSignal,
 ): Promise<T> {
   const deadline = withTimeout(signal, options.deadlineMs, deps.clock);
+  let previous: Attempt['previous'];
   try {
-    return await attempts(attempt, options, deps, deadline);
+    for (let number = 1; ; number += 1) {
+      try {
+        return await attempt(previous === undefined ? { number, signal: deadline.signal } : { number, signal: deadline.signal, previous });
+      } catch (error) {
+        // Past the deadline, or stopped: what went wrong before says more than "timed out".
+        if (deadline.signal.aborted) throw mostTelling(error, previous?.error, deadline.signal);
+        const way = wayOf(error, options);
+        if (way === undefined || number >= options.attemptsMax) throw error;
+        const failed = error as OffshoreError;
+        const pauseMs = pauseBefore(failed, way, previous?.way, number, options, deps.rng);
+        if (pauseMs >= deadline.remainingMs()) throw failed;
+        previous = { error: failed, way };
+        if (pauseMs > 0) await sleep(pauseMs, deps.clock, deadline.signal);
+      }
+    }
   } finally {
     deadline[Symbol.dispose]();
-  }
-}
-
-async function attempts<T>(
-  attempt: (attempt: Attempt) => Promise<T>, options: RetryOptions, deps: RetryDeps, deadline: Deadline,
-): Promise<T> {
-  let previous: Attempt['previous'];
-  for (let number = 1; ; number += 1) {
-    try {
-      return await attempt({ number, signal: deadline.signal, ...(previous === undefined ? {} : { previous }) });
-    } catch (error) {
-      // Past the deadline, or stopped: what went wrong before says more than "timed out".
-      if (deadline.signal.aborted) throw mostTelling(error, previous?.error, deadline.signal);
-      const way = wayOf(error, options);
-      if (way === undefined || number >= options.attemptsMax) throw error;
-      const failed = error as OffshoreError;
-      const pauseMs = pauseBefore(failed, way, previous?.way, number, options, deps.rng);
-      if (pauseMs >= deadline.remainingMs()) throw failed;
-      previous = { error: failed, way };
-      if (pauseMs > 0) await sleep(pauseMs, deps.clock, deadline.signal);
-    }
   }
 }
 

@@ -204,11 +204,11 @@ class OffshoreClient implements ServingFiles {
     for await (const { matches } of pagesAhead(ask, signal)) yield* matches;
   }
 
-  async run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]> {
+  run(operations: readonly Operation[], options: { readonly signal: AbortSignal; readonly operationId?: string }): Promise<readonly Outcome[]> {
     const operationId = (options.operationId ?? randomId(this.#deps.rng)) as OperationId;
     return this.#while(options.signal, async (signal) => {
       await this.#uploads.level.mustTake(operations, signal);
-      return this.#session.run(operations, { operationId, signal });
+      return await this.#session.run(operations, { operationId, signal });
     });
   }
 
@@ -382,7 +382,13 @@ class OffshoreClient implements ServingFiles {
 
   #join(signal: AbortSignal): { readonly signal: AbortSignal; readonly off: () => void } {
     const controller = new Canceller();
-    const offs = [signal, this.#closing.signal].map((each) => onAbort(each, () => controller.abort(each.reason)));
-    return { signal: controller.signal, off: () => offs.forEach((off) => off()) };
+    const closing = this.#closing.signal;
+    const offCaller = onAbort(signal, () => controller.abort(signal.reason));
+    const offClosing = onAbort(closing, () => controller.abort(closing.reason));
+    const off = (): void => {
+      offCaller();
+      offClosing();
+    };
+    return { signal: controller.signal, off };
   }
 }

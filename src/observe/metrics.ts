@@ -24,6 +24,14 @@ export interface OpenMetrics extends Metrics {
   readonly lastDay?: () => readonly Minute[];
 }
 
+interface Sample {
+  readonly name: MetricName;
+  readonly labels: Readonly<Record<string, string | number>>;
+  readonly value: number;
+}
+
+const samplesMax = 256;
+
 export const noMetrics: Metrics = { count: () => {}, set: () => {}, observe: () => {} };
 
 /** Exports what all roles measure, and what one role does once that role has measured anything: no tracker says that it has 0 bytes free for chunks. */
@@ -43,11 +51,29 @@ export async function openMetrics(delays?: TimerDelays): Promise<OpenMetrics> {
     return made.get(name);
   };
   begin(undefined);
+  // Samples reach prom-client in batches, so that its code does not pass through the processor's caches with every request.
+  let samples: Sample[] = [];
+  const flush = (): void => {
+    const taken = samples;
+    samples = [];
+    for (const { name, labels, value } of taken) {
+      const metric = metricOf(name);
+      if (metric instanceof prom.Counter) metric.inc(labels, value);
+      else if (metric instanceof prom.Gauge) metric.set(labels, value);
+      else metric?.observe(labels, value);
+    }
+  };
+  const add = (name: MetricName, labels: Sample['labels'], value = 1): void => {
+    if (samples.push({ name, labels, value }) >= samplesMax) flush();
+  };
   return {
-    count: (name, labels, by = 1) => (metricOf(name) as Counter).inc(labels, by),
-    set: (name, labels, value) => (metricOf(name) as Gauge).set(labels, value),
-    observe: (name, labels, value) => (metricOf(name) as Histogram).observe(labels, value),
-    text: () => registry.metrics(),
+    count: add,
+    set: add,
+    observe: add,
+    text: () => {
+      flush();
+      return registry.metrics();
+    },
     contentType: registry.contentType,
   };
 }

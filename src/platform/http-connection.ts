@@ -35,10 +35,8 @@ export interface ConnectionDeps {
   readonly secured?: Secured | undefined;
 }
 
-interface Pending {
-  readonly resolve: (answer: Answer) => void;
-  readonly reject: (error: OffshoreError) => void;
-}
+/** Called once for a message: with its answer, or else with the error. */
+export type Settle = (answer: Answer | undefined, error?: unknown) => void;
 
 export class HttpConnection {
   readonly #node: HttpNode;
@@ -50,8 +48,8 @@ export class HttpConnection {
   #offers = 0;
   /** It waits for the switch to frames. */
   #next: Message | undefined;
-  readonly #admit: ((message: Message) => Promise<Headers>) | undefined;
-  #pending: Pending | undefined;
+  #admit: ((message: Message) => Headers | Promise<Headers>) | undefined;
+  #pending: Settle | undefined;
   /** Long messages that the kernel has not taken yet. */
   #unsent = 0;
   /** The pending message was written. Before that, bytes of the peer are no answer to it: the peer is not judged yet. */
@@ -66,7 +64,11 @@ export class HttpConnection {
     };
     const dialled = secured?.dial(options);
     this.#socket = dialled?.socket ?? connect(options);
-    this.#admit = secured && (async (message) => secured.admit(await dialled?.peer, message));
+    this.#admit = secured && (async (first) => {
+      const peer = await dialled?.peer;
+      this.#admit = (message) => secured.admit(peer, message);
+      return this.#admit(first);
+    });
     const cancel = clock.schedule(limits.connectTimeoutMs, () => this.#fail('unreachable', `no connection within ${limits.connectTimeoutMs} ms`));
     this.#socket.once('connect', cancel);
     this.#socket.on('error', (error) => this.#fail('unreachable', reasonOf(error), error));
@@ -85,17 +87,19 @@ export class HttpConnection {
     return !this.#socket.destroyed && this.#pending === undefined && this.#unsent === 0;
   }
 
-  /** Throws `unreachable`, `bad-answer`, and `bad-request` for what HTTP cannot carry. */
-  exchange(message: Message): Promise<Answer> {
-    return new Promise((resolve, reject) => {
-      this.#pending = { resolve, reject };
-      this.#socket.ref();
-      if (this.#admit === undefined) return this.#send(message);
-      this.#admit(message).then((headers) => this.#send({ ...message, headers: { ...message.headers, ...headers } }), (error: unknown) => {
-        reject(error);
-        this.close();
-      });
-    });
+  /** Fails with `unreachable`, `bad-answer`, and `bad-request` for what HTTP cannot carry. */
+  exchange(message: Message, settle: Settle): void {
+    this.#pending = settle;
+    this.#socket.ref();
+    const send = (headers: Headers | undefined): void =>
+      this.#send(headers === undefined ? message : { to: message.to, method: message.method, path: message.path, headers: { ...message.headers, ...headers }, body: message.body });
+    try {
+      const headers = this.#admit?.(message);
+      if (headers instanceof Promise) headers.then(send).catch((error: unknown) => this.#abort(error));
+      else send(headers);
+    } catch (error) {
+      this.#abort(error);
+    }
   }
 
   #send(message: Message): void {
@@ -151,7 +155,7 @@ export class HttpConnection {
     if (connection === 'ends' || this.#unsent > 0) this.#socket.destroy();
     // What is kept for later must not keep the process.
     else this.#socket.unref();
-    pending?.resolve(answer);
+    pending?.(answer);
   }
 
   #end(): void {
@@ -161,11 +165,15 @@ export class HttpConnection {
   }
 
   #fail(code: 'unreachable' | 'bad-answer' | 'bad-request', reason: string, cause?: unknown): void {
+    this.#abort(new OffshoreError(code, { node: this.#node.url, reason }, { cause }));
+  }
+
+  #abort(error: unknown): void {
     const pending = this.#pending;
     this.#pending = undefined;
     this.#isAsked = false;
     this.#socket.destroy();
-    pending?.reject(new OffshoreError(code, { node: this.#node.url, reason }, { cause }));
+    pending?.(undefined, error);
   }
 }
 

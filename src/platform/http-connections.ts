@@ -2,13 +2,14 @@
 
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
-import type { Answer, Message } from '../protocol/send.ts';
-import { type ConnectionDeps, HttpConnection, type HttpNode } from './http-connection.ts';
+import type { Message } from '../protocol/send.ts';
+import { type ConnectionDeps, HttpConnection, type HttpNode, type Settle } from './http-connection.ts';
 
-interface Turn {
+export interface Exchange {
   readonly message: Message;
-  readonly onSent: (answer: Promise<Answer>) => void;
-  connection?: HttpConnection;
+  readonly settle: Settle;
+  /** Set while the message is under way. */
+  connection: HttpConnection | undefined;
 }
 
 export class HttpConnections {
@@ -16,9 +17,9 @@ export class HttpConnections {
   readonly #clock: Clock;
   readonly #secured: ConnectionDeps['secured'];
   readonly #open = new Set<HttpConnection>();
-  /** Since when; the last one was used last. */
-  readonly #idle = new Map<HttpConnection, number>();
-  readonly #waiting = new Set<Turn>();
+  /** The last one was used last. */
+  #idle: { readonly connection: HttpConnection; readonly sinceMs: number }[] = [];
+  readonly #waiting = new Set<Exchange>();
 
   constructor(node: HttpNode, deps: ConnectionDeps) {
     this.#node = node;
@@ -26,56 +27,68 @@ export class HttpConnections {
     this.#clock = deps.clock;
   }
 
-  /** `onSent` is called when the message is on its way. Returns how to give it up: its connection ends, because it is in the middle of a message. */
-  exchange(message: Message, onSent: Turn['onSent']): () => void {
-    const turn: Turn = { message, onSent };
-    this.#waiting.add(turn);
-    this.#next();
-    return () => {
-      this.#waiting.delete(turn);
-      turn.connection?.close();
-    };
+  start(exchange: Exchange): void {
+    if (this.#waiting.size > 0 || !this.#hasRoom()) this.#waiting.add(exchange);
+    else this.#send(exchange);
+  }
+
+  /** Its connection ends, because it is in the middle of a message. */
+  giveUp(exchange: Exchange): void {
+    this.#waiting.delete(exchange);
+    exchange.connection?.close();
   }
 
   close(): void {
     for (const each of this.#open) each.close();
   }
 
+  #hasRoom(): boolean {
+    return this.#idle.length > 0 || this.#open.size < limits.sendSocketsPerNodeMax;
+  }
+
   #next(): void {
-    for (const turn of this.#waiting) {
-      const connection = this.#take();
-      if (connection === undefined) return;
-      this.#waiting.delete(turn);
-      turn.connection = connection;
-      const answer = connection.exchange(turn.message);
-      const free = (): void => this.#free(connection);
-      answer.then(free, free);
-      turn.onSent(answer);
+    for (const exchange of this.#waiting) {
+      if (!this.#hasRoom()) return;
+      this.#waiting.delete(exchange);
+      this.#send(exchange);
     }
   }
 
-  #take(): HttpConnection | undefined {
-    for (const [connection, sinceMs] of [...this.#idle].reverse()) {
-      this.#idle.delete(connection);
+  #send(exchange: Exchange): void {
+    try {
+      const connection = this.#take();
+      exchange.connection = connection;
+      connection.exchange(exchange.message, (answer, error) => {
+        exchange.connection = undefined;
+        this.#free(connection);
+        exchange.settle(answer, error);
+      });
+    } catch (error) {
+      exchange.settle(undefined, error);
+    }
+  }
+
+  #take(): HttpConnection {
+    for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) {
+      const { connection, sinceMs } = idle;
       // After a sleep of this machine the node may have closed it long ago, and that may not be heard before the message is on its way.
       if (connection.isUsable && this.#clock.monotonicMs() - sinceMs < limits.clientKeepAliveMs) return connection;
       this.#open.delete(connection);
       connection.close();
     }
-    if (this.#open.size >= limits.sendSocketsPerNodeMax) return undefined;
     const connection: HttpConnection = new HttpConnection(this.#node, { clock: this.#clock, secured: this.#secured, onClose: () => this.#forget(connection) });
     this.#open.add(connection);
     return connection;
   }
 
   #free(connection: HttpConnection): void {
-    if (connection.isUsable) this.#idle.set(connection, this.#clock.monotonicMs());
+    if (connection.isUsable) this.#idle.push({ connection, sinceMs: this.#clock.monotonicMs() });
     else this.#open.delete(connection);
-    this.#next();
+    if (this.#waiting.size > 0) queueMicrotask(() => this.#next());
   }
 
   #forget(connection: HttpConnection): void {
-    this.#idle.delete(connection);
+    this.#idle = this.#idle.filter((idle) => idle.connection !== connection);
     this.#open.delete(connection);
   }
 }

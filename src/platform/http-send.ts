@@ -5,7 +5,7 @@ import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { Answer, Message, Send } from '../protocol/send.ts';
 import type { ConnectionDeps, HttpNode } from './http-connection.ts';
-import { HttpConnections } from './http-connections.ts';
+import { type Exchange, HttpConnections } from './http-connections.ts';
 
 const portMax = 65_535;
 
@@ -28,30 +28,29 @@ export function httpSend({ timeoutMs = limits.requestTimeoutMs }: HttpSendOption
     nodes.set(url, made);
     return made;
   };
-  const send = async (message: Message, signal: AbortSignal): Promise<Answer> => {
+  const send = (message: Message, signal: AbortSignal): Promise<Answer> => new Promise((resolve, reject) => {
     const node = message.to;
     if (signal.aborted) throw new OffshoreError('aborted', { node, reason: 'aborted before it was sent' });
     const connections = connectionsTo(node);
-    let forget = (): void => {};
-    try {
-      return await new Promise<Answer>((resolve, reject) => {
-        const giveUp = connections.exchange(message, (answer) => void answer.then(resolve, reject));
-        const end = (code: 'aborted' | 'timeout', reason: string): void => {
-          reject(new OffshoreError(code, { node, reason }));
-          giveUp();
-        };
-        const onAbort = (): void => end('aborted', 'aborted');
-        signal.addEventListener('abort', onAbort, { once: true });
-        const cancel = deps.clock.schedule(timeoutMs, () => end('timeout', `no answer within ${timeoutMs} ms`));
-        forget = () => {
-          signal.removeEventListener('abort', onAbort);
-          cancel();
-        };
-      });
-    } finally {
-      forget();
-    }
-  };
+    const exchange: Exchange = {
+      message,
+      connection: undefined,
+      settle: (answer, error) => {
+        signal.removeEventListener('abort', onAbort);
+        cancel();
+        if (answer === undefined) reject(error);
+        else resolve(answer);
+      },
+    };
+    const end = (code: 'aborted' | 'timeout', reason: string): void => {
+      exchange.settle(undefined, new OffshoreError(code, { node, reason }));
+      connections.giveUp(exchange);
+    };
+    const onAbort = (): void => end('aborted', 'aborted');
+    signal.addEventListener('abort', onAbort);
+    const cancel = deps.clock.schedule(timeoutMs, () => end('timeout', `no answer within ${timeoutMs} ms`));
+    connections.start(exchange);
+  });
   return Object.assign(send, { close: () => { for (const each of nodes.values()) each.close(); } });
 }
 

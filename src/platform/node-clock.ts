@@ -1,6 +1,8 @@
 // The clock port on Node. The only file that reads the time or sets a timer.
+// All timers share one of Node's: a request sets several that never fire, and Node's are costly to set and to clear.
 
 import type { CancelTimer, Clock } from '../base/clock.ts';
+import { type Timer, TimerQueue } from './timer-queue.ts';
 
 /** Longest delay that setTimeout takes; a longer one would fire at once. */
 const timerDelayMsMax = 0x7fff_ffff;
@@ -17,15 +19,44 @@ function afterTurn(call: () => void): CancelTimer {
   return () => clearImmediate(immediate);
 }
 
-/** Delays beyond setTimeout's range are cut into pieces. */
+const timers = new TimerQueue();
+/** Fires no later than the first timer. It keeps the process alive only while there is one. */
+let alarm: { readonly dueMs: number; readonly timeout: NodeJS.Timeout } | undefined;
+
 function schedule(delayMs: number, call: () => void): CancelTimer {
-  const dueMs = performance.now() + delayMs;
-  let timer: ReturnType<typeof setTimeout>;
-  const arm = (): void => {
-    // Rounded up: setTimeout may fire up to 1 ms early, and "at least delayMs later" is the promise.
-    const restMs = Math.ceil(dueMs - performance.now());
-    timer = setTimeout(() => (performance.now() >= dueMs ? call() : arm()), Math.min(Math.max(restMs, 0), timerDelayMsMax));
+  const timer: Timer = { dueMs: performance.now() + delayMs, call, at: -1 };
+  timers.add(timer);
+  setAlarm();
+  return () => {
+    timer.call = undefined;
+    timers.remove(timer);
+    if (timers.first === undefined) alarm?.timeout.unref();
   };
-  arm();
-  return () => clearTimeout(timer);
+}
+
+function setAlarm(): void {
+  const dueMs = timers.first?.dueMs;
+  if (dueMs === undefined) return;
+  if (alarm !== undefined && alarm.dueMs <= dueMs) return void alarm.timeout.ref();
+  clearTimeout(alarm?.timeout);
+  // Rounded up: setTimeout may fire up to 1 ms early, and "at least delayMs later" is the promise.
+  const restMs = Math.min(Math.max(Math.ceil(dueMs - performance.now()), 0), timerDelayMsMax);
+  alarm = { dueMs, timeout: setTimeout(fire, restMs) };
+}
+
+/** Each further timer that is due gets a callback of its own, so that the promises of the one before settle first and may cancel it. */
+function fire(): void {
+  const nowMs = performance.now();
+  const due: Timer[] = [];
+  for (let timer = timers.first; timer !== undefined && timer.dueMs <= nowMs; timer = timers.first) {
+    timers.remove(timer);
+    if (due.push(timer) > 1) setImmediate(run, timer);
+  }
+  alarm = undefined;
+  setAlarm();
+  run(due[0]);
+}
+
+function run(timer: Timer | undefined): void {
+  timer?.call?.();
 }

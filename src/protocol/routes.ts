@@ -182,9 +182,13 @@ export function routeOf(method: string, path: string): RouteName | undefined {
 
 /** Path of a route with its `:names` filled in and a query added; values are encoded here and nowhere else. */
 export function pathTo(name: RouteName, params: Readonly<Record<string, string>> = {}, query: Readonly<Record<string, string | number | undefined>> = {}): string {
-  const path = routes[name].pattern.replace(/:([a-z]+)/g, (_, key: string) => encodeURIComponent(params[key] ?? ''));
-  const pairs = Object.entries(query)
-    .filter((pair): pair is [string, string | number] => pair[1] !== undefined)
-    .map(([key, value]) => `${encodeURIComponent(key)}=${encodeURIComponent(String(value))}`);
-  return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`;
+  const { pattern } = routes[name];
+  let path = pattern.includes(':') ? pattern.replace(/:([a-z]+)/g, (_, key: string) => encodeURIComponent(params[key] ?? '')) : pattern;
+  let separator = '?';
+  for (const key of Object.keys(query)) {
+    if (query[key] === undefined) continue;
+    path += `${separator}${encodeURIComponent(key)}=${encodeURIComponent(query[key])}`;
+    separator = '&';
+  }
+  return path;
 }

@@ -31,16 +31,13 @@ export class LeaderDoubt {
     this.#deps = deps;
   }
 
-  /** What `work` answers. Stops it and throws `unreachable` (details: leader) when a tracker other than `asked` turns out to lead. */
+  /** What `work` answers. Its signal aborts with `unreachable` (details: leader) when a tracker other than `asked` turns out to lead. */
   async during<T>(asked: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const done = new Canceller();
     const off = onAbort(signal, () => done.abort(signal.reason));
-    let cancel = (): void => {};
-    const doubt = new Promise<never>((_, reject) => {
-      cancel = this.#deps.clock.schedule(limits.leaderDoubtMs, () => void this.#untilAnotherLeads(asked, done.signal).catch(reject));
-    });
+    const cancel = this.#deps.clock.schedule(limits.leaderDoubtMs, () => void this.#untilAnotherLeads(asked, done.signal).catch((error: unknown) => done.abort(error)));
     try {
-      return await Promise.race([work(done.signal), doubt]);
+      return await work(done.signal);
     } finally {
       off();
       cancel();

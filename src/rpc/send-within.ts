@@ -1,21 +1,22 @@
 // One message with a deadline of its own. Tells "time was up" (`timeout`, worth another try) from "the caller stopped" (`aborted`).
 
 import { toAbortError } from '../async/abort.ts';
-import { within } from '../async/deadline.ts';
+import { withTimeout } from '../async/deadline.ts';
 import type { Clock } from '../base/clock.ts';
 import { fromProblemAnswer } from '../protocol/problem.ts';
 import type { Answer, Message, Send } from '../protocol/send.ts';
 
 /** The answer, whatever its status. */
 export async function sendWithin(message: Message, ms: number, deps: { readonly send: Send; readonly clock: Clock }, signal: AbortSignal): Promise<Answer> {
-  return within(signal, ms, deps.clock, async (inner) => {
-    try {
-      return await deps.send(message, inner);
-    } catch (error) {
-      // Send says `aborted` for both; the signal knows why.
-      throw inner.aborted ? toAbortError(inner) : error;
-    }
-  });
+  const deadline = withTimeout(signal, ms, deps.clock);
+  try {
+    return await deps.send(message, deadline.signal);
+  } catch (error) {
+    // Send says `aborted` for both; the signal knows why.
+    throw deadline.signal.aborted ? toAbortError(deadline.signal) : error;
+  } finally {
+    deadline[Symbol.dispose]();
+  }
 }
 
 /** The answer when it is a success; throws the error it carries otherwise. */

@@ -12,7 +12,7 @@ import { randomInt } from '../base/rng.ts';
 import { headerNames, jsonType } from '../protocol/headers.ts';
 import { encodeJson } from '../protocol/json-body.ts';
 import { pathTo, type RouteName, routes } from '../protocol/routes.ts';
-import type { Headers, Message, Send } from '../protocol/send.ts';
+import type { Answer, Headers, Message, Send } from '../protocol/send.ts';
 import { mustParse } from '../protocol/schema/fits.ts';
 import type { Schema, TypeOf } from '../protocol/schema/typed.ts';
 import type { ClusterIdentity } from './cluster-identity.ts';
@@ -40,6 +40,8 @@ interface Ask<Of extends Schema = Schema> {
   readonly tried: Set<string>;
   unsure: boolean;
 }
+
+const jsonHeaders: Headers = { [headerNames.contentType]: jsonType };
 
 const backoff: Backoff = { baseMs: 20, capMs: 250 };
 
@@ -148,7 +150,9 @@ export class TrackerClient {
     const url = this.#next(ask);
     ask.tried.add(url);
     try {
-      const value = await this.#askOne(url, ask, attempt.signal);
+      const answer = await this.#askOne(url, ask, attempt.signal);
+      this.#identity.check(answer, url);
+      const value = mustParse(mustSucceed(answer, url), ask.schema, url);
       this.#contact = { kind: 'made' };
       this.#view = learn(this.#view, ask.purpose === 'lead' && !isRead(ask) ? { kind: 'led', url } : { kind: 'answered', url });
       return value;
@@ -174,15 +178,13 @@ export class TrackerClient {
     return again;
   }
 
-  async #askOne<Of extends Schema>(url: string, ask: Ask<Of>, signal: AbortSignal): Promise<TypeOf<Of>> {
-    const type = ask.body.length === 0 ? {} : { [headerNames.contentType]: jsonType };
-    const message: Message = { to: url, method: routes[ask.route].method, path: pathTo(ask.route, {}, ask.query), headers: { ...this.#identity.headers(), ...this.#holder, ...type }, body: ask.body };
+  #askOne(url: string, ask: Ask, signal: AbortSignal): Promise<Answer> {
+    const type = ask.body.length === 0 ? undefined : jsonHeaders;
+    const message: Message = { to: url, method: routes[ask.route].method, path: pathTo(ask.route, undefined, ask.query), headers: { ...this.#identity.headers(), ...this.#holder, ...type }, body: ask.body };
     const deps = { send: this.#send, clock: this.#clock };
-    const answer = isRead(ask)
-      ? await sendWithin(message, limits.trackerReadMs, deps, signal)
-      : await this.#doubt.during(url, signal, (inner) => sendWithin(message, limits.trackerMutationMs, deps, inner));
-    this.#identity.check(answer, url);
-    return mustParse(mustSucceed(answer, url), ask.schema, url);
+    return isRead(ask)
+      ? sendWithin(message, limits.trackerReadMs, deps, signal)
+      : this.#doubt.during(url, signal, (inner) => sendWithin(message, limits.trackerMutationMs, deps, inner));
   }
 
   /** Learns from the failure; answers what to throw, so that the table's row for it says how to go on. */

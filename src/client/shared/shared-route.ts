@@ -35,8 +35,8 @@ export class SharedRoute<Item, Value> {
     this.#calls = new SharedCalls(bounds, { clock, call: checked });
   }
 
-  async result(item: Item, signal: AbortSignal): Promise<SharedResult<Value>> {
-    return this.#clock.monotonicMs() < this.#unknownUntilMs ? alone : this.#calls.run(item, signal);
+  result(item: Item, signal: AbortSignal): Promise<SharedResult<Value>> {
+    return this.#clock.monotonicMs() < this.#unknownUntilMs ? Promise.resolve(alone) : this.#calls.run(item, signal);
   }
 
   /** Undefined when the request must go alone, as after an error that another try may cure. */

@@ -81,7 +81,7 @@ export class ClientSession {
 
   async #runBatch(batch: readonly Operation[], options: RunOptions): Promise<readonly Outcome[]> {
     for (let tries = 1; ; tries += 1) {
-      const registration = await this.#registered(options.signal);
+      const registration = this.#registration ?? await this.#register(options.signal);
       const result = await this.#fly(batch, registration, options);
       if (!result.outcomes.every(saysSessionGone)) return result.outcomes;
       if (this.#registration === registration) this.#registration = undefined;
@@ -133,8 +133,7 @@ export class ClientSession {
     }
   }
 
-  async #registered(signal: AbortSignal): Promise<Registration> {
-    if (this.#registration !== undefined) return this.#registration;
+  #register(signal: AbortSignal): Promise<Registration> {
     return this.#registering.run('session', signal, async (inner) => {
       // A registration whose answer was lost leaves an unused session behind, which expires: harmless.
       const { value } = await this.#trackers.mutate('sessions', {}, sessionAnswer, inner);

@@ -3,6 +3,7 @@
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { limits } from '../../base/limits.ts';
 import { framePrefixBytes, parseResponseHead, type ResponseHead } from '../../protocol/call-frame.ts';
+import { headerNames, jsonType } from '../../protocol/headers.ts';
 import type { Progress } from '../http-answer.ts';
 
 const more: Progress = { kind: 'more' };
@@ -39,7 +40,9 @@ export class FrameAnswerReader {
     const head = parseResponseHead(buffer.toString('utf8', framePrefixBytes, headEnd));
     if (head === undefined || this.#filled > headEnd + bodyBytes)
       return { kind: 'wrong', reason: 'it is not one frame' };
-    const bytes = chunkBuffers.take(bodyBytes) ?? Buffer.allocUnsafeSlow(bodyBytes);
+    // Nobody keeps JSON, so it may share its memory.
+    const allocate = head.headers[headerNames.contentType] === jsonType ? Buffer.allocUnsafe : Buffer.allocUnsafeSlow;
+    const bytes = chunkBuffers.take(bodyBytes) ?? allocate(bodyBytes);
     this.#body = { head, bytes, at: buffer.copy(bytes, 0, headEnd, this.#filled) };
     this.#filled = 0;
     return this.#progress(this.#body);

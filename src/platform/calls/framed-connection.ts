@@ -46,6 +46,8 @@ export class FramedConnection {
   #received: Buffer = nothing;
   #current: Current | undefined;
   #isClosing = false;
+  /** A client repeats the head of its calls to one route. */
+  #last: { readonly text: string; readonly head: RequestHead | undefined } | undefined;
 
   constructor(socket: Socket, deps: FramedConnectionDeps) {
     this.#socket = socket;
@@ -104,7 +106,9 @@ export class FramedConnection {
     const headEnd = framePrefixBytes + received.readUInt32BE(0);
     if (headEnd > limits.headersBytesMax) return void this.#socket.destroy();
     if (received.length < headEnd) return;
-    const head = parseRequestHead(received.toString('utf8', framePrefixBytes, headEnd));
+    const text = received.toString('utf8', framePrefixBytes, headEnd);
+    if (this.#last?.text !== text) this.#last = { text, head: parseRequestHead(text) };
+    const { head } = this.#last;
     if (head === undefined) return void this.#socket.destroy();
     const bodyBytes = received.readUInt32BE(4);
     const canceller = new Canceller();

@@ -99,7 +99,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     loop.proposer.check(urgency);
     const proposed = loop.proposals.add('data', data, signal);
     loop.wake();
-    return proposed;
+    return await proposed;
   }
 
   /** Linearizable on any tracker: when it resolves, the state has applied everything acknowledged before the call. */
@@ -108,7 +108,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     const barrier = loop.reads.barrier(signal);
     if (begins === 'now') loop.turnNow();
     else loop.wake();
-    return barrier;
+    return await barrier;
   }
 
   /** Resolves once this tracker has applied an entry behind `index`, whoever wrote it. */
@@ -125,7 +125,7 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   /** Holds the current state open while `read` runs: for reads that span awaits. */
   async useMachine<T>(read: (machine: StateMachine<Result>) => Promise<T>): Promise<T> {
-    return this.#mustHaveState().use(read);
+    return await this.#mustHaveState().use(read);
   }
 
   /** The state as of now, still until it is released, and what its cluster is. */

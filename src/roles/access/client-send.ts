@@ -53,7 +53,7 @@ export function clientSend(
 /** When no tracker ever was the right one, the key is for another cluster: more tries would only hide that. */
 function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
   let unproved: Set<string> | undefined = new Set(trackers);
-  return async (message, signal) => {
+  const prove: Send = async (message, signal) => {
     try {
       const answer = await send(message, signal);
       unproved = undefined;
@@ -71,4 +71,5 @@ function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
       );
     }
   };
+  return (message, signal) => (unproved === undefined ? send : prove)(message, signal);
 }

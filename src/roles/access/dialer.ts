@@ -145,20 +145,23 @@ export class Dialer {
     );
   }
 
-  async #admit(certificate: PeerCertificate | undefined, message: Message): Promise<Headers> {
+  #admit(certificate: PeerCertificate | undefined, message: Message): Headers | Promise<Headers> {
     const expected = this.#expectedAt(message);
     const peer = this.#judge(certificate);
     if (expected !== 'seeder' && isTracker(peer)) return this.#options.credential ?? {};
-    const passes = this.#deps.passes();
     if (expected === 'tracker') throw distrust(message.to);
-    // The node may have joined or moved since the list was fetched.
-    const known = this.#headersFor(peer, message.to);
-    if (known === undefined && passes !== undefined)
+    return this.#headersFor(peer, message.to) ?? this.#admitByNewList(certificate, message.to);
+  }
+
+  /** The node may have joined or moved since the list was fetched. */
+  async #admitByNewList(certificate: PeerCertificate | undefined, url: string): Promise<Headers> {
+    const passes = this.#deps.passes();
+    if (passes !== undefined)
       await within(new AbortController().signal, limits.connectTimeoutMs, this.#deps.clock, (inner) =>
         passes.renew(inner),
       ).catch(() => undefined);
-    const headers = known ?? this.#headersFor(this.#judge(certificate), message.to);
-    if (headers === undefined) throw distrust(message.to);
+    const headers = this.#headersFor(this.#judge(certificate), url);
+    if (headers === undefined) throw distrust(url);
     return headers;
   }
 

@@ -1,7 +1,7 @@
 // The Hono app of a role: the frame around every request. Cluster and protocol checks, common headers, errors as problems, metrics.
 // No error of a handler ends the process; a failed assertion does, after it was answered and logged.
 
-import { Hono, type Context, type MiddlewareHandler } from 'hono';
+import { Hono, type Context } from 'hono';
 import { AssertionError } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -12,7 +12,7 @@ import { headerNames, protocolVersion } from '../../protocol/headers.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
 import type { Headers } from '../../protocol/send.ts';
 import { BodyBudget, BodyPool } from './body-budget.ts';
-import { answer, frameKey, knockOf, socketOf, type Frame } from './exchange.ts';
+import { answer, frameKey, knockOf, type Serving, servings, socketOf, type Frame } from './exchange.ts';
 import { refuseWebPages } from './web-pages.ts';
 import { type Gate, openGate, stranger } from './gate.ts';
 import { RefusalLog } from './refusal-log.ts';
@@ -32,19 +32,19 @@ export interface ApiDeps {
 /** An app without routes; `mount` of exchange.ts adds them. */
 export function createApi(deps: ApiDeps): Hono {
   const app = new Hono();
-  app.use(frameRequests(deps, new BodyPool(deps)));
-  app.notFound((c) => problemAnswer(c, unrouted(app, c), deps));
-  app.onError((error, c) => problemAnswer(c, error, deps));
+  const serve = frameRequests(deps, new BodyPool(deps));
+  servings.set(app, { serve, guards: [] });
+  app.notFound((c) => serve(c, 'none', () => Promise.reject(unrouted(app, c))));
   return app;
 }
 
-function frameRequests(deps: ApiDeps, bodies: BodyPool): MiddlewareHandler {
+function frameRequests(deps: ApiDeps, bodies: BodyPool): Serving['serve'] {
   const unfounded: Headers = { [headerNames.protocol]: String(protocolVersion) };
   const { gate = openGate } = deps;
   const refusals = new RefusalLog(deps);
   const wallMs = (): number => deps.clock.wallMs();
   let common = unfounded;
-  return async (c, next) => {
+  return async (c, route, handler) => {
     const startMs = deps.clock.monotonicMs();
     const cluster = deps.cluster();
     // A node learns its cluster once, and answers thousands of times.
@@ -52,19 +52,25 @@ function frameRequests(deps: ApiDeps, bodies: BodyPool): MiddlewareHandler {
     if (common[headerNames.cluster] !== cluster || common[headerNames.trust] !== trust) {
       common = { ...unfounded, ...(cluster === undefined ? {} : { [headerNames.cluster]: cluster }), ...(trust === undefined ? {} : { [headerNames.trust]: trust }) };
     }
-    const frame: Frame = { common, gate, caller: stranger, wallMs, budget: new BodyBudget(bodies), route: undefined, moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
+    const frame: Frame = { common, gate, caller: stranger, wallMs, budget: new BodyBudget(bodies), moved: { in: 0, out: 0 }, nodeMs: () => deps.clock.monotonicMs() - startMs, raftMs: 0 };
     c.set(frameKey, frame);
-    refuseWebPages({ method: c.req.method, path: c.req.path, header: (name) => c.req.header(name) });
-    checkHeaders(c, cluster);
-    // A handler's error does not come back through here: Hono turns it into an answer by `onError`.
-    await next();
-    frame.budget.release();
-    const route = frame.route ?? 'none';
-    if (c.error !== undefined) refusals.note(c.error, { route, address: knockOf(c).connection.address, user: frame.caller.user });
-    deps.metrics.count('offshore_requests_total', { route, status: socketOf(c).framed?.status ?? socketOf(c).outgoing?.statusCode ?? c.res.status });
+    let response: Response;
+    try {
+      refuseWebPages({ method: c.req.method, path: c.req.path, header: (name) => c.req.header(name) });
+      checkHeaders(c, cluster);
+      response = await handler(c, c.req.raw.signal);
+    } catch (error) {
+      response = await problemAnswer(c, error, deps);
+      refusals.note(error, { route, address: knockOf(c).connection.address, user: frame.caller.user });
+    } finally {
+      frame.budget.release();
+    }
+    const { framed, outgoing } = socketOf(c);
+    deps.metrics.count('offshore_requests_total', { route, status: framed?.status ?? outgoing?.statusCode ?? response.status });
     for (const direction of ['in', 'out'] as const) if (frame.moved[direction] > 0) deps.metrics.count('offshore_body_bytes_total', { direction }, frame.moved[direction]);
     deps.metrics.observe('offshore_request_seconds', { route }, (deps.clock.monotonicMs() - startMs) / 1000);
     deps.metrics.set('offshore_request_body_bytes_in_flight', {}, bodies.bytesInFlight);
+    return response;
   };
 }
 

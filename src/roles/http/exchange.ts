@@ -24,8 +24,6 @@ export interface Frame {
   readonly common: SentHeaders;
   /** Share of this request in the bodies under way; given back when it is answered. */
   readonly budget: BodyBudget;
-  /** The route that took the request; a label of metrics. */
-  route: RouteName | undefined;
   readonly gate: Gate;
   /** Known once the route is. */
   caller: Caller;
@@ -43,19 +41,38 @@ export const frameKey = 'offshoreFrame';
 /** Answers one request. `signal` aborts when the peer hangs up. Whatever it throws becomes a problem (`api.ts`). */
 export type Handler = (c: Context, signal: AbortSignal) => Promise<Response>;
 
+/** What `api.ts` gives an app in place of middleware: Hono calls a route that has none without a chain of promises. */
+export interface Serving {
+  /** Runs the handler in its frame. `route` is a label of metrics and logs. */
+  readonly serve: (c: Context, route: RouteName | 'none', handler: Handler) => Promise<Response>;
+  /** Applied to the routes that are mounted later. */
+  readonly guards: { readonly prefix: string; readonly around: (handler: Handler) => Handler }[];
+}
+
+export const servings = new WeakMap<Hono, Serving>();
+
+export function servingOf(app: Hono): Serving {
+  return mustExist(servings.get(app), 'apps come from createApi');
+}
+
 /** Serves a route of the table. Hono runs HEAD requests through GET routes, so where the table has both, the method decides here. */
 export function mount(app: Hono, route: RouteName, handler: Handler): void {
   const { pattern, method } = routes[route];
+  const { serve, guards } = servingOf(app);
+  const admitted: Handler = (c, signal) => {
+    const frame = frameOf(c);
+    const run = (caller: Caller): Promise<Response> => {
+      frame.caller = caller;
+      frame.budget.countFor(caller.user);
+      return handler(c, signal);
+    };
+    const caller = admit(frame.gate, route, knockOf(c));
+    return caller instanceof Promise ? caller.then(run) : run(caller);
+  };
+  const guarded = guards.reduce((inner, { prefix, around }) => (pattern.startsWith(prefix) ? around(inner) : inner), admitted);
   const withHead = Object.values(routes).some((each) => each.method === 'HEAD' && each.pattern === pattern);
   const isMine = (actual: string): boolean => (method === 'HEAD' ? actual === 'HEAD' : !(withHead && actual === 'HEAD'));
-  app.on(method === 'HEAD' ? 'GET' : method, pattern, async (c, next) => {
-    if (!isMine(c.req.method)) return next();
-    const frame = frameOf(c);
-    frame.route = route;
-    frame.caller = await admit(frame.gate, route, knockOf(c));
-    frame.budget.countFor(frame.caller.user);
-    return handler(c, c.req.raw.signal);
-  });
+  app.on(method === 'HEAD' ? 'GET' : method, pattern, (c, next) => (isMine(c.req.method) ? serve(c, route, guarded) : next()));
 }
 
 export interface AnswerParts {
@@ -73,25 +90,27 @@ export function alreadySent(): Response {
 /** One for all requests: another one each time would take a tenth of the processor time that HTTP takes for a short request. Nothing changes it. */
 let sent: Response | undefined;
 
+const allocators = { fresh: () => undefined, pooled: (bytes: number) => chunkBuffers.take(bytes), shared: Buffer.allocUnsafe } as const;
+
 /**
  * The whole body. Throws `body-too-large` before anything is read when the length says so, `overloaded` when too many bodies are
- * under way, `aborted` when the peer hangs up or `signal` says so. A `pooled` body may be given back to `chunkBuffers`.
+ * under way, `aborted` when the peer hangs up or `signal` says so. A `pooled` body may be given back to `chunkBuffers`; a `shared` one must not be kept.
  */
-export async function readBody(c: Context, bytesMax: number, signal: AbortSignal, memory: 'fresh' | 'pooled' = 'fresh'): Promise<Uint8Array> {
+export async function readBody(c: Context, bytesMax: number, signal: AbortSignal, memory: keyof typeof allocators = 'fresh'): Promise<Uint8Array> {
   const { incoming, outgoing, framed } = socketOf(c);
   const length = framed?.bodyBytes ?? contentLength(c);
   if (length !== undefined && length > bytesMax) throw tooLarge(bytesMax);
   const { budget, moved } = frameOf(c);
   if ((incoming ?? framed) !== undefined) budget.take(length ?? bytesMax);
   if (outgoing !== undefined) askForBody(outgoing);
-  const body = await (framed?.readBody(memory === 'pooled' ? chunkBuffers.take(framed.bodyBytes) : undefined) ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax }, signal)));
+  const body = await (framed?.readBody(allocators[memory](framed.bodyBytes)) ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax }, signal)));
   moved.in += body.length;
   return body;
 }
 
 /** Body as JSON of this shape. Throws `bad-request` with `field` and `problem`. */
 export async function readJson<const Schema extends GenericSchema>(c: Context, schema: Schema, bytesMax: number, signal: AbortSignal): Promise<InferOutput<Schema>> {
-  const body = await readBody(c, bytesMax, signal);
+  const body = await readBody(c, bytesMax, signal, 'shared');
   let value: unknown;
   try {
     value = decodeJson(body);
@@ -134,7 +153,10 @@ export async function answer(c: Context, parts: AnswerParts): Promise<Response> 
   const headers: Record<string, string> = { ...common, [headerNames.took]: formatTook({ nodeMs: nodeMs(), raftMs }), ...parts.headers };
   headers[headerNames.contentLength] ??= String(bytes);
   const { outgoing, framed, takesFrames } = socketOf(c);
-  if (framed !== undefined) return framed.respond({ status: parts.status, headers, body }).then(alreadySent);
+  if (framed !== undefined) {
+    await framed.respond({ status: parts.status, headers, body });
+    return alreadySent();
+  }
   if (takesFrames === true) headers[headerNames.frames] = callsProtocol;
   if (outgoing === undefined) return new Response(body.length === 0 ? null : (concatBytes(body) as Uint8Array<ArrayBuffer>), { status: parts.status, headers });
   await sendParts(outgoing, { status: parts.status, headers, body });

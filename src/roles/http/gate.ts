@@ -50,14 +50,17 @@ export const partiesOf = {
 } as const satisfies Record<string, readonly Party[]>;
 
 /** Throws `permission-denied`, and what the gate throws. */
-export async function admit(gate: Gate, name: RouteName, knock: Knock): Promise<Caller> {
+export function admit(gate: Gate, name: RouteName, knock: Knock): Caller | Promise<Caller> {
   const route: Route = routes[name];
   if (route.who.includes('anyone')) return stranger;
-  const caller = await gate.identify(knock);
-  if (caller.parties.length > 0) knock.connection.prove();
-  if (caller.parties.some((party) => route.who.includes(party)) || (route.always === undefined && !gate.isClosed()))
-    return caller;
-  throw caller.parties.length === 0 ? needsKey(gate) : notAllowed(route.who);
+  const authorize = (caller: Caller): Caller => {
+    if (caller.parties.length > 0) knock.connection.prove();
+    if (caller.parties.some((party) => route.who.includes(party)) || (route.always === undefined && !gate.isClosed()))
+      return caller;
+    throw caller.parties.length === 0 ? needsKey(gate) : notAllowed(route.who);
+  };
+  const caller = gate.identify(knock);
+  return caller instanceof Promise ? caller.then(authorize) : authorize(caller);
 }
 
 /** For what a route allows to fewer callers than the route itself. An open cluster allows it to all. */

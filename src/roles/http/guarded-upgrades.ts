@@ -33,7 +33,7 @@ export class GuardedUpgrades {
   readonly onUpgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     socket.on('error', () => socket.destroy());
     const knock: Knock = { connection: connectionOf(socket), header: (name) => request.headers[name]?.toString() };
-    void admit(this.#deps.gate, this.#route, knock).then(
+    void this.#admit(knock).then(
       (caller) => {
         if (socket.destroyed) return;
         this.#open.set(socket, knock);
@@ -48,6 +48,10 @@ export class GuardedUpgrades {
   };
 
   judgeAgain(): void {
-    for (const [socket, knock] of this.#open) admit(this.#deps.gate, this.#route, knock).catch(() => socket.destroy());
+    for (const [socket, knock] of this.#open) this.#admit(knock).catch(() => socket.destroy());
+  }
+
+  async #admit(knock: Knock): Promise<Caller> {
+    return admit(this.#deps.gate, this.#route, knock);
   }
 }

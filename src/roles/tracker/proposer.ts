@@ -31,7 +31,7 @@ export class Proposer {
 
   /** One entry; one result a command, in order. Throws what `RaftNode.propose` throws. */
   async propose(wanted: readonly Command[], signal: AbortSignal, urgency: ProposalUrgency = 'ordinary'): Promise<Committed<readonly CommandResult[]>> {
-    await this.#mustLead(signal);
+    if (this.#raft.leadership() === undefined) await this.#mustLead(signal);
     const level = metaMachine(this.#raft).level();
     const commands = wanted.map((command) => forLevel(command, level));
     mustKnow(commands, level);
@@ -57,7 +57,6 @@ export class Proposer {
 
   /** A new leader first applies what earlier terms left; a follower points to the leader. */
   async #mustLead(signal: AbortSignal): Promise<void> {
-    if (this.#raft.leadership() !== undefined) return;
     if (!this.#raft.isLeader()) throw notLeader(this.#raft);
     await this.#raft.readBarrier(signal);
   }

@@ -32,8 +32,8 @@ export function newLeaderView(trackers: readonly string[]): LeaderView {
 
 export function learn(view: LeaderView, news: TrackerNews): LeaderView {
   switch (news.kind) {
-    case 'answered': return { ...recovered(view, news.url), reader: news.url };
-    case 'led': return { ...recovered(view, news.url), leader: news.url };
+    case 'answered': return recovered(view.reader === news.url ? view : { ...view, reader: news.url }, news.url);
+    case 'led': return recovered(view.leader === news.url ? view : { ...view, leader: news.url }, news.url);
     case 'not-leader': return onNotLeader(recovered(view, news.url), news);
     case 'failed': return onFailed(view, news);
     default: return unreachable(news);

@@ -6,15 +6,20 @@ import type { Hono } from 'hono';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { Logger } from '../../../observe/log.ts';
 import { headerNames } from '../../../protocol/headers.ts';
+import { type Handler, servingOf } from '../../http/exchange.ts';
 import type { Station } from '../station.ts';
 
 /** Before the routes it guards. Whoever is told `starting` finds other copies; no seeder needs another one to get through its first round. */
 export function mountChunkGate(app: Hono, deps: { readonly station: () => Pick<Station, 'isOpen' | 'pace'>; readonly log: Logger }): void {
-  app.use('/v1/chunks/*', async (c, next) => {
+  const around = (handler: Handler): Handler => async (c, signal) => {
     const station = deps.station();
     if (!station.isOpen()) throw new OffshoreError('starting');
-    if (c.req.header(headerNames.purpose) === 'upkeep') await next();
-    else await station.pace.serve(next);
-    if (isOffshoreError(c.error, 'chunk-corrupt')) deps.log.warn('chunk.corrupt', c.error.details);
-  });
+    try {
+      return await (c.req.header(headerNames.purpose) === 'upkeep' ? handler(c, signal) : station.pace.serve(() => handler(c, signal)));
+    } catch (error) {
+      if (isOffshoreError(error, 'chunk-corrupt')) deps.log.warn('chunk.corrupt', error.details);
+      throw error;
+    }
+  };
+  servingOf(app).guards.push({ prefix: '/v1/chunks/', around });
 }

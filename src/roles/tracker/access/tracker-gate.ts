@@ -79,11 +79,12 @@ export class TrackerGate implements Gate {
     if (this.#keyless.size > limits.keylessClientsMax) this.#keyless.delete(oldest);
   }
 
-  async identify(knock: Knock): Promise<Caller> {
-    if (knock.connection.protocol !== 'tls') return stranger;
-    const known = this.#callerOf(knock);
-    if (known !== undefined) return known;
-    // A key or node may be so new that this tracker has not applied its entry yet.
+  identify(knock: Knock): Caller | Promise<Caller> {
+    return knock.connection.protocol === 'tls' ? (this.#callerOf(knock) ?? this.#identifyNew(knock)) : stranger;
+  }
+
+  /** A key or node may be so new that this tracker has not applied its entry yet. */
+  async #identifyNew(knock: Knock): Promise<Caller> {
     await this.#deps.raft.readBarrier(new AbortController().signal);
     if (this.fact() === undefined && this.isClosed()) throw new OffshoreError('starting');
     const caller = this.#callerOf(knock);

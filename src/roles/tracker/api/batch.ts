@@ -44,7 +44,7 @@ export function mountBatchApi(app: Hono, deps: BatchApiDeps): void {
   mount(app, 'closeSession', (c, signal) => closeSession(c, deps, signal));
   mount(app, 'batch', async (c, signal) => {
     const request = await readJson(c, batchRequest, limits.jsonBodyBytesMax, signal);
-    return answerJson(c, await inRaft(c, () => runBatch(c, request, deps, signal)));
+    return await answerJson(c, await inRaft(c, () => runBatch(c, request, deps, signal)));
   });
   mount(app, 'batches', async (c, signal) => {
     const { batches } = await readJson(c, batchesRequest, limits.jsonBodyBytesMax, signal);
@@ -114,16 +114,24 @@ async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, sign
   const request = sent.directories === undefined ? sent : withExpectation(sent, caller, deps.raft);
   const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level() }, caller);
   checkBatch(command);
-  for (const operation of caller.by === undefined ? [] : command.operations) {
-    if (operation.kind !== 'copy-node' || operation.source.until === undefined) continue;
-    mustLead(deps.raft);
-    await readLocal(deps.raft, (queries) => seenBy(c, queries).mustHaveBeenOpen(operation.source));
-  }
+  if (caller.by !== undefined && command.operations.some(copiesPast)) await mustHaveBeenOpen(c, command, deps);
   const { index, results } = await deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary');
   assert(results.kind === 'batch', 'a batch answers with outcomes');
+  if (command.holder === undefined) return { index, outcomes: results.outcomes };
   const outcomes = await refuseBounded(command, results.outcomes, deps, signal);
   await recallBounded(command, deps, signal);
   return { index, outcomes };
+}
+
+function copiesPast(operation: Operation): operation is Extract<Operation, { kind: 'copy-node' }> {
+  return operation.kind === 'copy-node' && operation.source.until !== undefined;
+}
+
+async function mustHaveBeenOpen(c: Context, { operations }: BatchCommand, { raft }: BatchApiDeps): Promise<void> {
+  for (const { source } of operations.filter(copiesPast)) {
+    mustLead(raft);
+    await readLocal(raft, (queries) => seenBy(c, queries).mustHaveBeenOpen(source));
+  }
 }
 
 function toCommand(request: BatchRequest, { holder, level }: { readonly holder: string | undefined; readonly level: number }, { by, user = anyone }: Caller): BatchCommand {

@@ -1,0 +1,52 @@
+// Pending timers, the earliest first: a binary heap from which any timer can be removed.
+
+export interface Timer {
+  readonly dueMs: number;
+  /** Undefined once it is cancelled. */
+  call: (() => void) | undefined;
+  /** Its place in the heap, and -1 outside. */
+  at: number;
+}
+
+export class TimerQueue {
+  readonly #heap: Timer[] = [];
+
+  get first(): Timer | undefined {
+    return this.#heap.length === 0 ? undefined : this.#heap[0];
+  }
+
+  add(timer: Timer): void {
+    this.#settle(timer, this.#heap.push(timer) - 1);
+  }
+
+  /** Does nothing for a timer that is not in the queue. */
+  remove(timer: Timer): void {
+    const { at } = timer;
+    if (at < 0) return;
+    timer.at = -1;
+    const last = this.#heap.pop() as Timer;
+    if (last !== timer) this.#settle(last, at);
+  }
+
+  /** Moves the vacant place `from` up or down until the timer fits there. */
+  #settle(timer: Timer, from: number): void {
+    const heap = this.#heap;
+    let at = from;
+    while (at > 0 && (heap[(at - 1) >> 1] as Timer).dueMs > timer.dueMs) at = this.#move((at - 1) >> 1, at);
+    for (let child = 2 * at + 1; child < heap.length; child = 2 * at + 1) {
+      if (child + 1 < heap.length && (heap[child + 1] as Timer).dueMs < (heap[child] as Timer).dueMs) child += 1;
+      if ((heap[child] as Timer).dueMs >= timer.dueMs) break;
+      at = this.#move(child, at);
+    }
+    heap[at] = timer;
+    timer.at = at;
+  }
+
+  /** Returns the place that is vacant now. */
+  #move(from: number, to: number): number {
+    const timer = this.#heap[from] as Timer;
+    this.#heap[to] = timer;
+    timer.at = to;
+    return from;
+  }
+}
