@@ -10,7 +10,8 @@ const timerDelayMsMax = 0x7fff_ffff;
 export const nodeClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
-  schedule: (delayMs, call) => (delayMs <= 0 ? afterTurn(call) : schedule(delayMs, call)),
+  // NaN must not get into the queue, where it would hold up all other timers.
+  schedule: (delayMs, call) => (delayMs > 0 ? schedule(delayMs, call) : afterTurn(call)),
 };
 
 /** setTimeout would wait a whole millisecond. */

@@ -4,6 +4,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
+import { partsOf } from '../../src/base/parts.ts';
 import type { Command } from '../../src/storage/meta/core/command.ts';
 import { direntTable } from '../../src/storage/meta/core/records-names.ts';
 import { rootIno } from '../../src/storage/meta/core/resolve.ts';
@@ -43,9 +44,14 @@ test('after a crash the log leads to the same state again', async () => {
 test('other commands, too many rows and closing write everything before them', async () => {
   const world = await StateWorld.ready();
   const many = Array.from({ length: limits.unwrittenRowsMax / 5 }, (_, at) => `/${at}`);
+  const batches = partsOf(many, limits.entryCommandsMax);
   const steps = [
     () => applyLater(world, { kind: 'register-session', user: 'ann' }),
-    () => applyLater(world, batch(...many)),
+    () =>
+      world.machine.apply(
+        batches.map((paths) => world.committed([batch(...paths)])),
+        'later',
+      ),
     () => world.machine.close(),
   ];
   for (const [at, step] of steps.entries()) {
