@@ -42,6 +42,8 @@ export const callLimits = {
   heldCommitMs: 20,
   /** A leader's read waits so long for the followers that confirmed the last one, before the others are asked too. */
   spareHeartbeatMs: 5,
+  /** A follower that no commit waits for gets new entries at most this much later, with those that followed them. */
+  spareAppendMs: 50,
   /** A leader evaluates up to so many entries while they are replicated; more wait for their commit. */
   anticipatedEntriesMax: 64,
   /** Batches with fewer operations read their rows as they go: finding them ahead would take longer. */

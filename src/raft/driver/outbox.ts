@@ -1,21 +1,18 @@
 // Decides which of a turn's messages to peers leave now, and sends the others later if they are still needed.
 
-import type { Clock } from '../../base/clock.ts';
 import { localAppendThread, localApplyThread, type Message, type Ready } from '../core/types.ts';
 import { HeldCommits } from './held-commits.ts';
+import { SpareAppends, type SpareAppendsDeps } from './spare-appends.ts';
 import { SpareHeartbeats } from './spare-heartbeats.ts';
 
-export interface OutboxDeps {
-  readonly clock: Clock;
-  readonly send: (messages: readonly Message[]) => void;
-}
-
 export class Outbox {
+  readonly #appends: SpareAppends;
   readonly #held: HeldCommits;
   readonly #spare: SpareHeartbeats;
 
-  constructor(deps: OutboxDeps) {
-    this.#held = new HeldCommits(deps);
+  constructor(deps: SpareAppendsDeps) {
+    this.#appends = new SpareAppends(deps);
+    this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => deps.send(this.#appends.pass(messages)) });
     this.#spare = new SpareHeartbeats(deps);
   }
 
@@ -23,14 +20,16 @@ export class Outbox {
   pass({ messages, readStates }: Ready, heartbeats: 'all' | 'majority'): readonly Message[] {
     if (readStates.length > 0) this.#spare.confirmed();
     const outgoing = messages.filter(({ to }) => to !== localAppendThread && to !== localApplyThread);
-    return this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing));
+    return this.#appends.pass(this.#held.pass(heartbeats === 'all' ? outgoing : this.#spare.pass(outgoing)));
   }
 
   heard(message: Message): void {
     this.#spare.heard(message);
+    this.#appends.heard(message);
   }
 
   close(): void {
+    this.#appends.close();
     this.#held.close();
     this.#spare.close();
   }
