@@ -269,6 +269,9 @@ test('a stream, an append and a draft of unknown length stop at the quota, and t
   await seedersWhen((seeders) =>
     seeders.every(({ chunkBytes = 0, upkeep }) => chunkBytes <= 8 * MiB && upkeep?.quarantinedChunks === 0),
   );
+  // Such a copy looks like another upload's, which rescues it from one condemnation.
+  for (let round = 0; round < 3 && chunksOf((await root.status(signal)).seeders) > 0; round += 1)
+    await cluster.must(['gc', 'run', '--now']);
   await files.upload(inMemory(randomBytes(5000)), '/home/anna/marker', { signal });
   await removeAll(path, '/home/anna/marker');
 });
