@@ -265,7 +265,11 @@ export class ByteReader {
 
   /** A count as `count` reads it, then so many items. */
   list<Item>(bytesEach: number, read: () => Item): Item[] {
-    const count = this.count(bytesEach);
+    return this.items(this.count(bytesEach), read);
+  }
+
+  /** For a caller that has read the count and checked it. */
+  items<Item>(count: number, read: () => Item): Item[] {
     const items: Item[] = [];
     for (let i = 0; i < count; i += 1) items.push(read());
     return items;

@@ -12,12 +12,11 @@ const firstBytes = 4096;
 export class PackedRows {
   #memory = new Uint8Array(0);
   #end = 0;
-  #count = 0;
   /** By table: a lookup in a large map misses the processor's caches several times, and most tables have few rows here. */
   readonly #places = new Array<Map<Key, number> | undefined>(tablesMax).fill(undefined);
 
   get count(): number {
-    return this.#count;
+    return this.#places.reduce((sum, places) => sum + (places?.size ?? 0), 0);
   }
 
   has(key: Key): boolean {
@@ -35,13 +34,11 @@ export class PackedRows {
     const table = key.charCodeAt(tableAt);
     const places = this.#places[table] ?? new Map<Key, number>();
     this.#places[table] = places;
-    this.#count -= places.size;
     places.set(key, value === null ? noRow : this.#append(value));
-    this.#count += places.size;
   }
 
   forget(key: Key): void {
-    if (this.#places[key.charCodeAt(tableAt)]?.delete(key) === true) this.#count -= 1;
+    this.#places[key.charCodeAt(tableAt)]?.delete(key);
   }
 
   forEach(visit: (key: Key, value: Uint8Array | null) => void): void {

@@ -52,8 +52,9 @@ export function decodeEntry(bytes: Uint8Array): Entry {
   if (reader.u8() !== entryFormat) throw new OffshoreError('version-unsupported', { what: 'log entry' });
   const wallMs = readSigned(reader) as WallMillis;
   const clusterAge = reader.varint() as ClusterAge;
-  const commands = reader.list(2, () => decodeCommand(reader.bytes()));
-  if (commands.length > limits.entryCommandsMax) throw new DecodeError('entry has too many commands');
+  const count = reader.count(2);
+  if (count > limits.entryCommandsMax) throw new DecodeError('entry has too many commands');
+  const commands = reader.items(count, () => decodeCommand(reader.bytes()));
   reader.end();
   return { wallMs, clusterAge, commands };
 }
@@ -102,8 +103,9 @@ function readBatch(reader: ByteReader): BatchCommand {
   const session = inSession ? { id: reader.varint() as SessionId, firstSequence: reader.varint(), firstUnacked: reader.varint() } : undefined;
   const operation = readHexField(reader, 16) as OperationId;
   const user = reader.text();
-  const operations = reader.list(2, () => readOperation(reader));
-  if (operations.length > limits.entryCommandsMax) throw new DecodeError('batch has too many operations');
+  const count = reader.count(2);
+  if (count > limits.entryCommandsMax) throw new DecodeError('batch has too many operations');
+  const operations = reader.items(count, () => readOperation(reader));
   return session === undefined ? { kind: 'batch', operation, user, operations } : { kind: 'batch', session, operation, user, operations };
 }
 
