@@ -12,8 +12,9 @@ export class Outbox {
 
   constructor(deps: SpareAppendsDeps) {
     this.#appends = new SpareAppends(deps);
-    this.#held = new HeldCommits({ clock: deps.clock, send: (messages) => deps.send(this.#appends.pass(messages)) });
-    this.#spare = new SpareHeartbeats(deps);
+    const late = { clock: deps.clock, send: (messages: readonly Message[]) => deps.send(this.#appends.pass(messages)) };
+    this.#held = new HeldCommits(late);
+    this.#spare = new SpareHeartbeats(late);
   }
 
   /** Returns the messages that must leave now. The heartbeats of a tick must reach all followers, those of a read only a majority. */
