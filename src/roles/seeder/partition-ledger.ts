@@ -3,6 +3,7 @@
 
 import { DecodeError } from '../../base/codec.ts';
 import type { LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
 import { openRecord, sealRecord } from '../../base/sealed-record.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
@@ -25,7 +26,7 @@ const ledgerKey = encodeUtf8('partition-ledger');
 export class PartitionLedger {
   readonly #path: string;
   readonly #files: FileIo;
-  readonly #rows = new Map<string, LedgerRow>();
+  readonly #rows = new Map<number, LedgerRow>();
   /** Grows with every change. */
   version = 0;
 
@@ -38,7 +39,7 @@ export class PartitionLedger {
   static async open(path: string, files: FileIo): Promise<PartitionLedger> {
     const ledger = new PartitionLedger(path, files);
     const bytes = await files.readFile(path);
-    for (const row of bytes === undefined ? [] : decodeOrNothing(bytes)) ledger.#rows.set(rowKey(row), row);
+    for (const row of bytes === undefined ? [] : decodeOrNothing(bytes)) ledger.#rows.set(partitionKey(row), row);
     return ledger;
   }
 
@@ -47,19 +48,20 @@ export class PartitionLedger {
   }
 
   row(ref: { readonly classCode: ClassCode; readonly partition: number }): LedgerRow | undefined {
-    return this.#rows.get(rowKey(ref));
+    return this.#rows.get(partitionKey(ref));
   }
 
   async replace(change: { readonly add: readonly LedgerRow[]; readonly remove: readonly LedgerRow[] }): Promise<void> {
-    for (const row of change.remove) this.#rows.delete(rowKey(row));
-    for (const row of change.add) this.#rows.set(rowKey(row), row);
+    for (const row of change.remove) this.#rows.delete(partitionKey(row));
+    for (const row of change.add) this.#rows.set(partitionKey(row), row);
     this.version += 1;
     await this.#files.replaceFile(this.#path, encode(this.rows()));
   }
 }
 
-function rowKey(ref: { readonly classCode: ClassCode; readonly partition: number }): string {
-  return `${ref.classCode}/${ref.partition}`;
+/** A number, because every heartbeat looks up each partition several times. */
+export function partitionKey(ref: { readonly classCode: ClassCode; readonly partition: number }): number {
+  return ref.classCode * limits.slices + ref.partition;
 }
 
 function encode(rows: readonly LedgerRow[]): Uint8Array {

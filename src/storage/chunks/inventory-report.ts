@@ -12,10 +12,11 @@ import type { PartitionOf } from './liveness.ts';
 export function inventoryOf(index: ChunkIndex, partition: PartitionOf & { readonly shard?: number }): InventoryReport {
   const { classCode, shard = 0 } = partition;
   const slices = slicesOf(partition.partition, partition.of);
-  const sum = index.slices.sum({ classCode, shard, ...slices });
+  const range = { classCode, shard, first: slices.first, end: slices.end };
+  const sum = index.slices.sum(range);
   let { tally } = sum;
   let foreign = sum.foreign;
-  let wanted = index.wanted.sum({ classCode, shard, ...slices });
+  let wanted = index.wanted.sum(range);
   for (const { key, row } of index.lost()) {
     const slice = sliceOf(key.chunk);
     if (key.classCode !== classCode || slice < slices.first || slice >= slices.end) continue;

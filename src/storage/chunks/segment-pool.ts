@@ -179,7 +179,7 @@ export class SegmentPool {
   }
 
   #creatable(): number {
-    return segmentsCreatable({ ...this.#options, freeBytes: this.#disk.freeBytes });
+    return segmentsCreatable({ segmentBytes: this.#options.segmentBytes, floorBytes: this.#options.floorBytes, freeBytes: this.#disk.freeBytes });
   }
 
   /** False when the disk is full. Throws what else went wrong, now and ever after. */

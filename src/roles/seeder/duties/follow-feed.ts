@@ -13,7 +13,7 @@ import type { Logger } from '../../../observe/log.ts';
 import type { PartitionRef } from '../../../protocol/heartbeat-api.ts';
 import type { ChunkStore, WholeListing } from '../../../storage/chunks/chunk-store.ts';
 import { type LayoutView, shardIn } from '../layout-view.ts';
-import type { LedgerRow, PartitionLedger } from '../partition-ledger.ts';
+import { type LedgerRow, partitionKey, type PartitionLedger } from '../partition-ledger.ts';
 import type { Trackers } from '../trackers.ts';
 import { compareSlices } from './compare-slices.ts';
 
@@ -59,10 +59,12 @@ export class FeedFollower {
   readonly #log: Logger;
   readonly #onPage: ((page: FeedPage) => void) | undefined;
   /** By partition; only own ones come in the feed, so it stays as small as the ledger. */
-  readonly #touchedAt = new Map<string, LogIndex>();
-  readonly #doubts = new Set<string>();
+  readonly #touchedAt = new Map<number, LogIndex>();
+  readonly #doubts = new Set<number>();
   /** Of the layout looked at last: most rounds find the same one. */
   #own: { readonly version: LogIndex; readonly partitions: readonly OwnPartition[] } | undefined;
+  /** Versions of the layout and the ledger when they were last found to agree. */
+  #agreed: string | undefined;
   #state: 'catching-up' | 'following' = 'catching-up';
 
   constructor(
@@ -116,6 +118,7 @@ export class FeedFollower {
   }
 
   async #resolveDoubts(layout: Layout, signal: AbortSignal): Promise<void> {
+    if (this.#doubts.size === 0) return;
     const doubted = this.#ownPartitions(layout).filter((own) => this.#doubts.has(partitionKey(own)));
     this.#doubts.clear();
     for (const own of doubted) {
@@ -139,12 +142,14 @@ export class FeedFollower {
     const layout = this.#layout.current();
     if (layout === undefined || this.#state === 'catching-up') return [];
     const cursor = this.#store.cursor();
-    return this.#ownPartitions(layout).flatMap((own) => {
+    const rows: ReportableRow[] = [];
+    for (const own of this.#ownPartitions(layout)) {
       const row = this.#ledger.row(own);
-      if (row === undefined || !isListed(row, own) || row.completeAt > cursor) return [];
+      if (row === undefined || !isListed(row, own) || row.completeAt > cursor) continue;
       const { classCode, partition, of, since, completeAt } = row;
-      return [{ classCode, partition, of, since, completeAt, shard: own.shard, lists: own.lists, touchedAt: this.#touchedAt.get(partitionKey(row)) ?? (0 as LogIndex) }];
-    });
+      rows.push({ classCode, partition, of, since, completeAt, shard: own.shard, lists: own.lists, touchedAt: this.#touchedAt.get(partitionKey(row)) ?? (0 as LogIndex) });
+    }
+    return rows;
   }
 
   /** Another one whenever `reportable` may answer something else, if the store is as it was. */
@@ -153,6 +158,8 @@ export class FeedFollower {
   }
 
   async #listNew(layout: Layout, signal: AbortSignal): Promise<void> {
+    const versions = `${layout.version} ${this.#ledger.version}`;
+    if (versions === this.#agreed) return;
     const own = this.#ownPartitions(layout);
     const fresh = own.filter((each) => {
       const row = this.#ledger.row(each);
@@ -160,7 +167,10 @@ export class FeedFollower {
     });
     const sizes = new Map(own.map((each) => [partitionKey(each), each.of]));
     const gone = this.#ledger.rows().filter((row) => sizes.get(partitionKey(row)) !== row.of);
-    if (fresh.length === 0 && gone.length === 0) return;
+    if (fresh.length === 0 && gone.length === 0) {
+      this.#agreed = versions;
+      return;
+    }
     for (const row of gone) await this.#forget(row);
     const rows: LedgerRow[] = [];
     try {
@@ -271,10 +281,6 @@ function toRuns(partitions: readonly OwnPartition[]): readonly (readonly [OwnPar
     else runs.push([each]);
   }
   return runs;
-}
-
-function partitionKey(ref: { readonly classCode: ClassCode; readonly partition: number }): string {
-  return `${ref.classCode}/${ref.partition}`;
 }
 
 function isListed(row: LedgerRow, own: OwnPartition): boolean {

@@ -8,6 +8,7 @@ import type { InventoryReport } from '../../../model/feed.ts';
 import { ReportSum } from '../../../model/report-sum.ts';
 import type { HeartbeatAnswer } from '../../../protocol/heartbeat-api.ts';
 import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
+import { partitionKey } from '../partition-ledger.ts';
 import type { Trackers } from '../trackers.ts';
 import type { Upkeep } from '../upkeep.ts';
 import type { FeedFollower, ReportableRow } from './follow-feed.ts';
@@ -26,10 +27,9 @@ interface HeartbeatDeps {
   readonly upkeep: Upkeep;
 }
 
-/** `mark`: what of the report makes another one news. */
 interface Marked {
   readonly report: InventoryReport;
-  readonly mark: string;
+  readonly row: ReportableRow;
 }
 
 /** Partitions whose reports the leader has, though as of an older index; `place` decides when each has its turn. */
@@ -43,7 +43,7 @@ export class Heartbeat {
   readonly #options: HeartbeatOptions;
   readonly #deps: HeartbeatDeps;
   /** What the leader has, by partition. */
-  readonly #told = new Map<string, Marked>();
+  readonly #told = new Map<number, Marked>();
   #sum = new ReportSum();
   /** Leaders of the first release do not compare sums, and get every report again and again. */
   #leader: 'compares' | 'only-hears' = 'only-hears';
@@ -102,11 +102,11 @@ export class Heartbeat {
     const aged = known === undefined ? [] : rows.filter((each) => !this.#hasTurn(each));
     reports.forEach((report, i) => {
       const each = mustExist(asked[i], 'a report for each partition that was asked about');
-      const mark = fingerprint(report, each.row);
+      const marked = { report, row: each.row };
       const told = this.#told.get(partitionKey(report));
-      if (told?.mark !== mark) return void news.push({ report, mark });
+      if (told === undefined || isNews(marked, told)) return void news.push(marked);
       if (this.#leader === 'compares' && told.report.index === report.index) return;
-      if (this.#hasTurn(each)) renewed.push({ report, mark });
+      if (this.#hasTurn(each)) renewed.push(marked);
       else aged.push(each);
     });
     const all = [...news, ...renewed];
@@ -142,15 +142,12 @@ export class Heartbeat {
   }
 }
 
-function partitionKey(report: InventoryReport): string {
-  return `${report.classCode}/${report.partition}`;
-}
-
 /**
- * Everything but the index: an unchanged report stays true while the feed moves on without touching the partition. An event of
+ * Compares everything but the index: an unchanged report stays true while the feed moves on without touching the partition. An event of
  * the partition is news even when what is held stays as it was: a chunk that is live and not held shows in no count. So is a new
  * listing, because settling wants a report from after the list changed.
  */
-function fingerprint(report: InventoryReport, row: ReportableRow): string {
-  return `${report.count}/${report.digest}/${report.others}/${report.deletionsPending}/${report.wanted?.sum ?? ''}/${row.completeAt}/${row.touchedAt}`;
+function isNews({ report, row }: Marked, { report: told, row: toldRow }: Marked): boolean {
+  return report.count !== told.count || report.digest !== told.digest || report.others !== told.others || report.deletionsPending !== told.deletionsPending
+    || report.wanted?.sum !== told.wanted?.sum || row.completeAt !== toldRow.completeAt || row.touchedAt !== toldRow.touchedAt;
 }

@@ -82,8 +82,8 @@ interface SliceSum {
 export class SliceTable {
   readonly #byShard = new Map<number, Map<number, SliceTally>>();
   readonly #counts = { live: 0, fresh: 0, condemned: 0 };
-  /** Seeders report all partitions every second, and few of them change. By slot and range. */
-  readonly #sums = new Map<string, SliceSum & { readonly at: number }>();
+  /** Seeders report all partitions every second, and few of them change. By slot and first slice. */
+  readonly #sums = new Map<number, SliceSum & { readonly end: number; readonly at: number }>();
   /** By class and stretch: which change was the last one there. */
   readonly #changedAt = new Map<number, number>();
   #changes = 0;
@@ -108,16 +108,17 @@ export class SliceTable {
 
   /** All slices [first, end) of one class and slot in one tally. */
   sum(range: SliceRun & { readonly shard: number }): SliceSum {
-    const name = `${shardKey(range)}/${range.first}/${range.end}`;
+    const name = shardKey(range) * limits.slices + range.first;
     const known = this.#sums.get(name);
-    if (known !== undefined && this.#lastChange(range) <= known.at) return known;
+    if (known?.end === range.end && this.#lastChange(range) <= known.at) return known;
     const { tally, foreign } = this.#add(range);
-    const sum = { tally, digest: formatDigest(tally.digest), foreign, at: this.#changes };
+    const sum = { tally, digest: formatDigest(tally.digest), foreign, end: range.end, at: this.#changes };
     this.#sums.set(name, sum);
     return sum;
   }
 
-  #lastChange({ classCode, ...range }: SliceRun): number {
+  #lastChange(range: SliceRun): number {
+    const { classCode } = range;
     let last = 0;
     const end = stretchKey({ classCode, slice: range.end - 1 });
     for (let stretch = stretchKey({ classCode, slice: range.first }); stretch <= end; stretch += 1) last = Math.max(last, this.#changedAt.get(stretch) ?? 0);
@@ -197,7 +198,7 @@ function stretchKey({ classCode, slice }: Pick<SliceRef, 'classCode' | 'slice'>)
   return classCode * limits.slices + Math.floor(slice / stretchSlices);
 }
 
-function shardKey(ref: { readonly classCode: ClassCode; readonly shard: number }): number {
+export function shardKey(ref: { readonly classCode: ClassCode; readonly shard: number }): number {
   return ref.classCode * 256 + ref.shard;
 }
 

@@ -6,7 +6,7 @@ import type { ChunkKey } from '../../../model/chunk.ts';
 import type { WantedSums } from '../../../model/feed.ts';
 import { addToDigest, digestFromBytes, formatDigest, subtractFromDigest, zeroDigest, type InventoryDigest } from '../../../model/inventory-digest.ts';
 import type { ClassCode } from '../../../model/storage-class.ts';
-import { sliceRefOf } from './inventory.ts';
+import { shardKey, sliceRefOf } from './inventory.ts';
 
 export interface WantedTally {
   readonly chunks: number;
@@ -28,22 +28,22 @@ export function toWantedSums(tally: WantedTally): { readonly wanted?: WantedSums
 
 export class WantedTable {
   /** By class and slot, then by slice; only what is not nothing. */
-  readonly #slots = new Map<string, Map<number, WantedTally>>();
+  readonly #slots = new Map<number, Map<number, WantedTally>>();
 
   change(key: ChunkKey, { before, after }: { readonly before: number | undefined; readonly after: number | undefined }): void {
     const { classCode, shard, slice } = sliceRefOf(key);
-    const slices = this.#slots.get(slotName({ classCode, shard })) ?? new Map<number, WantedTally>();
+    const slices = this.#slots.get(shardKey({ classCode, shard })) ?? new Map<number, WantedTally>();
     let tally = slices.get(slice) ?? nothingWanted;
     if (before !== undefined) tally = changeWanted(tally, { chunk: key.chunk, bytes: before }, -1);
     if (after !== undefined) tally = changeWanted(tally, { chunk: key.chunk, bytes: after }, 1);
     if (tally.chunks === 0) slices.delete(slice);
     else slices.set(slice, tally);
-    this.#slots.set(slotName({ classCode, shard }), slices);
+    this.#slots.set(shardKey({ classCode, shard }), slices);
   }
 
   /** Slices [first, end) of one class and slot. */
   sum(range: { readonly classCode: ClassCode; readonly shard: number; readonly first: number; readonly end: number }): WantedTally {
-    const slices = this.#slots.get(slotName(range));
+    const slices = this.#slots.get(shardKey(range));
     let total = nothingWanted;
     if (slices === undefined || slices.size === 0) return total;
     for (let slice = range.first; slice < range.end; slice += 1) {
@@ -52,8 +52,4 @@ export class WantedTable {
     }
     return total;
   }
-}
-
-function slotName(slot: { readonly classCode: ClassCode; readonly shard: number }): string {
-  return `${slot.classCode}/${slot.shard}`;
 }
