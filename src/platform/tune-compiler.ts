@@ -8,5 +8,5 @@ export function tuneCompiler(optimizes: 'early' | 'as-usual'): void {
   // Later versions have a quick compiler between the two tiers, and lack the second flag.
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
-  if (optimizes === 'early') setFlagsFromString('--interrupt-budget=10000');
+  if (optimizes === 'early') setFlagsFromString('--interrupt-budget=2500');
 }

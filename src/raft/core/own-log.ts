@@ -13,7 +13,9 @@ export type EntryDraft = Pick<Entry, 'type' | 'data'>;
 /** Refuses when the uncommitted tail would grow past its bound. */
 export function appendOwn(raft: Raft, drafts: readonly EntryDraft[]): 'appended' | 'refused' {
   const last = raft.log.lastIndex();
-  const entries = drafts.map((draft, i): Entry => ({ term: raft.term, index: last + 1 + i, type: draft.type, data: draft.data }));
+  // Not `map`: once optimized it returns another kind of array, and V8 then discards the code of every function that handles entries.
+  const entries: Entry[] = [];
+  for (const { type, data } of drafts) entries.push({ term: raft.term, index: last + 1 + entries.length, type, data });
   const bytes = payloadBytes(entries);
   // One proposal is let through whatever its size, and one without data always: a leader must be able to make progress.
   if (raft.uncommittedBytes > 0 && bytes > 0 && raft.uncommittedBytes + bytes > raft.config.maxUncommittedEntriesSize) return 'refused';
