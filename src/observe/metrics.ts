@@ -3,6 +3,7 @@
 
 import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { unreachable } from '../base/assert.ts';
+import { limits } from '../base/limits.ts';
 import { metricRows, type MetricName, type MetricRow } from './catalogue.ts';
 import type { DelaySummary, TimerDelays } from './timer-delays.ts';
 import type { Minute } from './last-day.ts';
@@ -29,8 +30,6 @@ interface Sample {
   readonly labels: Readonly<Record<string, string | number>>;
   readonly value: number;
 }
-
-const samplesMax = 256;
 
 export const noMetrics: Metrics = { count: () => {}, set: () => {}, observe: () => {} };
 
@@ -64,7 +63,7 @@ export async function openMetrics(delays?: TimerDelays): Promise<OpenMetrics> {
     }
   };
   const add = (name: MetricName, labels: Sample['labels'], value = 1): void => {
-    if (samples.push({ name, labels, value }) >= samplesMax) flush();
+    if (samples.push({ name, labels, value }) >= limits.metricSamplesMax) flush();
   };
   return {
     count: add,

@@ -39,6 +39,7 @@ export class DirectFile {
 
   /** `offset` and `length` are whole pages, and `parts` have at least so many bytes. Returns how many were written. */
   async write(offset: number, length: number, parts: readonly Uint8Array[]): Promise<number> {
+    if (this.#isRefused || (await this.#opened) === undefined) return 0;
     const pages = chunkBuffers.takeAligned(length);
     let filled = 0;
     for (const part of parts) {
