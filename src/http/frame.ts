@@ -91,7 +91,7 @@ export class HttpFrame {
           pacedRead(file, range, { signal, cache, clock, tryReadAhead: () => this.#readAhead.tryTake(accounts) }),
       },
       peer,
-      record: { path },
+      record: { path, user: undefined },
       route: 'none',
       headers: {},
       admit: (requests, user, credential) => {
@@ -121,5 +121,5 @@ const unauthenticated = accountsOf('', '', '');
 function completed(reply: HttpReply, exchange: HttpExchange, { methods }: HttpService): HttpReply {
   const headers = { ...exchange.headers, ...reply.headers };
   if (reply.status === 405) headers['allow'] ??= methods.filter((each) => each !== exchange.request.method).join(', ');
-  return { ...reply, headers };
+  return { status: reply.status, headers, body: reply.body };
 }

@@ -4,5 +4,5 @@ export interface HttpReply {
   readonly status: number;
   /** Headers without a value are left out. */
   readonly headers?: Readonly<Record<string, string | undefined>>;
-  readonly body?: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  readonly body?: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array> | undefined;
 }

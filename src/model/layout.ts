@@ -63,7 +63,7 @@ export function listsOf(layout: Layout, classCode: ClassCode, chunk: ChunkId): P
 
 /** The seeders a reader may ask: the places of `now` that hold something of the chunk, all unless said, then those of `before` that are not among them. */
 export function readersOf(layout: Layout, lists: PartitionLists | undefined, places?: number): readonly SeederInfo[] {
-  return [...new Set([...(lists?.now ?? []).slice(0, places), ...(lists?.before ?? [])])].flatMap((id) => seederById(layout, id) ?? []);
+  return [...new Set([...(lists?.now ?? []).slice(0, places), ...(lists?.before ?? [])])].map((id) => seederById(layout, id)).filter((seeder) => seeder !== undefined);
 }
 
 export function seederById(layout: Layout, id: SeederId): SeederInfo | undefined {

@@ -54,8 +54,13 @@ export function xmlReply(element: Element, headers: HttpReply['headers'] = {}): 
   return { status: 200, headers: { ...headers, 'content-type': 'application/xml' }, body: toDocument(element) };
 }
 
-export function clientFor(call: Call, acting: Omit<Acting, 'proof'>): S3Client {
-  const { client, release } = call.cluster.take({ ...acting, proof: call.ticket?.proof, user: call.ticket?.user.name });
+export function clientFor(call: Call, { as, bucket }: Pick<Acting, 'as' | 'bucket'>): S3Client {
+  const { client, release } = call.cluster.take({
+    as,
+    bucket,
+    proof: call.ticket?.proof,
+    user: call.ticket?.user.name,
+  });
   call.atEnd(release);
   return client;
 }

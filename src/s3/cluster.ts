@@ -16,7 +16,7 @@ import type {
 export interface Acting {
   readonly proof: string | undefined;
   readonly as: 'caller' | 'owner';
-  readonly bucket?: Ino;
+  readonly bucket?: Ino | undefined;
   /** Whose share of the idle clients it counts against. */
   readonly user?: string | undefined;
 }

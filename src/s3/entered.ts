@@ -101,14 +101,16 @@ export async function enterWays(
   if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal)))
     throw new S3Error('AccessDenied', `The bucket ${bucket} does not belong to the expected owner`);
   const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
-  const { byPolicy, listsByPolicy } = applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
-  const way = { query, scopes, isOwner, listsByPolicy };
+  const { byPolicy, listsByPolicy } =
+    settings.policy === undefined ? noPolicy : applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
   const ways: Entered[] = [];
   for (const as of ['owner', 'caller'] as const) {
     if (as === 'owner' ? !byPolicy : own === undefined && settings.open !== true && !first.allOpen) continue;
     const client = as === 'caller' && own !== undefined ? own : clientFor(call, { as, bucket: first.bucket.ino });
     const place = client === own ? first : await inBucket(client.place(query, signal));
-    const entered = place.user && new Entered(call, { ...way, client, place, byPolicy: as === 'owner' });
+    const entered =
+      place.user &&
+      new Entered(call, { query, scopes, isOwner, listsByPolicy, client, place, byPolicy: as === 'owner' });
     if (entered?.has(wish.need) !== true) continue;
     ways.push(entered);
     if (wanted === 'first' && (!byPolicy || reachesVersion(entered, wish))) return [entered];
@@ -130,6 +132,8 @@ function reachesVersion(entered: Entered, { need, right }: Wish): boolean {
   }
 }
 
+const noPolicy = { byPolicy: false, listsByPolicy: undefined } as const;
+
 /** Throws when the policy denies the request. */
 function applyPolicy(
   { request, ticket, http }: Call,
@@ -140,12 +144,11 @@ function applyPolicy(
   const statements = statementsOf(settings.policy, bucket).filter((each) =>
     isDeny(each) ? true : !isOwner && !(isPublic(each) && blocks(settings, 'RestrictPublicBuckets')),
   );
-  if (statements.length === 0 || (isOwner && policyActions.includes(action)))
-    return { byPolicy: false, listsByPolicy: undefined };
+  if (statements.length === 0 || (isOwner && policyActions.includes(action))) return noPolicy;
   if (action === undefined) {
     // A batch of keys cannot be evaluated as one request; its caller then authorizes each key.
     if (statements.some(isDeny)) throw new S3Error('AccessDenied');
-    return { byPolicy: false, listsByPolicy: undefined };
+    return noPolicy;
   }
   const requester = { user: ticket?.user.name, origin: http.origin, address: http.address };
   const context = { ...contextOf(request, requester, action), 's3:VersionId': version };

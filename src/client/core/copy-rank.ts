@@ -71,7 +71,7 @@ export function rankCoordinators(seeders: readonly SeederInfo[], by: { readonly 
 
 /** The seeders a writer must write to. */
 export function writersOf(layout: Layout, lists: PartitionLists): readonly SeederInfo[] {
-  return lists.now.flatMap((id) => seederById(layout, id) ?? []);
+  return lists.now.map((id) => seederById(layout, id)).filter((seeder) => seeder !== undefined);
 }
 
 /** 0 well, 1 failed lately, 2 said to be away by the layout, 3 both. */

@@ -131,7 +131,10 @@ class ChunkedFile implements RemoteFile {
     const bytesTotal = Math.max(0, Math.min(range.end, this.node.bytes) - Math.max(0, range.start));
     let bytesDone = 0;
     let chunksDone = 0;
-    for await (const part of inOrder(slices, ahead, (slice, signal) => this.#slice(slice, signal, options), options.signal)) {
+    const read = (slice: ChunkSlice, signal: AbortSignal): Promise<Uint8Array> => this.#slice(slice, signal, options);
+    // A file of one chunk has nothing to read ahead.
+    const parts = this.node.bytes <= chunkBytes ? [...slices].map((slice) => read(slice, options.signal)) : inOrder(slices, ahead, read, options.signal);
+    for await (const part of parts) {
       bytesDone += part.length;
       chunksDone += 1;
       options.onProgress?.({ path: this.#path, bytesTotal, bytesDone, bytesShared: 0, chunksDone });

@@ -36,7 +36,7 @@ export function collectReady(raft: Raft, announced: Announced): Ready {
   const { softState, hardState } = announce(raft);
   const entries = raft.log.unstable.nextEntries();
   const committedEntries = raft.log.nextCommitted(applyReach(raft));
-  const ready: Ready = {
+  const ready = {
     softState: sameSoftState(softState, announced.softState) ? undefined : softState,
     hardState: sameHardState(hardState, announced.hardState) ? undefined : hardState,
     readStates: raft.readStates,
@@ -46,7 +46,8 @@ export function collectReady(raft: Raft, announced: Announced): Ready {
     messages: raft.messages,
     mustSync: entries.length > 0 || hardState.term !== announced.hardState.term || hardState.vote !== announced.hardState.vote,
   };
-  return { ...ready, messages: [...raft.messages, ...(raft.config.asyncStorageWrites ? storageMessages(raft, ready) : promises(raft))] };
+  ready.messages = raft.messages.concat(raft.config.asyncStorageWrites ? storageMessages(raft, ready) : promises(raft));
+  return ready;
 }
 
 /** What `advance` must deliver for this Ready, in this order. Only without asynchronous storage writes. */

@@ -7,7 +7,7 @@ import type { LogIndex, Term } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Entry, HardState, Message } from '../core/types.ts';
 import { entryBytes } from './log-blocks.ts';
-import { LocalThread } from './local-thread.ts';
+import { LocalThread, responsesOf } from './local-thread.ts';
 import type { InstalledState, LogChange, LogPlace, LogStore } from './log-store.ts';
 
 export interface AppendThreadDeps {
@@ -80,7 +80,7 @@ export class AppendThread {
     if (snapshot === undefined) await this.#write(group, {});
     else await this.#install(group, { index: snapshot.meta.index as LogIndex, term: snapshot.meta.term as Term });
     this.#inFlight = [];
-    this.#deps.deliver(group.flatMap((waiting) => waiting.message.responses));
+    this.#deps.deliver(responsesOf(group.map(({ message }) => message)));
   }
 
   async #install(group: readonly Waiting[], at: LogPlace): Promise<void> {

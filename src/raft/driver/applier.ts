@@ -6,7 +6,7 @@ import type { LogIndex, Term } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { CommittedEntry, StateMachine } from '../../storage/state-machine.ts';
 import type { Entry, Message } from '../core/types.ts';
-import { LocalThread } from './local-thread.ts';
+import { LocalThread, responsesOf } from './local-thread.ts';
 import { entryBytes } from './log-blocks.ts';
 
 /** An entry as the state machine gets it, and what the driver itself made of it. */
@@ -122,7 +122,7 @@ export class Applier<Result, Note> {
       this.#cancelFlush ??= this.#deps.clock.schedule(limits.stateFlushMs, () => this.#flush());
       this.#deps.applied(group, results, this.#deps.clock.monotonicMs() - startedMs);
     }
-    this.#deps.deliver(answered.flatMap((message) => message.responses));
+    this.#deps.deliver(responsesOf(answered));
   }
 
   /** Entries up to the bounds of a group, and the messages whose last entry is among them. */

@@ -1,6 +1,8 @@
 // How a local thread runs (append-thread, applier): one piece of work after the other while there is any. The first failure is final:
 // no piece runs after it, and whoever waits for quiet is let go.
 
+import type { Message } from '../core/types.ts';
+
 export interface LocalThreadDeps {
   readonly hasWork: () => boolean;
   /** One piece of it. */
@@ -49,4 +51,11 @@ export class LocalThread {
     }
     for (const resolve of this.#idle.splice(0)) resolve();
   }
+}
+
+/** What may leave once these messages are done. A loop, because `flatMap` takes ten times as long. */
+export function responsesOf(done: readonly Message[]): readonly Message[] {
+  const responses: Message[] = [];
+  for (const message of done) for (const response of message.responses) responses.push(response);
+  return responses;
 }

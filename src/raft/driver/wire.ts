@@ -100,8 +100,8 @@ function readMessage(reader: ByteReader): Message {
 function readEntries(reader: ByteReader): readonly Entry[] {
   const count = reader.count(3);
   if (count === 0) return [];
-  const first = reader.varint();
-  return Array.from({ length: count }, (_, at) => readEntry(reader, first + at));
+  let index = reader.varint();
+  return reader.items(count, () => readEntry(reader, index++));
 }
 
 function writeSnapshot(writer: ByteWriter, snapshot: Snapshot): void {

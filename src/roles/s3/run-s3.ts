@@ -8,6 +8,7 @@ import { healthy, unhealthy } from '../../observe/health.ts';
 import { hashPool } from '../../platform/hash-pool.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { routes } from '../../protocol/routes.ts';
+import { splitAt } from '../../s3/core/request.ts';
 import { S3Service } from '../../s3/s3-service.ts';
 import { NodeAccess } from '../access/node-access.ts';
 import { NodeIdentity } from '../access/node-identity.ts';
@@ -92,7 +93,7 @@ const nodePaths: readonly string[] = Object.values(routes).flatMap(({ roles, pat
 /** Such as `/readyz`. With an S3 signature the same path means the bucket of that name. */
 function isForNode(incoming: IncomingMessage, domain: string | undefined): boolean {
   const { url = '' } = incoming;
-  if (!nodePaths.includes(url.split('?', 1)[0] ?? '')) return false;
+  if (!nodePaths.includes(splitAt(url, '?')[0])) return false;
   const { authorization = '', host = '' } = incoming.headers;
   return !(
     authorization.startsWith('AWS') ||

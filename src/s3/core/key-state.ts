@@ -56,7 +56,7 @@ export function keyStateOf(
   // Versions that were restored from another cluster are named after a longer log, and a new version must still sort first.
   const newest = current ?? older[0];
   const index = Math.max(place.index, newest === undefined ? 0 : indexAfter(newest.name));
-  return { ...seen, place: { ...place, index }, current, older };
+  return { bucket, key, settings, place: index === place.index ? place : { ...place, index }, current, older };
 }
 
 export function versionWith({ current, older }: KeyState, id: string): Version | undefined {

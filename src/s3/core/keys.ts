@@ -1,5 +1,6 @@
 // From an S3 key to the names of its path, and what stands at that path. Pure: the nodes come from a tracker's answer.
 
+import { withLastResult } from '../../base/last-result.ts';
 import { limits } from '../../base/limits.ts';
 import { exceedsUtf8 } from '../../base/utf8.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
@@ -12,7 +13,9 @@ export function isMarker(key: string): boolean {
 }
 
 /** Throws for a key that has no place in the tree. */
-export function namesOf(key: string): readonly string[] {
+export const namesOf = withLastResult(splitKey);
+
+function splitKey(key: string): readonly string[] {
   if (exceedsUtf8(key, limits.s3KeyBytesMax)) throw new S3Error('KeyTooLongError');
   return (isMarker(key) ? key.slice(0, -1) : key).split('/').map((segment) => {
     if (exceedsUtf8(segment, limits.nameBytesMax)) throw new S3Error('KeyTooLongError');

@@ -324,8 +324,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
 
   /** Brings what the commands will read into memory without holding the thread: each round learns which rows the next one needs. */
   async #prefetch(entries: readonly (Entry | undefined)[]): Promise<void> {
+    const isSmall = (each: Entry['commands'][number]): boolean => each.kind === 'batch' && singlesOf(each.operations).length < limits.prefetchedOperationsMin;
+    if (entries.every((entry) => entry === undefined || entry.commands.every(isSmall))) return;
     const commands = entries.flatMap((entry) => entry?.commands ?? []);
-    if (commands.every((each) => each.kind === 'batch' && singlesOf(each.operations).length < limits.prefetchedOperationsMin)) return;
     for (let round = 0; round < prefetchRounds; round += 1) {
       const keys = [...keysOf(commands, this.#heads, (key) => this.#inMemory(key))];
       if (keys.length === 0) return;

@@ -293,7 +293,8 @@ function decodeInode(bytes: Uint8Array): Inode {
   const extended = reader.list(2, (): ExtendedAttribute => ({ name: reader.text(), value: reader.text() }));
   const row = readTail(reader, kind, head);
   reader.end();
-  return extended.length === 0 ? row : { ...row, extended };
+  if (extended.length > 0) (row as { extended?: Inode['extended'] }).extended = extended;
+  return row;
 }
 
 function readTail(reader: ByteReader, kind: NodeKind, head: InodeHead): Inode {

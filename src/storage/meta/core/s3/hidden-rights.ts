@@ -5,7 +5,7 @@ import type { Ino } from '../../../../base/ids.ts';
 import type { Actor } from '../../../../model/access.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
 import { permits } from '../../../../model/permission.ts';
-import { bucketsName, reserved, s3Attributes } from '../../../../model/s3.ts';
+import { bucketsName, reserved, reservedPrefix, s3Attributes } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
 import { direntTable, type Inode, inodeTable } from '../records-names.ts';
 import type { Rows, Table } from '../tables.ts';
@@ -14,9 +14,10 @@ import { bucketsIno, isS3 } from './actor.ts';
 /** The rows to authorize the operation by. Only steps that add something may enter a closed directory. */
 export function rowsToAuthorize({ draft, level }: Context, actor: Actor, operation: SingleOperation): Rows {
   const step = level >= 5 && isS3(actor) ? hiddenStep(operation) : undefined;
-  const [, top, bucketName = '', ...names] = step?.path.split('/') ?? [];
+  if (step === undefined) return draft;
+  const [, top, bucketName = '', ...names] = step.path.split('/');
   const [bucket] = top === bucketsName ? directoriesOn(draft, bucketsIno(draft), [bucketName]) : [];
-  if (step === undefined || bucket === undefined) return draft;
+  if (bucket === undefined) return draft;
   const isVersions = names[0] === reserved.versions;
   if (isVersions && step.isAboutFile && !mayWriteKey(draft, actor, bucket, names.slice(1, -3))) return draft;
   const opened = new Set(directoriesOn(draft, bucket, isVersions ? names : names.slice(0, 1)));
@@ -37,7 +38,7 @@ function hiddenStep(
 ): { readonly path: string; readonly adds: boolean; readonly isAboutFile: boolean } | undefined {
   if (!('follow' in operation) || operation.follow !== 'none') return undefined;
   const at = (path: string, adds: boolean, isAboutFile: boolean) => {
-    const name = path.split('/', 4)[3];
+    const name = path.includes(reservedPrefix) ? path.split('/', 4)[3] : undefined;
     return name === reserved.versions || name === reserved.uploads ? { path, adds, isAboutFile } : undefined;
   };
   if (operation.kind === 'make-directory') return at(operation.path, true, false);
