@@ -47,7 +47,7 @@ export const callLimits = {
   /** A leader evaluates up to so many entries while they are replicated; more wait for their commit. */
   anticipatedEntriesMax: 64,
   /** Batches with fewer operations read their rows as they go: finding them ahead would take longer. */
-  prefetchedOperationsMin: 4,
+  prefetchedOperationsMin: 16,
 
   /** A connection to a node switches to frames after so many requests: a single command would gain less than the switch costs. */
   framesAfterRequests: 3,

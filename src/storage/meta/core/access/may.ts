@@ -64,7 +64,7 @@ export class May {
       if (table.number !== direntTable.number) return row;
       const { parent, name: own } = name as DirentName;
       const ino = (row as { readonly ino: Ino } | undefined)?.ino;
-      const place = { parent, name: own, ...(ino === undefined ? {} : { ino }) };
+      const place = ino === undefined ? { parent, name: own } : { parent, name: own, ino };
       if (!this.has(this.inode(parent), 'x') || !passesScopes(place)) throw denied(path);
       return row;
     };
@@ -200,8 +200,13 @@ export class May {
     }
   }
 
+  /** Not by `#upFrom`: every operation of a limited key asks several times, and a generator takes twice as long. */
   #isWithin(inside: Ino, top: Ino): boolean {
-    for (const ino of this.#upFrom(inside)) if (ino === top) return true;
+    let ino: Ino | undefined = inside;
+    for (let depth = 0; ino !== undefined && depth <= 2 * limits.directoryDepthMax; depth += 1) {
+      if (ino === top) return true;
+      ino = this.namesOf(ino)[0]?.parent;
+    }
     return false;
   }
 

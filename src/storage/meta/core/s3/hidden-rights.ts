@@ -5,7 +5,7 @@ import type { Ino } from '../../../../base/ids.ts';
 import type { Actor } from '../../../../model/access.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
 import { permits } from '../../../../model/permission.ts';
-import { bucketsName, reserved, reservedPrefix, s3Attributes } from '../../../../model/s3.ts';
+import { bucketsName, reserved, s3Attributes } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
 import { direntTable, type Inode, inodeTable } from '../records-names.ts';
 import type { Rows, Table } from '../tables.ts';
@@ -32,13 +32,15 @@ export function rowsToAuthorize({ draft, level }: Context, actor: Actor, operati
   return { get, follower: draft.follower };
 }
 
+const thirdName = /^(?:[^/]*\/){3}([^/]*)/;
+
 /** Undefined for an operation outside the hidden directories, and for one that S3 does not use there. */
 function hiddenStep(
   operation: SingleOperation,
 ): { readonly path: string; readonly adds: boolean; readonly isAboutFile: boolean } | undefined {
   if (!('follow' in operation) || operation.follow !== 'none') return undefined;
   const at = (path: string, adds: boolean, isAboutFile: boolean) => {
-    const name = path.includes(reservedPrefix) ? path.split('/', 4)[3] : undefined;
+    const name = thirdName.exec(path)?.[1];
     return name === reserved.versions || name === reserved.uploads ? { path, adds, isAboutFile } : undefined;
   };
   if (operation.kind === 'make-directory') return at(operation.path, true, false);
