@@ -99,9 +99,10 @@ export interface NodeVersion {
 export type SingleOperation =
   /**
    * `parents: 'make'` is `mkdir -p`: makes what is missing, an existing directory is no error. `inherit`: the client has no umask, so in a group-writable
-   * set-gid directory the group also gets that directory's group bits; format level 5.
+   * set-gid directory the group also gets that directory's group bits. `implied`: a new directory gets the attribute `offshore.implied`
+   * in the same step. At most one of the two; format level 5.
    */
-  | (Linked & { readonly kind: 'make-directory'; readonly path: string; readonly mode: number; readonly parents: 'must-exist' | 'make'; readonly inherit?: 'group' })
+  | (Linked & { readonly kind: 'make-directory'; readonly path: string; readonly mode: number; readonly parents: 'must-exist' | 'make'; readonly inherit?: 'group'; readonly implied?: true })
   /**
    * Creates or replaces a file in one step. Follows a final symlink. `parents` as above. `extended`: attributes that change in the same step, the others of a
    * file that is replaced stay; format level 2.
@@ -203,7 +204,7 @@ export function isGrouped(operation: Operation): operation is GroupedOperation {
 
 /** The format level that a cluster must have for the operation (docs/formats.md, Levels): older trackers stop at some, and pass over parts of others. */
 export function levelOfOperation(operation: Operation): number {
-  if (operation.kind === 'together' ? operation.operations.some(inherits) : inherits(operation)) return 5;
+  if (operation.kind === 'together' ? operation.operations.some(needsLevel5) : needsLevel5(operation)) return 5;
   if (operation.kind === 'edit-lock' || (operation.kind === 'together' && operation.operations.some(({ kind }) => kind === 'edit-lock'))) return 4;
   if (operation.kind === 'take-lease' || operation.kind === 'renew-lease' || operation.kind === 'drop-lease' || (operation.kind === 'together' && operation.done !== undefined)) return 3;
   const isNew = operation.kind === 'together' || ('follow' in operation && operation.follow === 'none')
@@ -211,8 +212,8 @@ export function levelOfOperation(operation: Operation): number {
   return isNew ? 2 : 1;
 }
 
-function inherits(operation: SingleOperation): boolean {
-  return operation.kind === 'make-directory' && operation.inherit !== undefined;
+function needsLevel5(operation: SingleOperation): boolean {
+  return operation.kind === 'make-directory' && (operation.inherit ?? operation.implied) !== undefined;
 }
 
 /** The operation for a cluster of this level. Clients may always ask to inherit the group bits; below level 5 they get the mode that they gave. */

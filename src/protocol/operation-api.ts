@@ -84,7 +84,14 @@ const content = kindsOf<WireFileContent>({
 });
 
 const singles: KindsOf<WireSingleOperation> = {
-  'make-directory': { path, mode, parents, inherit: v.exactOptional(v.literal('group')), ...links },
+  'make-directory': {
+    path,
+    mode,
+    parents,
+    inherit: v.exactOptional(v.literal('group')),
+    implied: v.exactOptional(v.literal(true)),
+    ...links,
+  },
   publish: {
     path,
     content,

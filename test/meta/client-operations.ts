@@ -35,7 +35,7 @@ const content: fc.Arbitrary<FileContent> = fc.oneof(
 
 /** Each comes as often as its number says. */
 const operations: readonly (readonly [number, fc.Arbitrary<Operation>])[] = [
-  [2, plain<Omit<Of<'make-directory'>, 'inherit'>>({ kind: fc.constant('make-directory'), path: fc.oneof(directory, directory, path), mode, parents })],
+  [2, plain<Omit<Of<'make-directory'>, 'inherit' | 'implied'>>({ kind: fc.constant('make-directory'), path: fc.oneof(directory, directory, path), mode, parents })],
   [6, plain<Of<'publish'>>({ kind: fc.constant('publish'), path: fc.oneof(file, file, path), content, parents, attributes: change })],
   [1, plain<Of<'symlink'>>({ kind: fc.constant('symlink'), path, target })],
   [3, plain<Of<'rename'>>({ kind: fc.constant('rename'), from: path, to: path, replace: fc.constantFrom('allowed', 'never', 'exchange') })],

@@ -49,8 +49,12 @@ const bundledContent = plain<Of<FileContent, 'bundled'>>({
 const content: fc.Arbitrary<FileContent> = fc.oneof(plain<Of<FileContent, 'inline'>>({ kind: fc.constant('inline'), bytes }), chunkedContent, bundledContent);
 
 const extended = list(plain<ExtendedChange>({ name: text, value: text }, 'value'));
+const directory = { kind: fc.constant('make-directory'), path: text, mode: number, parents, follow: fc.constant('none') };
 const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<SingleOperation, Kind>> } = {
-  'make-directory': plain({ kind: fc.constant('make-directory'), path: text, mode: number, parents, follow: fc.constant('none'), inherit: fc.constant('group') }, 'follow', 'inherit'),
+  'make-directory': fc.oneof(
+    plain<Omit<Of<SingleOperation, 'make-directory'>, 'implied'>>({ ...directory, inherit: fc.constant('group') }, 'follow', 'inherit'),
+    plain<Omit<Of<SingleOperation, 'make-directory'>, 'inherit'>>({ ...directory, implied: fc.constant(true) }, 'follow'),
+  ),
   publish: plain({ kind: fc.constant('publish'), path: text, parents, expect, attributes: change, content, extended, follow: fc.constant('none') }, 'expect', 'follow', 'extended'),
   'open-upload': plain({ kind: fc.constant('open-upload'), upload: hex(16) }),
   'close-upload': plain({ kind: fc.constant('close-upload'), upload: hex(16) }),

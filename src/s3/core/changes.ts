@@ -13,7 +13,7 @@ import {
   toStoredRecord,
 } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
-import { type KeyState, type Version, versionWith } from './key-state.ts';
+import { type KeyState, type SeenPlace, type Version, versionWith } from './key-state.ts';
 import { isMarker, namesOf, olderNames, pathIn, spotOf } from './keys.ts';
 import { asDeleteMarker, isDeleteMarker, newVersionName } from './versions.ts';
 
@@ -43,7 +43,7 @@ export function writeObject(state: KeyState, object: NewObject, random: string):
   const { names } = spotOf(key, place.way);
   const inTheWay = place.way[names.length - 1];
   if (inTheWay !== undefined && current === undefined) throw obstacle(pathIn(bucket, names));
-  const way = makeWay(bucket, names.slice(0, -1), place.way);
+  const way = makeWay(state, names.slice(0, -1), place.way);
   const version = settings.versioning && newVersionName(place.index, random, settings.versioning.status);
   const room = version === undefined ? replaceAlone(current, object) : makeRoom(state);
   const long = [way, room].find(({ isPartial }) => isPartial);
@@ -67,9 +67,10 @@ export function publication(
 }
 
 /** A key that ends with a slash has no versions. */
-export function writeMarker({ bucket, key, place }: KeyState, record: ObjectRecord): Change {
+export function writeMarker(state: KeyState, record: ObjectRecord): Change {
+  const { bucket, key, place } = state;
   const names = namesOf(key);
-  const way = makeWay(bucket, names, place.way);
+  const way = makeWay(state, names, place.way);
   const there = way.operations.length === 0 ? place.way[names.length - 1] : undefined;
   return way.isPartial
     ? way
@@ -113,7 +114,7 @@ export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifte
   const isNewest = version === (current ?? older[0]);
   const moves = isNewest && next !== undefined && !isDeleteMarker(next.name) ? next : undefined;
   const { names } = spotOf(key, place.way);
-  const way = moves === undefined ? { operations: [] } : makeWay(bucket, names.slice(0, -1), place.way);
+  const way = moves === undefined ? { operations: [] } : makeWay(state, names.slice(0, -1), place.way);
   if (way.isPartial) return way;
   const to = pathIn(bucket, names);
   const moved: readonly GroupedOperation[] =
@@ -159,7 +160,11 @@ export function same({ version, ino }: NodeInfo): Expect {
 }
 
 /** Makes the directories of these names that `seen` lacks. An object that is in the way moves into the directory that takes its name. */
-export function makeWay(bucket: string, names: readonly string[], seen: readonly NodeInfo[]): Change {
+export function makeWay(
+  { bucket, place }: { readonly bucket: string; readonly place: Pick<SeenPlace, 'level'> },
+  names: readonly string[],
+  seen: readonly NodeInfo[],
+): Change {
   const operations: GroupedOperation[] = [];
   for (let depth = 0; depth < names.length; depth += 1) {
     const node = seen[depth];
@@ -167,10 +172,9 @@ export function makeWay(bucket: string, names: readonly string[], seen: readonly
     if (operations.length >= limits.s3WayOperationsMax) return { operations, isPartial: true };
     const path = pathIn(bucket, names.slice(0, depth + 1));
     // Trackers give it the owner and mode of the directory above.
-    const made = [
-      { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const,
-      label(path, implied),
-    ];
+    const directory = { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const;
+    const made =
+      (place.level ?? 4) >= 5 ? [{ ...directory, implied: true } as const] : [directory, label(path, implied)];
     if (node !== undefined && (node.kind !== 'file' || !hasAttribute(node, s3Attributes.object))) throw obstacle(path);
     const aside = pathIn(bucket, [...names.slice(0, depth), `${reserved.self}-moves`]);
     operations.push(
@@ -206,7 +210,7 @@ function makeRoom(state: KeyState, shelf: 'if-needed' | 'always' = 'if-needed'):
   const there = place.olderWay[names.length - 1];
   const way =
     there === undefined && (kept !== undefined || shelf === 'always')
-      ? makeWay(bucket, names, place.olderWay)
+      ? makeWay(state, names, place.olderWay)
       : { operations: [] };
   if (way.isPartial) return way;
   return {

@@ -14,6 +14,8 @@ export interface Version {
 
 export interface SeenPlace {
   readonly index: number;
+  /** The cluster's format level; absent at level 4. */
+  readonly level?: number;
   readonly bucket: NodeInfo;
   /** When the current object arrived in the bucket. */
   readonly arrivedMs?: number;

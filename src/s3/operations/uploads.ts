@@ -69,7 +69,7 @@ export async function createUpload(call: Call): Promise<HttpReply> {
     });
     return {
       operations: [
-        ...makeWay(bucket, [reserved.uploads], all === undefined ? [] : [all]).operations,
+        ...makeWay(entered.state, [reserved.uploads], all === undefined ? [] : [all]).operations,
         made,
         label(path, record),
       ],

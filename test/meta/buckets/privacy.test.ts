@@ -13,7 +13,7 @@ import { copy, link, TeamBucket, together, top, versioned, viaS3, xml } from './
 const shelf = (key: string): string => `${top}/.s3~versions/${key}/.s3~self`;
 const upload = `${top}/.s3~uploads/1`;
 const startUpload = together(
-  ...makeWay('team', ['.s3~uploads'], []).operations,
+  ...makeWay({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations,
   mkdir(upload, 0o770),
   label(upload, recordAttribute({ key: 'private/big' })),
   put(`${upload}/00001`, { mode: 0o660 }),
@@ -220,7 +220,7 @@ test("whoever may replace a key can keep its versions and upload parts, whatever
   const exactly = (operation: Operation): Operation => ({ ...operation, follow: 'none' }) as Operation;
   await world.must(
     viaS3(cy),
-    together(...makeWay('team', ['.s3~uploads'], []).operations),
+    together(...makeWay({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations),
     exactly(mkdir(upload, 0o770)),
   );
   await world.must(viaS3(cy), exactly(rm(upload)));

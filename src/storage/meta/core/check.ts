@@ -53,7 +53,7 @@ export function checkBatch(batch: BatchCommand): void {
 
 function checkOperation(operation: Operation): void {
   switch (operation.kind) {
-    case 'make-directory': return must(isWellFormed(operation.path) && isCount(operation.mode), 'directory');
+    case 'make-directory': return must(isWellFormed(operation.path) && isCount(operation.mode) && !(operation.implied && operation.inherit), 'directory');
     case 'publish':
       must(isWellFormed(operation.path) && isExpect(operation.expect) && isChange(operation.attributes), 'file');
       must((operation.extended ?? []).every(({ name, value = '' }) => isWellFormed(name) && isWellFormed(value)), 'extended attribute');

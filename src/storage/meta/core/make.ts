@@ -3,6 +3,7 @@
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { inheritedMode } from '../../../model/permission.ts';
+import { s3Attributes } from '../../../model/s3.ts';
 import { takeIno } from './allocate.ts';
 import { attributesOf, mustMode } from './attributes.ts';
 import { type Context, refusal } from './context.ts';
@@ -10,6 +11,7 @@ import { type InodeDraft, insertInode, mustInode, putDirent } from './history.ts
 import { checkName, checkTarget } from './path.ts';
 import { standingTable } from './records-names.ts';
 import { resolve, resolveThrough, type Vacant } from './resolve.ts';
+import { afterLabel } from './s3/labels.ts';
 import { checkDepth, growTree } from './tree.ts';
 import { asMadeBy } from './access/batch-user.ts';
 
@@ -24,7 +26,10 @@ export function makeDirectory(context: Context, operation: Extract<Operation, { 
     // The link itself is there, whatever it points to (mkdir(2): EEXIST).
     if (found.via === 'link') throw refusal('exists', { path: operation.path });
     const at = makeParents(context, found, operation.path);
-    return made(context, createNode(context, at, { path: operation.path, inode: directory(context, mode), content: 'fresh', inherit: operation.inherit }));
+    const inode = operation.implied ? { ...directory(context, mode), extended: [{ name: s3Attributes.implied, value: '' }] } : directory(context, mode);
+    const ino = createNode(context, at, { path: operation.path, inode, content: 'fresh', inherit: operation.inherit });
+    if (operation.implied) afterLabel(context, ino, s3Attributes.implied);
+    return made(context, ino);
   }
   const ino = found.kind === 'root' ? undefined : found.dirent;
   if (operation.parents === 'must-exist' || (ino !== undefined && ino.kind !== 'directory')) throw refusal('exists', { path: operation.path });

@@ -23,8 +23,8 @@ export const operationTags = [
   'exchange', 'together', 'publish-with-attributes', 'without-links',
   'take-lease', 'renew-lease', 'drop-lease', 'told',
   'edit-lock',
-  'make-inheriting-directory',
-] as const satisfies readonly (OperationKind | 'exchange' | 'publish-with-attributes' | 'without-links' | 'told' | 'make-inheriting-directory')[];
+  'make-inheriting-directory', 'make-implied-directory',
+] as const satisfies readonly (OperationKind | 'exchange' | 'publish-with-attributes' | 'without-links' | 'told' | 'make-inheriting-directory' | 'make-implied-directory')[];
 
 const parentModes = ['must-exist', 'make'] as const;
 const replaceModes = ['allowed', 'never'] as const;
@@ -151,6 +151,7 @@ function tagOf(operation: Operation): (typeof operationTags)[number] {
   if (operation.kind === 'publish' && operation.extended !== undefined) return 'publish-with-attributes';
   if (operation.kind === 'together' && operation.done !== undefined) return 'told';
   if (operation.kind === 'make-directory' && operation.inherit !== undefined) return 'make-inheriting-directory';
+  if (operation.kind === 'make-directory' && operation.implied) return 'make-implied-directory';
   return operation.kind;
 }
 
@@ -166,6 +167,7 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
   switch (kind) {
     case 'make-directory': return { kind, path: reader.text(), mode: reader.varint(), parents: readVariant(reader, parentModes) };
     case 'make-inheriting-directory': return { kind: 'make-directory', path: reader.text(), mode: reader.varint(), parents: readVariant(reader, parentModes), inherit: 'group' };
+    case 'make-implied-directory': return { kind: 'make-directory', path: reader.text(), mode: reader.varint(), parents: readVariant(reader, parentModes), implied: true };
     case 'publish':
     case 'publish-with-attributes': {
       const head = { path: reader.text(), parents: readVariant(reader, parentModes), ...readExpect(reader) };

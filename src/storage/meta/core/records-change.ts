@@ -105,7 +105,7 @@ function decodeChange(bytes: Uint8Array): ChangeRow {
 
 function readWhat(reader: ByteReader): Pick<ChangeRow, 'what' | 'exchanged'> {
   const what = readVariant(reader, operationTags);
-  if (what === 'publish-with-attributes' || what === 'without-links' || what === 'together' || what === 'told' || what === 'make-inheriting-directory') throw new DecodeError('a change is one operation, named without its options');
+  if (what === 'publish-with-attributes' || what === 'without-links' || what === 'together' || what === 'told' || what === 'make-inheriting-directory' || what === 'make-implied-directory') throw new DecodeError('a change is one operation, named without its options');
   return what === 'exchange' ? { what: 'rename', exchanged: true } : { what };
 }
 
