@@ -58,11 +58,12 @@ export const callLimits = {
   pooledBytesMin: 128 * KiB,
   pooledFreeBytesMax: 48 * MiB,
 
+  /** Samples that wait to be handed to prom-client together. */
+  metricSamplesMax: 256,
+
   // Direct I/O on segments (docs/decisions/0285).
   /** Offsets and lengths are multiples of this. */
   pageBytes: 4 * KiB,
-  /** Samples that wait to be handed to prom-client together. */
-  metricSamplesMax: 256,
   /** Shorter reads and writes go through the page cache. */
   directBytesMin: 512 * KiB,
   /** Long reads that a seeder remembers. One that is repeated goes through the page cache, and stays there. */

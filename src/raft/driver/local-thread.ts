@@ -53,7 +53,7 @@ export class LocalThread {
   }
 }
 
-/** What may leave once these messages are done. A loop, because `flatMap` takes ten times as long. */
+/** What may leave once these messages are done. A loop, because V8 does not optimize `flatMap`. */
 export function responsesOf(done: readonly Message[]): readonly Message[] {
   const responses: Message[] = [];
   for (const message of done) for (const response of message.responses) responses.push(response);

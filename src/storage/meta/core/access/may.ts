@@ -200,7 +200,7 @@ export class May {
     }
   }
 
-  /** Not by `#upFrom`: every operation of a limited key asks several times, and a generator takes twice as long. */
+  /** Not by `#upFrom`: every operation of a limited key asks several times, and a generator is slower. */
   #isWithin(inside: Ino, top: Ino): boolean {
     let ino: Ino | undefined = inside;
     for (let depth = 0; ino !== undefined && depth <= 2 * limits.directoryDepthMax; depth += 1) {
