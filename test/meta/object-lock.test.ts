@@ -43,7 +43,7 @@ test('no operation removes or changes a locked file, or takes it out of its buck
     ...[file, '/s3/bucket', '/s3'].map((path) => label(path, { name: s3Attributes.lock })),
     relock({ ...lock, untilMs: lock.untilMs - 1 }),
     relock({ ...lock, mode: 'GOVERNANCE' }),
-    { kind: 'take-back', change: { index: written, position: 2 }, conflicts: 'overrule' },
+    { kind: 'take-back', change: { index: written, position: 1 }, conflicts: 'overrule' },
     { kind: 'take-back', change: { index: marked, position: 0 }, conflicts: 'overrule' },
   ];
   for (const attack of attacks) assert.is(await world.code(attack), 'permission-denied', JSON.stringify(attack));

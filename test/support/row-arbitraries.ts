@@ -125,7 +125,7 @@ export const tables: readonly TableRows[] = [
     id: number, name: text, incarnation: hex(16), url: text, zone: text, host: text, capacityBytes: number, state: fc.constantFrom('up', 'down', 'maintenance', 'draining', 'cordoned', 'removed'), label: text,
   }, 'label')),
   rowsOf('seeder name', seederNameTable, number as fc.Arbitrary<never>),
-  rowsOf('change', changeTable, plain<ChangeRow>({ operation: hex(16), user: text, key: text, wallMs: signed, age: number, what: fc.constantFrom(...operationTags.filter((tag) => !['exchange', 'together', 'publish-with-attributes', 'without-links', 'told', 'make-inheriting-directory'].includes(tag))), exchanged: fc.constant(true), ino: number, paths: list(text, 2), records: list(recordName), undoes: since }, 'undoes', 'exchanged', 'key')
+  rowsOf('change', changeTable, plain<ChangeRow>({ operation: hex(16), user: text, key: text, wallMs: signed, age: number, what: fc.constantFrom(...operationTags.filter((tag) => !['exchange', 'together', 'publish-with-attributes', 'without-links', 'told', 'make-inheriting-directory', 'make-implied-directory'].includes(tag))), exchanged: fc.constant(true), ino: number, paths: list(text, 2), records: list(recordName), undoes: since }, 'undoes', 'exchanged', 'key')
     .map((row) => (row.exchanged === undefined ? row : { ...row, what: 'rename' }))),
   rowsOf('operation', operationTable, plain<OperationRow>({ first: since, last: since, changes: number, pruned: number, undoes: hex(16), undoneBy: hex(16) }, 'undoes', 'undoneBy')),
   rowsOf('job', jobTable, plain<Job>({
