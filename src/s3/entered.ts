@@ -21,7 +21,7 @@ import { blocks } from './core/acl.ts';
 import type { Change } from './core/changes.ts';
 import { S3Error } from './core/errors.ts';
 import { keyAllows, type Needed, type PathScope } from './core/key-rights.ts';
-import { type KeyState, keyStateOf, type Version, versionWith } from './core/key-state.ts';
+import { type KeyState, keyStateOf, levelOf, type Version, versionWith } from './core/key-state.ts';
 import { isMarker, namesOf, pathIn } from './core/keys.ts';
 import { contextOf, evaluate, isPublic, settingActionOf, statementsOf } from './core/policy.ts';
 import { isDeleteMarker, versionIdOf } from './core/versions.ts';
@@ -101,8 +101,7 @@ export async function enterWays(
   if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal)))
     throw new S3Error('AccessDenied', `The bucket ${bucket} does not belong to the expected owner`);
   const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
-  const { byPolicy, listsByPolicy } =
-    settings.policy === undefined ? noPolicy : applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
+  const { byPolicy, listsByPolicy } = applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
   const ways: Entered[] = [];
   for (const as of ['owner', 'caller'] as const) {
     if (as === 'owner' ? !byPolicy : own === undefined && settings.open !== true && !first.allOpen) continue;
@@ -215,9 +214,8 @@ export class Entered {
     return !this.#way.byPolicy && this.#way.scopes.length === 0;
   }
 
-  /** Trackers of level 4 do not report it. */
   get level(): number {
-    return this.#way.place.level ?? 4;
+    return levelOf(this.#way.place);
   }
 
   /** Whether the folders and rights of the caller's key allow that on a key of this bucket. */

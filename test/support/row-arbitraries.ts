@@ -8,7 +8,7 @@ import type { Snapshot } from '../../src/model/history.ts';
 import type { Job } from '../../src/model/job.ts';
 import type { PartitionLists, SeederInfo } from '../../src/model/layout.ts';
 import type { Outcome } from '../../src/model/operation.ts';
-import { operationTags } from '../../src/storage/meta/core/operation-codec.ts';
+import { isFormTag, operationTags } from '../../src/storage/meta/core/operation-codec.ts';
 import type { Since } from '../../src/storage/meta/core/record-parts.ts';
 import { type ChangeRow, changeTable, type OperationRow, operationTable } from '../../src/storage/meta/core/records-change.ts';
 import { type DayMark, dayMarkTable, horizonMarkTable, outcomesTable, seederNameTable, seederTable, type SessionRow, sessionTable } from '../../src/storage/meta/core/records-cluster.ts';
@@ -125,7 +125,7 @@ export const tables: readonly TableRows[] = [
     id: number, name: text, incarnation: hex(16), url: text, zone: text, host: text, capacityBytes: number, state: fc.constantFrom('up', 'down', 'maintenance', 'draining', 'cordoned', 'removed'), label: text,
   }, 'label')),
   rowsOf('seeder name', seederNameTable, number as fc.Arbitrary<never>),
-  rowsOf('change', changeTable, plain<ChangeRow>({ operation: hex(16), user: text, key: text, wallMs: signed, age: number, what: fc.constantFrom(...operationTags.filter((tag) => !['exchange', 'together', 'publish-with-attributes', 'without-links', 'told', 'make-inheriting-directory', 'make-implied-directory'].includes(tag))), exchanged: fc.constant(true), ino: number, paths: list(text, 2), records: list(recordName), undoes: since }, 'undoes', 'exchanged', 'key')
+  rowsOf('change', changeTable, plain<ChangeRow>({ operation: hex(16), user: text, key: text, wallMs: signed, age: number, what: fc.constantFrom(...operationTags.filter((tag) => !isFormTag(tag))), exchanged: fc.constant(true), ino: number, paths: list(text, 2), records: list(recordName), undoes: since }, 'undoes', 'exchanged', 'key')
     .map((row) => (row.exchanged === undefined ? row : { ...row, what: 'rename' }))),
   rowsOf('operation', operationTable, plain<OperationRow>({ first: since, last: since, changes: number, pruned: number, undoes: hex(16), undoneBy: hex(16) }, 'undoes', 'undoneBy')),
   rowsOf('job', jobTable, plain<Job>({

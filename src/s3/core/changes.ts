@@ -13,7 +13,7 @@ import {
   toStoredRecord,
 } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
-import { type KeyState, type SeenPlace, type Version, versionWith } from './key-state.ts';
+import { type KeyState, levelOf, type SeenPlace, type Version, versionWith } from './key-state.ts';
 import { isMarker, namesOf, olderNames, pathIn, spotOf } from './keys.ts';
 import { asDeleteMarker, isDeleteMarker, newVersionName } from './versions.ts';
 
@@ -173,8 +173,7 @@ export function makeWay(
     const path = pathIn(bucket, names.slice(0, depth + 1));
     // Trackers give it the owner and mode of the directory above.
     const directory = { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const;
-    const made =
-      (place.level ?? 4) >= 5 ? [{ ...directory, implied: true } as const] : [directory, label(path, implied)];
+    const made = levelOf(place) >= 5 ? [{ ...directory, implied: true } as const] : [directory, label(path, implied)];
     if (node !== undefined && (node.kind !== 'file' || !hasAttribute(node, s3Attributes.object))) throw obstacle(path);
     const aside = pathIn(bucket, [...names.slice(0, depth), `${reserved.self}-moves`]);
     operations.push(

@@ -14,7 +14,7 @@ export interface Version {
 
 export interface SeenPlace {
   readonly index: number;
-  /** The cluster's format level; absent at level 4. */
+  /** The cluster's format level: see `levelOf`. */
   readonly level?: number;
   readonly bucket: NodeInfo;
   /** When the current object arrived in the bucket. */
@@ -59,6 +59,11 @@ export function keyStateOf(
   const newest = current ?? older[0];
   const index = Math.max(place.index, newest === undefined ? 0 : indexAfter(newest.name));
   return { bucket, key, settings, place: index === place.index ? place : { ...place, index }, current, older };
+}
+
+/** Trackers of level 4 do not report it. */
+export function levelOf({ level = 4 }: Pick<SeenPlace, 'level'>): number {
+  return level;
 }
 
 export function versionWith({ current, older }: KeyState, id: string): Version | undefined {

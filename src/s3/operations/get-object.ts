@@ -205,7 +205,6 @@ function wantedPart(
 
 /** Only a signed request chooses the headers of its answer: else a link could turn any public file into a page. */
 function overridden({ request, ticket }: Call): Readonly<Record<string, string>> {
-  if (request.query.size === 0) return {};
   const given = contentHeaders.flatMap((name) => {
     const value = request.query.get(`response-${name}`);
     return value === undefined ? [] : [[name, asBytes(value)] as const];

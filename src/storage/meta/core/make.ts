@@ -3,7 +3,7 @@
 import type { Ino, LogIndex } from '../../../base/ids.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { inheritedMode } from '../../../model/permission.ts';
-import { s3Attributes } from '../../../model/s3.ts';
+import { s3Attributes, toAttribute } from '../../../model/s3.ts';
 import { takeIno } from './allocate.ts';
 import { attributesOf, mustMode } from './attributes.ts';
 import { type Context, refusal } from './context.ts';
@@ -26,7 +26,7 @@ export function makeDirectory(context: Context, operation: Extract<Operation, { 
     // The link itself is there, whatever it points to (mkdir(2): EEXIST).
     if (found.via === 'link') throw refusal('exists', { path: operation.path });
     const at = makeParents(context, found, operation.path);
-    const inode = operation.implied ? { ...directory(context, mode), extended: [{ name: s3Attributes.implied, value: '' }] } : directory(context, mode);
+    const inode = operation.implied ? { ...directory(context, mode), extended: [toAttribute(s3Attributes.implied, '')] } : directory(context, mode);
     const ino = createNode(context, at, { path: operation.path, inode, content: 'fresh', inherit: operation.inherit });
     if (operation.implied) afterLabel(context, ino, s3Attributes.implied);
     return made(context, ino);

@@ -15,6 +15,14 @@ import { readHexField, readQuota, readRetention, readSigned, readSince, readVari
 import { lockModes } from './records-locks.ts';
 import { editLockStepShape } from './held/edit-lock-shapes.ts';
 
+/** Tags that stand for an option of an operation, or wrap operations. */
+const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory'] as const;
+type FormTag = (typeof formTags)[number];
+
+export function isFormTag(tag: string): tag is FormTag {
+  return formTags.some((each) => each === tag);
+}
+
 /** Order is the wire number: append only. A form of an operation that older programs do not know has a tag of its own, because they stop at an unknown tag. */
 export const operationTags = [
   'make-directory', 'publish', 'open-upload', 'stage', 'close-upload', 'rename', 'copy', 'symlink', 'remove', 'set-attributes', 'set-policy',
@@ -24,7 +32,7 @@ export const operationTags = [
   'take-lease', 'renew-lease', 'drop-lease', 'told',
   'edit-lock',
   'make-inheriting-directory', 'make-implied-directory',
-] as const satisfies readonly (OperationKind | 'exchange' | 'publish-with-attributes' | 'without-links' | 'told' | 'make-inheriting-directory' | 'make-implied-directory')[];
+] as const satisfies readonly (OperationKind | FormTag)[];
 
 const parentModes = ['must-exist', 'make'] as const;
 const replaceModes = ['allowed', 'never'] as const;

@@ -4,7 +4,7 @@ import { type ByteReader, type ByteWriter, DecodeError } from '../../../base/cod
 import type { ClusterAge, Ino, WallMillis } from '../../../base/ids.ts';
 import type { OperationId, OperationKind } from '../../../model/operation.ts';
 import { hex, u32, u64 } from './key.ts';
-import { operationTags } from './operation-codec.ts';
+import { isFormTag, operationTags } from './operation-codec.ts';
 import { openRecord, readHexField, readSigned, readSince, readVariant, record, writeHex, writeSigned, writeSince, type Since } from './record-parts.ts';
 import type { RecordName } from './records-names.ts';
 import { type Table, tableNumbers } from './tables.ts';
@@ -105,8 +105,9 @@ function decodeChange(bytes: Uint8Array): ChangeRow {
 
 function readWhat(reader: ByteReader): Pick<ChangeRow, 'what' | 'exchanged'> {
   const what = readVariant(reader, operationTags);
-  if (what === 'publish-with-attributes' || what === 'without-links' || what === 'together' || what === 'told' || what === 'make-inheriting-directory' || what === 'make-implied-directory') throw new DecodeError('a change is one operation, named without its options');
-  return what === 'exchange' ? { what: 'rename', exchanged: true } : { what };
+  if (what === 'exchange') return { what: 'rename', exchanged: true };
+  if (isFormTag(what)) throw new DecodeError('a change is one operation, named without its options');
+  return { what };
 }
 
 export function writeRecordName(writer: ByteWriter, name: RecordName): void {

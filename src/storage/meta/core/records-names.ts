@@ -293,8 +293,7 @@ function decodeInode(bytes: Uint8Array): Inode {
   const extended = reader.list(2, (): ExtendedAttribute => ({ name: reader.text(), value: reader.text() }));
   const row = readTail(reader, kind, head);
   reader.end();
-  if (extended.length > 0) (row as { extended?: Inode['extended'] }).extended = extended;
-  return row;
+  return extended.length === 0 ? row : Object.assign(row, { extended });
 }
 
 function readTail(reader: ByteReader, kind: NodeKind, head: InodeHead): Inode {

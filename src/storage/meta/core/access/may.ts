@@ -193,21 +193,20 @@ export class May {
   }
 
   *#upFrom(directory: Ino): Generator<Ino, void, undefined> {
-    let ino: Ino | undefined = directory;
-    for (let depth = 0; ino !== undefined && depth <= 2 * limits.directoryDepthMax; depth += 1) {
-      yield ino;
-      ino = this.namesOf(ino)[0]?.parent;
-    }
+    let steps = 0;
+    for (let ino: Ino | undefined = directory; ino !== undefined; ino = this.#stepUp(ino, steps++)) yield ino;
   }
 
   /** Not by `#upFrom`: every operation of a limited key asks several times, and a generator is slower. */
   #isWithin(inside: Ino, top: Ino): boolean {
-    let ino: Ino | undefined = inside;
-    for (let depth = 0; ino !== undefined && depth <= 2 * limits.directoryDepthMax; depth += 1) {
+    let steps = 0;
+    for (let ino: Ino | undefined = inside; ino !== undefined; ino = this.#stepUp(ino, steps++))
       if (ino === top) return true;
-      ino = this.namesOf(ino)[0]?.parent;
-    }
     return false;
+  }
+
+  #stepUp(ino: Ino, stepsTaken: number): Ino | undefined {
+    return stepsTaken < 2 * limits.directoryDepthMax ? this.namesOf(ino)[0]?.parent : undefined;
   }
 
   #covers(scope: Scope, { parent, name, ino }: Place): boolean {
