@@ -47,7 +47,7 @@ export class ChunkBuffers {
     this.#lent.add(buffer);
   }
 
-  /** The caller keeps no reference to these bytes, so the socket that sends them is their last user. */
+  /** The caller keeps no reference to these bytes, so the socket or file that they are written to is their last user. */
   handOver(bytes: Uint8Array): Uint8Array {
     if (this.#lent.has(bytes.buffer)) this.#handedOver.add(bytes);
     return bytes;

@@ -1,6 +1,7 @@
 // One file from the cluster to the local disk. What is here already is compared by name and not fetched again: the whole file, or the chunks that an
 // earlier download left. Until all of it is here and durable, nothing has the target's name.
 
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { RemoteFiles, TransferProgress } from '../../client/remote-files.ts';
@@ -52,7 +53,11 @@ export async function fetchFile(job: FetchJob, deps: FetchDeps): Promise<Fetched
   try {
     const file = await deps.files.open(path, signal);
     const { bytes, mode, uid, gid, mtimeMs } = file.node;
-    const bytesShared = await file.complete(partial.source, (offset, part) => partial.write(offset, part), { signal, onProgress: deps.onProgress });
+    const write = async (offset: number, part: Uint8Array): Promise<void> => {
+      await partial.write(offset, part);
+      chunkBuffers.sent(part);
+    };
+    const bytesShared = await file.complete(partial.source, write, { signal, onProgress: deps.onProgress });
     return { to: await partial.place({ bytes, mode, uid, gid, mtimeMs, existing }), node: file.node, bytesShared, how: 'fetched' };
   } catch (error) {
     // A full disk is no place for what cannot be finished.
