@@ -9,6 +9,7 @@ import { callLimits } from './limits/calls.ts';
 import { consoleLimits } from './limits/console.ts';
 import { davLimits } from './limits/dav.ts';
 import { httpLimits } from './limits/http.ts';
+import { idleLimits } from './limits/idle.ts';
 import { linkLimits } from './limits/links.ts';
 import { day, GiB, hour, KiB, MiB, minute, second } from './limits/measures.ts';
 import { s3Limits } from './limits/s3.ts';
@@ -24,6 +25,7 @@ export const limits = {
   ...consoleLimits,
   ...davLimits,
   ...httpLimits,
+  ...idleLimits,
   ...linkLimits,
   ...s3Limits,
   ...stateLimits,
@@ -281,6 +283,8 @@ export const limits = {
   maintenanceMs: 10 * minute,
   segmentBytes: 256 * MiB,
   segmentsReserved: 2,
+  /** While the disk has room, segments grow from this size, each as large as all before it. */
+  segmentFirstBytes: 16 * MiB,
   storeQueueBytesMax: 64 * MiB,
   chunkVerifyAgeMs: 1 * day,
   /** Smallest automatic segment: any record fits with room to spare. */
@@ -310,8 +314,6 @@ export const limits = {
   /** What one step of that reads: whichever comes first. */
   scrubStepBytes: 8 * MiB,
   scrubStepRecords: 1024,
-  /** A seeder that held nothing looks again after this share of the time for a pass. */
-  scrubIdleShare: 1 / 256,
   /** How far scrubbing is gets written down this often; after a restart it reads so much again. */
   scrubNoteMs: 30 * second,
   /** Background work rests this many times as long as a step took. */
@@ -832,6 +834,7 @@ assert(limits.storeQueueBytesMax >= 2 * limits.packBytesMax, 'the queue takes pa
 assert(limits.secondLookMs > limits.relayGraceMs + 2 * limits.dutyRestMs, 'what a relay did not bring is fetched before the second look');
 assert(limits.behindMsMax > 2 * limits.relayGraceMs, 'a relay, or a fetch instead of it, ends before a partition counts as below its class');
 assert(limits.downMs > limits.suspectMs && limits.suspectMs > 2 * limits.heartbeatMs, 'silence is judged over several heartbeats');
+assert(limits.heartbeatHoldMs + limits.trackerReadMs < limits.requestTimeoutMs, 'a held heartbeat is answered before its seeder gives up');
 assert(limits.fileBytesMax === limits.uploadPagesMax * limits.pageEntriesMax * limits.chunkBytesMax, 'the longest file is what one publish can name');
 assert(limits.uploadPagesMax <= limits.entryChunkRefsMax, 'one entry can name every page of an upload');
 assert(limits.stampHorizonMs > limits.collectGraceMs + limits.uploadLeaseMs, 'a stamp outlives grace and lease');

@@ -45,6 +45,8 @@ export class ChunkIndex {
   readonly #salt: Uint8Array;
   readonly #sha256: Sha256;
   #cursor = 0 as LogIndex;
+  /** Of the one on disk. */
+  #isCursorAhead = false;
   #quarantined = 0;
   #version = 0;
   #hashedSinceMs = 0;
@@ -159,8 +161,16 @@ export class ChunkIndex {
       if (lost !== undefined && (value === undefined || !sameLocation(value.at, lost.row.at))) this.#lost.delete(text);
     }
     this.#cursor = change.cursor ?? this.#cursor;
+    if (change.cursor !== undefined) this.#isCursorAhead = false;
     this.#quarantined += change.quarantined;
     if (writes.length > 0) this.#version += 1;
+  }
+
+  /** Moves the cursor in memory only, so that an idle disk stays idle. Losing it costs one look at entries that have nothing for this seeder. */
+  skipTo(cursor: LogIndex): void {
+    this.#cursor = cursor;
+    this.#isCursorAhead = true;
+    this.#version += 1;
   }
 
   /** One page of held chunks of the range, in order of key. */
@@ -212,6 +222,14 @@ export class ChunkIndex {
 
   flush(): Promise<void> {
     return this.#kv.flush();
+  }
+
+  /** Writes what `skipTo` has left in memory. Only in the writer's turn. */
+  async saveCursor(): Promise<void> {
+    if (!this.#isCursorAhead) return;
+    const change = await this.begin();
+    change.setCursor(this.#cursor);
+    await this.commit(change, 'unsynced');
   }
 
   close(): Promise<void> {

@@ -26,6 +26,7 @@ function namesOf(event: FeedEvent): readonly ChunkKey[] {
 /** Applies a page and moves the cursor, in one durable batch. */
 export async function followFeed(index: ChunkIndex, page: FeedPage, shardOf: ShardOf): Promise<void> {
   if (page.after !== index.cursor || page.index < page.after) throw new OffshoreError('bad-answer', { after: page.after, cursor: index.cursor });
+  if (page.events.length === 0) return index.skipTo(page.index);
   const names = page.events.flatMap(namesOf);
   const change = await index.begin({ chunks: names, wanted: names });
   for (const event of page.events) {
@@ -34,8 +35,7 @@ export async function followFeed(index: ChunkIndex, page: FeedPage, shardOf: Sha
     for (const key of namesOf(event)) change.setWanted(key, key.shard === shard && change.chunk(key) === undefined ? event.bytes : undefined);
   }
   change.setCursor(page.index);
-  // A cursor that was lost alone costs one look at entries that have nothing for this seeder.
-  await index.commit(change, page.events.length === 0 ? 'unsynced' : 'synced');
+  await index.commit(change, 'synced');
 }
 
 function toMark(event: FeedEvent): Mark {

@@ -5,7 +5,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { DiskSpace, FileHandle, FileIo } from '../file-io.ts';
 import { encodeMeta, encodeRecordHead, recordBytes, type SegmentRecord } from './core/record-format.ts';
-import { offeredSpace, segmentsCreatable, type StoreRoom } from './core/segment-plan.ts';
+import { nextSegmentBytes, offeredSpace, segmentsCreatable, type StoreRoom } from './core/segment-plan.ts';
 
 /** `put` stops at the reserve. `rewrite`, which gives more back than it takes, leaves one segment of it for compaction; `upkeep` (stamps, deletions, compaction) may use it up. */
 export type Purpose = 'put' | 'rewrite' | 'upkeep';
@@ -79,9 +79,9 @@ export class SegmentPool {
     return this.#sizes.get(slot) ?? 0;
   }
 
-  /** Segments that could be had now, the reserve included. */
+  /** Whole segments that could be had now, the reserve included. */
   get available(): number {
-    return this.#free.length + this.#creatable();
+    return this.#wholeFree + this.#creatable();
   }
 
   get segmentBytes(): number {
@@ -94,7 +94,8 @@ export class SegmentPool {
 
   /** Bytes that puts may still get beyond the segment in use. */
   get spareBytes(): number {
-    return Math.max(0, this.available - limits.segmentsReserved) * this.#options.segmentBytes;
+    const smallBytes = this.#free.reduce((sum, slot) => sum + (this.#isWhole(slot) ? 0 : this.sizeOf(slot)), 0);
+    return Math.max(0, this.available - limits.segmentsReserved) * this.#options.segmentBytes + (this.putsAllowed ? smallBytes : 0);
   }
 
   get room(): StoreRoom {
@@ -109,13 +110,16 @@ export class SegmentPool {
 
   /** Looks at the disk again. */
   async refresh(): Promise<void> {
-    const takenBytes = [...this.#sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
+    const takenBytes = this.#takenBytes;
     this.#disk = offeredSpace(await this.#io.space(this.#options.folder), { ...this.#options, takenBytes });
   }
 
   /** An empty segment; undefined when the disk is full for this purpose. */
   async take(purpose: Purpose): Promise<number | undefined> {
     await this.refresh();
+    const small = this.#free.findIndex((slot) => !this.#isWhole(slot));
+    // It is no part of the reserve.
+    if (small !== -1) return this.#free.splice(small, 1)[0];
     if (this.available - 1 < reservedFrom[purpose]) return undefined;
     while (this.#free.length === 0) {
       if (!(await this.#make())) return undefined;
@@ -125,7 +129,7 @@ export class SegmentPool {
 
   /** Cuts off everything in the file and offers it for use. Whoever knew chunks there must have forgotten them durably. A file of a smaller size goes. */
   async recycle(slot: number): Promise<void> {
-    if (this.sizeOf(slot) < this.#smallestKept) return this.#remove(slot);
+    if (!this.#isWhole(slot)) return this.#remove(slot);
     const handle = await this.#io.open(segmentPath(this.#options.folder, slot), 'update');
     try {
       await handle.truncate(0);
@@ -144,9 +148,8 @@ export class SegmentPool {
   /** Keeps a spare ready, and the whole reserve where the disk is nearly full. Meant to run beside the writer. */
   async stockUp(): Promise<void> {
     await this.refresh();
-    const scarce = this.#creatable() <= 2 * limits.segmentsReserved;
-    const wanted = scarce ? limits.segmentsReserved + 1 : 1;
-    while (this.#free.length < wanted && this.#creatable() > 0) {
+    const isScarce = this.#isScarce;
+    while ((isScarce ? this.#wholeFree <= limits.segmentsReserved : this.#free.length === 0) && this.#creatable() > 0) {
       if (!(await this.#make())) return;
     }
   }
@@ -154,7 +157,7 @@ export class SegmentPool {
   /** Gives a free segment back to the disk when it is below the floor: the index needs room as well. */
   async shrink(): Promise<number | undefined> {
     await this.refresh();
-    if (this.#disk.freeBytes >= this.#options.floorBytes || this.#free.length <= limits.segmentsReserved + 1) return undefined;
+    if (this.#disk.freeBytes >= this.#options.floorBytes || this.#wholeFree <= limits.segmentsReserved + 1) return undefined;
     const slot = this.#free.pop();
     if (slot === undefined) return undefined;
     await this.#remove(slot);
@@ -167,9 +170,21 @@ export class SegmentPool {
   }
 
   /** Earlier releases made segments without headroom. On a full disk one that is removed could not be made again. */
-  get #smallestKept(): number {
+  #isWhole(slot: number): boolean {
     const { segmentBytes } = this.#options;
-    return segmentBytes > limits.segmentBytesMin ? segmentBytes - limits.segmentHeadroomBytes : segmentBytes;
+    return this.sizeOf(slot) >= (segmentBytes > limits.segmentBytesMin ? segmentBytes - limits.segmentHeadroomBytes : segmentBytes);
+  }
+
+  get #wholeFree(): number {
+    return this.#free.reduce((count, slot) => count + (this.#isWhole(slot) ? 1 : 0), 0);
+  }
+
+  get #takenBytes(): number {
+    return [...this.#sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
+  }
+
+  get #isScarce(): boolean {
+    return this.#creatable() <= 2 * limits.segmentsReserved;
   }
 
   async #remove(slot: number): Promise<void> {
@@ -200,10 +215,12 @@ export class SegmentPool {
     const slot = this.#nextSlot;
     this.#nextSlot += 1;
     const path = segmentPath(this.#options.folder, slot);
+    const { segmentBytes } = this.#options;
+    const bytes = this.#isScarce ? segmentBytes : nextSegmentBytes({ segmentBytes, takenBytes: this.#takenBytes });
     const handle = await this.#io.open(path, 'create');
     try {
-      await handle.preallocate(this.#options.segmentBytes);
-      await this.#begin(handle, slot, this.#options.segmentBytes);
+      await handle.preallocate(bytes);
+      await this.#begin(handle, slot, bytes);
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       // Nothing was in it: a full disk is a condition, not a failure.
@@ -213,7 +230,7 @@ export class SegmentPool {
       await handle.close();
     }
     await this.#io.syncFolder(segmentsFolder(this.#options.folder));
-    this.#sizes.set(slot, this.#options.segmentBytes);
+    this.#sizes.set(slot, bytes);
     this.#free.push(slot);
     await this.refresh();
     return true;

@@ -38,6 +38,39 @@ test('space comes back also where only a twentieth of every segment was deleted'
   for (const [i, { key }] of stored.entries()) assert.is(await store.verify(key), i % 20 === 0 ? 'missing' : 'intact');
 });
 
+test('segments grow with the store, and all that they hold is there after a restart', async () => {
+  const disk = new StoreDisk({ capacityBytes: 4096 * MiB });
+  const store = await disk.open({ segmentBytes: 64 * MiB });
+  const { freeBytes } = await store.space();
+  const chunks = Array.from({ length: 9 }, (_, i) => makeChunk(i + 1, 4 * MiB));
+  for (const chunk of chunks) await store.put([toStore(chunk, 5)]);
+  await idle(store);
+  await store.close();
+
+  assert.equal(await Promise.all(disk.segmentPaths().map(async (path) => (await disk.files.readFile(path))?.length)), [
+    16 * MiB,
+    16 * MiB,
+    32 * MiB,
+    64 * MiB,
+  ]);
+  const again = await disk.open({ segmentBytes: 64 * MiB });
+  for (const { key } of chunks) assert.is(await again.verify(key), 'intact');
+  assert.ok(freeBytes - (await again.space()).freeBytes <= 64 * MiB);
+});
+
+test('entries without events for this seeder are followed without a write, and not again after a clean stop', async () => {
+  const disk = new StoreDisk({});
+  const store = await disk.open();
+  await idle(store);
+  await settle();
+  const writes = disk.steps;
+  await store.follow({ after: at(0), index: at(7), events: [] });
+  assert.equal([store.cursor(), disk.steps], [7, writes]);
+
+  await store.close();
+  assert.is((await disk.open()).cursor(), 7);
+});
+
 test('a full store makes the unused ends of its segments available to smaller chunks', async () => {
   const store = await new StoreDisk({ capacityBytes: 8 * 6 * MiB }).open({ segmentBytes: 6 * MiB });
   // Two fit a segment, and leave more than a MiB of it unused.

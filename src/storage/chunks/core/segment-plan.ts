@@ -8,6 +8,13 @@ export function segmentBytesFor(totalBytes: number): number {
   return Math.min(limits.segmentBytes, Math.max(limits.segmentBytesMin, share) + limits.segmentHeadroomBytes);
 }
 
+/** Size of the next file: as large as all before it together, so that the first ones add up to one whole segment. */
+export function nextSegmentBytes({ segmentBytes, takenBytes }: { readonly segmentBytes: number; readonly takenBytes: number }): number {
+  let bytes = segmentBytes;
+  while (bytes > takenBytes && bytes >= 2 * limits.segmentFirstBytes && bytes % 2 === 0) bytes /= 2;
+  return bytes;
+}
+
 /** Bytes of the disk that segments never take: the index, and whoever else writes there, live on them. */
 export function floorBytesFor(totalBytes: number): number {
   return Math.min(limits.storeFloorBytesMax, Math.max(limits.storeFloorBytesMin, Math.floor(totalBytes * limits.storeFloorShare)));

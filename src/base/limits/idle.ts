@@ -1,0 +1,27 @@
+// Bounds of a cluster that has nothing to do: quiet mode, scrubbing in stretches, and memory that is given back.
+
+import { MiB, minute, second } from './measures.ts';
+
+export const idleLimits = {
+  /** In election timeouts: how long nothing is written before quiet mode begins, and the time between its heartbeats. */
+  quietAfterElections: 3,
+  quietPeriodElections: 10,
+  /** This share of an election timeout counts as passed when quiet mode ends. */
+  quietWakeElectionShare: 0.3,
+  /** A quiet leader holds its response to a seeder's heartbeat so long at most, and for at most this share of `collect-grace`. */
+  heartbeatHoldMs: 20 * second,
+  heartbeatHoldGraceShare: 1 / 16,
+  /** A new leader calls so many seeders at once. */
+  seederWakesMax: 32,
+  /** In quiet mode a seeder's duties look again after so long although nothing changed. */
+  quietSafetyMs: 5 * minute,
+  /** Quarantined chunks are checked for their age this many times within `quarantine`. */
+  quarantineChecks: 64,
+  /** A pass of scrubbing has at least this many stretches, and at least one a day. */
+  scrubStretchesMin: 14,
+  /** A process checks so often whether it was idle, which means that it used less than this share of a core. */
+  idleCheckMs: 30 * second,
+  idleCpuShare: 0.02,
+  /** An idle process releases memory if it has grown by this much since it last did. */
+  idleGrowthBytes: 4 * MiB,
+} as const;
