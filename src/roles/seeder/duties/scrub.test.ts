@@ -79,6 +79,23 @@ test('everything is read once in the time that the cluster says, evenly', async 
   assert.is(desk.read.length, 8);
 });
 
+test('a large store is read in a few stretches, between which nothing is read, and whole within the period', async () => {
+  const desk = await deskOf(Array.from({ length: 5 * limits.scrubStretchesMin }, (_, i) => bodyOf(`scrubbed ${100 + i}`)));
+  desk.order({ scrubMs: 20 * second * limits.scrubStretchesMin });
+  const counts: number[] = [];
+  for (let stretch = 0; stretch < limits.scrubStretchesMin; stretch += 1) {
+    await desk.pass(second);
+    const { length } = desk.read;
+    await desk.pass(18.5 * second);
+    assert.is(desk.read.length, length);
+    counts.push(length);
+    await desk.pass(0.5 * second);
+  }
+
+  assert.equal(counts.slice(0, 3), [5, 10, 15]);
+  assert.is(new Set(desk.read).size, 5 * limits.scrubStretchesMin);
+});
+
 test('a job reads everything now, with rests between the steps, and is done once', async () => {
   const desk = await deskOf(bodies, 100);
   await desk.pass(second);
@@ -152,7 +169,7 @@ test('an empty seeder is done with a job at once, and does not spin', async () =
 
 test('what arrives at an empty seeder is not read again at once', async () => {
   const desk = await deskOf([]);
-  desk.order({ scrubMs: (4 * limits.scrubNoteMs) / limits.scrubIdleShare });
+  desk.order({ scrubMs: 4 * limits.scrubNoteMs * limits.scrubStretchesMin });
   await desk.pass(second);
   await desk.store.put([toStore(bodyOf('new'), 1)]);
 

@@ -1,16 +1,16 @@
-// Duty: everything that is held is read once in the time that the cluster says, evenly, and at once when somebody asked for it
+// Duty: everything that is held is read once in the time that the cluster says, in one stretch a day so that a disk can spin down, and at once when somebody asked for it
 // (docs/repair.md, "Rot"). Bytes that turn out wrong are dropped by the store, so that repair brings them again; nothing here deletes.
 
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { JobId } from '../../../base/ids.ts';
-import { limits } from '../../../base/limits.ts';
+import { day, limits } from '../../../base/limits.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Metrics } from '../../../observe/metrics.ts';
 import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import type { FileIo } from '../../../storage/file-io.ts';
 import type { Pace } from '../pace.ts';
-import { newPass, readScrubState, type ScrubState, writeScrubState } from '../scrub-ledger.ts';
+import { newPass, readScrubState, type ScrubPass, type ScrubState, writeScrubState } from '../scrub-ledger.ts';
 import type { Upkeep } from '../upkeep.ts';
 
 export interface ScrubberDeps {
@@ -23,22 +23,20 @@ export interface ScrubberDeps {
   readonly metrics: Metrics;
 }
 
-/** The step before: when it ended, what it read, and how long to rest after it whatever the pace. */
-interface LastStep {
-  readonly endMs: number;
-  readonly bytes: number;
-  readonly restMs: number;
-  /** The store was empty. What has arrived since was hashed on arrival, so there is no hurry. */
-  readonly isIdle: boolean;
+/** Steps that follow each other closely. Once it is over, data that arrives does not prolong it: that was hashed on arrival. */
+interface Stretch {
+  readonly beganMs: number;
+  bytes: number;
+  isOver: boolean;
 }
-
-const noStep: LastStep = { endMs: 0, bytes: 0, restMs: 0, isIdle: false };
 
 export class Scrubber {
   readonly #path: string;
   readonly #deps: ScrubberDeps;
   #state: ScrubState | undefined;
-  #last = noStep;
+  #stretch: Stretch | undefined;
+  /** The rest after the last step lasts until then. */
+  #restedMs = 0;
   #notedMs = 0;
 
   constructor(options: { readonly path: string }, deps: ScrubberDeps) {
@@ -52,7 +50,7 @@ export class Scrubber {
     while (store.condition() !== 'closed') {
       const state = this.#obey(this.#state ?? await readScrubState(this.#path, this.#deps.files));
       this.#report(state);
-      const waitMs = this.#last.endMs + await this.#restMs(state) - clock.monotonicMs();
+      const waitMs = await this.#dueMs(state) - clock.monotonicMs();
       if (waitMs > limits.dutyRestMs) return waitMs;
       if (waitMs > 0) await sleep(waitMs, clock, signal);
       if ((await this.#step(state)) === 'ended') return 0;
@@ -65,25 +63,43 @@ export class Scrubber {
     const { scrubJob } = this.#deps.upkeep.orders;
     const isNew = scrubJob !== undefined && scrubJob !== state.pass.job && scrubJob !== state.finished?.job;
     this.#state = isNew ? { ...state, pass: { ...newPass, job: scrubJob } } : state;
-    if (isNew) this.#last = noStep;
+    if (isNew) this.#restedMs = 0;
     return this.#state;
   }
 
-  /** So that all steps together take `scrubMs`, by what is held now; what a job asked for only leaves room for others. */
-  async #restMs({ pass }: ScrubState): Promise<number> {
-    const { scrubJob, scrubMs } = this.#deps.upkeep.orders;
-    if (scrubJob !== undefined && scrubJob === pass.job) return this.#last.restMs;
-    if (this.#last.isIdle) return Math.max(this.#last.restMs, scrubMs * limits.scrubIdleShare);
+  /** When the next step is due. A stretch that read more than its share is followed by a longer pause. */
+  async #dueMs({ pass }: ScrubState): Promise<number> {
+    const stretch = this.#stretch;
+    if (this.#isOrdered(pass) || stretch?.isOver !== true) return this.#restedMs;
+    return Math.max(this.#restedMs, stretch.beganMs + Math.max(this.#periodMs, await this.#worthMs(stretch)));
+  }
+
+  #isOrdered({ job }: ScrubPass): boolean {
+    return job !== undefined && job === this.#deps.upkeep.orders.scrubJob;
+  }
+
+  get #periodMs(): number {
+    return Math.min(day, this.#deps.upkeep.orders.scrubMs / limits.scrubStretchesMin);
+  }
+
+  /** The part of `scrubMs` that a stretch has covered, by what is held now. */
+  async #worthMs({ bytes }: Stretch): Promise<number> {
     const { chunkBytes } = await this.#deps.store.space();
-    return Math.max(this.#last.restMs, scrubMs * Math.min(1, this.#last.bytes / Math.max(1, chunkBytes)));
+    return this.#deps.upkeep.orders.scrubMs * Math.min(1, bytes / Math.max(1, chunkBytes));
   }
 
   async #step(state: ScrubState): Promise<'more' | 'ended'> {
     const { store, pace, clock, log, metrics } = this.#deps;
+    const isOrdered = this.#isOrdered(state.pass);
+    const stretch = this.#stretch?.isOver === false ? this.#stretch : { beganMs: clock.monotonicMs(), bytes: 0, isOver: false };
+    this.#stretch = stretch;
     const endStep = pace.beginStep();
     const { next, chunks, bytes, damaged, brokenRecords } = await store.scrub(state.pass.place);
     const isIdle = next === undefined && state.pass.job === undefined && state.pass.chunks + chunks === 0;
-    this.#last = { endMs: clock.monotonicMs(), bytes, restMs: isIdle ? limits.scrubNoteMs : endStep(), isIdle };
+    this.#restedMs = clock.monotonicMs() + (isIdle ? limits.scrubNoteMs : endStep());
+    // A job is no part of the steady pace, which goes on a period after it.
+    if (!isOrdered) stretch.bytes += bytes;
+    stretch.isOver = isOrdered || isIdle || await this.#worthMs(stretch) >= this.#periodMs;
     for (const { chunk } of damaged) log.warn('chunk.corrupt', { chunk });
     if (brokenRecords > 0) log.warn('store.records-damaged', { records: brokenRecords });
     metrics.count('offshore_chunks_scrubbed_total', {}, chunks);
@@ -92,7 +108,7 @@ export class Scrubber {
     if (isIdle) return 'ended';
     if (next === undefined) log.info('scrub.finished', { job: pass.job, chunks: pass.chunks, damaged: pass.damaged });
     this.#state = next !== undefined ? { ...state, pass } : { pass: newPass, finished: pass.job === undefined ? state.finished : pass };
-    if (next === undefined || clock.monotonicMs() - this.#notedMs >= limits.scrubNoteMs) await this.#note(this.#state);
+    if (next === undefined || (stretch.isOver && !isOrdered) || clock.monotonicMs() - this.#notedMs >= limits.scrubNoteMs) await this.#note(this.#state);
     this.#report(this.#state);
     return next === undefined ? 'ended' : 'more';
   }
