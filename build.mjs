@@ -10,6 +10,7 @@ import * as esbuild from 'esbuild';
 import { compiledForm, compiledName, writeLauncher } from './scripts/build/launcher.mjs';
 import { attributesPackage, copyAttributesAddon } from './scripts/build/attributes-addon.mjs';
 import { buildConsole } from './scripts/build/console.mjs';
+import { copyFfiAddon, ffiPackage } from './scripts/build/ffi-addon.mjs';
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
 import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
@@ -19,7 +20,7 @@ import { root } from './scripts/source-files.mjs';
 /** Builds into `outDir`, with further plugins of esbuild if any; returns the name of the bundle there, those of the addons by system, and esbuild's metafile. */
 export async function build(outDir = join(root, 'dist'), plugins = []) {
   mkdirSync(outDir, { recursive: true });
-  const addons = { level: copyAddons(outDir), attributes: copyAttributesAddon(outDir) };
+  const addons = { level: copyAddons(outDir), attributes: copyAttributesAddon(outDir), ffi: copyFfiAddon(outDir) };
   const temporary = join(outDir, `offshore.${process.pid}.tmp.cjs`);
   const page = await buildConsole();
   const { metafile } = await esbuild.build({
@@ -37,11 +38,11 @@ export async function build(outDir = join(root, 'dist'), plugins = []) {
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
-    define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_CONSOLE: JSON.stringify(JSON.stringify(page.files)), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes) },
+    define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_CONSOLE: JSON.stringify(JSON.stringify(page.files)), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes), OFFSHORE_FFI_ADDONS: JSON.stringify(addons.ffi) },
     plugins: [levelAddon(addons.level), compiledWat, ...plugins],
   });
   writeFileSync(temporary, await withQuickSpreads(readFileSync(temporary, 'latin1')), 'latin1');
-  const others = Object.keys(addons.attributes).length === 0 ? [] : [partOf(attributesPackage)];
+  const others = [[addons.attributes, attributesPackage], [addons.ffi, ffiPackage]].flatMap(([names, folder]) => (Object.keys(names).length === 0 ? [] : [partOf(folder)]));
   const inputs = [...Object.keys(metafile.inputs), ...page.inputs];
   const bundle = nameBundle(outDir, temporary);
   replace(join(outDir, compiledName(bundle, process)), compiledForm({ folder: outDir, bundle, node: process.execPath }));
@@ -80,7 +81,7 @@ function replace(path, content) {
 /** What earlier builds left. Compiled forms of this bundle for other versions of Node.js stay: a folder may be used by several in turns. */
 function removeOld(outDir, keep) {
   for (const old of readdirSync(outDir)) {
-    if (!/^(?:attributes|leveldb|offshore)-[0-9a-f]{12}\./.test(old) || keep.some((name) => old.startsWith(name))) continue;
+    if (!/^(?:attributes|ffi|leveldb|offshore)-[0-9a-f]{12}\./.test(old) || keep.some((name) => old.startsWith(name))) continue;
     rmSync(join(outDir, old));
   }
 }

@@ -3,6 +3,7 @@
 // user returns it, after the last write of it has completed.
 
 import { limits } from '../base/limits.ts';
+import { registerSpareMemory } from './spare-memory.ts';
 
 export class ChunkBuffers {
   /** By length, which is a power of two, and a little more for aligned ones. */
@@ -58,6 +59,11 @@ export class ChunkBuffers {
     if (this.#handedOver.delete(bytes)) this.giveBack(bytes);
   }
 
+  releaseMemory(): void {
+    this.#free.clear();
+    this.#freeBytes = 0;
+  }
+
   #reuse(size: number): ArrayBufferLike | undefined {
     const used = this.#free.get(size)?.pop();
     if (used !== undefined) this.#freeBytes -= size;
@@ -75,3 +81,4 @@ function powerOfTwoFor(length: number): number {
 }
 
 export const chunkBuffers = new ChunkBuffers();
+registerSpareMemory(chunkBuffers);

@@ -8,6 +8,7 @@ import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
 import { chunkBuffers } from '../async/chunk-buffers.ts';
+import { registerSpareMemory } from '../async/spare-memory.ts';
 import { mustExist } from '../base/assert.ts';
 import { OffshoreError } from '../base/errors.ts';
 import type { ChunkId } from '../base/ids.ts';
@@ -77,6 +78,14 @@ class ThreadPool implements HashPool {
 
   constructor(threads: number) {
     this.#threadsMax = threads;
+    registerSpareMemory(this);
+  }
+
+  /** Ends the threads that have no job; the next job starts another. */
+  async releaseMemory(): Promise<void> {
+    const idle = [...this.#threads].filter((thread) => thread.isIdle);
+    for (const thread of idle) this.#threads.delete(thread);
+    await Promise.all(idle.map((thread) => thread.stop()));
   }
 
   async name(bytes: Uint8Array): Promise<ChunkId> {
@@ -111,6 +120,7 @@ class ThreadPool implements HashPool {
   }
 
   #next(): void {
+    if (this.#waiting.length === 0) return;
     const thread = [...this.#threads].find((each) => each.isIdle) ?? this.#maybeStart();
     if (thread === undefined) return;
     const job = this.#waiting.shift();

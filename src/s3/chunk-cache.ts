@@ -1,6 +1,7 @@
-// An LRU cache of verified bytes, by the id of their chunk. It keeps what is read for the second time. A request finds a chunk here only after a tracker has
+// An LRU cache of verified bytes, by the id of their chunk. It keeps what is read for the second time, until the role is idle. A request finds a chunk here only after a tracker has
 // given it the chunk's id, so users can share them.
 
+import { registerSpareMemory } from '../async/spare-memory.ts';
 import type { ByteRange } from '../base/byte-range.ts';
 import { KiB, limits } from '../base/limits.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
@@ -20,6 +21,12 @@ export class ChunkCache implements BlockCache {
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
+    registerSpareMemory(this);
+  }
+
+  releaseMemory(): void {
+    this.#kept.clear();
+    this.#bytes = 0;
   }
 
   async read(id: string, { start, end }: ByteRange): Promise<Uint8Array | undefined> {

@@ -79,7 +79,9 @@ async function asUser(use: (user: User, home: string) => Promise<void>): Promise
 function mustBeProgramAlone(files: readonly string[]): void {
   const others = files.filter(
     (path) =>
-      !/^dist\/(?:offshore|offshore-.+\.(?:cjs|compiled)|(?:attributes|leveldb)-.+\.node|LICENCES\.txt)$/.test(path),
+      !/^dist\/(?:offshore|offshore-.+\.(?:cjs|compiled)|(?:attributes|ffi|leveldb)-.+\.node|LICENCES\.txt)$/.test(
+        path,
+      ),
   );
   assert.equal(others, ['LICENSE', 'README.md', 'package.json']);
   assert.ok(files.includes('dist/offshore'));

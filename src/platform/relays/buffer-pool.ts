@@ -1,7 +1,8 @@
 // Buffers of one chunk each that are used again and again: received into, hashed and written to disk without a copy. They lie in shared memory,
 // so that hashing threads read them where they are. A buffer is lent until `end`; a later reader sees another chunk.
-// Once made it stays: threads let go of shared memory late, so that buffers made anew after each pause would pile up.
+// It stays until the process is idle and ends those threads: they let go of shared memory late, so that buffers made anew after each pause would pile up.
 
+import { registerSpareMemory } from '../../async/spare-memory.ts';
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 
@@ -37,6 +38,11 @@ export class BufferPool {
 
   constructor(options: BufferPoolOptions = {}) {
     this.#onFree = options.onFree ?? (() => undefined);
+    registerSpareMemory(this);
+  }
+
+  releaseMemory(): void {
+    this.#free.length = 0;
   }
 
   /** Calls `use` with a buffer: at once where one is free and the borrower may have it, else in its turn. Returns how to stop waiting. */

@@ -15,6 +15,7 @@ import { LogMemory } from '../../observe/log-memory.ts';
 import { openMetrics } from '../../observe/metrics.ts';
 import { TimerDelays } from '../../observe/timer-delays.ts';
 import { httpSend } from '../../platform/http-send.ts';
+import { releaseMemoryWhenIdle } from '../../platform/idle-memory.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { stderrSink } from '../../platform/log-sink.ts';
 import { mustBeMounted } from '../../platform/mounted-disk.ts';
@@ -64,6 +65,7 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
   if (debuglog('offshore-buffers').enabled) chunkBuffers.onReturn = (bytes) => bytes.fill(0xdb);
   learnHostNames([hostname(), ...(options.allowedHosts ?? []), ...options.roles.flatMap(hostNamesOf)]);
   const send = lifecycle.own('send', httpSend({}, { clock }), (each) => each.close());
+  void releaseMemoryWhenIdle(clock, lifecycle.own('memory', new AbortController(), (each) => each.abort()).signal);
   const depsOf = async (at: number): Promise<RoleDeps> => {
     const logs = mustExist(memories[at], 'a memory for each role');
     const id = mustExist(options.roles[at], 'one of the roles').options.id;

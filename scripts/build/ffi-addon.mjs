@@ -1,0 +1,16 @@
+// The addon through which an idle process calls `malloc_trim` of glibc. npm installs the package that fits this system.
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../source-files.mjs';
+import { copiedAddon } from './copied-addon.mjs';
+
+export const ffiPackage = 'node_modules/koffi';
+
+/** The addon's name in `outDir` for this system, if it is Linux with glibc. */
+export function copyFfiAddon(outDir) {
+  const { platform, arch } = process;
+  const source = join(root, `node_modules/@koromix/koffi-linux-${arch}/linux_${arch}/koffi.node`);
+  const hasGlibc = platform === 'linux' && process.report.getReport().header.glibcVersionRuntime !== undefined;
+  return hasGlibc && existsSync(source) ? { [`linux-${arch}`]: copiedAddon(outDir, { kind: 'ffi', source }) } : {};
+}

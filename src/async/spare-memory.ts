@@ -1,0 +1,21 @@
+// The pools and caches of this process, which it empties when it is idle (`platform/idle-memory.ts`).
+
+export interface SpareMemory {
+  /** Drops what is not in use now. */
+  releaseMemory(): void | Promise<void>;
+}
+
+/** Weak, so that an owner need not unregister. */
+const owners = new Set<WeakRef<SpareMemory>>();
+
+export function registerSpareMemory(owner: SpareMemory): void {
+  owners.add(new WeakRef(owner));
+}
+
+export async function releaseSpareMemory(): Promise<void> {
+  for (const reference of [...owners]) {
+    const owner = reference.deref();
+    if (owner === undefined) owners.delete(reference);
+    else await owner.releaseMemory();
+  }
+}

@@ -1,0 +1,57 @@
+// Gives memory back to the system once a process has become idle: it empties pools and caches, collects garbage, and
+// has glibc return its free pages. Under load nothing is given back, since fresh pages are costly (docs/decisions/0288).
+
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { sleep } from '../async/sleep.ts';
+import { releaseSpareMemory } from '../async/spare-memory.ts';
+import type { Clock } from '../base/clock.ts';
+import { limits } from '../base/limits.ts';
+import { loadBundledAddon, systemName } from './bundled-file.ts';
+
+/** Names of the addon beside the bundle, by system. There is none for systems without glibc. */
+declare const OFFSHORE_FFI_ADDONS: Readonly<Record<string, string>>;
+
+interface Ffi {
+  load(library: string): { func(declaration: string): (...values: readonly number[]) => number };
+}
+
+/** Runs until `signal`. */
+export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
+  let release: (() => Promise<void>) | undefined;
+  let leanBytes = 0;
+  while (!signal.aborted) {
+    const before = process.cpuUsage();
+    await sleep(limits.idleCheckMs, clock, signal).catch(() => undefined);
+    const { user, system } = process.cpuUsage(before);
+    const isIdle = (user + system) / 1000 < limits.idleCheckMs * limits.idleCpuShare;
+    if (signal.aborted || !isIdle || process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes) continue;
+    release ??= prepareRelease();
+    await release();
+    leanBytes = process.memoryUsage.rss();
+  }
+}
+
+function prepareRelease(): () => Promise<void> {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const trim = loadTrim();
+  return async () => {
+    await releaseSpareMemory();
+    // V8 frees buffers on another thread, and the second collection waits for that.
+    collectGarbage();
+    collectGarbage();
+    trim?.(0);
+  };
+}
+
+/** `malloc_trim(3)`. Where it cannot be loaded, the process only keeps more memory. */
+function loadTrim(): ((padBytes: number) => number) | undefined {
+  const name = OFFSHORE_FFI_ADDONS[systemName()];
+  if (name === undefined) return undefined;
+  try {
+    return (loadBundledAddon({ folder: __dirname, name }) as Ffi).load('libc.so.6').func('int malloc_trim(size_t)');
+  } catch {
+    return undefined;
+  }
+}
