@@ -29,6 +29,7 @@ const otherNames = {
   beginBackup: ['empty', 'backupStart'],
   backupPage: ['backupPageQuery', ''],
   endBackup: ['backupEndRequest', 'empty'],
+  wake: ['empty', 'empty'],
   convertChunk: ['convertRequest', 'storedChunk'],
   putChunk: ['', 'storedChunk'],
   findHeld: ['findHeldRequest', 'heldAnswer'],

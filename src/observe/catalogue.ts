@@ -106,6 +106,7 @@ export const metricRows = {
 
   offshore_raft_term: { kind: 'gauge', role: 'tracker', labels: [], help: 'Current term.' },
   offshore_raft_leader: { kind: 'gauge', role: 'tracker', labels: [], help: '1 on the leader.' },
+  offshore_raft_quiet: { kind: 'gauge', role: 'tracker', labels: [], help: '1 in quiet mode, while nothing is written.' },
   offshore_raft_commit_index: { kind: 'gauge', role: 'tracker', labels: [], help: 'Highest committed entry known.' },
   offshore_raft_applied_index: { kind: 'gauge', role: 'tracker', labels: [], help: 'Highest applied entry.' },
   offshore_raft_append_seconds: { kind: 'histogram', role: 'tracker', labels: [], help: 'Time of one synced append to the log.', buckets: seconds },

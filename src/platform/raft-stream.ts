@@ -125,7 +125,7 @@ class OutgoingStream implements RaftStream {
     socket.on('error', () => socket.destroy());
     socket.on('end', () => socket.destroy());
     const stopListening = streamPulse(clock).join(() => {
-      if (clock.monotonicMs() - heardMs > limits.streamSilenceMsMax) socket.destroy();
+      if (streamPulse(clock).silentMs(heardMs) > limits.streamSilenceMsMax) socket.destroy();
     });
     this.lost = new Promise((resolve) => socket.on('close', () => {
       stopListening();

@@ -7,6 +7,8 @@ class StreamPulse {
   readonly #clock: Clock;
   readonly #calls = new Set<() => void>();
   #cancel: CancelTimer = () => undefined;
+  /** Undefined while it is paused. */
+  #sinceMs: number | undefined = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -17,11 +19,28 @@ class StreamPulse {
     // The same function may join for several streams.
     const own = (): void => call();
     this.#calls.add(own);
-    if (this.#calls.size === 1) this.#next();
+    if (this.#calls.size === 1 && this.#sinceMs !== undefined) this.#next();
     return () => {
       this.#calls.delete(own);
       if (this.#calls.size === 0) this.#cancel();
     };
+  }
+
+  /** In quiet mode streams neither send nor expect signs of life. */
+  pause(): void {
+    this.#cancel();
+    this.#sinceMs = undefined;
+  }
+
+  resume(): void {
+    if (this.#sinceMs !== undefined) return;
+    this.#sinceMs = this.#clock.monotonicMs();
+    if (this.#calls.size > 0) this.#next();
+  }
+
+  /** How long a stream has been silent, not counting a pause. */
+  silentMs(heardMs: number): number {
+    return this.#clock.monotonicMs() - Math.max(heardMs, this.#sinceMs ?? Infinity);
   }
 
   #next(): void {

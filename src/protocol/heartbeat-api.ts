@@ -87,6 +87,8 @@ export const heartbeatRequest = v.object({
   inventory: v.pipe(v.array(inventoryReport), v.maxLength(limits.reportsPerHeartbeat)),
   /** Over all reports that the leader should have with these (`src/model/report-sum.ts`); absent from seeders of the first release. */
   reportSum: v.exactOptional(hex(16)),
+  /** A leader in quiet mode may hold its response for so long. */
+  holdMs: v.exactOptional(whole),
 });
 export type HeartbeatRequest = TypeOf<typeof heartbeatRequest>;
 
@@ -111,5 +113,7 @@ export const heartbeatAnswer = v.object({
   doubts: v.exactOptional(v.array(partitionRef)),
   /** Of the reports that the leader has; absent when it did not compare. */
   reportSum: v.exactOptional(v.string()),
+  /** The trackers are in quiet mode. */
+  quiet: v.exactOptional(v.literal(true)),
 });
 export type HeartbeatAnswer = TypeOf<typeof heartbeatAnswer>;

@@ -85,7 +85,7 @@ export const routes = {
   changeSeeder: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/seeders/change', about: 'Drains, labels, excuses or removes a seeder, or says what that would mean; leader only.' },
 
   trackerSelf: { roles: tracker, who: ['operator', 'tracker'], method: 'GET', pattern: '/v1/tracker', about: 'What this tracker knows of itself, without asking anybody.' },
-  leader: { roles: tracker, who: ['user', 'link', 's3-user', 'tracker', 'seeder', 'gateway', 's3'], method: 'GET', pattern: '/v1/leader', about: 'Who leads, as far as this tracker knows.' },
+  leader: { roles: tracker, who: ['user', 'link', 's3-user', 'tracker', 'seeder', 'gateway', 's3'], method: 'GET', pattern: '/v1/leader', about: 'Who leads, as far as this tracker knows. Ends quiet mode.' },
   changeTrackers: { roles: tracker, who: root, method: 'POST', pattern: '/v1/trackers/change', about: 'Adds, removes or replaces a tracker, or says what that would mean; leader only.' },
   transferLeader: { roles: tracker, who: operators, method: 'POST', pattern: '/v1/trackers/transfer', about: 'Hands leadership over; leader only.' },
   compactLogs: { roles: tracker, who: ['operator', 'tracker'], method: 'POST', pattern: '/v1/trackers/compact', about: 'Forgets the part of the log that the state holds, on this tracker or on all.' },
@@ -155,6 +155,7 @@ export const routes = {
   held: { roles: seeder, who: ['seeder', 'root'], method: 'GET', pattern: '/v1/chunks/held', about: 'What is held of a class in order of id, live or not: `class`, `after`, `through`; `verify=bytes` reads it and compares every byte.' },
   findHeld: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/find', about: 'What is held of the chunks named, and when it was verified.' },
   doubt: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/doubt', about: 'A reader got wrong bytes of a chunk, or none: the seeder reads its own copy again and decides itself.' },
+  wake: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/wake', about: 'There is a new leader: the seeder stops waiting for the response to its last heartbeat.' },
   convertChunk: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/convert', about: 'Stores a chunk of one class in another one too; answers once every place of its list has it and read it back.' },
   readChunks: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/read', about: 'Many small chunks in one pack: those of the named ones that are held, as far as a pack has room.' },
   readRanges: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/ranges', about: 'Small ranges of several chunks as one body, for a reader that verifies them itself; zeros for those that are not held.' },

@@ -1,5 +1,5 @@
-// A leader that hangs or was cut off answers nothing, while another one has long taken over. So a mutation that waits has the other
-// trackers asked, now and then, who leads; when they name another one, the wait is over. Slow answers alone end nothing.
+// A leader that hangs or was cut off answers nothing, while another one has long taken over. So a request that waits has the other
+// trackers asked, now and then, who leads; when they name another one, the wait is over. Slow answers alone end nothing. The question also ends quiet mode.
 
 import { Canceller } from '../async/canceller.ts';
 import { notNeeded, onAbort } from '../async/abort.ts';
@@ -24,18 +24,18 @@ export interface LeaderDoubtDeps {
 
 export class LeaderDoubt {
   readonly #deps: LeaderDoubtDeps;
-  /** However many mutations wait, one of them has the trackers asked. */
+  /** However many requests wait, one of them has the trackers asked. */
   readonly #asking = new Coalesce<string, string | undefined>();
 
   constructor(deps: LeaderDoubtDeps) {
     this.#deps = deps;
   }
 
-  /** What `work` answers. Its signal aborts with `unreachable` (details: leader) when a tracker other than `asked` turns out to lead. */
-  async during<T>(asked: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  /** What `work` answers. Its signal aborts with `unreachable` (details: leader) when a tracker other than `asked` turns out to lead; for `any-tracker`, only if `asked` led before. */
+  async during<T>(asked: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>, needs: 'leader' | 'any-tracker' = 'leader'): Promise<T> {
     const done = new Canceller();
     const off = onAbort(signal, () => done.abort(signal.reason));
-    const cancel = this.#deps.clock.schedule(limits.leaderDoubtMs, () => void this.#untilAnotherLeads(asked, done.signal).catch((error: unknown) => done.abort(error)));
+    const cancel = this.#deps.clock.schedule(limits.leaderDoubtMs, () => void this.#untilAnotherLeads(asked, needs, done.signal).catch((error: unknown) => done.abort(error)));
     try {
       return await work(done.signal);
     } finally {
@@ -45,9 +45,10 @@ export class LeaderDoubt {
     }
   }
 
-  async #untilAnotherLeads(asked: string, signal: AbortSignal): Promise<never> {
-    for (;;) {
+  async #untilAnotherLeads(asked: string, needs: 'leader' | 'any-tracker', signal: AbortSignal): Promise<void> {
+    for (let isFirst = true; ; isFirst = false) {
       const leader = await this.#asking.run(asked, signal, (inner) => this.#leaderBesides(asked, inner));
+      if (leader !== undefined && isFirst && needs === 'any-tracker') return;
       if (leader !== undefined) throw new OffshoreError('unreachable', { node: asked, leader, reason: 'another tracker leads' });
       await sleep(limits.leaderDoubtMs, this.#deps.clock, signal);
     }

@@ -36,6 +36,8 @@ interface Ask<Of extends Schema = Schema> {
   readonly schema: Of;
   /** A read whose question is a body. */
   readonly isRead?: true;
+  /** The tracker may hold its response for so long. */
+  readonly holdMs?: number | undefined;
   /** Trackers asked in this round. */
   readonly tried: Set<string>;
   unsure: boolean;
@@ -47,6 +49,9 @@ const backoff: Backoff = { baseMs: 20, capMs: 250 };
 
 /** Those that take `at`. */
 const pastRoutes: readonly RouteName[] = ['node', 'list', 'find', 'manifest'];
+
+/** Those that wait for news. */
+const waitingRoutes: readonly RouteName[] = ['feed', 'watch', 'lease'];
 
 /** Every tracker answers alike, so nothing is cured by another copy: a leader without space is no space. */
 const ways: readonly RetryWay[] = ['leader', 'later'];
@@ -126,8 +131,8 @@ export class TrackerClient {
   }
 
   /** A request to the leader that does no harm when it arrives twice, also from a client of the past. */
-  ask<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal): Promise<TypeOf<Of>> {
-    return this.#run({ purpose: 'lead', route, query: {}, body: [encodeJson(body)], schema, tried: new Set(), unsure: false }, signal);
+  ask<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal, holdMs?: number): Promise<TypeOf<Of>> {
+    return this.#run({ purpose: 'lead', route, query: {}, body: [encodeJson(body)], schema, holdMs, tried: new Set(), unsure: false }, signal);
   }
 
   async #run<Of extends Schema>(ask: Ask<Of>, signal: AbortSignal): Promise<TypeOf<Of>> {
@@ -182,9 +187,9 @@ export class TrackerClient {
     const type = ask.body.length === 0 ? undefined : jsonHeaders;
     const message: Message = { to: url, method: routes[ask.route].method, path: pathTo(ask.route, undefined, ask.query), headers: { ...this.#identity.headers(), ...this.#holder, ...type }, body: ask.body };
     const deps = { send: this.#send, clock: this.#clock };
-    return isRead(ask)
-      ? sendWithin(message, limits.trackerReadMs, deps, signal)
-      : this.#doubt.during(url, signal, (inner) => sendWithin(message, limits.trackerMutationMs, deps, inner));
+    if (ask.holdMs !== undefined || waitingRoutes.includes(ask.route)) return sendWithin(message, (ask.holdMs ?? 0) + limits.trackerReadMs, deps, signal);
+    const [needs, timeoutMs] = isRead(ask) ? (['any-tracker', limits.trackerReadMs] as const) : (['leader', limits.trackerMutationMs] as const);
+    return this.#doubt.during(url, signal, (inner) => sendWithin(message, timeoutMs, deps, inner), needs);
   }
 
   /** Learns from the failure; answers what to throw, so that the table's row for it says how to go on. */

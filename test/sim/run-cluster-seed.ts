@@ -54,6 +54,12 @@ Object.assign(limits, { treeLeaseMs: 3000, treeRecallMs: 8000, treeRenewMs: 700,
 /** Bundles fit the small segments, and are looked through several times in a seed. */
 Object.assign(limits, { bundleBytesMax: limits.shardedBytesMin, sharedBodyBytesMax: limits.shardedBytesMin, bundleSearchRestMs: 3000 });
 
+/** Trackers enter quiet mode in any short pause, and hold heartbeats in spite of the short grace. */
+Object.assign(limits, { quietAfterElections: 0.2, heartbeatHoldGraceShare: 2 });
+
+/** Founders wait until the faults are over for a tracker that is silent: else the cluster begins at level 1, where clients get no leases. */
+Object.assign(limits, { foundWaitMsMax: 2 * faultyMs });
+
 /** Times that fit into a seed. */
 const hastySettings = [
   { name: 'down-ms', value: '10000' }, { name: 'maintenance-ms', value: '30000' }, { name: 'scrub-ms', value: '20000' },

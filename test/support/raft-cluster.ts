@@ -24,6 +24,7 @@ export interface ClusterOptions {
   readonly logTail?: Partial<LogTail>;
   readonly seed?: number;
   readonly timing?: RaftTiming;
+  readonly mayBeQuiet?: () => boolean;
 }
 
 /** One tracker: its disk outlives its process. */
@@ -88,6 +89,7 @@ export class RaftCluster implements AsyncDisposable {
       drawIncarnation: () => this.#drawIncarnation(),
       defer: (call) => { setImmediate(call); },
       send: process.send, dial: process.dial,
+      mayBeQuiet: () => this.#options.mayBeQuiet?.() === true,
       observe: (event) => events.push(event),
     });
     seat.node.failed.then((error) => { seat.failure = error; }, () => undefined);

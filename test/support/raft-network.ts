@@ -28,6 +28,7 @@ interface Pipe {
 export class RaftNetwork {
   readonly #processes = new Map<string, RaftProcess>();
   readonly #cuts = new Set<string>();
+  readonly #silent = new Set<string>();
   readonly #pipes = new Set<Pipe>();
   /** How messages travel; one that takes its time must keep their order. */
   carry: (deliver: () => void) => void = setImmediate;
@@ -74,7 +75,13 @@ export class RaftNetwork {
     }
   }
 
+  /** What is sent to or by `url` vanishes, and its streams stay open. */
+  silence(url: string): void {
+    this.#silent.add(url);
+  }
+
   heal(): void {
+    this.#silent.clear();
     this.#cuts.clear();
   }
 
@@ -100,6 +107,7 @@ export class RaftNetwork {
     const reader = accept(() => cut({ kind: 'broken' }));
     this.#pipes.add(pipe);
     const send = (frames: readonly Uint8Array[]): 'accepted' => {
+      if (this.#silent.has(from) || this.#silent.has(to)) return 'accepted';
       const bytes = concatBytes(frames).slice();
       this.carry(() => {
         if (this.#pipes.has(pipe) && reader.received(bytes) === 'corrupt') cut({ kind: 'broken' });

@@ -38,6 +38,7 @@ export interface LoopDeps<Result> {
   readonly states: StateFolders<Result>;
   readonly send: Send;
   readonly dial: RaftDial;
+  readonly mayBeQuiet?: () => boolean;
   readonly observe: (event: RaftEvent) => void;
   /** Called once; the process must end. */
   readonly failed: (error: unknown) => void;

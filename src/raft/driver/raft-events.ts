@@ -14,6 +14,7 @@ export type RaftEvent =
   | { readonly kind: 'log-compacted'; readonly first: LogIndex }
   | { readonly kind: 'log-written'; readonly entries: number; readonly ms: number }
   | { readonly kind: 'group-applied'; readonly entries: number; readonly ms: number }
+  | { readonly kind: 'quiet-changed'; readonly isQuiet: boolean }
   | { readonly kind: 'disk-floor'; readonly floor: DiskFloor }
   | { readonly kind: 'disk-hung'; readonly ms: number }
   | { readonly kind: 'membership-changed'; readonly index: LogIndex }

@@ -27,6 +27,7 @@ import { canBeTrue, isForLeader, mustBeFetched } from './message-check.ts';
 import { Outbox } from './outbox.ts';
 import { Proposals } from './proposals.ts';
 import { Proposer } from './proposer.ts';
+import { QuietMode } from './quiet-mode.ts';
 import type { FetchedPart } from './raft-status.ts';
 import { Reads } from './reads.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
@@ -59,6 +60,7 @@ export class RaftLoop<Result> {
   readonly #outbox: Outbox;
   readonly #offers = new StateOffers();
   readonly #campaign: EarlyCampaign;
+  readonly #quiet: QuietMode;
   readonly #electionMs: number;
   #phase: 'ready' | 'running' | 'ended' = 'ready';
   #turn: 'none' | 'scheduled' = 'none';
@@ -87,6 +89,7 @@ export class RaftLoop<Result> {
     this.#core = makeCore({ id: self.id, applied, timing }, { storage, rng: deps.rng });
     this.#ticker = new Ticker({ tickMs: timing.tickMs }, { clock: deps.clock, wake: () => this.wake() });
     this.#campaign = new EarlyCampaign({ clock: deps.clock, rng: deps.rng, campaign: () => this.#campaignEarly() });
+    this.#quiet = this.#makeQuiet();
     this.#house = this.#makeHouse();
     this.proposer = new Proposer({
       self: self.id, core: this.#core, proposals: this.proposals, leader: this.leader, floors: this.floors,
@@ -125,8 +128,17 @@ export class RaftLoop<Result> {
 
   /** Asks the core to hand over; whether it happens shows in the leader. */
   transferLeader(to: NodeId): void {
+    this.endQuiet();
     this.#guard(() => this.#core.transferLeader(to));
     this.wake();
+  }
+
+  get isQuiet(): boolean {
+    return this.#quiet.isOn;
+  }
+
+  endQuiet(): void {
+    this.#guard(() => this.#quiet.wake());
   }
 
   get diskHangs(): boolean {
@@ -172,6 +184,7 @@ export class RaftLoop<Result> {
       clock, rng, dial, observe, failed: this.#failed,
       received: (message, bytes) => this.#arrived(message, bytes),
       floorHeard: (peer, floor) => this.floors.heard(peer, floor),
+      woken: (by) => this.#guard(() => (by === 'peer' ? this.#quiet.leave() : this.#quiet.wake())),
       gone: (peer) => this.floors.forget(peer),
       removed: () => this.fail(new OffshoreError('member-removed', { name: self.name })),
       unreachable: (peer) => this.#unreachable(peer),
@@ -219,6 +232,22 @@ export class RaftLoop<Result> {
     });
   }
 
+  #makeQuiet(): QuietMode {
+    return new QuietMode(this.#parts.timing, {
+      clock: this.#deps.clock, core: this.#core, ticker: this.#ticker,
+      isIdle: () => {
+        const { commit, lastIndex } = this.#core.basicStatus();
+        const isApplied = commit === lastIndex && this.side.applied.index === commit;
+        return isApplied && this.proposals.size === 0 && this.snapshots.size === 0 && this.#deps.mayBeQuiet?.() === true;
+      },
+      wakePeers: () => this.transport.wakePeers(),
+      changed: () => {
+        this.#deps.observe({ kind: 'quiet-changed', isQuiet: this.#quiet.isOn });
+        this.wake();
+      },
+    });
+  }
+
   #makeHouse(): Housekeeping {
     const { folder, logTail, store } = this.#parts;
     return new Housekeeping({ tail: logTail }, {
@@ -226,6 +255,7 @@ export class RaftLoop<Result> {
       diskFloors: new DiskFloors({ folder }, this.#deps), watchdog: new DiskWatchdog({ hungAfterMs: this.#electionMs }),
       applied: () => this.side.state.machine.storedIndex(), observe: this.#deps.observe, failed: this.#failed,
       outsideTurn: (call) => {
+        this.endQuiet();
         this.#guard(call);
         this.wake();
       },
@@ -236,6 +266,7 @@ export class RaftLoop<Result> {
     if (this.#phase === 'ended') return;
     this.#phase = 'ended';
     this.#ticker.stop();
+    this.#quiet.close();
     this.#outbox.close();
     this.#campaign.disarm();
     this.proposals.close(error);
@@ -251,6 +282,7 @@ export class RaftLoop<Result> {
     if (received !== undefined) step(this.#core, received);
     // A leader's proposals gather while entries are being written: their own write could not begin before, and followers get them in one message.
     const gathering = this.leader.leads && this.#append.busy;
+    if (this.proposals.queued > 0) this.#quiet.wake();
     if (!gathering) this.proposer.proposeQueued();
     const ticks = this.#ticker.takeDue();
     if (ticks) this.#tick();
@@ -258,6 +290,7 @@ export class RaftLoop<Result> {
     if (context !== undefined) this.#core.readIndex(context);
     if (this.#core.hasReady()) this.#handleReady(this.#core.ready(), context === undefined || ticks ? 'all' : 'majority');
     else this.#offers.judge([]);
+    this.#quiet.watchReads(this.reads.size);
     if (!this.#mayDelayApply()) this.side.catchUp();
     if (this.#inbox.size > 0 || (!gathering && this.proposals.queued > 0) || this.#core.hasReady()) this.wake();
   }
@@ -266,6 +299,7 @@ export class RaftLoop<Result> {
     const status = this.#core.basicStatus();
     if (!canBeTrue(message, status)) return this.transport.hangUp(message.from as NodeId);
     this.#outbox.heard(message);
+    this.#quiet.beforeStep(message);
     // This tracker led when it was sent; whoever asks will ask again.
     if (isForLeader(message) && status.role !== 'leader') return;
     // Below the second floor nothing is taken that must be written; votes, heartbeats and reads go on.
@@ -273,9 +307,12 @@ export class RaftLoop<Result> {
     if (message.snapshot === undefined || !mustBeFetched(message, status)) step(this.#core, message);
     // Without an answer the sender takes its offer for lost and makes another.
     else if (this.#offers.idle) this.#receiver.offer(message);
+    // A quiet follower takes no ticks, and still has to watch its disk.
+    if (this.#quiet.afterStep(message) === 'beat') this.#house.tick();
   }
 
   #tick(): void {
+    this.#quiet.tick();
     this.#core.tick();
     this.reads.tick();
     this.proposals.expire(this.#deps.clock.monotonicMs());
@@ -306,10 +343,11 @@ export class RaftLoop<Result> {
       this.snapshots.told(message.to as NodeId, decodeTicket(message.snapshot.data).id);
       this.#deps.observe({ kind: 'snapshot-offered', peer: message.to as NodeId, index: message.snapshot.meta.index as LogIndex });
     }
-    if (leaving.length > 0) this.transport.send(leaving);
+    if (leaving.length > 0) this.transport.send(this.#quiet.mark(leaving));
   }
 
   #roleMayHaveChanged(): void {
+    this.#quiet.wake();
     const change = this.leader.update(this.#core.basicStatus());
     if (change.lead === 'changed') this.reads.leaderChanged();
     if (this.leader.lead !== undefined) this.#campaign.disarm();
@@ -365,6 +403,7 @@ export class RaftLoop<Result> {
   /** A state that it may have been fetching is offered again as soon as it answers: it is back before its silence would have been noticed. */
   #unreachable(peer: NodeId): void {
     this.#guard(() => {
+      this.#quiet.wake();
       this.#core.reportUnreachable(peer);
       this.#core.reportSnapshot(peer, 'failed');
     });

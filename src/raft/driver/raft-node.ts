@@ -147,6 +147,15 @@ export class RaftNode<Result> implements AsyncDisposable {
     return this.#phase === 'running' && this.#seated?.loop.leader.leads === true;
   }
 
+  get isQuiet(): boolean {
+    return this.#phase === 'running' && this.#seated?.loop.isQuiet === true;
+  }
+
+  /** Ends quiet mode on all trackers, so that they notice a leader that does not answer. */
+  endQuiet(): void {
+    this.#seated?.loop.endQuiet();
+  }
+
   /** Undefined unless this tracker leads and has applied everything of earlier terms, so that the state is current for duties. */
   leadership(): Leadership | undefined {
     return this.#phase === 'running' ? this.#seated?.loop.leader.leadership : undefined;
@@ -306,6 +315,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   async #findSuccessor(loop: RaftLoop<Result>, signal: AbortSignal): Promise<NodeId | undefined> {
     const { clock } = this.#deps;
     const untilMs = clock.monotonicMs() + this.#electionMs / 2;
+    loop.endQuiet();
     while (loop.leader.leads && loop.running) {
       const status = loop.status();
       const successor = bestSuccessor(status, (peer) => loop.floors.of(peer));

@@ -60,6 +60,8 @@ export interface RaftDeps<Result> {
   readonly states: StateFolders<Result>;
   readonly send: Send;
   readonly dial: RaftDial;
+  /** Whether every member knows quiet mode. Without it the group never goes quiet. */
+  readonly mayBeQuiet?: () => boolean;
   /** Receives what is worth a log line or a metric; must not throw. */
   readonly observe?: (event: RaftEvent) => void;
 }

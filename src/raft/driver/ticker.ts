@@ -16,8 +16,15 @@ export class Ticker {
     this.#wake = deps.wake;
   }
 
-  start(): void {
-    this.#cancel = this.#clock.schedule(this.#tickMs, () => {
+  /** The next tick comes after `ms`, whatever was planned or due. */
+  restart(ms: number): void {
+    this.#cancel?.();
+    this.#due = 'no';
+    this.start(ms);
+  }
+
+  start(ms = this.#tickMs): void {
+    this.#cancel = this.#clock.schedule(ms, () => {
       this.#due = 'yes';
       this.start();
       this.#wake();

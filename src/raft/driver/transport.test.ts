@@ -29,7 +29,7 @@ function makeTransport(loss: StreamLoss = { kind: 'broken' }, answer: () => Dial
   const removals = { count: 0 };
   const clock = new ManualClock();
   const transport = new Transport({ self: member(1), cluster }, {
-    clock, rng: seededRng(1), received: (message) => received.push(message), floorHeard: () => undefined, unreachable: () => undefined,
+    clock, rng: seededRng(1), received: (message) => received.push(message), floorHeard: () => undefined, woken: () => undefined, unreachable: () => undefined,
     died: (peer) => died.push(peer), gone: (peer) => gone.push(peer), removed: () => { removals.count += 1; }, observe: () => undefined, failed: () => undefined,
     dial: async ({ url }) => {
       dialled.push(url);

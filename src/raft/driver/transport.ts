@@ -27,6 +27,8 @@ export interface TransportDeps {
   /** A checked message from the peer it says it is from. */
   readonly received: (message: Message, bytes: number) => void;
   readonly floorHeard: (peer: NodeId, floor: DiskFloor) => void;
+  /** A peer has left quiet mode, or a stream to one has ended. */
+  readonly woken: (by: 'peer' | 'loss') => void;
   /** Nothing is carried to or from this peer any more. */
   readonly gone: (peer: NodeId) => void;
   /** Messages to this peer were lost. */
@@ -103,6 +105,10 @@ export class Transport {
     for (const peer of this.#peers.values()) this.#sendFloor(peer.outgoing.control);
   }
 
+  wakePeers(): void {
+    for (const peer of this.#peers.values()) peer.outgoing.control.send([encodeFrame({ kind: 'wake' })]);
+  }
+
   judge(hello: Hello): Verdict {
     if (hello.protocol !== wireVersion) return { kind: 'reject', code: 'version-unsupported' };
     if (hello.cluster !== this.#options.cluster) return { kind: 'reject', code: 'wrong-cluster' };
@@ -159,6 +165,10 @@ export class Transport {
   #take(from: NodeId, frame: Frame, bytes: number): boolean {
     if (frame.kind === 'floor') {
       this.#deps.floorHeard(from, frame.floor);
+      return true;
+    }
+    if (frame.kind === 'wake') {
+      this.#deps.woken('peer');
       return true;
     }
     const { message } = frame;
@@ -226,6 +236,7 @@ export class Transport {
   #lost(peer: NodeId, lane: Lane, loss: StreamLoss): void {
     this.#deps.observe({ kind: 'stream-lost', peer, lane, why: loss.kind === 'rejected' ? loss.code : loss.kind });
     if (loss.kind === 'rejected' && loss.code === 'member-removed') return this.#deps.removed();
+    this.#deps.woken('loss');
     const heard = this.#peers.get(peer)?.incoming.has('control') ?? false;
     if (loss.kind === 'refused' && lane === 'control' && !heard) this.#deps.died(peer);
   }

@@ -12,10 +12,11 @@ import { entryBytes } from './log-blocks.ts';
 import type { DiskFloor } from './raft-events.ts';
 import type { Lane } from './stream.ts';
 
-/** What a frame carries: a message of the core, or how much room the sender's disk has. */
+/** What a frame carries: a message of the core, how much room the sender's disk has, or that quiet mode ends (format level 5). */
 export type Frame =
   | { readonly kind: 'message'; readonly message: Message }
-  | { readonly kind: 'floor'; readonly floor: DiskFloor };
+  | { readonly kind: 'floor'; readonly floor: DiskFloor }
+  | { readonly kind: 'wake' };
 
 export const wireVersion = 1;
 export const frameHeaderBytes = 8;
@@ -40,6 +41,7 @@ export function encodeFrame(frame: Frame): Uint8Array {
   const writer = new ByteWriter(frame.kind === 'message' ? messageBytes(frame.message) : 32);
   writer.u32(0).u32(0).u8(wireVersion);
   if (frame.kind === 'floor') writer.u8(1).u8(floors.indexOf(frame.floor));
+  else if (frame.kind === 'wake') writer.u8(2);
   else writeMessage(writer.u8(0), frame.message);
   const length = writer.length - frameHeaderBytes;
   writer.patchU32(0, length);
@@ -53,8 +55,8 @@ export function decodeFrameBody(body: Uint8Array): Frame {
   const reader = new ByteReader(body);
   if (reader.u8() !== wireVersion) throw new DecodeError('frame of an unknown version');
   const kind = reader.u8();
-  if (kind > 1) throw new DecodeError('frame of an unknown kind');
-  const frame: Frame = kind === 1 ? { kind: 'floor', floor: readFloor(reader) } : { kind: 'message', message: readMessage(reader) };
+  if (kind > 2) throw new DecodeError('frame of an unknown kind');
+  const frame: Frame = kind === 2 ? { kind: 'wake' } : kind === 1 ? { kind: 'floor', floor: readFloor(reader) } : { kind: 'message', message: readMessage(reader) };
   reader.end();
   return frame;
 }

@@ -26,6 +26,7 @@ import { mountHeldApi } from './api/held.ts';
 import { mountPartsApi } from './api/parts.ts';
 import { mountRangesApi } from './api/ranges.ts';
 import { mountSeederStatus } from './api/status.ts';
+import { mountWakeApi } from './api/wake.ts';
 import { SeederIdentity } from './identity.ts';
 import { register, signOut, type RegistrationDeps, type RegistrationOptions } from './registration.ts';
 import { Station, type StationOptions } from './station.ts';
@@ -100,6 +101,7 @@ export class Seeder {
     mountRangesApi(this.app, { station: () => this.station() });
     mountHeldApi(this.app, { station: () => this.station(), clock });
     mountDoubtApi(this.app, { station: () => this.station() });
+    mountWakeApi(this.app, { station: () => this.station() });
     mountSeederStatus(this.app, { station: () => this.station(), identity });
   }
 

@@ -28,6 +28,7 @@ import { Collector } from './duties/collect.ts';
 import { FeedFollower } from './duties/follow-feed.ts';
 import { Heartbeat } from './duties/heartbeat.ts';
 import { SecondLook } from './duties/look-again.ts';
+import { QuietBeats } from './duties/quiet-beats.ts';
 import { Releaser } from './duties/release.ts';
 import { WantedFetcher } from './duties/fetch-wanted.ts';
 import { Scrubber } from './duties/scrub.ts';
@@ -94,6 +95,7 @@ export class Station {
   readonly #deps: StationDeps;
   readonly #follower: FeedFollower;
   readonly #heartbeat: Heartbeat;
+  readonly #beats: QuietBeats;
   readonly #fetcher: WantedFetcher;
   readonly #releaser: Releaser;
   readonly #scrubber: Scrubber;
@@ -135,6 +137,7 @@ export class Station {
     this.abandoned = new AbandonedChunks(deps);
     this.#follower = new FeedFollower({ self }, { ...common, ledger, onPage: (page) => this.abandoned.follow(page) });
     this.#heartbeat = new Heartbeat({ self, incarnation: identity.incarnation }, { ...common, follower: this.#follower });
+    this.#beats = new QuietBeats({ heartbeat: this.#heartbeat, clock: deps.clock, onCheck: () => this.#rests.look() });
     const source = new ChunkSource({ self, cluster }, common);
     this.#fetcher = new WantedFetcher({ self }, { ...common, source });
     this.converter = new ChunkConverter({ self, cluster }, { ...common, source, coordinator: this.coordinator });
@@ -161,7 +164,9 @@ export class Station {
       this.#standing = 'following';
       followed();
       this.#rests.look();
-      await this.#follower.wait(signal);
+      // A quiet leader releases the heartbeat that it holds as soon as anything is written.
+      if (this.#heartbeat.isQuiet) await this.#rests.rest(limits.quietSafetyMs, () => !this.#heartbeat.isQuiet, signal);
+      else await this.#follower.wait(signal);
       this.#rests.look();
     });
     const repairing = this.#watch('fetch-wanted', limits.dutyRestMs, async (signal) => {
@@ -195,9 +200,15 @@ export class Station {
     await this.#running;
   }
 
+  /** There is a new leader. */
+  wake(): void {
+    this.#beats.interrupt();
+  }
+
   /** Ends the heartbeats: one that arrived after the announcement of maintenance would undo it. Waits for the one under way, a while. */
   async hush(): Promise<void> {
     this.#goodbye.abort(new OffshoreError('stopping'));
+    this.#beats.interrupt();
     const { clock, stopping } = this.#deps;
     await within(stopping, limits.signOutMsMax, clock, (signal) => orAborted(this.#beating, signal)).catch(() => undefined);
   }
@@ -221,7 +232,8 @@ export class Station {
 
   async #beat(signal: AbortSignal): Promise<void> {
     try {
-      await this.layout.atLeast(await this.#heartbeat.round(signal), signal);
+      const version = await this.#beats.beat(signal);
+      if (version !== undefined) await this.layout.atLeast(version, signal);
     } catch (error) {
       // Trackers that went back to a backup from before this seeder came do not know it, or gave its id to another.
       if (isOffshoreError(error, 'not-found') || isOffshoreError(error, 'wiped-seeder')) await this.#deps.register(signal);
@@ -233,7 +245,7 @@ export class Station {
   }
 
   /** Upkeep of the store in bounded steps: at leisure while there is space, without a rest while there is none. */
-  async #maintain(signal: AbortSignal): Promise<void> {
+  async #maintain(signal: AbortSignal): Promise<number | undefined> {
     const { clock } = this.#deps;
     for (;;) {
       await this.#tellCondition();
@@ -243,7 +255,10 @@ export class Station {
       const did = await this.store.maintain(orders);
       const { fresh, condemned, ...quarantined } = this.store.tally();
       this.upkeep.tell({ freshChunks: fresh, condemnedChunks: condemned, ...quarantined, collectedThrough });
-      if (did === 'idle') return this.upkeep.tell({ purgedThrough: Math.min(collectedThrough, orders.purgeThrough) as LogIndex });
+      if (did === 'idle') {
+        this.upkeep.tell({ purgedThrough: Math.min(collectedThrough, orders.purgeThrough) as LogIndex });
+        return quarantined.quarantinedChunks === 0 ? undefined : Math.max(limits.seederSafetyMs, orders.quarantineMs / limits.quarantineChecks);
+      }
       if (this.store.condition() !== 'full') await sleep(Math.min(limits.spaceRestMsMax, endStep()), clock, signal);
       signal.throwIfAborted();
     }
@@ -273,15 +288,16 @@ export class Station {
       // Before the round: what changes during it may have come too late for it.
       seen = present();
       untilMs = 0;
-      const nextMs = (await round(signal)) ?? limits.seederSafetyMs;
-      untilMs = clock.monotonicMs() + Math.min(nextMs, limits.seederSafetyMs);
+      const safetyMs = this.#heartbeat.isQuiet ? limits.quietSafetyMs : limits.seederSafetyMs;
+      const nextMs = (await round(signal)) ?? safetyMs;
+      untilMs = clock.monotonicMs() + Math.min(nextMs, safetyMs);
     });
   }
 
   /** Another text whenever a duty may have work. */
   #present(): string {
     const { orders } = this.upkeep;
-    return [this.store.version(), this.store.condition(), this.layout.current()?.version, this.secondLook.doubts, ...Object.values(orders)].join(' ');
+    return [this.store.version(), this.store.condition(), this.layout.current()?.version, this.secondLook.doubts, this.#heartbeat.isQuiet, ...Object.values(orders)].join(' ');
   }
 
   /** A failed round is logged and the next one follows; the store's own condition says when nothing can be written any more. No round begins after `ending`. */

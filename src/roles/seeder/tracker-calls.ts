@@ -12,7 +12,7 @@ import type { Trackers } from './trackers.ts';
 export function trackerCalls(client: TrackerClient): Trackers {
   return {
     register: async (request, signal) => (await client.mutate('register', request, registerAnswer, signal)).value,
-    heartbeat: async (request, signal) => (await client.mutate('heartbeat', request, heartbeatAnswer, signal)).value,
+    heartbeat: (request, signal) => client.ask('heartbeat', request, heartbeatAnswer, signal, request.holdMs),
     signOut: async (request, signal) => {
       await client.mutate('signOut', request, empty, signal);
     },

@@ -17,7 +17,7 @@ export interface AskSeederDeps {
 }
 
 export interface SeederQuestion {
-  readonly route: 'bundle' | 'convertChunk' | 'readParts';
+  readonly route: 'bundle' | 'convertChunk' | 'readParts' | 'wake';
   readonly body: object;
   readonly timeoutMs: number;
   readonly headers?: Readonly<Record<string, string>>;

@@ -23,6 +23,7 @@ export function raftObserver(log: Logger, metrics: Metrics): (event: RaftEvent) 
         metrics.observe('offshore_raft_append_seconds', {}, event.ms / 1000);
         return metrics.observe('offshore_raft_append_entries', {}, event.entries);
       case 'group-applied': return metrics.observe('offshore_apply_seconds', {}, event.ms / 1000);
+      case 'quiet-changed': return;
       case 'disk-floor': return event.floor === 'ample' ? log.info('raft.disk-floor', { floor: event.floor }) : log.warn('raft.disk-floor', { floor: event.floor });
       case 'disk-hung': return log.error('raft.disk-slow', { ms: Math.round(event.ms) });
       case 'membership-changed': return log.info('raft.membership-changed', { index: event.index });

@@ -12,9 +12,10 @@ import type { HeartbeatRequest, PartitionRef } from '../../protocol/heartbeat-ap
 import type { RepairQueue } from '../../protocol/status-api.ts';
 import type { Leadership } from '../../raft/driver/raft-status.ts';
 import type { SeederNews } from './duties/wake-ups.ts';
+import { HeartbeatHolds } from './heartbeat-holds.ts';
 import { measureSpeed, toRepairQueue, unknownSpeed, type RepairSpeed } from './core/repair-speed.ts';
 
-export type SeederSpace = Omit<HeartbeatRequest, 'inventory' | 'seeder' | 'incarnation' | 'reportSum'>;
+export type SeederSpace = Omit<HeartbeatRequest, 'inventory' | 'seeder' | 'incarnation' | 'reportSum' | 'holdMs'>;
 
 interface Heard {
   atMs: number;
@@ -37,6 +38,7 @@ interface Reported {
 }
 
 export class Roster {
+  readonly holds: HeartbeatHolds;
   readonly #clock: Clock;
   readonly #tell: (news: SeederNews) => void;
   #term: Term | undefined;
@@ -48,6 +50,7 @@ export class Roster {
   /** `tell` hears what may give the leader's duties something to do. */
   constructor(deps: { readonly clock: Clock; readonly tell?: (news: SeederNews) => void }) {
     this.#clock = deps.clock;
+    this.holds = new HeartbeatHolds(deps);
     this.#tell = deps.tell ?? (() => undefined);
   }
 
@@ -55,12 +58,13 @@ export class Roster {
   hear(leadership: Leadership, beat: HeartbeatRequest): 'changes' | 'full' {
     this.enter(leadership);
     const known = this.#heard.get(beat.seeder);
-    const { inventory, seeder, incarnation: _, reportSum, ...space } = beat;
+    const { inventory, seeder, incarnation: _, holdMs: _holdMs, reportSum, ...space } = beat;
     const heard: Heard = known ?? { atMs: 0, space, roomNews: space, presence: 'here', reports: new Map<string, Reported>(), reportSum: new ReportSum(), speed: unknownSpeed, doubts: new Map<string, PartitionRef>() };
     const nowMs = this.#clock.monotonicMs();
     const wasAlive = this.isAlive(seeder);
     const isRoomNews = !wasAlive || isOtherRoom(heard.roomNews, space);
     if (isRoomNews) heard.roomNews = space;
+    this.holds.release(seeder);
     heard.atMs = nowMs;
     heard.speed = measureSpeed(heard.speed, { atMs: nowMs, fetchedBytes: beat.upkeep.fetchedBytes });
     heard.presence = 'here';
@@ -131,8 +135,12 @@ export class Roster {
     this.#heard = new Map();
   }
 
-  /** Milliseconds of silence, by the monotonic clock. */
+  /** Milliseconds of silence, by the monotonic clock. The time for which its heartbeat was held does not count. */
   silentMs(seeder: SeederId): number {
+    return Math.min(this.sinceHeartbeatMs(seeder), this.#clock.monotonicMs() - this.holds.heldUntilMs(seeder));
+  }
+
+  sinceHeartbeatMs(seeder: SeederId): number {
     return this.#clock.monotonicMs() - Math.max(this.#heard.get(seeder)?.atMs ?? 0, this.#sinceMs);
   }
 
@@ -187,6 +195,11 @@ export class Roster {
   /** Its sums of the partition contradict the state: it is to compare them slice by slice. */
   doubt(seeder: SeederId, { classCode, partition }: PartitionRef): void {
     this.#heard.get(seeder)?.doubts.set(reportKey({ classCode, partition }), { classCode, partition });
+    this.holds.release(seeder);
+  }
+
+  hasDoubts(seeder: SeederId): boolean {
+    return (this.#heard.get(seeder)?.doubts.size ?? 0) > 0;
   }
 
   /** As many as one answer carries; a lost answer is made up for by the next comparison. */

@@ -7,6 +7,7 @@ import { Lifecycle } from '../../platform/lifecycle.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
 import { drawIncarnation, drawSecret, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRaftDial, RaftStreamServer } from '../../platform/raft-stream.ts';
+import { streamPulse } from '../../platform/stream-pulse.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
@@ -32,6 +33,7 @@ export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promi
   // 1. The seat: identity is drawn and durable before anybody can ask for it.
   const tracker = await openTracker({ ...options, whenWiped: options.start === 'join' ? 'wait' : 'refuse' }, {
     ...deps, files, openKv: checkedOpen(openLevelKv, files), drawIncarnation, drawSecret, sha256: sha256Of, defer: setImmediate, dial: nodeRaftDial({ clock, secured: dialer?.stream }),
+    onQuiet: (isQuiet) => (isQuiet ? streamPulse(clock).pause() : streamPulse(clock).resume()),
     identity, send: dialer?.send ?? deps.send,
   });
 

@@ -48,6 +48,7 @@ import { Liveness } from './duties/liveness.ts';
 import { RoomMaker } from './duties/make-room.ts';
 import { Rebalancer, type RebalancerTuning } from './duties/rebalance.ts';
 import { ScrubJobs } from './duties/scrub-jobs.ts';
+import { SeederWaker } from './duties/wake-seeders.ts';
 import { Settler } from './duties/settle.ts';
 import { Thinner } from './duties/thin.ts';
 import { WakeUps, type WakeUpsDeps } from './duties/wake-ups.ts';
@@ -78,6 +79,7 @@ export type TrackerPorts = Pick<RaftDeps<unknown>, 'files' | 'openKv' | 'drawInc
   readonly sha256: Sha256;
   /** 64 hex digits that nobody can guess. */
   readonly drawSecret: () => string;
+  readonly onQuiet?: (isQuiet: boolean) => void;
   /** Absent for a tracker without a secret. */
   readonly identity?: TrackerIdentity | undefined;
 };
@@ -122,8 +124,13 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const wakeUps = new WakeUps({ clock, state: () => stateOf(raft), ...(options.losesWakeUp === undefined ? {} : { isMissed: options.losesWakeUp }) });
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
+    mayBeQuiet: () => raft.status().phase === 'running' && metaMachine(raft).level() >= 5,
     observe: (event) => {
       observe(event);
+      if (event.kind === 'quiet-changed') {
+        roster.holds.releaseAll();
+        deps.onQuiet?.(event.isQuiet);
+      }
       if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') access.keeper.look();
       if (event.kind === 'group-applied' || event.kind === 'role-changed') wakeUps.look();
     },
@@ -142,7 +149,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, room: roomMaker });
   const consoleFolders = new ConsoleFolders({ ...deps, raft, proposer, recalls });
   const duties: readonly Duty[] = [
-    new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
+    new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
     new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders,
   ];
@@ -227,6 +234,7 @@ function measure(raft: TrackerRaft, deps: RoleDeps): void {
   deps.metrics.set('offshore_ready', { role: 'tracker' }, leaderHealth(raft).ok ? 1 : 0);
   deps.metrics.set('offshore_raft_term', {}, status.term);
   deps.metrics.set('offshore_raft_leader', {}, raft.isLeader() ? 1 : 0);
+  deps.metrics.set('offshore_raft_quiet', {}, raft.isQuiet ? 1 : 0);
   deps.metrics.set('offshore_raft_commit_index', {}, status.commit);
   deps.metrics.set('offshore_raft_applied_index', {}, status.applied);
 }

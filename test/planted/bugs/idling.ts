@@ -12,6 +12,14 @@ export const idlingBugs: readonly PlantedBug[] = [
     detectors: ['src/roles/tracker/duties/duty.test.ts', 'cluster simulator'],
   },
   {
+    id: 'quiet-followers-never-wake',
+    what: 'A follower in quiet mode takes no ticks any more, also when the heartbeat of its leader is overdue.',
+    file: 'src/raft/driver/quiet-mode.ts',
+    find: 'Math.min(periodMs, this.#periodMs) + this.#electionMs',
+    replace: '1e12',
+    detectors: ['test/raft-driver/quiet.test.ts'],
+  },
+  {
     id: 'report-sums-ignore-partitions',
     what: 'The sum over the reports of a seeder does not say which partitions they are of.',
     file: 'src/model/report-sum.ts',

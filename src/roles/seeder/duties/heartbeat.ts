@@ -51,15 +51,31 @@ export class Heartbeat {
   #toldAll: string | undefined;
   #aged: Aged | undefined;
   #beats = 0;
+  /** How many beats the present one stands for. */
+  #step = 1;
+  /** The trackers' index, if their last response said that they are in quiet mode. */
+  #quietAt: LogIndex | undefined;
 
   constructor(options: HeartbeatOptions, deps: HeartbeatDeps) {
     this.#options = options;
     this.#deps = deps;
   }
 
-  /** One heartbeat; answers the newest layout version. */
-  async round(signal: AbortSignal): Promise<LogIndex> {
+  /** The trackers are in quiet mode, and this seeder has followed the feed to its end. */
+  get isQuiet(): boolean {
+    return this.#quietAt !== undefined && this.#quietAt <= this.#deps.store.cursor();
+  }
+
+  /** Another text whenever the leader has to hear something. */
+  news(): string {
     const { store, follower, upkeep } = this.#deps;
+    return [store.version(), store.condition(), follower.version(), ...Object.values(upkeep.report)].join(' ');
+  }
+
+  /** One heartbeat; answers the newest layout version. With `held` the leader may hold its response; `beats` have passed since the last one. */
+  async round(signal: AbortSignal, held?: { readonly beats: number }): Promise<LogIndex> {
+    const { store, follower, upkeep } = this.#deps;
+    this.#step = held?.beats ?? 1;
     // Read first: what changes from now on counts as not told.
     const version = `${store.version()} ${follower.version()}`;
     const { due, aged } = version === this.#toldAll ? { due: [], aged: [] } : await this.#due(version);
@@ -68,12 +84,14 @@ export class Heartbeat {
     for (const marked of due) this.#tell(marked);
     let answer: HeartbeatAnswer;
     try {
-      answer = await this.#beat(due.map(({ report }) => report), signal);
+      answer = await this.#beat(due.map(({ report }) => report), held !== undefined && aged !== undefined ? { holdMs: limits.heartbeatHoldMs } : {}, signal);
     } catch (error) {
+      this.#quietAt = undefined;
       // The leader may have them or not: they are told again.
       for (const { report } of due) this.#untell(report);
       throw error;
     }
+    this.#quietAt = answer.quiet === true && answer.doubts === undefined && answer.resend === 'changes' ? answer.index : undefined;
     this.#leader = answer.reportSum === undefined ? 'only-hears' : 'compares';
     if (answer.resend === 'full') {
       this.#told.clear();
@@ -92,7 +110,7 @@ export class Heartbeat {
    * While nothing changes, only the aged ones that have their turn are looked at: summing up a thousand partitions takes milliseconds.
    */
   async #due(version: string): Promise<{ readonly due: readonly Marked[]; readonly aged?: Aged['rows'] }> {
-    this.#beats += 1;
+    this.#beats += this.#step;
     const known = this.#aged?.version === version ? this.#aged.rows : undefined;
     const rows = known ?? this.#deps.follower.reportable().map((row, place) => ({ row, place }));
     const asked = known === undefined ? rows : rows.filter((each) => this.#hasTurn(each));
@@ -117,7 +135,7 @@ export class Heartbeat {
   /** In turns all of them are told again: a leader can compare only recent reports. */
   #hasTurn({ row, place }: Aged['rows'][number]): boolean {
     const isQuiet = this.#leader === 'compares' && row.lists === 'settled';
-    return (place + this.#beats) % (isQuiet ? limits.quietRenewalBeats : limits.reportRenewalBeats) === 0;
+    return (place + this.#beats) % (isQuiet ? limits.quietRenewalBeats : limits.reportRenewalBeats) < this.#step;
   }
 
   #tell(marked: Marked): void {
@@ -133,10 +151,10 @@ export class Heartbeat {
     this.#sum.toggle(told.report);
   }
 
-  async #beat(inventory: readonly InventoryReport[], signal: AbortSignal): Promise<HeartbeatAnswer> {
+  async #beat(inventory: readonly InventoryReport[], hold: { readonly holdMs?: number }, signal: AbortSignal): Promise<HeartbeatAnswer> {
     const space = await this.#deps.store.space();
     return this.#deps.trackers.heartbeat({
-      seeder: this.#options.self(), incarnation: this.#options.incarnation, ...space,
+      seeder: this.#options.self(), incarnation: this.#options.incarnation, ...space, ...hold,
       condition: this.#deps.store.condition(), cursor: this.#deps.store.cursor(), upkeep: this.#deps.upkeep.report, inventory, reportSum: this.#sum.text,
     }, signal);
   }

@@ -18,6 +18,8 @@ export function mountSeederAdminApi(app: Hono, deps: SeederChangesDeps & { reado
   const changes = new SeederChanges(deps);
   mount(app, 'seeders', async (c, signal) => {
     deps.roster.enter(mustLead(deps.raft));
+    // `repair --wait` waits for a new heartbeat of each.
+    deps.roster.holds.releaseAll();
     const { index, value: layout } = await readState(deps.raft, signal, (queries) => deps.layouts.read(queries));
     const seeders = layout.seeders.filter((seeder) => seeder.state !== 'removed').map((seeder) => toRow(seeder, layout, deps.roster));
     return answerJson(c, { index, seeders } satisfies SeedersAnswer);
@@ -39,7 +41,7 @@ function toRow(seeder: SeederInfo, layout: Layout, roster: Roster): SeederRow {
   const { id, name, url, capacityBytes, label } = seeder;
   const space = roster.space(id);
   const heard = space === undefined ? {} : {
-    usedBytes: space.chunkBytes, freeBytes: space.freeBytes, condition: space.condition, silentMs: Math.round(roster.silentMs(id)),
+    usedBytes: space.chunkBytes, freeBytes: space.freeBytes, condition: space.condition, silentMs: Math.round(roster.sinceHeartbeatMs(id)),
     wantedChunks: space.upkeep.wantedChunks, wantedBytes: space.upkeep.wantedBytes,
   };
   return { id, name, url, state: stateOf(seeder, roster), zone: zoneOf(seeder), zoneFrom: label === undefined ? 'itself' : 'label', capacityBytes, ...placesOf(layout.classes, id), ...heard };

@@ -55,14 +55,22 @@ async function heartbeat(c: Context, deps: SeederApiDeps, signal: AbortSignal): 
   const known = await mustBeKnown(c, deps.raft, beat.seeder, beat.incarnation);
   const resend = deps.roster.hear(leadership, beat);
   if (known.state === 'up' && isNewCapacity(known, beat.totalBytes)) await deps.proposer.one({ kind: 'register-seeder', ...known, capacityBytes: beat.totalBytes }, signal, 'frees');
+  if (resend === 'changes' && beat.holdMs !== undefined) await maybeHold(beat.seeder, beat.holdMs, deps, signal);
   const doubts = deps.roster.takeDoubts(beat.seeder);
   const reportSum = beat.reportSum === undefined ? undefined : deps.roster.reportSum(beat.seeder);
   const answer = await readLocal(deps.raft, async (queries): Promise<HeartbeatAnswer> => {
     const { aged, hurried } = await deps.strays.bounds(queries);
     const orders = { ...await queries.upkeepOrders(), straysBefore: Math.max(aged, hurried) as LogIndex };
-    return { index: await queries.index(), layout: await queries.layoutVersion(), resend, orders, ...(doubts.length === 0 ? {} : { doubts }), ...(reportSum === undefined ? {} : { reportSum }) };
+    return { index: await queries.index(), layout: await queries.layoutVersion(), resend, orders, ...(deps.raft.isQuiet ? { quiet: true } : {}), ...(doubts.length === 0 ? {} : { doubts }), ...(reportSum === undefined ? {} : { reportSum }) };
   });
   return answerJson(c, answer);
+}
+
+/** With a short grace, the orders change too quickly for a long hold. */
+async function maybeHold(seeder: SeederId, askedMs: number, { raft, roster, strays }: SeederApiDeps, signal: AbortSignal): Promise<void> {
+  const { graceMs } = await readLocal(raft, (queries) => strays.bounds(queries));
+  const holdMs = Math.min(askedMs, limits.heartbeatHoldMs, graceMs * limits.heartbeatHoldGraceShare);
+  if (raft.isQuiet && !roster.hasDoubts(seeder)) await roster.holds.hold(seeder, holdMs, signal);
 }
 
 /** Throws when the name belongs to another seeder: one that runs somewhere else, or one whose data is not on the disk of this one. */

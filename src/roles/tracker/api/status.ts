@@ -63,6 +63,8 @@ async function clusterStatus(deps: StatusDeps, signal: AbortSignal): Promise<Clu
   const leadership = deps.raft.leadership();
   if (leadership === undefined) deps.roster.leave();
   else deps.roster.enter(leadership);
+  // So that a seeder that hangs shows sooner.
+  deps.roster.holds.releaseAll();
   return readLocal(deps.raft, async (queries) => {
     const totals = await queries.totals();
     const fact = await queries.pinned(async (view) => view.get(accessFact, 'only'));

@@ -29,6 +29,8 @@ export function mountTrackerApi(app: Hono, deps: TrackerApiDeps): void {
   const changes = new TrackerChanges(deps);
   mount(app, 'trackerSelf', (c) => answerJson(c, { ...trackerSelf(deps.raft), authority: deps.secrets?.newest?.authority.key, secretFile: deps.custodian.secretFile }));
   mount(app, 'leader', (c) => {
+    // Clients ask when the leader does not answer.
+    deps.raft.endQuiet();
     const { term, leader } = deps.raft.status();
     return answerJson(c, { term, ...(leader === undefined ? {} : { leader: leader.url }) } satisfies LeaderAnswer);
   });

@@ -1,0 +1,139 @@
+// Quiet mode: while nothing is written, the leader sends a heartbeat once in a long period and names that period in it,
+// and followers take no ticks until one is overdue. It only stops and starts Raft's time, so a mistake here can delay an
+// election, but never costs safety (src/raft/DESIGN.md, "Quiet mode").
+
+import type { CancelTimer, Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import type { RawNode } from '../core/raw-node.ts';
+import { type Message, noNode } from '../core/types.ts';
+import type { RaftTiming } from './raft-options.ts';
+import type { Ticker } from './ticker.ts';
+
+export interface QuietModeDeps {
+  readonly clock: Clock;
+  readonly core: Pick<RawNode, 'status' | 'basicStatus' | 'tick'>;
+  readonly ticker: Pick<Ticker, 'restart'>;
+  /** Nothing on this tracker needs ticks, and every member knows quiet mode. */
+  readonly isIdle: () => boolean;
+  readonly wakePeers: () => void;
+  readonly changed: () => void;
+}
+
+/** What reads send. Any other message means that something is going on. */
+const readTypes: ReadonlySet<Message['type']> = new Set(['MsgHeartbeatResp', 'MsgReadIndex', 'MsgReadIndexResp']);
+
+export class QuietMode {
+  readonly #timing: RaftTiming;
+  readonly #deps: QuietModeDeps;
+  readonly #electionMs: number;
+  /** Followers that have responded since the leader last checked. */
+  readonly #responded = new Set<number>();
+  #isOn = false;
+  #idleTicks = 0;
+  #cancelReadWatch: CancelTimer | undefined;
+
+  constructor(timing: RaftTiming, deps: QuietModeDeps) {
+    this.#timing = timing;
+    this.#deps = deps;
+    this.#electionMs = timing.electionTicks * timing.tickMs;
+  }
+
+  get isOn(): boolean {
+    return this.#isOn;
+  }
+
+  /** Something happened here that needs ticks, on the other trackers too. */
+  wake(): void {
+    if (this.#isOn) this.#deps.wakePeers();
+    this.leave();
+  }
+
+  /** The same when the others know already. */
+  leave(): void {
+    this.#idleTicks = 0;
+    if (!this.#isOn) return;
+    this.#isOn = false;
+    this.close();
+    const { core, ticker, changed } = this.#deps;
+    ticker.restart(this.#timing.tickMs);
+    // A leader sends its next heartbeat sooner. A follower has heard nothing for long, so it need not wait a whole timeout.
+    const ticks = Math.floor(this.#timing.electionTicks * limits.quietWakeElectionShare);
+    for (let tick = 0; tick < ticks; tick += 1) core.tick();
+    changed();
+  }
+
+  /** Before the core's tick. */
+  tick(): void {
+    // A follower's tick in quiet mode means that the leader's heartbeat is overdue.
+    if (this.#deps.core.basicStatus().role !== 'leader' || !this.#deps.isIdle()) {
+      this.wake();
+      return;
+    }
+    this.#idleTicks += 1;
+    if (this.#idleTicks < limits.quietAfterElections * this.#timing.electionTicks) return;
+    if (this.#checkFollowers() === 'current') this.#beat();
+    else this.wake();
+  }
+
+  /** Before the core steps a peer's message, which may start its election timeout again. */
+  beforeStep({ type, from, rejectHint: periodMs }: Message): void {
+    if (type === 'MsgHeartbeatResp') this.#responded.add(from);
+    if (!readTypes.has(type) && (type !== 'MsgHeartbeat' || periodMs === 0)) this.leave();
+  }
+
+  /** `beat`: it was the periodic heartbeat of a quiet leader. The heartbeats of reads do not count, since they reach only a majority. */
+  afterStep({ type, from, term, context, rejectHint: periodMs }: Message): 'beat' | 'other' {
+    if (type !== 'MsgHeartbeat' || periodMs === 0 || context.length > 0) return 'other';
+    const own = this.#deps.core.basicStatus();
+    if (own.lead !== from || own.term !== term) return 'other';
+    if (this.#deps.isIdle()) this.#enter(Math.min(periodMs, this.#periodMs) + this.#electionMs);
+    else this.#deps.wakePeers();
+    return 'beat';
+  }
+
+  /** Heartbeats carry the period in `rejectHint`, which the core does not use in them. */
+  mark(messages: readonly Message[]): readonly Message[] {
+    if (!this.#isOn) return messages;
+    return messages.map((each) => (each.type === 'MsgHeartbeat' ? { ...each, rejectHint: this.#periodMs } : each));
+  }
+
+  /** A read without an answer needs ticks to be sent again, and may mean that the leader is gone. */
+  watchReads(waiting: number): void {
+    if (!this.#isOn || waiting === 0) this.close();
+    else
+      this.#cancelReadWatch ??= this.#deps.clock.schedule(limits.readRoundTicks * this.#timing.tickMs, () =>
+        this.wake(),
+      );
+  }
+
+  close(): void {
+    this.#cancelReadWatch?.();
+    this.#cancelReadWatch = undefined;
+  }
+
+  get #periodMs(): number {
+    return limits.quietPeriodElections * this.#electionMs;
+  }
+
+  #checkFollowers(): 'current' | 'behind' {
+    const { id, lastIndex, leadTransferee, progress } = this.#deps.core.status();
+    const areCurrent = [...progress].every(
+      ([peer, { match }]) => match === lastIndex && (peer === id || this.#responded.has(peer)),
+    );
+    this.#responded.clear();
+    return areCurrent && leadTransferee === noNode ? 'current' : 'behind';
+  }
+
+  /** With the tick that follows, the core sends a heartbeat. */
+  #beat(): void {
+    this.#enter(this.#periodMs);
+    for (let tick = 1; tick < this.#timing.heartbeatTicks; tick += 1) this.#deps.core.tick();
+  }
+
+  #enter(nextTickMs: number): void {
+    this.#deps.ticker.restart(nextTickMs);
+    if (this.#isOn) return;
+    this.#isOn = true;
+    this.#deps.changed();
+  }
+}

@@ -1,0 +1,57 @@
+// A seeder's heartbeats in quiet mode. While it has nothing new to report it lets the leader hold the response, and it
+// gives up that wait within a second when something changes here.
+
+import { notNeeded, onAbort } from '../../../async/abort.ts';
+import type { CancelTimer, Clock } from '../../../base/clock.ts';
+import type { LogIndex } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { Heartbeat } from './heartbeat.ts';
+
+export interface QuietBeatsDeps {
+  readonly heartbeat: Pick<Heartbeat, 'round' | 'news' | 'isQuiet'>;
+  readonly clock: Clock;
+  /** Called once a second during a held heartbeat. */
+  readonly onCheck: () => void;
+}
+
+export class QuietBeats {
+  readonly #deps: QuietBeatsDeps;
+  /** Of the last heartbeat. */
+  #sent: { readonly news: string; readonly atMs: number } | undefined;
+
+  constructor(deps: QuietBeatsDeps) {
+    this.#deps = deps;
+  }
+
+  /** One heartbeat. Returns the newest layout version, or undefined if the wait for it was given up. */
+  async beat(signal: AbortSignal): Promise<LogIndex | undefined> {
+    const { heartbeat, clock, onCheck } = this.#deps;
+    const before = this.#sent;
+    const sent = { news: heartbeat.news(), atMs: clock.monotonicMs() };
+    this.#sent = sent;
+    if (!heartbeat.isQuiet || before?.news !== sent.news) return heartbeat.round(signal);
+    const held = new AbortController();
+    const off = onAbort(signal, () => held.abort(signal.reason));
+    const check = (): void => {
+      cancel = clock.schedule(limits.heartbeatMs, check);
+      onCheck();
+      if (this.#sent !== sent || heartbeat.news() !== sent.news) held.abort(notNeeded);
+    };
+    let cancel: CancelTimer = clock.schedule(limits.heartbeatMs, check);
+    try {
+      const beats = Math.max(1, Math.round((sent.atMs - before.atMs) / limits.heartbeatMs));
+      return await heartbeat.round(held.signal, { beats });
+    } catch (error) {
+      if (held.signal.aborted && !signal.aborted) return undefined;
+      throw error;
+    } finally {
+      cancel();
+      off();
+    }
+  }
+
+  /** Ends a held heartbeat at the next check, by when it has reached the leader. The next one is not held. */
+  interrupt(): void {
+    this.#sent = undefined;
+  }
+}

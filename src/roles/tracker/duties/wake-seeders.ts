@@ -1,0 +1,49 @@
+// Duty of a new leader: call the seeders that it has not heard from. An old leader that hangs may still hold their
+// heartbeats (`heartbeat-holds.ts`), and they would learn of the election only when that wait times out.
+
+import { forEachLimit } from '../../../async/for-each-limit.ts';
+import { isOffshoreError } from '../../../base/errors.ts';
+import type { Term } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { SeederInfo } from '../../../model/layout.ts';
+import type { Leadership } from '../../../raft/driver/raft-status.ts';
+import { type AskSeederDeps, askSeeder } from '../ask-seeder.ts';
+import type { Roster } from '../roster.ts';
+import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+import type { Duty } from './duty.ts';
+
+export interface SeederWakerDeps extends AskSeederDeps {
+  readonly raft: TrackerRaft;
+  readonly roster: Roster;
+}
+
+export class SeederWaker implements Duty {
+  readonly name = 'wake-seeders';
+  readonly restMs = limits.dutyRestMs;
+  readonly wokenBy = [];
+  readonly safetyMs = limits.quietSafetyMs;
+  readonly #deps: SeederWakerDeps;
+  #doneFor: Term | undefined;
+
+  constructor(deps: SeederWakerDeps) {
+    this.#deps = deps;
+  }
+
+  async round(leadership: Leadership, signal: AbortSignal): Promise<undefined> {
+    const { raft, roster } = this.#deps;
+    if (this.#doneFor === leadership.term) return;
+    roster.enter(leadership);
+    const seeders = await readLocal(raft, (queries) => queries.seeders());
+    const unheard = seeders.filter(({ id, state }) => state !== 'removed' && state !== 'down' && !roster.isAlive(id));
+    await forEachLimit(unheard, limits.seederWakesMax, (seeder, inner) => this.#wake(seeder, inner), signal);
+    this.#doneFor = leadership.term;
+  }
+
+  async #wake(seeder: SeederInfo, signal: AbortSignal): Promise<void> {
+    const question = { route: 'wake', body: {}, timeoutMs: limits.nodeProbeMsMax } as const;
+    await askSeeder(seeder, question, this.#deps, signal).catch((error: unknown) => {
+      // It is away, or too old to have its heartbeats held.
+      if (!isOffshoreError(error)) throw error;
+    });
+  }
+}

@@ -1,0 +1,50 @@
+// In quiet mode the leader holds its response to a seeder's heartbeat, so that the seeder sends few of them and still
+// hears of a change at once. A seeder's silence counts from the end of the hold; the hold of a killed seeder ends with its connection.
+
+import { notNeeded, orAborted } from '../../async/abort.ts';
+import { sleep } from '../../async/sleep.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { SeederId } from '../../base/ids.ts';
+
+interface Hold {
+  untilMs: number;
+  readonly released: AbortController;
+}
+
+export class HeartbeatHolds {
+  readonly #clock: Clock;
+  /** The last one of each seeder. */
+  readonly #holds = new Map<SeederId, Hold>();
+
+  constructor(deps: { readonly clock: Clock }) {
+    this.#clock = deps.clock;
+  }
+
+  /** Resolves after `ms`, when it is released, or when the seeder hangs up. */
+  async hold(seeder: SeederId, ms: number, signal: AbortSignal): Promise<void> {
+    this.release(seeder);
+    const hold = { untilMs: this.#clock.monotonicMs() + ms, released: new AbortController() };
+    this.#holds.set(seeder, hold);
+    await orAborted(sleep(ms, this.#clock, hold.released.signal), signal).catch(() => undefined);
+    this.#end(hold);
+  }
+
+  /** When its last hold ended; the present while it lasts. */
+  heldUntilMs(seeder: SeederId): number {
+    return Math.min(this.#holds.get(seeder)?.untilMs ?? 0, this.#clock.monotonicMs());
+  }
+
+  release(seeder: SeederId): void {
+    const hold = this.#holds.get(seeder);
+    if (hold !== undefined) this.#end(hold);
+  }
+
+  releaseAll(): void {
+    for (const hold of this.#holds.values()) this.#end(hold);
+  }
+
+  #end(hold: Hold): void {
+    hold.untilMs = Math.min(hold.untilMs, this.#clock.monotonicMs());
+    hold.released.abort(notNeeded);
+  }
+}
