@@ -13,6 +13,7 @@ import type { LogStore } from './log-store.ts';
 import type { RaftEvent } from './raft-events.ts';
 import type { LogTail } from './raft-options.ts';
 import type { SnapshotSender } from './snapshot-sender.ts';
+import { decodeTicket } from './snapshot-ticket.ts';
 import { bestSuccessor } from './successor.ts';
 import type { Transport } from './transport.ts';
 
@@ -76,8 +77,13 @@ export class Housekeeping {
     return trimmed;
   }
 
-  /** What of these messages may leave: a leader whose disk hangs must not keep its followers quiet. */
+  /** What of these messages may leave: a leader whose disk hangs must not keep its followers quiet. Offers of a state are noted. */
   leaving(messages: readonly Message[]): readonly Message[] {
+    for (const { to, snapshot } of messages) {
+      if (snapshot === undefined) continue;
+      this.#deps.snapshots.told(to as NodeId, decodeTicket(snapshot.data).id);
+      this.#deps.observe({ kind: 'snapshot-offered', peer: to as NodeId, index: snapshot.meta.index as LogIndex });
+    }
     if (!this.#deps.watchdog.hung) return messages;
     return messages.filter((message) => message.type !== 'MsgHeartbeat' && message.type !== 'MsgApp');
   }

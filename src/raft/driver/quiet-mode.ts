@@ -13,7 +13,8 @@ export interface QuietModeDeps {
   readonly clock: Clock;
   readonly core: Pick<RawNode, 'status' | 'basicStatus' | 'tick'>;
   readonly ticker: Pick<Ticker, 'restart'>;
-  /** Nothing on this tracker needs ticks, and every member knows quiet mode. */
+  readonly applied: () => number;
+  /** Nothing else on this tracker needs ticks, and every member knows quiet mode. */
   readonly isIdle: () => boolean;
   readonly wakePeers: () => void;
   readonly changed: () => void;
@@ -65,7 +66,7 @@ export class QuietMode {
   /** Before the core's tick. */
   tick(): void {
     // A follower's tick in quiet mode means that the leader's heartbeat is overdue.
-    if (this.#deps.core.basicStatus().role !== 'leader' || !this.#deps.isIdle()) {
+    if (this.#deps.core.basicStatus().role !== 'leader' || !this.#isIdle()) {
       this.wake();
       return;
     }
@@ -86,7 +87,7 @@ export class QuietMode {
     if (type !== 'MsgHeartbeat' || periodMs === 0 || context.length > 0) return 'other';
     const own = this.#deps.core.basicStatus();
     if (own.lead !== from || own.term !== term) return 'other';
-    if (this.#deps.isIdle()) this.#enter(Math.min(periodMs, this.#periodMs) + this.#electionMs);
+    if (this.#isIdle()) this.#enter(Math.min(periodMs, this.#periodMs) + this.#electionMs);
     else this.#deps.wakePeers();
     return 'beat';
   }
@@ -113,6 +114,11 @@ export class QuietMode {
 
   get #periodMs(): number {
     return limits.quietPeriodElections * this.#electionMs;
+  }
+
+  #isIdle(): boolean {
+    const { commit, lastIndex } = this.#deps.core.basicStatus();
+    return commit === lastIndex && this.#deps.applied() === commit && this.#deps.isIdle();
   }
 
   #checkFollowers(): 'current' | 'behind' {

@@ -13,10 +13,9 @@ import type { ClusterConfig } from './cluster-config.ts';
 import type { PreparedEntry } from './applier.ts';
 import { DiskFloors } from './disk-floors.ts';
 import { DiskWatchdog } from './disk-watchdog.ts';
-import { EarlyCampaign, turnOf } from './early-campaign.ts';
 import type { EntryNote } from './entry-preparer.ts';
 import { FloorWatch } from './floor-watch.ts';
-import { Housekeeping, type Trimmed } from './housekeeping.ts';
+import { Housekeeping } from './housekeeping.ts';
 import { Inbox } from './inbox.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import { LogStorage } from './log-storage.ts';
@@ -25,6 +24,7 @@ import type { LoopDeps, LoopParts } from './loop-parts.ts';
 import { makeCore, step } from './make-core.ts';
 import { canBeTrue, isForLeader, mustBeFetched } from './message-check.ts';
 import { Outbox } from './outbox.ts';
+import { PeerFailures } from './peer-failures.ts';
 import { Proposals } from './proposals.ts';
 import { Proposer } from './proposer.ts';
 import { QuietMode } from './quiet-mode.ts';
@@ -32,7 +32,6 @@ import type { FetchedPart } from './raft-status.ts';
 import { Reads } from './reads.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
-import { decodeTicket } from './snapshot-ticket.ts';
 import { StateOffers } from './state-offers.ts';
 import { StateSide } from './state-side.ts';
 import { Ticker } from './ticker.ts';
@@ -49,6 +48,8 @@ export class RaftLoop<Result> {
   readonly side: StateSide<Result>;
   readonly leader: LeaderWatch;
   readonly proposer: Proposer<Result>;
+  readonly quiet: QuietMode;
+  readonly house: Housekeeping;
   readonly #parts: LoopParts<Result>;
   readonly #deps: LoopDeps<Result>;
   readonly #core: RawNode;
@@ -56,11 +57,9 @@ export class RaftLoop<Result> {
   readonly #ticker: Ticker;
   readonly #append: AppendThread;
   readonly #receiver: SnapshotReceiver;
-  readonly #house: Housekeeping;
   readonly #outbox: Outbox;
   readonly #offers = new StateOffers();
-  readonly #campaign: EarlyCampaign;
-  readonly #quiet: QuietMode;
+  readonly #failures: PeerFailures;
   readonly #electionMs: number;
   #phase: 'ready' | 'running' | 'ended' = 'ready';
   #turn: 'none' | 'scheduled' = 'none';
@@ -80,7 +79,7 @@ export class RaftLoop<Result> {
     this.#receiver = this.#makeReceiver();
     this.#append = new AppendThread({
       store, clock: deps.clock, deliver: this.#deliver, failed: this.#failed,
-      preflight: () => this.#house.lookAtDisk(),
+      preflight: () => this.house.lookAtDisk(),
       install: (at, write) => this.#install(at, write),
       wrote: (batch) => deps.observe({ kind: 'log-written', ...batch }),
     });
@@ -88,9 +87,12 @@ export class RaftLoop<Result> {
     const storage = new LogStorage({ store, applied, confState: parts.config.confState, snapshots: this.snapshots });
     this.#core = makeCore({ id: self.id, applied, timing }, { storage, rng: deps.rng });
     this.#ticker = new Ticker({ tickMs: timing.tickMs }, { clock: deps.clock, wake: () => this.wake() });
-    this.#campaign = new EarlyCampaign({ clock: deps.clock, rng: deps.rng, campaign: () => this.#campaignEarly() });
-    this.#quiet = this.#makeQuiet();
-    this.#house = this.#makeHouse();
+    this.#failures = new PeerFailures({
+      clock: deps.clock, rng: deps.rng, core: this.#core, leader: this.leader,
+      voters: () => this.side.config.confState.voters, guard: (call) => this.#guard(call), wake: () => this.wake(),
+    });
+    this.quiet = this.#makeQuiet();
+    this.house = this.#makeHouse();
     this.proposer = new Proposer({
       self: self.id, core: this.#core, proposals: this.proposals, leader: this.leader, floors: this.floors,
       config: () => this.side.config, urlOf: (peer) => this.transport.urlOf(peer),
@@ -133,20 +135,8 @@ export class RaftLoop<Result> {
     this.wake();
   }
 
-  get isQuiet(): boolean {
-    return this.#quiet.isOn;
-  }
-
   endQuiet(): void {
-    this.#guard(() => this.#quiet.wake());
-  }
-
-  get diskHangs(): boolean {
-    return this.#house.diskHangs;
-  }
-
-  compactNow(): Trimmed {
-    return this.#house.compactNow();
+    this.#guard(() => this.quiet.wake());
   }
 
   /** Ends everything that waits and everything that runs; the stores stay open for `close`. */
@@ -184,11 +174,14 @@ export class RaftLoop<Result> {
       clock, rng, dial, observe, failed: this.#failed,
       received: (message, bytes) => this.#arrived(message, bytes),
       floorHeard: (peer, floor) => this.floors.heard(peer, floor),
-      woken: (by) => this.#guard(() => (by === 'peer' ? this.#quiet.leave() : this.#quiet.wake())),
+      woken: (by) => this.#guard(() => (by === 'peer' ? this.quiet.leave() : this.quiet.wake())),
       gone: (peer) => this.floors.forget(peer),
       removed: () => this.fail(new OffshoreError('member-removed', { name: self.name })),
-      unreachable: (peer) => this.#unreachable(peer),
-      died: (peer) => this.#peerDied(peer),
+      unreachable: (peer) => this.#guard(() => {
+        this.quiet.wake();
+        this.#failures.unreachable(peer);
+      }),
+      died: (peer) => this.#guard(() => this.#failures.died(peer)),
     });
   }
 
@@ -235,14 +228,11 @@ export class RaftLoop<Result> {
   #makeQuiet(): QuietMode {
     return new QuietMode(this.#parts.timing, {
       clock: this.#deps.clock, core: this.#core, ticker: this.#ticker,
-      isIdle: () => {
-        const { commit, lastIndex } = this.#core.basicStatus();
-        const isApplied = commit === lastIndex && this.side.applied.index === commit;
-        return isApplied && this.proposals.size === 0 && this.snapshots.size === 0 && this.#deps.mayBeQuiet?.() === true;
-      },
+      applied: () => this.side.applied.index,
+      isIdle: () => this.proposals.size === 0 && this.snapshots.size === 0 && this.#deps.mayBeQuiet?.() === true,
       wakePeers: () => this.transport.wakePeers(),
       changed: () => {
-        this.#deps.observe({ kind: 'quiet-changed', isQuiet: this.#quiet.isOn });
+        this.#deps.observe({ kind: 'quiet-changed', isQuiet: this.quiet.isOn });
         this.wake();
       },
     });
@@ -266,9 +256,9 @@ export class RaftLoop<Result> {
     if (this.#phase === 'ended') return;
     this.#phase = 'ended';
     this.#ticker.stop();
-    this.#quiet.close();
+    this.quiet.close();
     this.#outbox.close();
-    this.#campaign.disarm();
+    this.#failures.campaign.disarm();
     this.proposals.close(error);
     this.reads.close(error);
     this.appliedWaits.close(error);
@@ -282,7 +272,7 @@ export class RaftLoop<Result> {
     if (received !== undefined) step(this.#core, received);
     // A leader's proposals gather while entries are being written: their own write could not begin before, and followers get them in one message.
     const gathering = this.leader.leads && this.#append.busy;
-    if (this.proposals.queued > 0) this.#quiet.wake();
+    if (this.proposals.queued > 0) this.quiet.wake();
     if (!gathering) this.proposer.proposeQueued();
     const ticks = this.#ticker.takeDue();
     if (ticks) this.#tick();
@@ -290,7 +280,7 @@ export class RaftLoop<Result> {
     if (context !== undefined) this.#core.readIndex(context);
     if (this.#core.hasReady()) this.#handleReady(this.#core.ready(), context === undefined || ticks ? 'all' : 'majority');
     else this.#offers.judge([]);
-    this.#quiet.watchReads(this.reads.size);
+    this.quiet.watchReads(this.reads.size);
     if (!this.#mayDelayApply()) this.side.catchUp();
     if (this.#inbox.size > 0 || (!gathering && this.proposals.queued > 0) || this.#core.hasReady()) this.wake();
   }
@@ -299,7 +289,7 @@ export class RaftLoop<Result> {
     const status = this.#core.basicStatus();
     if (!canBeTrue(message, status)) return this.transport.hangUp(message.from as NodeId);
     this.#outbox.heard(message);
-    this.#quiet.beforeStep(message);
+    this.quiet.beforeStep(message);
     // This tracker led when it was sent; whoever asks will ask again.
     if (isForLeader(message) && status.role !== 'leader') return;
     // Below the second floor nothing is taken that must be written; votes, heartbeats and reads go on.
@@ -308,22 +298,22 @@ export class RaftLoop<Result> {
     // Without an answer the sender takes its offer for lost and makes another.
     else if (this.#offers.idle) this.#receiver.offer(message);
     // A quiet follower takes no ticks, and still has to watch its disk.
-    if (this.#quiet.afterStep(message) === 'beat') this.#house.tick();
+    if (this.quiet.afterStep(message) === 'beat') this.house.tick();
   }
 
   #tick(): void {
-    this.#quiet.tick();
+    this.quiet.tick();
     this.#core.tick();
     this.reads.tick();
     this.proposals.expire(this.#deps.clock.monotonicMs());
     this.#receiver.tick();
-    this.#house.tick();
+    this.house.tick();
   }
 
   #handleReady(ready: Ready, heartbeats: 'all' | 'majority'): void {
     const term = ready.hardState?.term ?? this.#termSeen;
     if (ready.softState !== undefined || term !== this.#termSeen) this.#roleMayHaveChanged();
-    if (term !== this.#termSeen) this.#campaign.giveWay();
+    if (term !== this.#termSeen) this.#failures.campaign.giveWay();
     this.#termSeen = term;
     for (const read of ready.readStates) this.reads.answered({ context: read.context, index: read.index as LogIndex }, this.side.applied.index);
     this.#offers.judge(ready.messages);
@@ -337,20 +327,15 @@ export class RaftLoop<Result> {
   }
 
   #sendOut(messages: readonly Message[]): void {
-    const leaving = this.#house.leaving(messages);
-    for (const message of leaving) {
-      if (message.snapshot === undefined) continue;
-      this.snapshots.told(message.to as NodeId, decodeTicket(message.snapshot.data).id);
-      this.#deps.observe({ kind: 'snapshot-offered', peer: message.to as NodeId, index: message.snapshot.meta.index as LogIndex });
-    }
-    if (leaving.length > 0) this.transport.send(this.#quiet.mark(leaving));
+    const leaving = this.house.leaving(messages);
+    if (leaving.length > 0) this.transport.send(this.quiet.mark(leaving));
   }
 
   #roleMayHaveChanged(): void {
-    this.#quiet.wake();
+    this.quiet.wake();
     const change = this.leader.update(this.#core.basicStatus());
     if (change.lead === 'changed') this.reads.leaderChanged();
-    if (this.leader.lead !== undefined) this.#campaign.disarm();
+    if (this.leader.lead !== undefined) this.#failures.campaign.disarm();
     if (change.leadership === 'lost') this.proposals.leadershipLost(this.proposer.notLeader(), this.#deps.clock.monotonicMs() + this.#electionMs);
   }
 
@@ -398,29 +383,6 @@ export class RaftLoop<Result> {
     // A heartbeat with a context, or its response, holds up a read, and gains nothing from waiting for other input.
     if (message.context.length > 0 && this.#turn === 'none') this.turnNow();
     else this.wake();
-  }
-
-  /** A state that it may have been fetching is offered again as soon as it answers: it is back before its silence would have been noticed. */
-  #unreachable(peer: NodeId): void {
-    this.#guard(() => {
-      this.#quiet.wake();
-      this.#core.reportUnreachable(peer);
-      this.#core.reportSnapshot(peer, 'failed');
-    });
-  }
-
-  #peerDied(peer: NodeId): void {
-    if (this.#phase !== 'running' || this.leader.lead !== peer) return;
-    this.#guard(() => this.#core.forgetLeader());
-    const followers = this.side.config.confState.voters.filter((id) => id !== peer);
-    this.#campaign.arm(turnOf(this.#parts.self.id, followers, this.#core.basicStatus().term));
-    this.wake();
-  }
-
-  #campaignEarly(): void {
-    if (this.leader.lead !== undefined) return;
-    this.#guard(() => this.#core.campaign());
-    this.wake();
   }
 
   #guard(call: () => void): void {

@@ -148,7 +148,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   }
 
   get isQuiet(): boolean {
-    return this.#phase === 'running' && this.#seated?.loop.isQuiet === true;
+    return this.#phase === 'running' && this.#seated?.loop.quiet.isOn === true;
   }
 
   /** Ends quiet mode on all trackers, so that they notice a leader that does not answer. */
@@ -196,7 +196,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   async compactLog(signal: AbortSignal): Promise<Trimmed> {
     const { loop } = this.#mustRun();
     await this.useMachine((machine) => machine.flush());
-    const trimmed = loop.compactNow();
+    const trimmed = loop.house.compactNow();
     while (loop.running && loop.status().firstIndex <= trimmed.through) await sleep(this.#timing.tickMs, this.#deps.clock, signal);
     return trimmed;
   }

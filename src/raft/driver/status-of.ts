@@ -37,7 +37,7 @@ export function statusOf<Result>(parts: StatusParts<Result>): RaftStatus {
     disk: loop.floors.own,
     ...(loop.receiving === undefined ? {} : { receiving: loop.receiving }),
     proposalsWaiting: loop.proposals.size, readsWaiting: loop.reads.size,
-    ...(loop.diskHangs ? { disk: 'hung' } : {}),
+    ...(loop.house.diskHangs ? { disk: 'hung' } : {}),
   };
 }
 
