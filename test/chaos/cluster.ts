@@ -4,6 +4,7 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mustExist } from '../../src/base/assert.ts';
+import { isOffshoreError } from '../../src/base/errors.ts';
 import type { NodeId } from '../../src/base/ids.ts';
 import { sendWithin } from '../../src/rpc/send-within.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
@@ -11,6 +12,7 @@ import type { TrackerSelf } from '../../src/protocol/membership-api.ts';
 import { parseJson } from '../../src/protocol/problem.ts';
 import { pathTo } from '../../src/protocol/routes.ts';
 import type { Answer, Send } from '../../src/protocol/send.ts';
+import { notTrusted } from '../../src/roles/access/dialer.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { HelperProcess } from './helper-process.ts';
 import type { Network } from './network-orders.ts';
@@ -104,7 +106,7 @@ export class ChaosCluster implements AsyncDisposable {
   /** Until others can ask it something; not longer than a start may take. */
   async untilReached(tracker: TrackerProcess): Promise<void> {
     const patience = new Patience(startMsMax);
-    while (!patience.isOver && (await this.#askAt(tracker.url, pathTo('version'))) === undefined) {
+    while (!patience.isOver && !(await this.#listens(tracker))) {
       await new Promise((settle) => setTimeout(settle, pollMs));
     }
   }
@@ -130,18 +132,18 @@ export class ChaosCluster implements AsyncDisposable {
     return answer?.status === 200 ? (parseJson(answer) as TrackerSelf) : undefined;
   }
 
-  /** Past its gate. */
-  #ask(tracker: TrackerProcess, path: string): Promise<Answer | undefined> {
-    return this.#askAt(tracker.directUrl, path);
+  /** Until a new tracker has the state, a client from before a rotation of the secret cannot verify it. */
+  #listens({ url }: TrackerProcess): Promise<boolean> {
+    return this.#get(url, pathTo('version')).then(() => true, (error) => isOffshoreError(error, 'unreachable') && error.details['reason'] === notTrusted);
   }
 
-  /** Undefined when it does not answer. */
-  async #askAt(url: string, path: string): Promise<Answer | undefined> {
-    try {
-      const message = { to: url, method: 'GET', path, headers: {}, body: [] } as const;
-      return await sendWithin(message, answerMs, { send: this.#send, clock: nodeClock }, new AbortController().signal);
-    } catch {
-      return undefined;
-    }
+  /** Past its gate. Undefined when it does not answer. */
+  #ask(tracker: TrackerProcess, path: string): Promise<Answer | undefined> {
+    return this.#get(tracker.directUrl, path).catch(() => undefined);
+  }
+
+  #get(url: string, path: string): Promise<Answer> {
+    const message = { to: url, method: 'GET', path, headers: {}, body: [] } as const;
+    return sendWithin(message, answerMs, { send: this.#send, clock: nodeClock }, new AbortController().signal);
   }
 }

@@ -17,7 +17,7 @@ import { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { trustOf } from '../../../storage/meta/access/lists.ts';
 import type { AccessFact } from '../../../storage/meta/core/access/records.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
-import { certify, type TrackerIdentity, withoutSecret } from './tracker-identity.ts';
+import { addEndorsements, certify, type TrackerIdentity, withoutSecret } from './tracker-identity.ts';
 
 export interface KeeperDeps {
   readonly raft: TrackerRaft;
@@ -56,6 +56,7 @@ export class Keeper {
     }
     identity.node.list.learn(trustOf(metaMachine(raft).rows, fact));
     this.#takeSecret(identity);
+    addEndorsements(identity, fact);
     this.#rests.look();
   }
 
