@@ -17,7 +17,7 @@ import { ClusterSecret } from '../../../security/cluster-secret.ts';
 import { trustOf } from '../../../storage/meta/access/lists.ts';
 import type { AccessFact } from '../../../storage/meta/core/access/records.ts';
 import { metaMachine, type TrackerRaft } from '../tracker-raft.ts';
-import { addEndorsements, certify, type TrackerIdentity, withoutSecret } from './tracker-identity.ts';
+import { certify, type TrackerIdentity, withoutSecret } from './tracker-identity.ts';
 
 export interface KeeperDeps {
   readonly raft: TrackerRaft;
@@ -56,7 +56,6 @@ export class Keeper {
     }
     identity.node.list.learn(trustOf(metaMachine(raft).rows, fact));
     this.#takeSecret(identity);
-    addEndorsements(identity, fact);
     this.#rests.look();
   }
 
@@ -165,13 +164,16 @@ export class Keeper {
   #takeSecret(identity: TrackerIdentity): void {
     const { node, secrets } = identity;
     const secret = secrets.of(node.list.trust.authority);
-    if (secret === undefined || !this.#lacksSecret(identity)) return;
+    if (secret === undefined) return;
     const fact = this.#deps.fact();
+    const endorsements = fact?.authority.key === secret.authority.key ? fact.endorsements : [];
+    // A new tracker gets the secret before its state has the rotation, so its first chain lacks the endorsements.
+    if (!this.#lacksSecret(identity) && node.endorsements.length >= endorsements.length) return;
     try {
       secrets.settle(secret);
     } catch (error) {
       this.#deps.log.warn('access.not-saved', errorFields(error));
     }
-    certify(node, secret, fact?.authority.key === secret.authority.key ? fact.endorsements : []);
+    certify(node, secret, endorsements);
   }
 }

@@ -10,7 +10,6 @@ import { firstTrust } from '../../access/peer-list.ts';
 import { SecretFolder } from '../../access/secret-folder.ts';
 import { toPem } from '../../../security/certificate.ts';
 import type { ClusterSecret } from '../../../security/cluster-secret.ts';
-import type { AccessFact } from '../../../storage/meta/core/access/records.ts';
 
 export interface TrackerIdentity {
   readonly node: NodeIdentity;
@@ -49,13 +48,6 @@ export function certify(node: NodeIdentity, secret: ClusterSecret, endorsements:
     number: secret.authority.number,
     pem: [own, ...endorsements.map((each) => Buffer.from(each, 'base64'))].map(toPem).join(''),
   });
-}
-
-/** A tracker can get a secret before its state has the rotation, as a new one does. Its chain then lacks the endorsements. */
-export function addEndorsements({ node, secrets }: TrackerIdentity, { authority, endorsements }: AccessFact): void {
-  const secret = secrets.of(authority);
-  if (secret !== undefined && node.certified === authority.number && node.endorsements.length < endorsements.length)
-    certify(node, secret, endorsements);
 }
 
 export function withoutSecret(data: string, number?: number): OffshoreError {
