@@ -230,7 +230,7 @@ const bucketRecord = v.object({
 export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
   const value = node.extended?.find(({ name }) => name === s3Attributes.object)?.value;
   if (value === undefined) return undefined;
-  const bare = bareRecord.exec(Buffer.from(value, 'base64').toString('latin1'));
+  const bare = bareRecord.exec(scratch.toString('latin1', 0, scratch.write(value, 'base64')));
   if (bare !== null && bare[2] === node.contentId) return { etag: bare[1], content: bare[2] };
   const json = attributeJson(node, s3Attributes.object);
   const read = json === undefined ? undefined : v.safeParse(objectRecord, json, { abortEarly: true });
@@ -241,8 +241,11 @@ export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): Ob
   return otherChecksum === undefined ? record : { ...record, checksum: otherChecksum };
 }
 
+/** Longer than a bare record. */
+const scratch = Buffer.alloc(256);
+
 /** Most records have nothing else, and parsing them would take half of a listing's time. */
-const bareRecord = /^\{"etag":"([\w-]+)","content":"(\w+)"\}$/;
+const bareRecord = /^\{"etag":"([\w-]{1,64})","content":"(\w{1,64})"\}$/;
 
 /** By the attribute's value: a few buckets are read again and again. */
 const bucketRecords = new Map<string, BucketRecord>();

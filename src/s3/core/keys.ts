@@ -2,6 +2,7 @@
 
 import { withLastResult } from '../../base/last-result.ts';
 import { limits } from '../../base/limits.ts';
+import { splitText } from '../../base/split-text.ts';
 import { exceedsUtf8 } from '../../base/utf8.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { bucketsPath, hasAttribute, reserved, reservedPrefix, s3Attributes } from '../../model/s3.ts';
@@ -17,7 +18,7 @@ export const namesOf = withLastResult(splitKey);
 
 function splitKey(key: string): readonly string[] {
   if (exceedsUtf8(key, limits.s3KeyBytesMax)) throw new S3Error('KeyTooLongError');
-  return (isMarker(key) ? key.slice(0, -1) : key).split('/').map((segment) => {
+  return splitText(isMarker(key) ? key.slice(0, -1) : key, '/').map((segment) => {
     if (exceedsUtf8(segment, limits.nameBytesMax)) throw new S3Error('KeyTooLongError');
     if (segment === '.' || segment === '..' || segment.includes('\0') || segment.startsWith(reservedPrefix))
       throw new S3Error(
@@ -37,7 +38,7 @@ export function isKey(key: string): boolean {
 }
 
 export function pathIn(bucket: string, names: readonly string[] = []): string {
-  return [bucketsPath, bucket, ...names].join('/');
+  return names.reduce((path, name) => `${path}/${name}`, `${bucketsPath}/${bucket}`);
 }
 
 /** The names of the directory with the older versions of a key. */

@@ -4,6 +4,7 @@
 import { textOfCodes } from '../../base/bytes.ts';
 import { withLastResult } from '../../base/last-result.ts';
 import { limits } from '../../base/limits.ts';
+import { splitText } from '../../base/split-text.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import { S3Error } from './errors.ts';
 import { decode, encode, encodePath, type S3Request, splitAt } from './request.ts';
@@ -80,12 +81,7 @@ function liftedHeaders({ headers, parameters }: S3Request): readonly (readonly [
 }
 
 function byHeader(request: S3Request, header: string, sha256: Sha256Hex): Claim {
-  const fields = new Map(
-    header
-      .slice(algorithm.length)
-      .split(',')
-      .map((each) => splitAt(each.trim(), '=')),
-  );
+  const fields = new Map(splitText(header.slice(algorithm.length), ',').map((each) => splitAt(each.trim(), '=')));
   const { headers } = request;
   const timeMs = mustBeNow(request, headers.get('x-amz-date') ?? headers.get('date'));
   const payload = headers.get('x-amz-content-sha256');
@@ -145,23 +141,19 @@ function claimV4(
   if (credential === undefined || signed === undefined || signature === undefined)
     throw new S3Error('AuthorizationHeaderMalformed');
   const { method, path, headers, parameters } = request;
-  const { id, day } = readCredential(credential);
+  const { id, day } = lastCredential(credential);
   const time = signingTimeOf(timeMs);
   if (!time.startsWith(day.date))
     throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
-  const names = signed.split(';');
+  const names = signedNames(signed);
   // Else the holder of a presigned URL could add an ACL, or a source to copy.
   for (const name of ['host', ...headers.keys()]) {
     const mustBeSigned = name === 'host' || (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name));
     if (mustBeSigned && !names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} is not signed`);
   }
-  const sorted = parameters
-    .filter(([name]) => name !== 'X-Amz-Signature')
-    .map(([name, value]) => `${encode(name)}\0${encode(value)}`)
-    .sort();
   let lines = '';
-  for (const name of names) lines += `${name}:${(headers.get(name) ?? '').trim().replace(/[ \t]+/g, ' ')}\n`;
-  const rest = `${sorted.join('&').replaceAll('\0', '=')}\n${lines}\n${signed}\n${payload}`;
+  for (const name of names) lines += `${name}:${canonicalValue(headers.get(name) ?? '')}\n`;
+  const rest = `${canonicalQuery(parameters)}\n${lines}\n${signed}\n${payload}`;
   const stamp = `${time}\n${day.date}/${day.region}/s3/aws4_request`;
   const usual = /^[\w/.~-]*$/.test(path) ? path : encodePath(decode(path));
   const paths = usual === path ? [path] : [usual, path];
@@ -172,6 +164,23 @@ function claimV4(
     stamp,
     texts: paths.map((each) => `${algorithm}\n${stamp}\n${sha256(`${method}\n${each}\n${rest}`)}`),
   };
+}
+
+const signedNames = withLastResult((signed: string): readonly string[] => splitText(signed, ';'));
+const lastCredential = withLastResult(readCredential);
+
+function canonicalValue(value: string): string {
+  return /\s/.test(value) ? value.trim().replace(/[ \t]+/g, ' ') : value;
+}
+
+function canonicalQuery(parameters: S3Request['parameters']): string {
+  if (parameters.length === 0) return '';
+  return parameters
+    .filter(([name]) => name !== 'X-Amz-Signature')
+    .map(([name, value]) => `${encode(name)}\0${encode(value)}`)
+    .sort()
+    .join('&')
+    .replaceAll('\0', '=');
 }
 
 function byOldHeader(request: S3Request, header: string): Claim {

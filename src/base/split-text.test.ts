@@ -1,0 +1,11 @@
+import fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { splitText } from './split-text.ts';
+
+test('it splits as String.prototype.split does, empty parts included', () => {
+  const text = fc.array(fc.constantFrom('/', 'a', '😀')).map((signs) => signs.join(''));
+  fc.assert(fc.property(text, (each) => assert.equal(splitText(each, '/'), each.split('/'))));
+});
+
+test.run();
