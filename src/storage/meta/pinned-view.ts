@@ -67,7 +67,7 @@ export function pinnedView(reader: KvReader, group: number, emptyScans?: EmptySc
 }
 
 /** The length keeps the two ends apart: bodies may hold any character. */
-function rangeName({ from = '', to }: ScanRange): string {
+export function rangeName({ from = '', to }: ScanRange): string {
   return `${from.length} ${from}${to === undefined ? '' : `-${to}`}`;
 }
 

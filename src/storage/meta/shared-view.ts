@@ -7,9 +7,9 @@ import type { Kv, KvPin } from '../kv/kv.ts';
 import { keyHeads } from './core/draft.ts';
 import { type Key, toBytes } from './core/key.ts';
 import { RowMemo } from './core/row-memo.ts';
-import type { Table } from './core/tables.ts';
+import { type Table, tableNumbers } from './core/tables.ts';
 import type { EmptyScans } from './empty-scans.ts';
-import { type PinnedView, pinnedView } from './pinned-view.ts';
+import { type PinnedView, pinnedView, rangeName, type ScannedRow, type ScanRange } from './pinned-view.ts';
 
 export interface SharedViewsDeps {
   readonly kv: Kv;
@@ -63,20 +63,35 @@ export class SharedViews {
     const plain = pinnedView(pin, this.#group, emptyScans);
     const heads = keyHeads(this.#group);
     const rows = new RowMemo<unknown>();
+    const pages = new Map<string, readonly ScannedRow<unknown>[]>();
     let weight = 0;
+    const charge = (bytes: number): void => {
+      weight += bytes;
+      if (weight <= limits.sharedViewBytesMax) return;
+      rows.clear();
+      pages.clear();
+      weight = bytes;
+    };
     const find = <K, V>(table: Table<K, V>, body: string): V | null => {
       const key = ((heads[table.number] as string) + body) as Key;
       const inMemory = plain.index === applied() ? cached(key) : undefined;
       const bytes = inMemory === undefined ? pin.get(toBytes(key)) : (inMemory ?? undefined);
-      weight += rowOverheadBytes + (bytes?.length ?? 0);
-      if (weight > limits.sharedViewBytesMax) {
-        rows.clear();
-        weight = 0;
-      }
+      charge(rowOverheadBytes + (bytes?.length ?? 0));
       return bytes === undefined ? null : table.decode(bytes);
     };
     const get = <K, V>(table: Table<K, V>, name: K) => (rows.get(table, name, find) ?? undefined) as V | undefined;
-    return { pin, view: { ...plain, get }, users: 1 };
+    // Sync tools and file managers list the same directories again and again.
+    const scan = async <K, V>(table: Table<K, V>, range: ScanRange, limit: number) => {
+      if (table.number !== tableNumbers.dirent) return plain.scan(table, range, limit);
+      const name = `${limit} ${range.order} ${rangeName(range)}`;
+      const known = pages.get(name) as readonly ScannedRow<V>[] | undefined;
+      if (known !== undefined) return known;
+      const page = await plain.scan(table, range, limit);
+      charge(page.reduce((sum, { body }) => sum + rowOverheadBytes + body.length, rowOverheadBytes + name.length));
+      pages.set(name, page);
+      return page;
+    };
+    return { pin, view: { ...plain, get, scan }, users: 1 };
   }
 }
 

@@ -140,4 +140,14 @@ test('a key of 500 directories is written', async () => {
   assert.is((await world.list())[0]?.key.length, 1001);
 });
 
+test('a repeated listing shows what has changed in between', async () => {
+  const world = await BucketWorld.make();
+  const keys = async () => (await world.list({ prefix: '', delimiter: '', limit: 5 })).map((row) => row.key);
+  await world.put('a', 'x');
+  assert.equal([await keys(), await keys()], [['a'], ['a']]);
+  await world.put('b', 'x');
+  await world.change('a', deleteKey);
+  assert.equal(await keys(), ['b']);
+});
+
 test.run();
