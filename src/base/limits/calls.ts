@@ -16,6 +16,11 @@ export const callLimits = {
   sharedPageRowsMin: 50,
   /** Ranges of one chunk that are so near each other are one read of the disk. */
   sharedSpanBytesMax: 128 * KiB,
+  /** Small reads stay with one seeder while its calls take no longer. A disk that seeks, or a full link, takes longer. */
+  affinityReadMsMax: 6,
+  /** Shared bodies up to this size go to one coordinator for a period, and then to the next. */
+  affinityWriteBytesMax: 256 * KiB,
+  affinityWriteMs: 60 * second,
   /** A small read or write goes to another seeder after four times the usual time, and no earlier than this. */
   smallCallLateMsMin: 250,
   /** A seeder that was slow is tried again after this time. */
@@ -66,6 +71,8 @@ export const callLimits = {
   pageBytes: 4 * KiB,
   /** Shorter reads and writes go through the page cache. */
   directBytesMin: 512 * KiB,
+  /** Rows of such shorter chunks that wait for the next batch of a seeder's index. It bounds what a start must replay. */
+  deferredIndexRowsMax: 64,
   /** Long reads that a seeder remembers. One that is repeated goes through the page cache, and stays there. */
   directReadsRemembered: 1024,
 } as const;

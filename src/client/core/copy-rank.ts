@@ -46,16 +46,19 @@ export interface CopyRanking {
   readonly healthOf: HealthOf;
   /** How many chunks this client is reading from a seeder. */
   readonly readingFrom?: (seeder: SeederId) => number;
+  /** Comes first among equals. */
+  readonly preferred?: SeederId | undefined;
 }
 
 /** Readers: copies of `now` and `before`. Healthy ones first, then the reader's zone, then those that are not much slower, then the least busy; spread by chunk among equals. */
-export function rankCopies(copies: readonly SeederInfo[], { chunk, zone, nowMs, healthOf, readingFrom }: CopyRanking): readonly SeederInfo[] {
+export function rankCopies(copies: readonly SeederInfo[], { chunk, zone, nowMs, healthOf, readingFrom, preferred }: CopyRanking): readonly SeederInfo[] {
   const slowMs = slowFactor * (1 + Math.min(...copies.map(({ id }) => latencyOf(healthOf(id), nowMs) ?? Infinity)));
   const costOf = (seeder: SeederInfo): number =>
     illness(seeder, healthOf(seeder.id), nowMs) * 10_000
     + (zone !== undefined && seeder.zone !== zone ? 1000 : 0)
     + ((latencyOf(healthOf(seeder.id), nowMs) ?? 0) > slowMs ? 100 : 0)
-    + Math.min(99, readingFrom?.(seeder.id) ?? 0);
+    + Math.min(99, readingFrom?.(seeder.id) ?? 0)
+    + (seeder.id === preferred ? 0 : 0.5);
   return orderBy(spread(copies, chunk), costOf);
 }
 
@@ -67,6 +70,12 @@ export function rankShards<T extends { readonly seeder: SeederInfo }>(questions:
 /** Writers: who coordinates a chunk. Spread by chunk so that load is even; latency does not matter, illness does. */
 export function rankCoordinators(seeders: readonly SeederInfo[], by: { readonly chunk: ChunkId; readonly nowMs: number; readonly healthOf: HealthOf }): readonly SeederInfo[] {
   return orderBy(spread(seeders, by.chunk), (seeder) => illness(seeder, by.healthOf(seeder.id), by.nowMs));
+}
+
+/** For small chunks: the seeders take turns by time, because a seeder handles a run of requests more cheaply than every third one. */
+export function rankCoordinatorsByTime(seeders: readonly SeederInfo[], by: { readonly nowMs: number; readonly healthOf: HealthOf }): readonly SeederInfo[] {
+  const turns = rotate(orderBy(seeders, ({ id }) => id), Math.floor(by.nowMs / limits.affinityWriteMs));
+  return orderBy(turns, (seeder) => illness(seeder, by.healthOf(seeder.id), by.nowMs));
 }
 
 /** The seeders a writer must write to. */
@@ -87,8 +96,12 @@ function latencyOf(health: SeederHealth | undefined, nowMs: number): number | un
 
 /** The first 4 digits name the slice, equal for a whole partition; the next ones are as good as random. */
 function spread<T>(items: readonly T[], chunk: ChunkId): readonly T[] {
+  return rotate(items, Number.parseInt(chunk.slice(8, 14), 16));
+}
+
+function rotate<T>(items: readonly T[], steps: number): readonly T[] {
   if (items.length < 2) return items;
-  const at = Number.parseInt(chunk.slice(8, 14), 16) % items.length;
+  const at = steps % items.length;
   return [...items.slice(at), ...items.slice(0, at)];
 }
 

@@ -104,7 +104,7 @@ export class ChunkReader {
     const layout = layouts.peek();
     const parsed = parseStorageClass(chunk.storageClass);
     if (ranges === undefined || layout === undefined || (parsed?.kind === 'ec' && isCut(parsed, chunk.bytes))) return undefined;
-    const [copy] = this.copiesOf(chunk, layout);
+    const [copy] = this.copiesOf(chunk, layout, ranges.preferred);
     const found = copy && await ranges.read(copy, chunk.storageClass, { chunk: chunk.chunk, offset, bytes }, signal);
     if (copy === undefined || found === undefined || await isRight(found)) return found;
     doubts.tell(copy, chunk);
@@ -112,13 +112,13 @@ export class ChunkReader {
   }
 
   /** The seeders that may have a chunk, best first. */
-  copiesOf(chunk: Omit<ChunkToRead, 'path'>, layout: Layout): readonly SeederInfo[] {
+  copiesOf(chunk: Omit<ChunkToRead, 'path'>, layout: Layout, preferred?: SeederInfo['id']): readonly SeederInfo[] {
     const parsed = parseStorageClass(chunk.storageClass);
     const lists = parsed === undefined ? undefined : listsOf(layout, classCode(parsed), chunk.chunk);
     if (parsed === undefined || lists === undefined) return [];
     const { seeders, clock } = this.#deps;
     const zone = this.#zone === undefined ? {} : { zone: this.#zone };
-    return rankCopies(readersOf(layout, lists, slotsHolding(parsed, chunk.bytes)), { chunk: chunk.chunk, ...zone, nowMs: clock.monotonicMs(), healthOf: seeders.healthOf, readingFrom: seeders.readingFrom });
+    return rankCopies(readersOf(layout, lists, slotsHolding(parsed, chunk.bytes)), { chunk: chunk.chunk, ...zone, nowMs: clock.monotonicMs(), healthOf: seeders.healthOf, readingFrom: seeders.readingFrom, preferred });
   }
 
   async #attempt(chunk: ChunkToRead, tries: Tries, attempt: Attempt): Promise<Uint8Array> {

@@ -4,6 +4,7 @@
 import { SharedCalls } from '../../async/shared-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
+import type { SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { SeederInfo } from '../../model/layout.ts';
 import type { ReadRangesRequest } from '../../protocol/seeder-api.ts';
@@ -20,9 +21,15 @@ interface Lane {
 export class SharedRanges {
   readonly #deps: { readonly seeders: SeederClient; readonly clock: Clock };
   readonly #lanes = new Map<string, Lane>();
+  #preferred: SeederId | undefined;
 
   constructor(deps: { readonly seeders: SeederClient; readonly clock: Clock }) {
     this.#deps = deps;
+  }
+
+  /** A seeder that responds quickly. While there is one, spreading reads would only cost more calls (docs/decisions/0289). */
+  get preferred(): SeederId | undefined {
+    return this.#preferred;
   }
 
   /** Undefined when the seeder has failed, or is late. */
@@ -39,6 +46,7 @@ export class SharedRanges {
       return await lane.calls.run(range, signal);
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
+      if (this.#preferred === seeder.id) this.#preferred = undefined;
       if (error.code === 'no-such-route') lane.unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
       return undefined;
     }
@@ -50,7 +58,10 @@ export class SharedRanges {
     if (known !== undefined) return known;
     const { seeders, clock } = this.#deps;
     const call = async (ranges: readonly Range[], signal: AbortSignal): Promise<readonly Uint8Array[]> => {
+      const beganMs = clock.monotonicMs();
       const body = await seeders.getRanges(seeder, { storageClass, ranges }, signal);
+      if (clock.monotonicMs() - beganMs <= limits.affinityReadMsMax) this.#preferred ??= seeder.id;
+      else if (this.#preferred === seeder.id) this.#preferred = undefined;
       let end = 0;
       return ranges.map(({ bytes }) => {
         end += bytes;

@@ -18,6 +18,7 @@ import { type SlicePlace, sliceRefOf, SliceTable } from './core/inventory.ts';
 import type { Mark } from './core/mark.ts';
 import { WantedTable } from './core/wanted-table.ts';
 import { sameLocation, type Location } from './core/record-format.ts';
+import { DeferredRows, mergeEntries } from './deferred-rows.ts';
 import { IndexChange } from './index-change.ts';
 
 export interface HeldChunk {
@@ -44,6 +45,7 @@ export class ChunkIndex {
   readonly #reader: KvReader;
   readonly #salt: Uint8Array;
   readonly #sha256: Sha256;
+  #deferred = new DeferredRows();
   #cursor = 0 as LogIndex;
   /** Of the one on disk. */
   #isCursorAhead = false;
@@ -110,8 +112,9 @@ export class ChunkIndex {
   }
 
   async getMany(keys: readonly ChunkKey[]): Promise<readonly (ChunkRow | undefined)[]> {
+    const deferred = keys.map((key) => this.#deferred.get(key));
     const values = await this.#reader.getMany(keys.map((key) => rowKey('chunk', key)));
-    return keys.map((key, i) => this.#unlessLost(key, this.#rowOf(values[i])));
+    return keys.map((key, i) => this.#unlessLost(key, deferred[i] ?? this.#rowOf(values[i])));
   }
 
   isLost(key: ChunkKey, row: ChunkRow): boolean {
@@ -137,19 +140,24 @@ export class ChunkIndex {
   /** A change whose rows for `read` are there already, read off the event loop. */
   async begin(read: RowsToRead = {}): Promise<IndexChange> {
     const chunks = await this.#readMany('chunk', read.chunks ?? [], (value) => this.#rowOf(value));
-    const wanted = await this.#readMany('wanted', read.wanted ?? [], numberOf);
+    const wanted = await this.#readMany('wanted', this.wanted.isEmpty ? [] : read.wanted ?? [], numberOf);
     return new IndexChange({
-      chunk: (key) => (chunks.has(keyText(key)) ? chunks.get(keyText(key)) : this.#row(key)),
-      wanted: (key) => (wanted.has(keyText(key)) ? wanted.get(keyText(key)) : numberOf(this.#reader.get(rowKey('wanted', key)))),
+      chunk: (key) => this.#deferred.get(key) ?? readOnce(chunks, key, () => this.#row(key)),
+      wanted: (key) => (this.wanted.isEmpty ? undefined : readOnce(wanted, key, () => numberOf(this.#reader.get(rowKey('wanted', key))))),
       slice: (ref) => this.slices.get(ref),
       segment: (slot) => this.segments.get(slot),
       term: (key) => this.term(key),
     });
   }
 
-  async commit(change: IndexChange, durability: KvDurability): Promise<void> {
-    const writes = change.writes();
-    if (writes.length > 0) await this.#kv.write(writes, durability);
+  /** `replayable`: the change follows from durable records, so its rows may stay in memory until the next batch. */
+  async commit(change: IndexChange, durability: KvDurability | 'replayable'): Promise<void> {
+    const isDeferred = durability === 'replayable' && this.#deferred.add(change);
+    const writes = isDeferred ? [] : [...this.#deferred.writes(), ...change.writes()];
+    if (writes.length > 0) {
+      await this.#kv.write(writes, durability === 'synced' ? 'synced' : 'unsynced');
+      this.#deferred = new DeferredRows();
+    }
     for (const { name, value } of change.slices.values()) if (value !== undefined) this.slices.set(name, value);
     for (const { name, before, value } of change.wanted.values()) this.wanted.change(name, { before, after: value });
     for (const [slot, row] of change.segments) {
@@ -163,7 +171,7 @@ export class ChunkIndex {
     this.#cursor = change.cursor ?? this.#cursor;
     if (change.cursor !== undefined) this.#isCursorAhead = false;
     this.#quarantined += change.quarantined;
-    if (writes.length > 0) this.#version += 1;
+    if (isDeferred || writes.length > 0) this.#version += 1;
   }
 
   /** Moves the cursor in memory only, so that an idle disk stays idle. Losing it costs one look at entries that have nothing for this seeder. */
@@ -176,7 +184,9 @@ export class ChunkIndex {
   /** One page of held chunks of the range, in order of key. */
   async heldPage(range: KvRange, after: ChunkKey | undefined, entries: number): Promise<readonly HeldChunk[]> {
     const from = after === undefined ? range.from : keyAfter(rowKey('chunk', after));
-    const page = await this.#reader.page({ ...range, ...(from === undefined ? {} : { from }) }, { entries });
+    const rest = { ...range, ...(from === undefined ? {} : { from }) };
+    const deferred = this.#deferred.within(rest);
+    const page = mergeEntries(await this.#reader.page(rest, { entries }), deferred).slice(0, entries);
     return page.map(({ key, value }) => ({ key: chunkKeyOf(key), row: this.#decode(value) }));
   }
 
@@ -224,11 +234,10 @@ export class ChunkIndex {
     return this.#kv.flush();
   }
 
-  /** Writes what `skipTo` has left in memory. Only in the writer's turn. */
-  async saveCursor(): Promise<void> {
-    if (!this.#isCursorAhead) return;
+  /** Writes the rows and the cursor that are only in memory. Only in the writer's turn. */
+  async save(): Promise<void> {
     const change = await this.begin();
-    change.setCursor(this.#cursor);
+    if (this.#isCursorAhead) change.setCursor(this.#cursor);
     await this.commit(change, 'unsynced');
   }
 
@@ -237,7 +246,7 @@ export class ChunkIndex {
   }
 
   #row(key: ChunkKey): ChunkRow | undefined {
-    return this.#rowOf(this.#reader.get(rowKey('chunk', key)));
+    return this.#deferred.get(key) ?? this.#rowOf(this.#reader.get(rowKey('chunk', key)));
   }
 
   #rowOf(value: Uint8Array | undefined): ChunkRow | undefined {
@@ -253,7 +262,7 @@ export class ChunkIndex {
     return row !== undefined && this.isLost(key, row) ? undefined : row;
   }
 
-  async #readMany<Value>(family: 'chunk' | 'wanted', keys: readonly ChunkKey[], decode: (value: Uint8Array | undefined) => Value | undefined): Promise<ReadonlyMap<string, Value | undefined>> {
+  async #readMany<Value>(family: 'chunk' | 'wanted', keys: readonly ChunkKey[], decode: (value: Uint8Array | undefined) => Value | undefined): Promise<Map<string, Value | undefined>> {
     // A single row is read when it is needed: a round trip to another thread would take longer.
     if (keys.length <= 1) return new Map();
     const values = await this.#reader.getMany(keys.map((key) => rowKey(family, key)));
@@ -284,6 +293,12 @@ export class ChunkIndex {
 }
 
 const indexFormat = 1;
+
+function readOnce<Value>(known: Map<string, Value | undefined>, key: ChunkKey, read: () => Value | undefined): Value | undefined {
+  const text = keyText(key);
+  if (!known.has(text)) known.set(text, read());
+  return known.get(text);
+}
 
 function numberOf(value: Uint8Array | undefined): number | undefined {
   return value === undefined ? undefined : decodeNumber(value);

@@ -54,9 +54,10 @@ export class ChunkReads {
     const { index, reader } = this.#deps;
     const row = index.get(key);
     if (row === undefined || end > row.bytes) return undefined;
+    const { version } = index;
     const bytes = await reader.bytes(row.at.slot, row.at.offset + row.headBytes + start, end - start);
     // If compaction has moved it meanwhile, the segment may hold another user's bytes by now.
-    const now = index.get(key);
+    const now = index.version === version ? row : index.get(key);
     return bytes.length === end - start && now !== undefined && sameLocation(now.at, row.at) ? bytes : undefined;
   }
 

@@ -372,6 +372,8 @@ for (const [who, meet, code] of [
     const store = await disk.open();
     const chunks = many(10);
     await store.put(chunks.map((chunk) => toStore(chunk, 1)));
+    // Upkeep writes the deferred rows to the index.
+    await store.maintain();
     disk.damageIndex();
     assert.is(await codeOf(meet(store, chunks)), code);
     await store.close();

@@ -265,7 +265,7 @@ export class SegmentChunkStore implements ChunkStore {
   async close(): Promise<void> {
     const { index, reader, writer } = this.#parts;
     // A store that is closed for writes, or fails now, follows those entries again at its next start.
-    const saved = (async () => writer.alone(0, () => index.saveCursor()))().catch(() => undefined);
+    const saved = (async () => writer.alone(0, () => index.save()))().catch(() => undefined);
     await Promise.all([saved, writer.close()]);
     await reader.close();
     await index.close();

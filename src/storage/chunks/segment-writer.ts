@@ -195,7 +195,7 @@ export class SegmentWriter {
       answers.push(decision.answer);
     }
     await this.#active?.makeDurable();
-    await this.#deps.index.commit(change, 'unsynced');
+    await this.#deps.index.commit(change, 'replayable');
     for (const answer of answers) answer();
   }
 

@@ -30,6 +30,10 @@ export class WantedTable {
   /** By class and slot, then by slice; only what is not nothing. */
   readonly #slots = new Map<number, Map<number, WantedTally>>();
 
+  get isEmpty(): boolean {
+    return this.#slots.size === 0;
+  }
+
   change(key: ChunkKey, { before, after }: { readonly before: number | undefined; readonly after: number | undefined }): void {
     const { classCode, shard, slice } = sliceRefOf(key);
     const slices = this.#slots.get(shardKey({ classCode, shard })) ?? new Map<number, WantedTally>();
@@ -38,7 +42,8 @@ export class WantedTable {
     if (after !== undefined) tally = changeWanted(tally, { chunk: key.chunk, bytes: after }, 1);
     if (tally.chunks === 0) slices.delete(slice);
     else slices.set(slice, tally);
-    this.#slots.set(shardKey({ classCode, shard }), slices);
+    if (slices.size === 0) this.#slots.delete(shardKey({ classCode, shard }));
+    else this.#slots.set(shardKey({ classCode, shard }), slices);
   }
 
   /** Slices [first, end) of one class and slot. */

@@ -1,0 +1,60 @@
+// Index rows of small chunks that are durable in a segment, and are written with the next batch of the index
+// (docs/decisions/0289). After a crash, replay makes them again.
+
+import { compareBytes } from '../../base/bytes.ts';
+import { limits } from '../../base/limits.ts';
+import type { ChunkKey } from '../../model/chunk.ts';
+import type { KvEntry, KvRange, KvWrite } from '../kv/kv.ts';
+import { keyText } from './core/chunk-key-codec.ts';
+import { type ChunkRow, encodeChunkRow, rowKey } from './core/index-codec.ts';
+import type { IndexChange } from './index-change.ts';
+
+export class DeferredRows {
+  /** All deferred changes as one. */
+  #sum: IndexChange | undefined;
+  #changes = 0;
+  /** The chunks of `#sum`, encoded by the first scan that needed them. */
+  #entries: readonly KvEntry[] | undefined;
+
+  /** Returns false if the change must be written now. */
+  add(change: IndexChange): boolean {
+    const isSmall = [...change.chunks.values()].every(
+      ({ value }) => value !== undefined && value.bytes < limits.directBytesMin,
+    );
+    const hasOnlyChunks = change.rows > 0 && change.rows === change.chunks.size && change.cursor === undefined;
+    if (!isSmall || !hasOnlyChunks || this.#changes + change.rows > limits.deferredIndexRowsMax) return false;
+    this.#changes += change.rows;
+    this.#entries = undefined;
+    this.#sum ??= change;
+    for (const [name, chunk] of change.chunks) this.#sum.chunks.set(name, chunk);
+    for (const [name, slice] of change.slices) this.#sum.slices.set(name, slice);
+    for (const [slot, segment] of change.segments) this.#sum.segments.set(slot, segment);
+    return true;
+  }
+
+  get(key: ChunkKey): ChunkRow | undefined {
+    return this.#sum?.chunks.get(keyText(key))?.value;
+  }
+
+  /** The chunks of the range, in no order. */
+  within({ from, to }: KvRange): readonly KvEntry[] {
+    this.#entries ??= [...(this.#sum?.chunks.values() ?? [])].flatMap(({ name, value }) =>
+      value === undefined ? [] : [{ key: rowKey('chunk', name), value: encodeChunkRow(value) }],
+    );
+    return this.#entries.filter(
+      ({ key }) =>
+        (from === undefined || compareBytes(key, from) >= 0) && (to === undefined || compareBytes(key, to) < 0),
+    );
+  }
+
+  writes(): readonly KvWrite[] {
+    return this.#sum?.writes() ?? [];
+  }
+}
+
+/** The entries of both, in order of key. Where both have a key, `newer` wins. */
+export function mergeEntries(stored: readonly KvEntry[], newer: readonly KvEntry[]): readonly KvEntry[] {
+  if (newer.length === 0) return stored;
+  const all = [...newer, ...stored].sort((left, right) => compareBytes(left.key, right.key));
+  return all.filter(({ key }, at) => at === 0 || compareBytes(key, (all[at - 1] as KvEntry).key) !== 0);
+}
