@@ -115,14 +115,15 @@ async function get(call: DavCall): Promise<HttpReply> {
     request,
     deps: { files },
   } = call;
-  const { path, node } = await call.mustFind();
+  const opened = await call.tryOpen();
+  const { path, node } = opened ?? (await call.mustFind());
   await call.mustHoldIf({ path, node });
   async function* lines(): AsyncGenerator<string, void, undefined> {
     for await (const entry of below(call, path, 0)) yield `${call.hrefOf(entry.path, entry.node.kind)}\n`;
   }
   if (node.kind === 'directory')
     return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body: inPieces(lines()) };
-  const file = await files.open(path, request.signal);
+  const file = opened?.file ?? (await files.open(path, request.signal));
   try {
     const contentId = file.node.contentId?.slice(0, 32) as ContentId;
     return download(request, path, { node: { ...file.node, contentId }, read: (...wanted) => file.read(...wanted) });

@@ -3,7 +3,7 @@
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
 import { limits } from '../base/limits.ts';
-import type { RemoteFiles } from '../client/remote-files.ts';
+import type { RemoteFile, RemoteFiles } from '../client/remote-files.ts';
 import { judge, type Representation } from '../http/conditions.ts';
 import { readNames } from '../http/core/names-in-url.ts';
 import { pathOfNames, type HttpRequest } from '../http/request.ts';
@@ -51,15 +51,8 @@ export class DavCall {
 
   /** The resource of the request, or of a URL in one of its headers. Of a URL only the path counts: proxies change the rest. */
   async find(url?: string): Promise<Resource> {
-    const { root } = this.deps;
-    const { base, header } = this.request;
-    const [sent = ''] = url?.replace(/^https?:\/\/[^/]*/i, '').split('?') ?? [base + this.request.path];
-    // Some proxies remove the base path from `Destination` too.
-    const top = [base + root, root].find((each) => `${sent}/`.startsWith(`${each}/`));
-    if (top === undefined) throw new DavError(url === undefined ? 404 : 502, `The URL must be below ${base}${root}/`);
-    const names = sent.includes('#') ? undefined : readNames(sent.slice(top.length).replace(/\/+/g, '/'))?.names;
-    if (names === undefined) throw new DavError(400, 'No file can have this name');
-    const userAgent = header('user-agent');
+    const names = this.#namesIn(url);
+    const userAgent = this.request.header('user-agent');
     const forms = names.map((name) => formsOf(name, userAgent));
     const first = pathOfNames(forms.map(([form = '']) => form));
     const node = await this.#stat(first);
@@ -74,6 +67,19 @@ export class DavCall {
       }
     }
     return found;
+  }
+
+  /** Opens the request's file under the usual form of its name, in one read. Undefined when `find` must tell what is there. */
+  async tryOpen(): Promise<{ readonly path: string; readonly node: NodeInfo; readonly file: RemoteFile } | undefined> {
+    const { header, signal } = this.request;
+    const path = pathOfNames(this.#namesIn(undefined).map((name) => formsOf(name, header('user-agent'))[0] ?? ''));
+    try {
+      const file = await this.deps.files.open(path, signal);
+      return { path, node: file.node, file };
+    } catch (error) {
+      if (isOffshoreError(error) && [400, 403, 404, 409].includes(error.row.status)) return undefined;
+      throw error;
+    }
   }
 
   async mustFind(): Promise<Resource & { readonly node: NodeInfo }> {
@@ -178,6 +184,18 @@ export class DavCall {
       ...(operationId === undefined ? {} : { operationId }),
     });
     return outcome as Outcome;
+  }
+
+  #namesIn(url: string | undefined): readonly string[] {
+    const { root } = this.deps;
+    const { base } = this.request;
+    const [sent = ''] = url?.replace(/^https?:\/\/[^/]*/i, '').split('?') ?? [base + this.request.path];
+    // Some proxies remove the base path from `Destination` too.
+    const top = [base + root, root].find((each) => `${sent}/`.startsWith(`${each}/`));
+    if (top === undefined) throw new DavError(url === undefined ? 404 : 502, `The URL must be below ${base}${root}/`);
+    const names = sent.includes('#') ? undefined : readNames(sent.slice(top.length).replace(/\/+/g, '/'))?.names;
+    if (names === undefined) throw new DavError(400, 'No file can have this name');
+    return names;
   }
 
   async #stat(path: string, follow: Follow = 'final-symlink'): Promise<NodeInfo | undefined> {

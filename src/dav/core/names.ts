@@ -25,6 +25,7 @@ function fromExplorer(name: string): string {
 
 /** The stored names that a name in a URL can mean, best first. macOS sends names decomposed, while other systems store them composed. */
 export function formsOf(name: string, userAgent: string | undefined): readonly string[] {
+  if (/^[ -~]*$/.test(name)) return [name];
   const names = isWindowsClient(userAgent) ? [name, fromExplorer(name)] : [name];
   const forms = [...new Set(names.flatMap((each) => [each, each.normalize('NFC'), each.normalize('NFD')]))];
   // Decomposing makes a name longer.
