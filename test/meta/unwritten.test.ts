@@ -29,6 +29,40 @@ test('a batch is not written at once, and queries and the gate see it all the sa
   assert.is(world.machine.storedIndex(), world.index);
 });
 
+test('point reads see a batch without writing it', async () => {
+  const world = await StateWorld.ready();
+  const before = world.index;
+  await applyLater(world, batch('/a'));
+  const stat = (path: string) => world.machine.queries.pointReads((queries) => queries.stat(path, 'never'));
+  assert.is((await stat('/a')).bytes, 2);
+  assert.is(await stat('/b').catch(({ code }) => code), 'not-found');
+  assert.is(world.machine.storedIndex(), before);
+});
+
+test('point reads that scan run again on a pin, even if they catch every error', async () => {
+  const world = await StateWorld.ready();
+  await applyLater(world, batch('/a'));
+  const rows = await world.machine.queries.pointReads((queries) =>
+    queries.pinned((view) => view.scan(direntTable, {}, 10)).catch(() => []),
+  );
+  assert.is(rows.length, 1);
+});
+
+test('point reads never mix the rows of two states', async () => {
+  const world = await StateWorld.ready();
+  await applyLater(world, batch('/other'));
+  const changes = [batch('/a', '/b')];
+  const seen = await world.machine.queries.pointReads((queries) =>
+    queries.pinned(async (view) => {
+      const has = (name: string) => view.get(direntTable, { parent: rootIno, name }) !== undefined;
+      const first = has('a');
+      for (const change of changes.splice(0)) await applyLater(world, change);
+      return [first, has('b'), view.index];
+    }),
+  );
+  assert.equal(seen, [true, true, world.index]);
+});
+
 test('after a crash the log leads to the same state again', async () => {
   const world = await StateWorld.ready();
   await applyLater(world, batch('/a'));

@@ -101,15 +101,15 @@ export class TreeRecalls {
   }
 
   #readFree<T>(holder: string | undefined, query: SharedQuery<T>): Promise<T> {
-    return readLocal(this.#deps.raft, (queries) =>
+    const read = (queries: MetaQueries): Promise<T> =>
       queries.pinned((view) => {
         const leases = view.get(treeLeasesFact, 'only') ?? [];
         const tops = new Set(leases.flatMap((lease) => (lease.holder === holder ? [] : [lease.top])));
         const isFree = (look: () => Look): boolean =>
           tops.size === 0 || treesReached(view, { looks: [look()] }, tops).size === 0;
         return query(view, isFree, queries);
-      }),
-    );
+      });
+    return readLocal(this.#deps.raft, (queries) => queries.pointReads(read));
   }
 
   /** Until the leases that there are now on these trees have ended; others may have been granted by then. */

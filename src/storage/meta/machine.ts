@@ -117,7 +117,8 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     if (opened.progress.index > 0) this.#marks.push({ index: opened.progress.index, hash: opened.hash.total() });
     this.#emptyScans = new EmptyScans(opened.progress.index);
     this.#views = new SharedViews(options, { kv: deps.kv, emptyScans: this.#emptyScans, applied: () => this.#progress.index, cached: (key) => this.#cache.get(key), flush: () => (this.#storedIndex < this.#progress.index ? this.flush() : undefined) });
-    this.queries = new MetaQueries({ group: options.group }, { ...deps, views: this.#views });
+    const applied = { get: this.rows.get, index: () => (this.#isWriting ? undefined : this.#progress.index), hasUnwritten: () => this.#storedIndex < this.#progress.index };
+    this.queries = new MetaQueries({ group: options.group }, { ...deps, views: this.#views, applied });
   }
 
   /** Throws `version-unsupported` for a state of a newer level. */

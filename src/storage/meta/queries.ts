@@ -43,6 +43,7 @@ import { type Thinnable, thinnable, type ThinningPlaces } from './query-thinning
 import { type Yieldable, yieldable } from './query-yieldable.ts';
 import { watched, type WatchRequest } from './query-watch.ts';
 import * as past from './query-past.ts';
+import { type AppliedRows, tryOnApplied } from './applied-view.ts';
 import { pastView } from './past-view.ts';
 import type { PinnedView } from './pinned-view.ts';
 import type { SharedViews } from './shared-view.ts';
@@ -59,13 +60,15 @@ export interface QueriesOptions {
 
 export class MetaQueries {
   readonly #options: QueriesOptions;
-  readonly #views: SharedViews;
+  readonly #views: Pick<SharedViews, 'read'>;
+  readonly #applied: AppliedRows | undefined;
   readonly #sha256: Sha256;
   readonly #clock: Clock;
 
-  constructor(options: QueriesOptions, deps: { readonly views: SharedViews; readonly sha256: Sha256; readonly clock: Clock }) {
+  constructor(options: QueriesOptions, deps: { readonly views: Pick<SharedViews, 'read'>; readonly applied?: AppliedRows; readonly sha256: Sha256; readonly clock: Clock }) {
     this.#options = options;
     this.#views = deps.views;
+    this.#applied = deps.applied;
     this.#sha256 = deps.sha256;
     this.#clock = deps.clock;
   }
@@ -102,6 +105,14 @@ export class MetaQueries {
   /** What taking an operation back would do now; nothing is written. */
   planUndo(target: UndoTarget, user: string): Promise<UndoPlan> {
     return this.pinned((view, tryOut) => planUndo(view, { target, user }, (operations) => tryOut({ user, operations }, 0 as WallMillis)));
+  }
+
+  /** For queries that mostly read single rows: they need not wait for the state to be written. `read` may run twice. */
+  pointReads<Answer>(read: (queries: MetaQueries) => Promise<Answer>): Promise<Answer> {
+    if (this.#applied?.hasUnwritten() !== true) return read(this);
+    const on = (view: PinnedView, pin: KvPin): MetaQueries =>
+      new MetaQueries(this.#options, { views: { read: async (query) => query(view, pin) }, sha256: this.#sha256, clock: this.#clock });
+    return tryOnApplied(this.#applied, (view, pin) => read(on(view, pin))).then((tried) => (tried === undefined ? read(this) : tried.answer));
   }
 
   /** For queries of other files. `tryOut` runs a batch on the same state and writes nothing. */

@@ -3,6 +3,7 @@
 // one that the role would have set. Otherwise the batch is refused in the log, so a repeat still gets its first outcome.
 
 import type { Ino } from '../../../base/ids.ts';
+import { splitText } from '../../../base/split-text.ts';
 import type { Expect } from '../../../model/operation.ts';
 import { bucketsPath } from '../../../model/s3.ts';
 import type { BatchRequest } from '../../../protocol/batch-api.ts';
@@ -23,7 +24,7 @@ export function withExpectation(request: BatchRequest, { by, actor }: Caller, ra
   // A leader has applied everything that was acknowledged.
   mustLead(raft);
   const { rows } = metaMachine(raft);
-  const names = operation.path.slice(bucketsPath.length + 1).split('/');
+  const names = splitText(operation.path.slice(bucketsPath.length + 1), '/');
   const parent = unchangedDirectory(rows, names, request.directories ?? []);
   if (parent === undefined) return request;
   const expecting = (expect: Expect): BatchRequest => ({ ...request, operations: [{ ...operation, expect }] });

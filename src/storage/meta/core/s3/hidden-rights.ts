@@ -2,6 +2,7 @@
 // So from format level 5 on, S3's steps there are authorized against modes that let them through.
 
 import type { Ino } from '../../../../base/ids.ts';
+import { splitText } from '../../../../base/split-text.ts';
 import type { Actor } from '../../../../model/access.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
 import { permits } from '../../../../model/permission.ts';
@@ -15,7 +16,7 @@ import { bucketsIno, isS3 } from './actor.ts';
 export function rowsToAuthorize({ draft, level }: Context, actor: Actor, operation: SingleOperation): Rows {
   const step = level >= 5 && isS3(actor) ? hiddenStep(operation) : undefined;
   if (step === undefined) return draft;
-  const [, top, bucketName = '', ...names] = step.path.split('/');
+  const [, top, bucketName = '', ...names] = splitText(step.path, '/');
   const [bucket] = top === bucketsName ? directoriesOn(draft, bucketsIno(draft), [bucketName]) : [];
   if (bucket === undefined) return draft;
   const isVersions = names[0] === reserved.versions;

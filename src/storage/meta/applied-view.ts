@@ -1,0 +1,41 @@
+// Runs a query on the applied rows, written or not. Where reads and changes alternate, pinning would cost a synced write
+// of the state for each read (docs/decisions/0282). Only single rows can be read so, and only until the state changes.
+
+import type { LogIndex } from '../../base/ids.ts';
+import type { KvPin } from '../kv/kv.ts';
+import type { Rows } from './core/tables.ts';
+import type { PinnedView } from './pinned-view.ts';
+
+export interface AppliedRows extends Rows {
+  /** Of the rows. Undefined while some may be ahead of others. */
+  index(): LogIndex | undefined;
+  hasUnwritten(): boolean;
+}
+
+const needsPin = new Error('The query must run on a pinned state');
+
+/** Undefined when the query must run on a pin, whatever it made of the error that told it so. */
+export async function tryOnApplied<Answer>(
+  rows: AppliedRows,
+  query: (view: PinnedView, pin: KvPin) => Promise<Answer>,
+): Promise<{ readonly answer: Answer } | undefined> {
+  const index = rows.index();
+  if (index === undefined) return undefined;
+  let isValid = true;
+  const abort = (): never => {
+    isValid = false;
+    throw needsPin;
+  };
+  const reject = async (): Promise<never> => abort();
+  const get: Rows['get'] = (table, name) => (isValid && rows.index() === index ? rows.get(table, name) : abort());
+  try {
+    const answer = await query(
+      { index, get, getMany: reject, scan: reject, count: reject },
+      { get: abort, getMany: reject, page: reject, release: reject },
+    );
+    return isValid ? { answer } : undefined;
+  } catch (error) {
+    if (isValid) throw error;
+    return undefined;
+  }
+}
