@@ -3,9 +3,10 @@
 
 import { setFlagsFromString } from 'node:v8';
 
-export function tuneCompiler(): void {
+/** `early` suits a process that spends its time in JavaScript, and not in hashes and system calls. */
+export function tuneCompiler(optimizes: 'early' | 'as-usual'): void {
   // Later versions have a quick compiler between the two tiers, and lack the second flag.
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
-  setFlagsFromString('--interrupt-budget=2500');
+  if (optimizes === 'early') setFlagsFromString('--interrupt-budget=2500');
 }

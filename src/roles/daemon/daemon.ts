@@ -109,7 +109,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
     void (async () => {
       for (const [at, each] of roles.entries()) if (await start(each, at) === 'failed') return;
       // Only now, so that code which runs once at the start is not optimized.
-      tuneCompiler();
+      tuneCompiler(roles.every(({ role }) => role === 'seeder') ? 'as-usual' : 'early');
     })();
   });
 }
