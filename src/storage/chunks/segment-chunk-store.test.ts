@@ -372,8 +372,7 @@ for (const [who, meet, code] of [
     const store = await disk.open();
     const chunks = many(10);
     await store.put(chunks.map((chunk) => toStore(chunk, 1)));
-    // Upkeep writes the deferred rows to the index.
-    await store.maintain();
+    await store.maintain(); // Writes the deferred rows to the index.
     disk.damageIndex();
     assert.is(await codeOf(meet(store, chunks)), code);
     await store.close();
