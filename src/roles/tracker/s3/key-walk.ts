@@ -63,7 +63,10 @@ export function walkKeys(plan: WalkPlan, top: Ino): () => Step | Pause | undefin
 
 function* awaited<Value>(promise: Promise<Value>): Generator<Pause, Value, undefined> {
   const results: Value[] = [];
-  yield { kind: 'pause', done: promise.then((value) => results.push(value)) };
+  const done = promise.then((value) => results.push(value));
+  // A listing of versions has two walks. When one fails, nobody awaits the other.
+  done.catch(() => undefined);
+  yield { kind: 'pause', done };
   return mustExist(results[0], 'a pause is awaited');
 }
 
