@@ -4,9 +4,12 @@ import * as assert from 'uvu/assert';
 import { BucketWorld, bucket } from '../../../../test/meta/bucket-world.ts';
 import { runs } from '../../../../test/support/properties.ts';
 import { compareUtf8 } from '../../../base/utf8.ts';
+import { reserved } from '../../../model/s3.ts';
 import { deleteKey, deleteVersion } from '../../../s3/core/changes.ts';
 import { isKey } from '../../../s3/core/keys.ts';
 import { isDeleteMarker, versionIdOf } from '../../../s3/core/versions.ts';
+import { listKeys } from './key-list.ts';
+import { mustBucket } from './place.ts';
 
 /** Characters on both sides of the slash, and one that UTF-16 and UTF-8 sort differently. */
 const textOf = (maxLength: number) =>
@@ -148,6 +151,30 @@ test('a repeated listing shows what has changed in between', async () => {
   await world.put('b', 'x');
   await world.change('a', deleteKey);
   assert.equal(await keys(), ['b']);
+});
+
+test('a listing of versions whose scans fail leaves no unhandled rejection', async () => {
+  const world = await BucketWorld.make();
+  const failure = new Error('cannot read');
+  const unhandled: unknown[] = [];
+  const note = (error: unknown) => unhandled.push(error);
+  process.on('unhandledRejection', note);
+  let scans = 0;
+  const thrown = await world.read((view) => {
+    const node = mustBucket(view, bucket);
+    // The bucket stands in for its own tree of older versions.
+    const get = (table: never, name: { name?: string }) =>
+      name.name === reserved.versions ? { kind: 'directory', ino: node.ino } : view.get(table, name);
+    const scan = async () => {
+      scans += 1;
+      throw failure;
+    };
+    const asked = { bucket, prefix: '', delimiter: '', limit: 5, versions: 'all' } as const;
+    return listKeys({ ...view, get, scan } as never, node, asked, () => true).catch((error) => error);
+  });
+  await new Promise(setImmediate);
+  process.off('unhandledRejection', note);
+  assert.equal([thrown, scans, unhandled], [failure, 2, []]);
 });
 
 test.run();
