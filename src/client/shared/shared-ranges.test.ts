@@ -6,7 +6,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { SharedRanges } from './shared-ranges.ts';
 
-test('a seeder is preferred from a quick response until a slow one or a failure', async () => {
+test('a seeder is preferred from a quick response until a slow one, a failure or a long silence', async () => {
   const timers = new ManualClock();
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, schedule: timers.schedule.bind(timers) };
@@ -31,6 +31,9 @@ test('a seeder is preferred from a quick response until a slow one or a failure'
   assert.is(await after(2, slowMs), undefined);
   assert.is(await after(3, 1), 3);
   assert.is(await after(3, 'fails'), undefined);
+  assert.is(await after(1, 1), 1);
+  nowMs += limits.latencyBelievedMs;
+  assert.is(await after(2, 1), 2);
 });
 
 test.run();

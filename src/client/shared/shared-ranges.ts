@@ -22,6 +22,7 @@ export class SharedRanges {
   readonly #deps: { readonly seeders: SeederClient; readonly clock: Clock };
   readonly #lanes = new Map<string, Lane>();
   #preferred: SeederId | undefined;
+  #preferredUntilMs = 0;
 
   constructor(deps: { readonly seeders: SeederClient; readonly clock: Clock }) {
     this.#deps = deps;
@@ -52,6 +53,12 @@ export class SharedRanges {
     }
   }
 
+  /** A preference expires unless it is renewed: its seeder may have left the cluster. */
+  #prefer(seeder: SeederId, nowMs: number): void {
+    if (this.#preferred === undefined || nowMs >= this.#preferredUntilMs) this.#preferred = seeder;
+    if (this.#preferred === seeder) this.#preferredUntilMs = nowMs + limits.latencyBelievedMs;
+  }
+
   #laneTo(seeder: SeederInfo, storageClass: string): Lane {
     const name = `${seeder.id} ${seeder.url} ${storageClass}`;
     const known = this.#lanes.get(name);
@@ -60,7 +67,7 @@ export class SharedRanges {
     const call = async (ranges: readonly Range[], signal: AbortSignal): Promise<readonly Uint8Array[]> => {
       const beganMs = clock.monotonicMs();
       const body = await seeders.getRanges(seeder, { storageClass, ranges }, signal);
-      if (clock.monotonicMs() - beganMs <= limits.affinityReadMsMax) this.#preferred ??= seeder.id;
+      if (clock.monotonicMs() - beganMs <= limits.affinityReadMsMax) this.#prefer(seeder.id, beganMs);
       else if (this.#preferred === seeder.id) this.#preferred = undefined;
       let end = 0;
       return ranges.map(({ bytes }) => {
