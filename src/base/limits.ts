@@ -577,8 +577,8 @@ export const limits = {
   transferBacklogMax: 10_000,
   /** Between two looks whether a cluster is back that stopped a transfer. */
   outageRestMs: 15 * second,
-  /** A download that has written so much since the last time has the disk begin with it. */
-  partialSyncBytes: 64 * MiB,
+  /** A download flushes after so many bytes. A longer flush stalls other reads of that disk, such as a seeder's. */
+  partialSyncBytes: 16 * MiB,
   /** A broken-off download leaves what it has from this size on, and less is fetched again; it is looked for once in each of the last so many folders. */
   partialBytesMin: 256 * KiB,
   partialFoldersKept: 1024,
