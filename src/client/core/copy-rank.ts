@@ -3,6 +3,7 @@
 
 import type { ChunkId, SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { rotate } from '../../base/rotate.ts';
 import { seederById, type Layout, type PartitionLists, type SeederInfo } from '../../model/layout.ts';
 
 /** What one seeder did lately. */
@@ -97,12 +98,6 @@ function latencyOf(health: SeederHealth | undefined, nowMs: number): number | un
 /** The first 4 digits name the slice, equal for a whole partition; the next ones are as good as random. */
 function spread<T>(items: readonly T[], chunk: ChunkId): readonly T[] {
   return rotate(items, Number.parseInt(chunk.slice(8, 14), 16));
-}
-
-function rotate<T>(items: readonly T[], steps: number): readonly T[] {
-  if (items.length < 2) return items;
-  const at = steps % items.length;
-  return [...items.slice(at), ...items.slice(0, at)];
 }
 
 function orderBy<T>(items: readonly T[], costOf: (item: T) => number): readonly T[] {

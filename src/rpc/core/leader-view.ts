@@ -3,6 +3,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
+import { rotate } from '../../base/rotate.ts';
 
 export interface LeaderView {
   /** Base URLs, those configured first; bounded by `limits.trackersKnownMax`. */
@@ -92,9 +93,4 @@ function partition<T>(items: readonly T[], isFirst: (item: T) => boolean): reado
 
 function isBaseUrl(text: string): boolean {
   return /^https?:\/\/[^/\s]+$/.test(text);
-}
-
-function rotate<T>(items: readonly T[], turn: number): readonly T[] {
-  const at = items.length === 0 ? 0 : turn % items.length;
-  return [...items.slice(at), ...items.slice(0, at)];
 }

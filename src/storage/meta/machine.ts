@@ -116,8 +116,9 @@ export class MetaMachine implements StateMachine<readonly CommandResult[]> {
     // So that a tracker that has just started can be compared too.
     if (opened.progress.index > 0) this.#marks.push({ index: opened.progress.index, hash: opened.hash.total() });
     this.#emptyScans = new EmptyScans(opened.progress.index);
-    this.#views = new SharedViews(options, { kv: deps.kv, emptyScans: this.#emptyScans, applied: () => this.#progress.index, cached: (key) => this.#cache.get(key), flush: () => (this.#storedIndex < this.#progress.index ? this.flush() : undefined) });
-    const applied = { get: this.rows.get, index: () => (this.#isWriting ? undefined : this.#progress.index), hasUnwritten: () => this.#storedIndex < this.#progress.index };
+    const hasUnwritten = (): boolean => this.#storedIndex < this.#progress.index;
+    this.#views = new SharedViews(options, { kv: deps.kv, emptyScans: this.#emptyScans, applied: () => this.#progress.index, cached: (key) => this.#cache.get(key), flush: () => (hasUnwritten() ? this.flush() : undefined) });
+    const applied = { get: this.rows.get, index: () => (this.#isWriting ? undefined : this.#progress.index), hasUnwritten };
     this.queries = new MetaQueries({ group: options.group }, { ...deps, views: this.#views, applied });
   }
 

@@ -50,7 +50,7 @@ export class WantedTable {
   sum(range: { readonly classCode: ClassCode; readonly shard: number; readonly first: number; readonly end: number }): WantedTally {
     const slices = this.#slots.get(shardKey(range));
     let total = nothingWanted;
-    if (slices === undefined || slices.size === 0) return total;
+    if (slices === undefined) return total;
     for (let slice = range.first; slice < range.end; slice += 1) {
       const each = slices.get(slice);
       if (each !== undefined) total = { chunks: total.chunks + each.chunks, bytes: total.bytes + each.bytes, sum: addToDigest(total.sum, each.sum) };
