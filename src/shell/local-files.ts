@@ -1,13 +1,14 @@
 // The local disk as the shell uses it; beside it only transfer/ imports node:fs, for files that are on their way. Owns: names as strict UTF-8,
 // errors as codes of our table, sources that notice a file changing under an upload.
 
-import { accessSync, closeSync, constants, fstatSync, lstatSync, open, read, type Stats, statSync } from 'node:fs';
+import { accessSync, closeSync, constants, fstatSync, lstatSync, open, openSync, read, readSync, type Stats, statSync } from 'node:fs';
 import * as fs from 'node:fs/promises';
+import type { InlineCalls } from '../async/inline-calls.ts';
 import { isOffshoreError, messageOf, OffshoreError } from '../base/errors.ts';
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import { concatBytes } from '../base/bytes.ts';
 import { joinPath } from '../base/fs-path.ts';
-import { MiB } from '../base/limits.ts';
+import { limits, MiB } from '../base/limits.ts';
 import { decodeTextFile, normalizeText } from '../base/text-file.ts';
 import { decodeUtf8 } from '../base/utf8.ts';
 import type { FileSource } from '../client/remote-files.ts';
@@ -123,19 +124,20 @@ export async function makeLocalDirectory(path: string): Promise<'made' | 'was-th
  * A file to upload. Each read opens it anew, so that a tree of a million files holds no descriptors. The caller has looked
  * at the file, so only opening and reading may wait for the disk; the other calls need no thread.
  */
-export async function openLocalSource(path: string): Promise<FileSource> {
+export async function openLocalSource(path: string, inline?: InlineCalls): Promise<FileSource> {
   const first = await guarded(path, async () => statSync(checked(path)));
   if (!first.isFile()) throw new OffshoreError(first.isDirectory() ? 'is-a-directory' : 'not-a-file', { path });
   await guarded(path, async () => accessSync(path, constants.R_OK));
+  const calls = first.size <= limits.inlineReadBytesMax ? inline : undefined;
   return {
     kind: 'file', bytes: first.size,
     read: (offset, length, into) => guarded(path, async () => {
-      const descriptor = await openDescriptor(path);
+      const descriptor = await (calls?.run(() => openSync(path, 'r'), () => openDescriptor(path)) ?? openDescriptor(path));
       try {
         const now = fstatSync(descriptor);
         // Half of one version and half of the next must never become a file: chunks are read at different times.
         if (now.ino !== first.ino || now.size !== first.size || now.mtimeMs !== first.mtimeMs) throw new OffshoreError('changed', { path });
-        return await readFully(readerOf(descriptor), offset, length, into);
+        return await readFully(readerOf(descriptor, calls), offset, length, into);
       } finally {
         closeSync(descriptor);
       }
@@ -152,10 +154,10 @@ function openDescriptor(path: string): Promise<number> {
   return new Promise((resolve, reject) => open(path, 'r', (error, descriptor) => (error === null ? resolve(descriptor) : reject(error))));
 }
 
-function readerOf(descriptor: number): Readable {
-  return {
-    read: (...place) => new Promise((resolve, reject) => read(descriptor, ...place, (error, bytesRead) => (error === null ? resolve({ bytesRead }) : reject(error)))),
-  };
+function readerOf(descriptor: number, calls: InlineCalls | undefined): Readable {
+  const threaded: Readable['read'] = (...place) => new Promise((resolve, reject) => read(descriptor, ...place, (error, bytesRead) => (error === null ? resolve({ bytesRead }) : reject(error))));
+  if (calls === undefined) return { read: threaded };
+  return { read: async (...place) => calls.run(() => ({ bytesRead: readSync(descriptor, ...place) }), () => threaded(...place)) };
 }
 
 /** Exactly so many bytes, in the memory that is given or in their own; a file that ends earlier has changed. */

@@ -46,6 +46,7 @@ export interface LocalProgram {
 /** Calls of the system for extended attributes, those of a link itself; null where there is none of that name. */
 export interface DiskAttributes {
   listAttributes(path: string): Promise<readonly string[]>;
+  listAttributesSync(path: string): readonly string[];
   getAttribute(path: string, name: string): Promise<Uint8Array | null>;
   setAttribute(path: string, name: string, value: Uint8Array): Promise<void>;
 }

@@ -16,6 +16,7 @@ const { signal } = new AbortController();
 const labelled = async (): Promise<DiskAttributes> =>
   ({
     listAttributes: async () => ['user.a', 'user.b'],
+    listAttributesSync: () => ['user.a', 'user.b'],
     getAttribute: async (_path: string, name: string) => Buffer.from(name),
   }) as unknown as DiskAttributes;
 

@@ -3,6 +3,7 @@ import { symlink, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { diskAttributes } from '../../../test/support/disk-attributes.ts';
+import { ManualClock } from '../../../test/support/manual-clock.ts';
 import { withTempFolder } from '../../../test/support/temp-folder.ts';
 import { toBase64 } from '../../base/base64.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
@@ -14,7 +15,7 @@ test('extended attributes come back as they were set: empty ones, bytes that are
     await writeFile(path, 'x');
     await writeFile(`${folder}/plain`, 'x');
     await symlink('plain', `${folder}/link`);
-    const labels = new DiskLabels({ diskAttributes });
+    const labels = new DiskLabels({ clock: new ManualClock(), diskAttributes });
     const set = [
       { name: 'user.bytes', value: toBase64(Uint8Array.of(0, 255, 10, 32)) },
       { name: 'user.none', value: '' },
@@ -40,10 +41,11 @@ test('extended attributes come back as they were set: empty ones, bytes that are
 
 test('a file with a name among its attributes that is not UTF-8 travels without them, and that is told', async () => {
   const told: string[] = [];
-  const listAttributes = (path: string) =>
-    Promise.reject(new Error(path === '/odd' ? 'Invalid attribute: "user.\\xFF"' : 'No such file (os error 2)'));
-  const addon = { ...(await diskAttributes()), listAttributes };
-  const labels = new DiskLabels({ diskAttributes: async () => addon }, (path, reason) =>
+  const listAttributesSync = (path: string) => {
+    throw new Error(path === '/odd' ? 'Invalid attribute: "user.\\xFF"' : 'No such file (os error 2)');
+  };
+  const addon = { ...(await diskAttributes()), listAttributesSync };
+  const labels = new DiskLabels({ clock: new ManualClock(), diskAttributes: async () => addon }, (path, reason) =>
     told.push(`${path}: ${reason}`),
   );
   assert.equal(await labels.read(['/odd', '/gone']), [[], []]);
@@ -51,7 +53,7 @@ test('a file with a name among its attributes that is not UTF-8 travels without 
 });
 
 test('a program without the addon carries none, and says why', async () => {
-  const labels = new DiskLabels({ diskAttributes: async () => undefined });
+  const labels = new DiskLabels({ clock: new ManualClock(), diskAttributes: async () => undefined });
   assert.equal(await labels.read(['/', '/tmp']), [[], []]);
   assert.match((await labels.write('/tmp', { name: 'user.x', value: '' })) ?? '', 'built without');
 });

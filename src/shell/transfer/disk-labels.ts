@@ -1,6 +1,7 @@
 // Extended attributes of files on the local disk, a link's own. Node.js has no call for them: an addon makes those of the system. Where it cannot be
 // loaded, files travel without them, and that is said.
 
+import { InlineCalls } from '../../async/inline-calls.ts';
 import { fromBase64, toBase64 } from '../../base/base64.ts';
 import { messageOf } from '../../base/errors.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
@@ -19,11 +20,13 @@ export type Unreadable = (path: string, reason: string) => void;
 export class DiskLabels {
   readonly #load: ShellDeps['diskAttributes'];
   readonly #unreadable: Unreadable;
+  readonly #inline: InlineCalls;
   #calls: Promise<DiskAttributes | undefined> | undefined;
 
-  constructor(deps: Pick<ShellDeps, 'diskAttributes'>, unreadable: Unreadable = () => undefined) {
+  constructor(deps: Pick<ShellDeps, 'diskAttributes' | 'clock'>, unreadable: Unreadable = () => undefined) {
     this.#load = deps.diskAttributes;
     this.#unreadable = unreadable;
+    this.#inline = new InlineCalls(deps.clock);
   }
 
   /** Of each path in turn; none where they cannot be read. */
@@ -58,7 +61,10 @@ export class DiskLabels {
   /** A file that went, or a disk without them, has none. */
   async #namesAt(calls: DiskAttributes, path: string): Promise<readonly string[]> {
     try {
-      return await calls.listAttributes(path);
+      return await this.#inline.run(
+        () => calls.listAttributesSync(path),
+        () => calls.listAttributes(path),
+      );
     } catch (error) {
       // What the system refuses has a number; this is the addon, which takes no name that is not UTF-8. Nor does the cluster.
       if (!/ \(os error \d+\)$/.test(messageOf(error))) this.#unreadable(path, 'a name among them is not UTF-8');

@@ -2,6 +2,8 @@
 // their names, so that two of them can be compared without holding either.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
+import { InlineCalls } from '../../async/inline-calls.ts';
+import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { ContentId, LogIndex } from '../../base/ids.ts';
@@ -10,7 +12,7 @@ import { compareUtf8 } from '../../base/utf8.ts';
 import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
-import { findLocal, listLocal, openLocalSource, readLocalLink, realLocal } from '../local-files.ts';
+import { findLocal, findLocalNow, listLocal, openLocalSource, readLocalLink, realLocal } from '../local-files.ts';
 import type { DiskLabels } from './disk-labels.ts';
 import { isPartialName } from './partial-file.ts';
 
@@ -100,15 +102,19 @@ export interface LocalSideDeps {
   /** Absent where nobody asks for extended attributes. */
   readonly labels?: Pick<DiskLabels, 'read'>;
   readonly topLink?: TopLink;
+  /** With it, cached entries are read without threads. */
+  readonly clock?: Clock;
 }
 
 export class LocalSide implements TreeSide {
   readonly #top: string;
   readonly #deps: LocalSideDeps;
+  readonly #calls: InlineCalls | undefined;
 
   constructor(top: string, deps: LocalSideDeps) {
     this.#top = top.replace(/\/+$/, '') || '/';
     this.#deps = deps;
+    this.#calls = deps.clock && new InlineCalls(deps.clock);
   }
 
   pathOf(below: string): string {
@@ -153,7 +159,8 @@ export class LocalSide implements TreeSide {
 
   /** Undefined for what went meanwhile. */
   async #look(path: string, name: string): Promise<TreeEntry | undefined> {
-    const node = await findLocal(path, 'never');
+    const threaded = (): Promise<TreeNode | undefined> => findLocal(path, 'never');
+    const node = await (this.#calls === undefined ? threaded() : this.#calls.run(() => findLocalNow(path), threaded));
     if (node?.kind !== 'symlink') return node === undefined ? undefined : { name, node };
     return { name, node: { ...node, target: await readLocalLink(path) } };
   }

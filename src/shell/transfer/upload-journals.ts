@@ -1,6 +1,7 @@
 // The journals of one command's uploads: one for each large file, by its path. Those that nobody came back for are removed after a while.
 
 import * as fs from 'node:fs/promises';
+import { InlineCalls } from '../../async/inline-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { limits, second } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
@@ -21,17 +22,19 @@ export interface UploadJournalsDeps {
 
 export class UploadJournals {
   readonly #deps: UploadJournalsDeps;
+  readonly #calls: InlineCalls;
   readonly #open = new Map<string, UploadJournal>();
   #prepared: Promise<'ready' | 'refused'> | undefined;
 
   constructor(deps: UploadJournalsDeps) {
     this.#deps = deps;
+    this.#calls = new InlineCalls(deps.clock);
   }
 
   /** The file to upload, with its journal if it is large. */
   async source(path: string): Promise<FileSource> {
     const { folder, clock, sha256 } = this.#deps;
-    const source = await openLocalSource(path);
+    const source = await openLocalSource(path, this.#calls);
     if (folder === undefined || source.bytes < limits.journalledBytesMin) return source;
     const { dev, ino, size, mtimeNs, ctimeNs } = await guarded(path, () => fs.stat(path, { bigint: true }));
     if (clock.wallMs() - Number(ctimeNs / 1_000_000n) < settledMs) return source;

@@ -211,7 +211,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
     const { to, transfers, journals } = tree;
     const compare = this.#compare;
     const { labels } = this;
-    const source = new LocalSide(tree.source.path, { files: remote, labels, onBadName: (path, error) => this.failWith(`cannot upload ${quoteName(path)}`, path, error) });
+    const source = new LocalSide(tree.source.path, { files: remote, labels, clock: this.session.deps.clock, onBadName: (path, error) => this.failWith(`cannot upload ${quoteName(path)}`, path, error) });
     const maker = this.#maker(remote, to);
     const { rng } = this.session.deps;
     const carrier = new UploadCarrier({ ...this.#options({}), transfers }, { files: remote, from: source, maker, journals, rng, view: this.view, onReceipt: (receipt) => this.#tellShortfall(receipt) });

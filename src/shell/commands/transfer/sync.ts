@@ -69,7 +69,7 @@ Files of equal size and time are skipped. Only with --delete does it remove file
 
   #sideOf(remote: RemoteFiles, { side, path }: SidedPath): TreeSide {
     if (side === 'remote') return new RemoteSide(path, remote);
-    return new LocalSide(path, { files: remote, labels: this.labels, onBadName: (name, error) => this.failWith(`cannot upload ${quoteName(name)}`, name, error) });
+    return new LocalSide(path, { files: remote, labels: this.labels, clock: this.session.deps.clock, onBadName: (name, error) => this.failWith(`cannot upload ${quoteName(name)}`, name, error) });
   }
 
   get #compare(): Comparison {
