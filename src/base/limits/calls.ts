@@ -66,15 +66,17 @@ export const callLimits = {
   /** Samples that wait to be handed to prom-client together. */
   metricSamplesMax: 256,
 
-  // Direct I/O on segments (docs/decisions/0285).
-  /** Offsets and lengths are multiples of this. */
-  pageBytes: 4 * KiB,
+  // System calls on the main thread.
   /** A system call that takes longer has waited for a device. */
   inlineCallMsMax: 0.1,
   threadedCallsAfterSlow: 32,
   /** One of so many calls goes to a thread anyway, so that timers, sockets and signals get their turn. */
   inlineCallsMax: 256,
   inlineReadBytesMax: 64 * KiB,
+
+  // Direct I/O on segments (docs/decisions/0285).
+  /** Offsets and lengths are multiples of this. */
+  pageBytes: 4 * KiB,
   /** Shorter reads and writes go through the page cache. */
   directBytesMin: 512 * KiB,
   /** Rows of such shorter chunks that wait for the next batch of a seeder's index. It bounds what a start must replay. */

@@ -6,6 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ChunkId, ClusterId, SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import { rotate } from '../../base/rotate.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { shardQuestions, type ShardQuestion } from '../../erasure/shard-order.ts';
 import { joinVerified, type ShardSource } from '../../erasure/join-verified.ts';
@@ -102,7 +103,7 @@ export class ChunkSource {
     const places = slotsHolding(fromClassCode(wanted.classCode), wanted.bytes);
     const now = (lists?.now ?? []).slice(0, places).filter((id) => id !== this.#self());
     const before = (lists?.before ?? []).filter((id) => !now.includes(id));
-    return [...turned(now, wanted.chunk), ...before].flatMap((id) => seederById(layout, id) ?? []).filter((seeder) => this.#mayAnswer(seeder));
+    return [...rotate(now, sliceOf(wanted.chunk)), ...before].flatMap((id) => seederById(layout, id) ?? []).filter((seeder) => this.#mayAnswer(seeder));
   }
 
   /** Any K shards will do, so here too each chunk begins with another seeder: parity is read as often as data. */
@@ -134,7 +135,7 @@ export class ChunkSource {
       onWrong: () => names.delete(seeder.name),
     });
     const { first, further } = shardQuestions(layout, lists, code);
-    const sources = [...turned(first, wanted.chunk), ...further].filter(({ seeder }) => this.#mayAnswer(seeder)).map(toSource);
+    const sources = [...rotate(first, sliceOf(wanted.chunk)), ...further].filter(({ seeder }) => this.#mayAnswer(seeder)).map(toSource);
     const joined = await joinVerified({ chunk: wanted.chunk, code, sources: [...here, ...sources], delayMs: limits.shardPatienceMs }, this.#deps, signal);
     return { bytes: joined.bytes, blockCrcs: joined.blockCrcs, from: [...names].join('+'), askedMs };
   }
@@ -155,10 +156,4 @@ export class ChunkSource {
     if (answer.status !== 200) throw fromProblemAnswer(answer, source.name);
     return concatBytes(answer.body);
   }
-}
-
-/** The same order, beginning elsewhere. */
-function turned<T>(items: readonly T[], chunk: ChunkId): readonly T[] {
-  const first = items.length === 0 ? 0 : sliceOf(chunk) % items.length;
-  return [...items.slice(first), ...items.slice(0, first)];
 }
