@@ -41,8 +41,8 @@ export class SeederSeat {
   readonly abandoned = new AbandonedChunks({ clock: this.clock });
   readonly collector: Collector;
   readonly #world: FeedWorld;
-  readonly #layout: LayoutView;
-  readonly #follower: FeedFollower;
+  readonly layout: LayoutView;
+  readonly follower: FeedFollower;
 
   static async in(world: FeedWorld, options: SeatOptions = {}): Promise<SeederSeat> {
     const files = new MemoryFileIo();
@@ -55,9 +55,9 @@ export class SeederSeat {
     const { clock, upkeep } = this;
     this.#world = world;
     this.store = new MemoryChunkStore({ cluster: clusterId, ...(totalBytes === undefined ? {} : { totalBytes }) }, { clock, sha256 });
-    this.#layout = new LayoutView({ stopping: never, read: async () => (await world.layout()).layout });
-    const common = { store: this.store, layout: this.#layout, upkeep, pace: new Pace({ clock, upkeep }), clock, log: silentLog };
-    this.#follower = new FeedFollower({ self }, { ...common, trackers: world, ledger });
+    this.layout = new LayoutView({ stopping: never, read: async () => (await world.layout()).layout });
+    const common = { store: this.store, layout: this.layout, upkeep, pace: new Pace({ clock, upkeep }), clock, log: silentLog };
+    this.follower = new FeedFollower({ self }, { ...common, trackers: world, ledger });
     this.collector = new Collector({ self, incarnation: `i${id}` as Incarnation }, { ...common, trackers, abandoned: this.abandoned });
   }
 
@@ -77,8 +77,8 @@ export class SeederSeat {
 
   /** To the end of the feed, and hears what the trackers ask for. */
   async follow(): Promise<void> {
-    await this.#layout.refresh(never);
-    await this.#follower.round(never);
+    await this.layout.refresh(never);
+    await this.follower.round(never);
     this.upkeep.obey(await this.#world.state.machine.queries.upkeepOrders());
   }
 

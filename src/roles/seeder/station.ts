@@ -165,7 +165,7 @@ export class Station {
       followed();
       this.#rests.look();
       // A quiet leader releases the heartbeat that it holds as soon as anything is written.
-      if (this.#heartbeat.isQuiet) await this.#rests.rest(limits.quietSafetyMs, () => !this.#heartbeat.isQuiet, signal);
+      if (this.#heartbeat.isQuiet) await this.#rests.rest(limits.quietSafetyMs, () => !this.#heartbeat.isQuiet || this.#follower.hasWork, signal);
       else await this.#follower.wait(signal);
       this.#rests.look();
     });

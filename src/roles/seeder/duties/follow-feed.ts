@@ -65,6 +65,8 @@ export class FeedFollower {
   #own: { readonly version: LogIndex; readonly partitions: readonly OwnPartition[] } | undefined;
   /** Versions of the layout and the ledger when they were last found to agree. */
   #agreed: string | undefined;
+  /** Version of the layout whose partitions the last round listed. */
+  #listedLayout: LogIndex | undefined;
   #state: 'catching-up' | 'following' = 'catching-up';
 
   constructor(
@@ -91,7 +93,13 @@ export class FeedFollower {
       await this.#startOver(layout, signal);
     }
     await this.#resolveDoubts(layout, signal);
+    this.#listedLayout = layout.version;
     this.#state = 'following';
+  }
+
+  /** A round is due, even if the feed has nothing new: heartbeats and puts bring layouts too, at any time. */
+  get hasWork(): boolean {
+    return this.#doubts.size > 0 || this.#layout.current()?.version !== this.#listedLayout;
   }
 
   /**
@@ -100,7 +108,7 @@ export class FeedFollower {
    */
   async wait(signal: AbortSignal): Promise<void> {
     const layout = this.#layout.current();
-    if (layout === undefined || this.#doubts.size > 0) return;
+    if (layout === undefined || this.hasWork) return;
     const after = this.#store.cursor();
     const page = await this.#trackers.feed({ seeder: this.#self(), after, known: layout.version }, signal).catch((error: unknown) => {
       // The next round starts over.
