@@ -1,4 +1,4 @@
-// The pools and caches of this process, which it empties when it is idle (`platform/idle-memory.ts`).
+// The pools and caches of this process, which it empties when it is idle (`platform/memory/idle-memory.ts`).
 
 export interface SpareMemory {
   /** Drops what is not in use now. */

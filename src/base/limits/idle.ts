@@ -22,6 +22,8 @@ export const idleLimits = {
   /** A process checks so often whether it was idle, which means that it used less than this share of a core. */
   idleCheckMs: 30 * second,
   idleCpuShare: 0.02,
+  /** On a busy machine it must have been idle at so many checks in a row. */
+  idleChecksOnBusyMachine: 10,
   /** An idle process releases memory if it has grown by this much since it last did. */
   idleGrowthBytes: 4 * MiB,
 } as const;

@@ -15,7 +15,7 @@ import { LogMemory } from '../../observe/log-memory.ts';
 import { openMetrics } from '../../observe/metrics.ts';
 import { TimerDelays } from '../../observe/timer-delays.ts';
 import { httpSend } from '../../platform/http-send.ts';
-import { releaseMemoryWhenIdle } from '../../platform/idle-memory.ts';
+import { releaseMemoryWhenIdle } from '../../platform/memory/idle-memory.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { stderrSink } from '../../platform/log-sink.ts';
 import { mustBeMounted } from '../../platform/mounted-disk.ts';

@@ -3,11 +3,12 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { sleep } from '../async/sleep.ts';
-import { releaseSpareMemory } from '../async/spare-memory.ts';
-import type { Clock } from '../base/clock.ts';
-import { limits } from '../base/limits.ts';
-import { loadBundledAddon, systemName } from './bundled-file.ts';
+import { sleep } from '../../async/sleep.ts';
+import { releaseSpareMemory } from '../../async/spare-memory.ts';
+import type { Clock } from '../../base/clock.ts';
+import { limits } from '../../base/limits.ts';
+import { loadBundledAddon, systemName } from '../bundled-file.ts';
+import { IdlePeriods, readCpuTimes } from './idle-periods.ts';
 
 /** Names of the addon beside the bundle, by system. There is none for systems without glibc. */
 declare const OFFSHORE_FFI_ADDONS: Readonly<Record<string, string>>;
@@ -20,12 +21,11 @@ interface Ffi {
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
   let release: (() => Promise<void>) | undefined;
   let leanBytes = 0;
+  const periods = new IdlePeriods(readCpuTimes());
   while (!signal.aborted) {
-    const before = process.cpuUsage();
     await sleep(limits.idleCheckMs, clock, signal).catch(() => undefined);
-    const { user, system } = process.cpuUsage(before);
-    const isIdle = (user + system) / 1000 < limits.idleCheckMs * limits.idleCpuShare;
-    if (signal.aborted || !isIdle || process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes) continue;
+    if (signal.aborted || periods.end(readCpuTimes()) === 'wait') continue;
+    if (process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes) continue;
     release ??= prepareRelease();
     await release();
     leanBytes = process.memoryUsage.rss();

@@ -1,0 +1,33 @@
+// When an idle process cleans up, alone and beside busy ones.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { IdlePeriods } from './idle-periods.ts';
+
+const idle = { processMs: 100, machineBusyMs: 1000 };
+const besideBusy = { processMs: 100, machineBusyMs: 45_000 };
+const working = { processMs: 5000, machineBusyMs: 6000 };
+
+/** Index of the period after which it first cleans up, on two cores. */
+function firstCleanUp(used: readonly (typeof idle)[]) {
+  let times = { processMs: 0, machineBusyMs: 0, machineIdleMs: 0 };
+  const periods = new IdlePeriods(times);
+  return used.findIndex(({ processMs, machineBusyMs }) => {
+    times = {
+      processMs: times.processMs + processMs,
+      machineBusyMs: times.machineBusyMs + machineBusyMs,
+      machineIdleMs: times.machineIdleMs + 60_000 - machineBusyMs,
+    };
+    return periods.end(times) === 'clean-up';
+  });
+}
+
+test('a process cleans up once both it and its machine are idle', () => {
+  assert.is(firstCleanUp([working, besideBusy, idle]), 2);
+});
+
+test('on a machine that stays busy it cleans up after ten idle periods in a row', () => {
+  assert.is(firstCleanUp([besideBusy, working, ...Array(20).fill(besideBusy)]), 11);
+});
+
+test.run();
