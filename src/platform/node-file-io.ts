@@ -11,6 +11,7 @@ import { totalBytes } from '../base/bytes.ts';
 import { limits } from '../base/limits.ts';
 import type { Caching, DiskSpace, FileHandle, FileIo } from '../storage/file-io.ts';
 import { DirectFile, pageEnd, pageStart } from './direct-file.ts';
+import { SyncedFile } from './synced-file.ts';
 
 const openFlags = {
   read: constants.O_RDONLY,
@@ -94,6 +95,10 @@ class NodeFileHandle implements FileHandle {
   readonly #file: fs.FileHandle;
   readonly #mode: keyof typeof openFlags;
   #directFile: DirectFile | undefined;
+  #syncedFile: SyncedFile | undefined;
+  /** Counts the changes that need an fdatasync. An earlier process may have left some. */
+  #changes = 1;
+  #changesSynced = 0;
 
   constructor(path: string, file: fs.FileHandle, mode: keyof typeof openFlags) {
     this.#path = path;
@@ -115,9 +120,50 @@ class NodeFileHandle implements FileHandle {
     return bytes;
   }
 
-  /** Whole pages are written before the two that are cut: the kernel fails a direct write that meets a dirty page which it cannot drop. */
   async write(offset: number, parts: readonly Uint8Array[], caching: Caching = 'cache'): Promise<void> {
-    if (caching === 'cache') return this.#writeCached(offset, parts);
+    // Where an fdatasync is due anyway, writing through would flush the disk twice.
+    if (caching === 'write-through' && this.#changesSynced === this.#changes) {
+      this.#syncedFile ??= new SyncedFile(this.#file);
+      if (await this.#syncedFile.write(offset, parts)) return;
+    }
+    await (caching === 'bypass' ? this.#writeDirect(offset, parts) : this.#writeCached(offset, parts));
+    this.#changes += 1;
+  }
+
+  async sync(): Promise<void> {
+    const changes = this.#changes;
+    if (this.#syncedFile === undefined || this.#changesSynced < changes) await this.#file.datasync();
+    this.#changesSynced = changes;
+  }
+
+  /** Synced, so that size and blocks are settled before the first record. Where blocks cannot be reserved, zeros take them, which costs as much as the data will. */
+  async preallocate(bytes: number): Promise<void> {
+    if (!(await reserveBlocks(this.#path, bytes))) await this.#writeZeros(bytes);
+    await this.#file.sync();
+  }
+
+  async truncate(bytes: number): Promise<void> {
+    await this.#file.truncate(bytes);
+    this.#changes += 1;
+  }
+
+  async size(): Promise<number> {
+    return (await this.#file.stat()).size;
+  }
+
+  async close(): Promise<void> {
+    await this.#directFile?.close();
+    await this.#syncedFile?.close();
+    await this.#file.close();
+  }
+
+  #direct(): DirectFile {
+    this.#directFile ??= new DirectFile(this.#file, this.#mode === 'read' ? openFlags.read : openFlags.update);
+    return this.#directFile;
+  }
+
+  /** Whole pages are written before the two that are cut: the kernel fails a direct write that meets a dirty page which it cannot drop. */
+  async #writeDirect(offset: number, parts: readonly Uint8Array[]): Promise<void> {
     const from = pageEnd(offset);
     const to = pageStart(offset + totalBytes(parts));
     let at = from;
@@ -129,34 +175,6 @@ class NodeFileHandle implements FileHandle {
     }
     if (at === from) return this.#writeCached(offset, parts);
     await Promise.all([this.#writeCached(offset, firstOf(parts, from - offset)), this.#writeCached(at, withoutFirst(parts, at - offset))]);
-  }
-
-  async sync(): Promise<void> {
-    await this.#file.datasync();
-  }
-
-  /** Synced, so that size and blocks are settled before the first record. Where blocks cannot be reserved, zeros take them, which costs as much as the data will. */
-  async preallocate(bytes: number): Promise<void> {
-    if (!(await reserveBlocks(this.#path, bytes))) await this.#writeZeros(bytes);
-    await this.#file.sync();
-  }
-
-  async truncate(bytes: number): Promise<void> {
-    await this.#file.truncate(bytes);
-  }
-
-  async size(): Promise<number> {
-    return (await this.#file.stat()).size;
-  }
-
-  async close(): Promise<void> {
-    await this.#directFile?.close();
-    await this.#file.close();
-  }
-
-  #direct(): DirectFile {
-    this.#directFile ??= new DirectFile(this.#file, this.#mode === 'read' ? openFlags.read : openFlags.update);
-    return this.#directFile;
   }
 
   /** pwritev may write less than asked: what is left is written again from where it stopped. */

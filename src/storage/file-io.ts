@@ -1,7 +1,10 @@
 // Port: files and folders with explicit durability. Implementations: platform/node-file-io, test/support/memory-file-io, the simulator's disk.
 
-/** `bypass`: nobody is expected to read these bytes soon, so they need not pass through the page cache. Only a hint; it makes nothing durable. */
-export type Caching = 'cache' | 'bypass';
+/**
+ * `bypass`: nobody is expected to read these bytes soon, so they need not pass through the page cache. `write-through`: a `sync` follows
+ * this write at once. Both are only hints: callers count on `sync` alone.
+ */
+export type Caching = 'cache' | 'bypass' | 'write-through';
 
 export interface FileHandle {
   /** Exactly `length` bytes from `offset`, fewer only at the end of the file. */

@@ -2,6 +2,7 @@
 // when it cannot look (no strace, or ptrace is refused).
 
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { constants, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { randomBytes, createHash } from 'node:crypto';
 import { test } from 'uvu';
@@ -82,8 +83,9 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
     const follower = ['tracker-1', 'tracker-2', 'tracker-3'].find((name) => name !== leader) ?? '';
     const tracers = new Map([leader, follower, ...seeders].map((name) => [name, new Tracer(cluster.pid(name) ?? 0, cluster.path(`${name}.trace`))]));
     const traces = new Map<string, readonly TracedCall[]>();
-    const body = randomBytes(2_500_000);
+    const [body, small] = [randomBytes(2_500_000), randomBytes(5000)];
     await writeFile(cluster.path('chunked'), body);
+    await writeFile(cluster.path('small'), small);
     await writeFile(cluster.path('inline'), 'a few bytes');
     const receipts: string[] = [];
     try {
@@ -94,6 +96,7 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
       }
       receipts.push(await put(cluster, 'chunked'));
       receipts.push(await put(cluster, 'inline'));
+      await put(cluster, 'small');
       // The third copy of the chunk is finished behind the acknowledgement.
       await untilWhole(cluster);
       await pause(1500);
@@ -102,9 +105,10 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
     }
     const traceOf = (name: string): readonly TracedCall[] => traces.get(name) ?? [];
 
-    const chunk = createHash('sha256').update(body).digest();
-    const durableAt = seeders.map((name) => showSeeder(name, traceOf(name), chunk));
-    showCoordinator(traceOf, durableAt, chunk);
+    for (const chunk of [body, small].map((each) => createHash('sha256').update(each).digest())) {
+      const durableAt = seeders.map((name) => showSeeder({ name, pid: cluster.pid(name) ?? 0 }, traceOf(name), chunk));
+      showCoordinator(traceOf, durableAt, chunk);
+    }
     for (const [i, name] of ['traced-chunked', 'traced-inline'].entries()) {
       const index = indexOf(receipts[i] ?? '');
       seen(`${follower} accepts entry ${index} (${name})`, durableWrite(traceOf(follower), /raft-log\/\d+\.log$/, name), acceptance(traceOf(follower), index));
@@ -114,8 +118,10 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
 });
 
 /** Its answer to the chunk comes after the sync of the segment with the chunk's record; answers when that was. */
-function showSeeder(name: string, trace: readonly TracedCall[], chunk: Buffer): number {
-  const durable = durableWrite(trace, /segments\/\d+\.seg$/, chunk.toString('latin1'));
+function showSeeder({ name, pid }: { name: string; pid: number }, trace: readonly TracedCall[], chunk: Buffer): number {
+  const flagsOf = (descriptor: number): string => /^flags:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/fdinfo/${descriptor}`, 'utf8'))?.[1] ?? '0';
+  const hasDsync = (descriptor: number): boolean => (Number.parseInt(flagsOf(descriptor), 8) & constants.O_DSYNC) !== 0;
+  const durable = durableWrite(trace, /segments\/\d+\.seg$/, chunk.toString('latin1'), hasDsync);
   const answer = answerToFrame(trace, chunk) ?? answerTo(trace, `PUT /v1/chunks/copies%3D3/${chunk.toString('hex')}`);
   assert.is(answer.bytes.startsWith('HTTP/') ? statusOf(answer) : answer.bytes.charCodeAt(5), 201);
   seen(`${name} answers 201 to the chunk`, durable, answer);

@@ -64,6 +64,19 @@ const rules: Readonly<Record<string, (io: FileIo, folder: string) => Promise<voi
     });
   },
 
+  'writing through changes no byte, before and after a sync and in any number of parts': async (io, folder) => {
+    await withFile(io, `${folder}/file`, async (file) => {
+      const written = [1, 3, 5000, 2].map((count) => Array.from({ length: count }, () => randomBytes(3)));
+      let offset = 0;
+      for (const parts of written) {
+        await file.write(offset, parts, 'write-through');
+        await file.sync();
+        offset += 3 * parts.length;
+      }
+      assert.ok(Buffer.concat(written.flat()).equals(await file.read(0, offset + 1)));
+    });
+  },
+
   'a read is short only at the end of the file': async (io, folder) => {
     await withFile(io, `${folder}/file`, async (file) => {
       await file.write(0, [bytes(1, 2, 3)]);

@@ -20,10 +20,11 @@ export interface Durable {
   readonly sync: TracedCall;
 }
 
-/** Throws when there is no such write, or no successful sync that began after it. */
-export function durableWrite(calls: readonly TracedCall[], file: RegExp, named: string): Durable {
+/** Throws when there is no such write, or no successful sync that began after it. A write to a descriptor with O_DSYNC is its own sync. */
+export function durableWrite(calls: readonly TracedCall[], file: RegExp, named: string, hasDsync = (_descriptor: number): boolean => false): Durable {
   const write = calls.find((call) => isWriteTo(call, file) && call.bytes.includes(named));
   if (write === undefined) throw new Error(`nothing of that name was written to ${file}`);
+  if (write.outcome === 'ok' && hasDsync(write.descriptor)) return { write, sync: write };
   const writtenAt = write.end;
   const sync = calls.find((call) => syncCalls.has(call.name) && call.target === write.target && writtenAt !== undefined && call.begin > writtenAt && call.outcome === 'ok');
   if (sync === undefined) throw new Error(`${write.target} was written and never synced`);

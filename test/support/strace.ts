@@ -4,6 +4,8 @@
 export interface TracedCall {
   readonly thread: number;
   readonly name: string;
+  /** The first argument. */
+  readonly descriptor: number;
   /** What `-yy` says the first argument is: a path, or `TCP:[127.0.0.1:1->127.0.0.1:2]`. */
   readonly target: string;
   /** All strings among the arguments and the result, joined, one character a byte; each at most as long as `-s` says. */
@@ -60,7 +62,7 @@ export function parseTrace(text: string): readonly TracedCall[] {
 function toCall(thread: number, open: Open, done: { readonly text: string; readonly end: number; readonly endTime: number } | undefined): TracedCall {
   const text = done?.text ?? open.text;
   return {
-    thread, name: open.name, target: unescaped(/^\d+<(.*?)>(?=\s*(?:[,)]|$))/.exec(text)?.[1] ?? ''), bytes: stringsOf(text),
+    thread, name: open.name, descriptor: Number.parseInt(text, 10), target: unescaped(/^\d+<(.*?)>(?=\s*(?:[,)]|$))/.exec(text)?.[1] ?? ''), bytes: stringsOf(text),
     begin: open.begin, end: done?.end, beginTime: open.beginTime, endTime: done?.endTime,
     outcome: done === undefined ? 'unfinished' : / = -1 /.test(text) ? 'failed' : 'ok',
   };

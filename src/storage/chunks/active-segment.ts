@@ -67,7 +67,7 @@ export class ActiveSegment {
     if (this.#parts.length === 0) return;
     const parts = joinSmall(this.#parts);
     this.#parts = [];
-    await this.#handle.write(this.#durable, parts, this.#tail - this.#durable < limits.directBytesMin ? 'cache' : 'bypass');
+    await this.#handle.write(this.#durable, parts, this.#tail - this.#durable < limits.directBytesMin ? 'write-through' : 'bypass');
     await this.#handle.sync();
     this.#durable = this.#tail;
   }

@@ -1,0 +1,31 @@
+// Writes to an open file through a second descriptor with O_DSYNC, which returns when the bytes are durable.
+// That is one round trip to the thread pool, where a write and an fdatasync are two.
+
+import { constants, writev } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { totalBytes } from '../base/bytes.ts';
+import { limits } from '../base/limits.ts';
+
+export class SyncedFile {
+  readonly #opened: Promise<FileHandle | undefined>;
+
+  constructor(file: FileHandle) {
+    // By descriptor, because the file's name may be another file's by now.
+    this.#opened = open(`/proc/self/fd/${file.fd}`, constants.O_WRONLY | constants.O_DSYNC).catch(() => undefined);
+  }
+
+  /** False when not all of it is durable, as on a system without /proc: the caller then writes it as usual. */
+  async write(offset: number, parts: readonly Uint8Array[]): Promise<boolean> {
+    const file = await this.#opened;
+    if (file === undefined || parts.length > limits.writePartsMax) return false;
+    return new Promise((resolve, reject) => {
+      writev(file.fd, [...parts], offset, (error, written) =>
+        error ? reject(error) : resolve(written === totalBytes(parts)),
+      );
+    });
+  }
+
+  async close(): Promise<void> {
+    await (await this.#opened)?.close();
+  }
+}
