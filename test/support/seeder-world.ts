@@ -170,9 +170,10 @@ export class SeederWorld {
       this.layoutReads += 1;
       return Promise.resolve(this.layout);
     } });
-    const coordinator = new Coordinator({ id: () => self, name: `s${id}` as NodeName, cluster: () => cluster }, { store, layout, hasher: plainHasher, send, clock, log: silentLog, stopping: stopping.signal, ...(relays === undefined ? {} : { relays }) });
+    const abandoned = new AbandonedChunks({ clock });
+    const coordinator = new Coordinator({ id: () => self, name: `s${id}` as NodeName, cluster: () => cluster }, { store, abandoned, layout, hasher: plainHasher, send, clock, log: silentLog, stopping: stopping.signal, ...(relays === undefined ? {} : { relays }) });
     const app = createApi({ log: silentLog, clock, metrics: noMetrics, cluster: () => cluster, onBug: (error) => { throw error; } });
-    const station = { store, coordinator, layout, unnamed: new UnnamedChunks({ store }), abandoned: new AbandonedChunks({ clock }), stamps: new StampGuard({ cursor: () => store.cursor(), readIndex: async () => this.layout.version }) };
+    const station = { store, coordinator, layout, unnamed: new UnnamedChunks({ store }), abandoned, stamps: new StampGuard({ cursor: () => store.cursor(), readIndex: async () => this.layout.version }) };
     mountChunkApi(app, { station: () => station, hasher: plainHasher, self: () => self, ...(invited === undefined ? {} : { invited }) });
     this.network.connect(`http://s${id}`, app);
     return { id: self, ...station, app };

@@ -30,6 +30,9 @@ export const callLimits = {
   /** After a call has ended, the next one waits for its callers while they return within so long of each other, and at most `sharedLingerMsMax`. */
   sharedLingerMs: 4,
   sharedLingerMsMax: 30,
+  /** Shared bodies that a gateway or an S3 role has stored stay in its memory, up to so many bytes and so long. */
+  recentBodiesBytesMax: 8 * MiB,
+  recentBodiesMs: 20 * second,
   /** A call that takes longer no longer holds up the next one. */
   sharedStallMs: 50,
   /** A node that lacks the route for shared calls is asked again after this time. */
@@ -49,6 +52,15 @@ export const callLimits = {
   spareHeartbeatMs: 5,
   /** A follower that no commit waits for gets new entries at most this much later, with those that followed them. */
   spareAppendMs: 50,
+  /** A copy of a small chunk that no acknowledgement waits for is relayed at most this much later, with those that followed it. */
+  spareRelayMs: 100,
+  spareRelayBytesMax: 64 * KiB,
+  /** A pack of so many leaves at once. */
+  spareRelaysMax: 32,
+  /** A coordinator waits so long for the seeders that it asked first, before it asks the others too. */
+  spareRelayLateMs: 10,
+  /** It finds out so often which seeder is the quickest. */
+  spareRelayRaceMs: 1 * second,
   /** A leader evaluates up to so many entries while they are replicated; more wait for their commit. */
   anticipatedEntriesMax: 64,
   /** Batches with fewer operations read their rows as they go: finding them ahead would take longer. */

@@ -34,6 +34,10 @@ export class AbandonedChunks {
     if (mark !== undefined) mark.state = 'rescued';
   }
 
+  isAbandoned(name: ChunkName): boolean {
+    return this.#marks.get(nameText(name))?.state === 'abandoned';
+  }
+
   /** A chunk that a file has named is an ordinary one again. */
   follow({ events }: FeedPage): void {
     if (this.#marks.size === 0) return;

@@ -2,12 +2,12 @@
 // (docs/ARCHITECTURE.md, "Write"). It answers once `min` copies are durable and lets the rest finish behind; it never
 // counts a copy that its seeder has not acknowledged as durable.
 
-import { assert, mustExist } from '../../base/assert.ts';
+import { assert, AssertionError, mustExist } from '../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ChunkId, ClusterId, LogIndex, NodeName, SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { concatBytes, equalBytes, totalBytes } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { CancelTimer, Clock } from '../../base/clock.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { ChunkKey } from '../../model/chunk.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
@@ -20,8 +20,10 @@ import type { Answer, Message, Send } from '../../protocol/send.ts';
 import type { RelayLines } from '../../platform/relays/relay-lines.ts';
 import type { ChunkStore, ChunkToStore } from '../../storage/chunks/chunk-store.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
+import type { AbandonedChunks } from './abandoned-chunks.ts';
 import { standingOf, type LayoutView, type Standing } from './layout-view.ts';
 import { PutQueue } from './put-queue.ts';
+import { SpareRelays } from './relays/spare-relays.ts';
 import { bodiesOf } from './stored-body.ts';
 
 export interface WriteRequest {
@@ -66,6 +68,7 @@ export class Coordinator {
   readonly #self: { readonly id: () => SeederId; readonly name: NodeName; readonly cluster: () => ClusterId };
   readonly #store: ChunkStore;
   readonly #puts: PutQueue;
+  readonly #abandoned: AbandonedChunks;
   readonly #layout: LayoutView;
   readonly #hasher: ChunkHasher;
   readonly #send: Send;
@@ -74,6 +77,7 @@ export class Coordinator {
   readonly #stopping: AbortSignal;
   /** Connections for single chunks; absent where there are no sockets. */
   readonly #relays: RelayLines | undefined;
+  readonly #spare: SpareRelays<Relay>;
   /** Until when a seeder that failed a relay is left out. */
   readonly #restingUntil = new Map<SeederId, number>();
   /** Bytes under way to each seeder; one that is far behind is left out as well. */
@@ -81,11 +85,12 @@ export class Coordinator {
 
   constructor(
     options: { readonly id: () => SeederId; readonly name: NodeName; readonly cluster: () => ClusterId },
-    deps: { readonly store: ChunkStore; readonly layout: LayoutView; readonly hasher: ChunkHasher; readonly send: Send; readonly clock: Clock; readonly log: Logger; readonly stopping: AbortSignal; readonly relays?: RelayLines },
+    deps: { readonly store: ChunkStore; readonly abandoned: AbandonedChunks; readonly layout: LayoutView; readonly hasher: ChunkHasher; readonly send: Send; readonly clock: Clock; readonly log: Logger; readonly stopping: AbortSignal; readonly relays?: RelayLines },
   ) {
     this.#self = options;
     this.#store = deps.store;
     this.#puts = new PutQueue(deps);
+    this.#abandoned = deps.abandoned;
     this.#layout = deps.layout;
     this.#hasher = deps.hasher;
     this.#send = deps.send;
@@ -93,6 +98,7 @@ export class Coordinator {
     this.#log = deps.log;
     this.#stopping = deps.stopping;
     this.#relays = deps.relays;
+    this.#spare = new SpareRelays(deps);
   }
 
   /** Under which shard number this seeder stores its part of a chunk. Throws `layout-changed` when the sender's list has moved on, or this seeder is not in it. */
@@ -113,18 +119,28 @@ export class Coordinator {
   /** Stores and relays whole chunks, cut where their class says so; resolves when enough copies or shards of every one are durable. Throws `too-few-copies`, `layout-changed` and what the store throws. */
   async storeAndRelay(chunks: readonly ChunkToStore[], request: WriteRequest, signal: AbortSignal): Promise<readonly StoredChunk[]> {
     const flights = await this.#flights(chunks, request, signal);
+    const first = maySpare(flights) ? this.#spare.plan() : 'all';
+    let cancelLate: CancelTimer | undefined;
     await new Promise<void>((resolve, reject) => {
       const settle = (): void => {
         this.#relayTo(this.#relayGroups(flights.filter(isShort)), request, settle);
         const failed = flights.find(isShort);
         if (failed !== undefined) reject(tooFew(failed));
-        else if (flights.every((flight) => flight.holders.length >= flight.min)) resolve();
+        else if (flights.every((flight) => flight.holders.length >= flight.min)) {
+          if (first === 'needed') this.#holdRest(flights, request);
+          resolve();
+        }
         if (flights.every(({ pending, failure }) => pending === 0 && failure === undefined)) request.onBodiesUnused?.();
       };
+      const askRest = (): void => {
+        this.#spare.beginRace();
+        this.#relayTo(this.#relayGroups(flights), request, settle);
+      };
+      if (first === 'needed') cancelLate = this.#clock.schedule(limits.spareRelayLateMs, askRest);
       this.#storeOwn(flights, request, settle, reject);
-      this.#relayTo(this.#relayGroups(flights), request, settle);
+      this.#relayTo(this.#relayGroups(flights, first), request, settle);
       settle();
-    });
+    }).finally(() => cancelLate?.());
     return flights.map((flight) => ({ chunk: flight.chunk, seeders: [...flight.holders] }));
   }
 
@@ -178,11 +194,13 @@ export class Coordinator {
    * Which chunks go to which seeder. Those that rest are left out while enough others remain, and asked after all when one of
    * these fails; the feed makes them whole later.
    */
-  #relayGroups(flights: readonly Flight[]): Map<SeederInfo, Relay[]> {
+  #relayGroups(flights: readonly Flight[], to: 'all' | 'needed' = 'all'): Map<SeederInfo, Relay[]> {
     const groups = new Map<SeederInfo, Relay[]>();
     for (const flight of flights) {
       const awake = flight.untried.filter((share) => !this.#rests(share.seeder));
-      const shares = flight.holders.length + flight.pending + awake.length >= flight.min ? awake : flight.untried;
+      const needed = flight.min - flight.holders.length - flight.pending;
+      const usable = awake.length >= needed ? awake : flight.untried;
+      const shares = to === 'all' ? usable : this.#quickestFirst(usable).slice(0, needed);
       flight.untried = flight.untried.filter((share) => !shares.includes(share));
       flight.pending += shares.length;
       for (const { seeder, body } of shares) {
@@ -192,6 +210,35 @@ export class Coordinator {
       }
     }
     return groups;
+  }
+
+  #quickestFirst(shares: readonly Share[]): readonly Share[] {
+    const quickest = shares.find(({ seeder }) => seeder.id === this.#spare.quickest);
+    return quickest === undefined ? shares : [quickest, ...shares.filter((share) => share !== quickest)];
+  }
+
+  /** The copies that the acknowledgement did not need. */
+  #holdRest(flights: readonly Flight[], { classCode, known, stamp }: WriteRequest): void {
+    for (const [target, group] of this.#relayGroups(flights)) {
+      const send = (held: readonly Relay[]): void => {
+        const wanted = held.filter(({ body }) => this.#isStillWanted(body.key));
+        if (wanted.length > 0) this.#relay(target, wanted, { classCode, known, stamp }, () => undefined);
+      };
+      for (const relay of group) this.#spare.hold(`${target.id} ${classCode} ${known} ${stamp}`, relay, send);
+    }
+  }
+
+  /** A copy that arrives after the others were deleted would stay for a day. One that is wrongly left out is fetched by its seeder. */
+  #isStillWanted(key: ChunkKey): boolean {
+    if (this.#stopping.aborted || this.#abandoned.isAbandoned(key)) return false;
+    try {
+      const own = this.#store.lookup(key);
+      return own !== undefined && own.liveness !== 'condemned';
+    } catch (error) {
+      if (error instanceof AssertionError) throw error;
+      // With this index unreadable, the other seeder's copy is needed all the more.
+      return true;
+    }
   }
 
   #relayTo(groups: ReadonlyMap<SeederInfo, readonly Relay[]>, request: WriteRequest, settle: () => void): void {
@@ -214,6 +261,7 @@ export class Coordinator {
     this.#underWay.set(target.id, (this.#underWay.get(target.id) ?? 0) + bytes);
     this.#sendGroup(target, group, request).then(
       () => {
+        if (group.some(({ flight }) => flight.holders.length < flight.min)) this.#spare.noteStored(target.id);
         for (const { flight } of group) flight.holders.push(target.name);
         finish();
       },
@@ -283,6 +331,13 @@ export class Coordinator {
       ...(request.reach === undefined ? {} : { [headerNames.reach]: request.reach }),
     };
   }
+}
+
+/** One small chunk, of which this seeder stores a whole copy, and which has more copies than its acknowledgement needs. */
+function maySpare(flights: readonly Flight[]): boolean {
+  const [flight] = flights;
+  if (flight === undefined || flights.length > 1 || flight.own?.parts !== flight.whole.parts) return false;
+  return flight.untried.length >= flight.min && totalBytes(flight.whole.parts) <= limits.spareRelayBytesMax;
 }
 
 /** More copies must come than are held or under way. */

@@ -133,8 +133,8 @@ export class Station {
     this.#rests = new Rests({ clock: deps.clock, ...(deps.losesWakeUp === undefined ? {} : { isMissed: deps.losesWakeUp }) });
     this.pace = new Pace({ clock: deps.clock, upkeep: this.upkeep });
     const common = { ...deps, store, layout, upkeep: this.upkeep, pace: this.pace };
-    this.coordinator = new Coordinator({ id: self, name: identity.name, cluster }, common);
     this.abandoned = new AbandonedChunks(deps);
+    this.coordinator = new Coordinator({ id: self, name: identity.name, cluster }, { ...common, abandoned: this.abandoned });
     this.#follower = new FeedFollower({ self }, { ...common, ledger, onPage: (page) => this.abandoned.follow(page) });
     this.#heartbeat = new Heartbeat({ self, incarnation: identity.incarnation }, { ...common, follower: this.#follower });
     this.#beats = new QuietBeats({ heartbeat: this.#heartbeat, clock: deps.clock, onCheck: () => this.#rests.look() });

@@ -1,0 +1,65 @@
+// A write is acknowledged before its last copy is stored. While small chunks follow each other closely, the coordinator
+// relays them at once only to the seeders that the acknowledgement needs, and to the others in packs: a pack costs its seeder
+// one wake-up and one sync (docs/decisions/0293). A copy that is held here and lost is fetched by its seeder, like any other.
+
+import type { Clock } from '../../../base/clock.ts';
+import type { SeederId } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+
+export class SpareRelays<Relay> {
+  readonly #clock: Clock;
+  readonly #packs = new Map<string, { readonly relays: Relay[]; readonly flush: () => void }>();
+  #lastWriteMs = Number.NEGATIVE_INFINITY;
+  #lastRaceMs = Number.NEGATIVE_INFINITY;
+  #quickest: SeederId | undefined;
+
+  constructor(deps: { readonly clock: Clock }) {
+    this.#clock = deps.clock;
+  }
+
+  /** The seeder that won the last race. */
+  get quickest(): SeederId | undefined {
+    return this.#quickest;
+  }
+
+  /** Called for each small write. One that follows a pause goes to all seeders, and so does one in a while: they race. */
+  plan(): 'all' | 'needed' {
+    const nowMs = this.#clock.monotonicMs();
+    const follows = nowMs - this.#lastWriteMs < limits.spareRelayMs;
+    this.#lastWriteMs = nowMs;
+    if (follows && nowMs - this.#lastRaceMs < limits.spareRelayRaceMs) return 'needed';
+    this.beginRace();
+    return 'all';
+  }
+
+  beginRace(): void {
+    this.#lastRaceMs = this.#clock.monotonicMs();
+    this.#quickest = undefined;
+  }
+
+  /** The seeder has stored a copy that an acknowledgement was waiting for. */
+  noteStored(seeder: SeederId): void {
+    this.#quickest ??= seeder;
+  }
+
+  /** Relays with equal `name` can share a request. The `send` of the first one gets them all. */
+  hold(name: string, relay: Relay, send: (relays: readonly Relay[]) => void): void {
+    const pack = this.#packs.get(name) ?? this.#open(name, send);
+    if (pack.relays.push(relay) >= limits.spareRelaysMax) pack.flush();
+  }
+
+  #open(
+    name: string,
+    send: (relays: readonly Relay[]) => void,
+  ): { readonly relays: Relay[]; readonly flush: () => void } {
+    const relays: Relay[] = [];
+    const flush = (): void => {
+      cancel();
+      this.#packs.delete(name);
+      send(relays);
+    };
+    const cancel = this.#clock.schedule(limits.spareRelayMs, flush);
+    this.#packs.set(name, { relays, flush });
+    return { relays, flush };
+  }
+}
