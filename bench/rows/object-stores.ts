@@ -1,7 +1,8 @@
 // S3 requests as programs send them, beside other object stores, and while a seeder is frozen.
 
 import { rm } from 'node:fs/promises';
-import { KiB, MiB } from '../../src/base/limits.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { KiB, limits, MiB } from '../../src/base/limits.ts';
 import { addS3Key } from '../../test/s3/s3-user.ts';
 import type { Bench } from '../harness/bench.ts';
 import { Contender } from '../harness/contender.ts';
@@ -79,7 +80,9 @@ export const frozenSeeder: Row = {
         await withOwnCluster(bench, { s3: 1 }, async ({ live, groups }) => {
           using client = new S3Load({ url: live.url('s3-1'), ...(await addS3Key(live)) }, bench.signal);
           await client.untilReady();
-          for (const each of ['PUT', 'GET', 'PUT'] as const) await client.run(each, load);
+          await client.run('PUT', load);
+          if (verb === 'GET') await untilEvicted(bench);
+          await client.run(verb, load);
           const work = async (): Promise<number> => {
             process.kill(Number(live.pid(`seeder-${1 + (round % 3)}`)), 'SIGSTOP');
             const times = (await client.run(verb, load)).toSorted((left, right) => left - right);
@@ -120,10 +123,17 @@ async function play({ store, contenders }: Entrant, bench: Bench): Promise<void>
     using client = new S3Load(endpoint, bench.signal);
     await client.untilReady();
     for (const verb of ['PUT', 'GET', 'DELETE'] as const) await client.run(verb, first as Load);
-    for (const [work, contender] of contenders)
+    for (const [work, contender] of contenders) {
+      if (work.verb === 'GET' && work.bytes <= limits.bundledBytesMax) await untilEvicted(bench);
       await contender.take({ groups, work: async () => void (await client.run(work.verb, work)) });
+    }
   });
   await serving.finally(() => rm(`${bench.folder}/store`, { recursive: true, force: true }));
+}
+
+/** An S3 role serves small objects that it has just stored from its memory, and these rows measure reads from seeders. */
+function untilEvicted({ signal }: Bench): Promise<void> {
+  return pause(limits.recentBodiesMs, undefined, { signal });
 }
 
 function compare(work: Work, { ours, other }: { readonly ours: Entrant; readonly other: Entrant }): readonly Result[] {

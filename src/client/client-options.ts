@@ -8,6 +8,7 @@ import type { ChunkHasher } from '../erasure/chunk-hasher.ts';
 import type { ClientLog } from './client-log.ts';
 import type { LogIndex } from '../base/ids.ts';
 import type { ClusterIdentity } from '../rpc/cluster-identity.ts';
+import type { RecentBodies } from './shared/recent-bodies.ts';
 
 export interface OffshoreClientOptions {
   /** Base URLs, `http://127.0.0.1:7001`; at least one. Others are learnt from hints. */
@@ -36,4 +37,6 @@ export interface OffshoreClientDeps {
   readonly log?: ClientLog;
   /** For an owner that needs to know which cluster has answered. */
   readonly identity?: ClusterIdentity;
+  /** For clients that share calls; one serves all of a process. */
+  readonly recentBodies?: RecentBodies;
 }

@@ -160,7 +160,7 @@ class OffshoreClient implements ServingFiles {
     const session = new ClientSession({ trackers: this.#trackers, closing: this.#closing.signal });
     this.trees = new ClusterTrees({ trackers: this.#trackers, session, level, clock, rng });
     const zone = options.zone === undefined ? {} : { zone: options.zone };
-    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), hasher, clock, rng, ...(log === undefined ? {} : { log }) });
+    this.#reader = new ChunkReader({ ...zone, timeoutMs, retries }, { layouts: this.#layouts, seeders: this.#seeders, doubts: this.#doubts, ranges: shares && new SharedRanges(shares), recentBodies: deps.recentBodies, hasher, clock, rng, ...(log === undefined ? {} : { log }) });
     this.#bundles = new BundleReader({ layouts: this.#layouts, seeders: this.#seeders, reader: this.#reader, doubts: this.#doubts, hasher, sha256, clock });
     this.#bandwidth = new Bandwidth({ clock });
     this.#downloads = { trackers: this.#trackers, reader: this.#reader, hasher, bandwidth: this.#bandwidth, bundles: this.#bundles };
@@ -176,7 +176,7 @@ class OffshoreClient implements ServingFiles {
         return { copies, lossesSurvived: copies - 1 };
       },
     };
-    this.bodies = new SharedBodies(uploads);
+    this.bodies = new SharedBodies(uploads, deps.recentBodies);
     this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
     const contents = new ClusterContents({ context: this.#uploads, classes: new HeldFileClass({ trackers: this.#trackers, clock }) });
     this.contents = { storeSmall: (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts)), idOf: (bytes) => contents.idOf(bytes) };

@@ -48,6 +48,11 @@ function putMany(user: S3User, folder: string, count: number) {
   });
 }
 
+/** So that it reads from seeders, and not from its memory. */
+async function restartS3() {
+  for (const step of ['stop', 'start'] as const) assert.is((await cluster.cluster(step, 's3-1')).code, 0);
+}
+
 /** The chunk that holds a small file, as root sees it. */
 async function chunkOf(path: string) {
   const { content } = JSON.parse(await cluster.get('tracker-1', `/v1/manifest?path=${path}&bundled=too`));
@@ -63,6 +68,7 @@ test('concurrent PUTs share bundles, but never between users', async () => {
   ];
   assert.ok(new Set(hers).size < hers.length, 'some share a bundle');
   assert.not.ok(hers.some((chunk) => his.includes(chunk)));
+  await restartS3();
   await times(48, async (at) => assert.ok((await ann.must('GET', `/of-ann/${at}`)).bytes.equals(nth(bodies, at))));
 });
 
@@ -242,6 +248,7 @@ test('an object that is deleted permanently leaves no byte in the bundle that it
 test('with one seeder frozen, small requests are served by the others', async () => {
   await knownBucket('frozen');
   const before = await putMany(ann, '/frozen/before', 24);
+  await restartS3();
   process.kill(Number(cluster.pid('seeder-2')), 'SIGSTOP');
   try {
     await putMany(ann, '/frozen/during', 24);
@@ -250,6 +257,22 @@ test('with one seeder frozen, small requests are served by the others', async ()
     );
   } finally {
     process.kill(Number(cluster.pid('seeder-2')), 'SIGCONT');
+  }
+});
+
+test('an object that was just written is read from memory, but only as long as the trackers allow it', async () => {
+  await knownBucket('recent');
+  const [older, newer] = [randomBytes(3000), randomBytes(3000)];
+  for (const body of [older, newer]) await ann.must('PUT', '/recent/object', { body });
+  const seeders = [1, 2, 3].map((number) => Number(cluster.pid(`seeder-${number}`)));
+  for (const pid of seeders) process.kill(pid, 'SIGSTOP');
+  try {
+    assert.ok((await ann.must('GET', '/recent/object')).bytes.equals(newer));
+    assert.is((await bob.ask('GET', '/recent/object')).status, 403);
+    await ann.must('DELETE', '/recent/object');
+    assert.is((await ann.ask('GET', '/recent/object')).status, 404);
+  } finally {
+    for (const pid of seeders) process.kill(pid, 'SIGCONT');
   }
 });
 

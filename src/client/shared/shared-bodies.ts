@@ -12,6 +12,7 @@ import { abandonChunks } from '../write/abandon.ts';
 import { type FileToJoin, joinFiles } from '../write/join-files.ts';
 import { toContent } from '../write/small-contents.ts';
 import type { UploadContext } from '../write/upload-context.ts';
+import type { RecentBodies } from './recent-bodies.ts';
 
 export interface StoredBody {
   readonly content: Exclude<FileContent, { kind: 'inline' }>;
@@ -24,11 +25,13 @@ type Context = Omit<UploadContext, 'bodies'>;
 
 export class SharedBodies {
   readonly #context: Context;
+  readonly #recent: RecentBodies | undefined;
   /** By storage class, so that a class without space fails only its own files. */
   readonly #calls = new Map<string, SharedCalls<Uint8Array, StoredBody>>();
 
-  constructor(context: Context) {
+  constructor(context: Context, recent: RecentBodies | undefined) {
     this.#context = context;
+    this.#recent = recent;
   }
 
   /** Whether a file of this length can be stored here. */
@@ -67,6 +70,7 @@ export class SharedBodies {
     const send = async (chunk: FileToJoin, holding: number): Promise<Omit<StoredBody, 'content'>> => {
       const named = { chunk: chunk.chunk, bytes: chunk.bytes.length };
       const { reach } = writer.judge(named, await writer.send(chunk, grant, signal, pace), grant);
+      if (pace === 'small') this.#recent?.keep(chunk.chunk, chunk.bytes);
       let left = holding;
       const abandon = async (): Promise<void> => {
         left -= 1;

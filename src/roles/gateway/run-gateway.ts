@@ -2,6 +2,7 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
+import { RecentBodies } from '../../client/shared/recent-bodies.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
 import { hashPool } from '../../platform/hash-pool.ts';
@@ -38,7 +39,8 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
   const cluster = new ClusterIdentity();
-  const clientOn = (send: Send): RemoteFiles => createServingClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log, identity: cluster });
+  const serving = { clock, rng, hasher, sha256: sha256Of, log, recentBodies: new RecentBodies({ clock }) };
+  const clientOn = (send: Send): RemoteFiles => createServingClient({ trackers }, { ...serving, send, identity: cluster });
   const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
   const links = identity && lifecycle.own('clients of links', new ClientPool({
     make: (token) => {
@@ -53,7 +55,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
     make: (bearer) => {
       const hasKey = identity !== undefined && bearer.startsWith('Bearer ');
       const send = !hasKey ? httpSend({}, { clock }) : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
-      const client: RemoteFiles = createServingClient({ trackers, hasKey }, { send, clock, rng, hasher, sha256: sha256Of, log });
+      const client: RemoteFiles = createServingClient({ trackers, hasKey }, { ...serving, send });
       return { files: client, close: () => client.close().finally(() => send.close()) };
     },
   }), (each) => each.close());

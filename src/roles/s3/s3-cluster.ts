@@ -3,6 +3,7 @@
 import { Coalesce } from '../../async/coalesce.ts';
 import { limits } from '../../base/limits.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
+import { RecentBodies } from '../../client/shared/recent-bodies.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { sha256Of } from '../../platform/node-crypto.ts';
 import { usersAnswer } from '../../protocol/access-api.ts';
@@ -29,12 +30,14 @@ export class ClusterForS3 implements S3Cluster {
   readonly #deps: S3ClusterDeps;
   readonly #trackers: TrackerClient;
   readonly #clients = new ClientPool({ make: (credential) => this.#make(credential) });
+  readonly #recentBodies: RecentBodies;
   readonly #asking = new Coalesce<'users', void>();
   #users = { names: new Map<number, string>(), atMs: Number.NEGATIVE_INFINITY };
 
   constructor({ trackers }: { readonly trackers: readonly string[] }, deps: S3ClusterDeps) {
     this.#urls = trackers;
     this.#deps = deps;
+    this.#recentBodies = new RecentBodies(deps);
     this.#trackers = this.#trackersOn(deps.access.dialer.send);
   }
 
@@ -79,7 +82,10 @@ export class ClusterForS3 implements S3Cluster {
       { trackers, credential: { [headerNames.s3]: credential } },
       { list: identity.list, context: identity.context, plain: this.#deps.send, clock, rng },
     );
-    const files = createServingClient({ trackers }, { send, clock, rng, hasher, sha256: sha256Of, log });
+    const files = createServingClient(
+      { trackers },
+      { send, clock, rng, hasher, sha256: sha256Of, log, recentBodies: this.#recentBodies },
+    );
     const own = files.trackerClient;
     const places = new SharedPlaces({ trackers: own, clock });
     const pages = new SharedPages({ trackers: own, clock });

@@ -1,0 +1,62 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ManualClock } from '../../../test/support/manual-clock.ts';
+import { releaseSpareMemory } from '../../async/spare-memory.ts';
+import type { ChunkId } from '../../base/ids.ts';
+import { KiB, limits } from '../../base/limits.ts';
+import { RecentBodies } from './recent-bodies.ts';
+
+const id = (number: number) => String(number).padStart(64, '0') as ChunkId;
+const start = { offset: 0, bytes: 1 };
+
+test('neither the writer nor a reader can change what is kept', () => {
+  const recent = new RecentBodies({ clock: new ManualClock() });
+  const written = Buffer.from([1, 2, 3, 4]);
+  recent.keep(id(1), written);
+  written.fill(0);
+  recent.read(id(1), { offset: 0, bytes: 4 })?.fill(0);
+  assert.equal(recent.read(id(1), { offset: 1, bytes: 2 }), Uint8Array.of(2, 3));
+  assert.is(recent.read(id(2), start), undefined);
+});
+
+test('it keeps the newest chunks, and never more than its bound', () => {
+  const recent = new RecentBodies({ clock: new ManualClock() });
+  const bytes = new Uint8Array(64 * KiB);
+  const fitting = limits.recentBodiesBytesMax / bytes.length;
+  const all = Array.from({ length: 3 * fitting + 5 }, (_, number) => id(number));
+  for (const chunk of all) recent.keep(chunk, bytes);
+  const kept = all.filter((chunk) => recent.read(chunk, start) !== undefined);
+  assert.ok(kept.length >= fitting / 2 && kept.length <= fitting, `${kept.length} are kept`);
+  assert.equal(kept, all.slice(-kept.length));
+});
+
+test('a chunk expires, however often it is read', async () => {
+  const clock = new ManualClock();
+  const recent = new RecentBodies({ clock });
+  recent.keep(id(1), Uint8Array.of(7));
+  const found = [];
+  for (let quarter = 1; quarter <= 4; quarter += 1) {
+    await clock.advance(limits.recentBodiesMs / 4);
+    found.push(recent.read(id(1), start) !== undefined);
+  }
+  assert.equal(found, [true, true, true, false]);
+});
+
+test('a chunk expires on time also when it was last read late', async () => {
+  const clock = new ManualClock();
+  const recent = new RecentBodies({ clock });
+  recent.keep(id(1), Uint8Array.of(7));
+  await clock.advance(limits.recentBodiesMs - 1);
+  assert.ok(recent.read(id(1), start));
+  await clock.advance(1);
+  assert.is(recent.read(id(1), start), undefined);
+});
+
+test('an idle process drops all of them', async () => {
+  const recent = new RecentBodies({ clock: new ManualClock() });
+  recent.keep(id(1), Uint8Array.of(7));
+  await releaseSpareMemory();
+  assert.is(recent.read(id(1), start), undefined);
+});
+
+test.run();
