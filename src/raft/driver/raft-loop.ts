@@ -282,7 +282,7 @@ export class RaftLoop<Result> {
     else this.#offers.judge([]);
     this.quiet.watchReads(this.reads.size);
     if (!this.#mayDelayApply()) this.side.catchUp();
-    if (this.#inbox.size > 0 || (!gathering && this.proposals.queued > 0) || this.#core.hasReady()) this.wake();
+    if (this.#inbox.size > 0 || (!gathering && this.proposals.queued > 0) || this.reads.isRoundDue || this.#core.hasReady()) this.wake();
   }
 
   #stepPeer(message: Message): void {

@@ -42,6 +42,11 @@ export class Reads {
     return this.#arrived.length + this.#asked.length + confirmed;
   }
 
+  /** Reads wait, and no round is under way for them. */
+  get isRoundDue(): boolean {
+    return this.#ticksLeft === 0 && this.#arrived.length + this.#asked.length > 0;
+  }
+
   /** Resolves with an index that covers everything acknowledged before the call, once it is applied here. */
   barrier(signal: AbortSignal): Promise<LogIndex> {
     mustNotBeAborted(signal);
