@@ -10,8 +10,8 @@ import { assert } from '../base/assert.ts';
 import { totalBytes } from '../base/bytes.ts';
 import { limits } from '../base/limits.ts';
 import type { Caching, DiskSpace, FileHandle, FileIo } from '../storage/file-io.ts';
-import { DirectFile, pageEnd, pageStart } from './direct-file.ts';
-import { SyncedFile } from './synced-file.ts';
+import { DirectFile, pageEnd, pageStart } from './files/direct-file.ts';
+import { SyncedFile } from './files/synced-file.ts';
 
 const openFlags = {
   read: constants.O_RDONLY,

@@ -30,7 +30,7 @@ export const callLimits = {
   /** After a call has ended, the next one waits for its callers while they return within so long of each other, and at most `sharedLingerMsMax`. */
   sharedLingerMs: 4,
   sharedLingerMsMax: 30,
-  /** Shared bodies that a gateway or an S3 role has stored stay in its memory, up to so many bytes and so long. */
+  /** A gateway or an S3 role keeps so many bytes of the shared bodies that it has stored, and serves each for so long. Later writes evict them, and so does the idle release. */
   recentBodiesBytesMax: 8 * MiB,
   recentBodiesMs: 20 * second,
   /** A call that takes longer no longer holds up the next one. */

@@ -132,11 +132,7 @@ export class Coordinator {
         }
         if (flights.every(({ pending, failure }) => pending === 0 && failure === undefined)) request.onBodiesUnused?.();
       };
-      const askRest = (): void => {
-        this.#spare.beginRace();
-        this.#relayTo(this.#relayGroups(flights), request, settle);
-      };
-      if (first === 'needed') cancelLate = this.#clock.schedule(limits.spareRelayLateMs, askRest);
+      if (first === 'needed') cancelLate = this.#spare.whenLate(() => this.#relayTo(this.#relayGroups(flights), request, settle));
       this.#storeOwn(flights, request, settle, reject);
       this.#relayTo(this.#relayGroups(flights, first), request, settle);
       settle();
@@ -200,7 +196,7 @@ export class Coordinator {
       const awake = flight.untried.filter((share) => !this.#rests(share.seeder));
       const needed = flight.min - flight.holders.length - flight.pending;
       const usable = awake.length >= needed ? awake : flight.untried;
-      const shares = to === 'all' ? usable : this.#quickestFirst(usable).slice(0, needed);
+      const shares = to === 'all' ? usable : this.#spare.quickestFirst(usable).slice(0, needed);
       flight.untried = flight.untried.filter((share) => !shares.includes(share));
       flight.pending += shares.length;
       for (const { seeder, body } of shares) {
@@ -210,11 +206,6 @@ export class Coordinator {
       }
     }
     return groups;
-  }
-
-  #quickestFirst(shares: readonly Share[]): readonly Share[] {
-    const quickest = shares.find(({ seeder }) => seeder.id === this.#spare.quickest);
-    return quickest === undefined ? shares : [quickest, ...shares.filter((share) => share !== quickest)];
   }
 
   /** The copies that the acknowledgement did not need. */

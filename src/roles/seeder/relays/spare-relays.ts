@@ -2,7 +2,7 @@
 // relays them at once only to the seeders that the acknowledgement needs, and to the others in packs: a pack costs its seeder
 // one wake-up and one sync (docs/decisions/0293). A copy that is held here and lost is fetched by its seeder, like any other.
 
-import type { Clock } from '../../../base/clock.ts';
+import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import type { SeederId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 
@@ -11,15 +11,11 @@ export class SpareRelays<Relay> {
   readonly #packs = new Map<string, { readonly relays: Relay[]; readonly flush: () => void }>();
   #lastWriteMs = Number.NEGATIVE_INFINITY;
   #lastRaceMs = Number.NEGATIVE_INFINITY;
+  /** The seeder that won the last race. */
   #quickest: SeederId | undefined;
 
   constructor(deps: { readonly clock: Clock }) {
     this.#clock = deps.clock;
-  }
-
-  /** The seeder that won the last race. */
-  get quickest(): SeederId | undefined {
-    return this.#quickest;
   }
 
   /** Called for each small write. One that follows a pause goes to all seeders, and so does one in a while: they race. */
@@ -28,13 +24,23 @@ export class SpareRelays<Relay> {
     const follows = nowMs - this.#lastWriteMs < limits.spareRelayMs;
     this.#lastWriteMs = nowMs;
     if (follows && nowMs - this.#lastRaceMs < limits.spareRelayRaceMs) return 'needed';
-    this.beginRace();
+    this.#beginRace();
     return 'all';
   }
 
-  beginRace(): void {
-    this.#lastRaceMs = this.#clock.monotonicMs();
-    this.#quickest = undefined;
+  quickestFirst<Share extends { readonly seeder: { readonly id: SeederId } }>(
+    shares: readonly Share[],
+  ): readonly Share[] {
+    const quickest = shares.find(({ seeder }) => seeder.id === this.#quickest);
+    return quickest === undefined ? shares : [quickest, ...shares.filter((share) => share !== quickest)];
+  }
+
+  /** Unless it is cancelled in time, the seeders that were asked first are late: `askRest` then lets the others race them. */
+  whenLate(askRest: () => void): CancelTimer {
+    return this.#clock.schedule(limits.spareRelayLateMs, () => {
+      this.#beginRace();
+      askRest();
+    });
   }
 
   /** The seeder has stored a copy that an acknowledgement was waiting for. */
@@ -46,6 +52,11 @@ export class SpareRelays<Relay> {
   hold(name: string, relay: Relay, send: (relays: readonly Relay[]) => void): void {
     const pack = this.#packs.get(name) ?? this.#open(name, send);
     if (pack.relays.push(relay) >= limits.spareRelaysMax) pack.flush();
+  }
+
+  #beginRace(): void {
+    this.#lastRaceMs = this.#clock.monotonicMs();
+    this.#quickest = undefined;
   }
 
   #open(

@@ -2,10 +2,11 @@
 // Where the system or the file system cannot, it says so, and the caller uses the page cache as usual.
 
 import { constants } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
-import { chunkBuffers } from '../async/chunk-buffers.ts';
-import { limits } from '../base/limits.ts';
-import { errnoCodeOf } from './errno-code.ts';
+import type { FileHandle } from 'node:fs/promises';
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
+import { limits } from '../../base/limits.ts';
+import { errnoCodeOf } from '../errno-code.ts';
+import { reopen } from './reopen.ts';
 
 const { pageBytes } = limits;
 
@@ -23,8 +24,7 @@ export class DirectFile {
 
   /** `flags`: the access mode of `file`. */
   constructor(file: FileHandle, flags: number) {
-    // By descriptor, because the file's name may be another file's by now. Without /proc there is no direct I/O.
-    this.#opened = open(`/proc/self/fd/${file.fd}`, flags | constants.O_DIRECT).catch(() => undefined);
+    this.#opened = reopen(file, flags | constants.O_DIRECT);
   }
 
   /** At most a chunk. Undefined unless all of it was read. */

@@ -6,8 +6,8 @@ import { constants } from 'node:fs';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTempFolder } from '../../test/support/temp-folder.ts';
-import { MiB } from '../base/limits.ts';
+import { withTempFolder } from '../../../test/support/temp-folder.ts';
+import { MiB } from '../../base/limits.ts';
 import { DirectFile } from './direct-file.ts';
 
 test('pages are written and read directly where dd can, also after the file was renamed', () =>

@@ -2,16 +2,16 @@
 // That is one round trip to the thread pool, where a write and an fdatasync are two.
 
 import { constants, writev } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
-import { totalBytes } from '../base/bytes.ts';
-import { limits } from '../base/limits.ts';
+import type { FileHandle } from 'node:fs/promises';
+import { totalBytes } from '../../base/bytes.ts';
+import { limits } from '../../base/limits.ts';
+import { reopen } from './reopen.ts';
 
 export class SyncedFile {
   readonly #opened: Promise<FileHandle | undefined>;
 
   constructor(file: FileHandle) {
-    // By descriptor, because the file's name may be another file's by now.
-    this.#opened = open(`/proc/self/fd/${file.fd}`, constants.O_WRONLY | constants.O_DSYNC).catch(() => undefined);
+    this.#opened = reopen(file, constants.O_WRONLY | constants.O_DSYNC);
   }
 
   /** False when not all of it is durable, as on a system without /proc: the caller then writes it as usual. */
