@@ -38,6 +38,15 @@ test('what comes through a link, or leaves, is told too; a removed tree is told 
   assert.equal((await told(world, '/d', 'below', start)).slice(-2), ['publish /d/g', 'remove /d']);
 });
 
+test('the removal of a tree is reported to a watch of a path inside it', async () => {
+  const world = await StateWorld.ready();
+  await world.mkdir('/d/e');
+  const start = world.index;
+  await world.must({ kind: 'remove', path: '/d', what: 'tree' });
+  assert.equal(await told(world, '/d/e', 'below', start), ['remove /d']);
+  assert.equal(await told(world, '/de/f', 'below', start), []);
+});
+
 test('a long log is read in pages that end with whole entries, and never lose one', async () => {
   const world = await StateWorld.ready();
   const files = Array.from({ length: limits.entryCommandsMax - 1 }, (_, i) => inlineFile(`/f${i}`, 'x'));

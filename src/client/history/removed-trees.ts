@@ -1,7 +1,7 @@
 // Puts removed trees together again. The shell removes a tree in one step; a program on a mount removes each file, then each
 // directory once it is empty. Its removals share one operation id, so what it removed below a directory belongs to that directory.
 
-import type { Ino } from '../../base/ids.ts';
+import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemovedNode } from '../../model/history.ts';
 import type { FileHistory } from './file-history.ts';
@@ -30,6 +30,22 @@ export async function partsOf(
       parts.push({ ino, below: removed.slice(path.length) });
   }
   return parts;
+}
+
+/** The last index at which a path inside a removed tree was complete: parts of it may have been removed before the tree. */
+export async function indexBeforeRemoval(
+  path: string,
+  tree: RemovedNode,
+  history: FileHistory,
+  signal: AbortSignal,
+): Promise<LogIndex> {
+  const { operation } = tree;
+  let first: number = tree.index;
+  for await (const { index, what, paths } of operation === undefined
+    ? []
+    : history.log({ operation, path, each: 'change' }, signal))
+    if (what === 'remove' && paths[0]?.startsWith(`${path}/`) === true) first = Math.min(first, index);
+  return (first - 1) as LogIndex;
 }
 
 /** The list of removed nodes, newest first, with a tree that a program removed piece by piece as one row that has the sums of all. */

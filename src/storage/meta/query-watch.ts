@@ -43,7 +43,8 @@ function watcher(view: PinnedView, { path, scope }: WatchRequest): (row: ChangeR
   if (path === '/' && scope === 'below') return () => true;
   const node = nodeAt(view, path);
   const isNamed = (named: string): boolean => named === path || parentOf(named) === path || (scope === 'below' && named.startsWith(`${path}/`));
-  return (row) => row.paths.some(isNamed) || (node !== undefined && row.records.some((record) => hangsAt(view, record, { node, scope })));
+  const removesAbove = ({ what, paths }: ChangeRow): boolean => what === 'remove' && path.startsWith(`${paths[0]}/`);
+  return (row) => row.paths.some(isNamed) || removesAbove(row) || (node !== undefined && row.records.some((record) => hangsAt(view, record, { node, scope })));
 }
 
 /** Undefined while nothing is there, or nothing can be. */

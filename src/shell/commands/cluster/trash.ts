@@ -2,10 +2,12 @@
 // up; what it says before it asks is what goes.
 
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import type { LogIndex } from '../../../base/ids.ts';
 import { shellWord } from '../../../base/shell-word.ts';
-import type { FileHistory } from '../../../client/history/file-history.ts';
-import { partsOf, removedTrees } from '../../../client/history/removed-trees.ts';
+import { indexBeforeRemoval, partsOf, removedTrees } from '../../../client/history/removed-trees.ts';
+import type { RemoteFiles } from '../../../client/remote-files.ts';
 import type { RemovedNode } from '../../../model/history.ts';
+import type { NodeInfo } from '../../../model/node-info.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { Option } from '../../base-command.ts';
 import { historyText } from '../../collection-text.ts';
@@ -23,7 +25,7 @@ export class Trash extends CollectionCommand {
     details: `trash [ls]                           lists removed files and trees
 trash restore PATH|INDEX [TARGET]    brings back what was removed last under that path, or the entry with that INDEX
 trash empty                          deletes everything in the trash for good, older versions too
-To bring back one file out of a removed directory, use \`restore PATH --at TIME\`.
+PATH may also be inside a removed directory.
 The space of an emptied trash is free after collect-grace, or at once with \`gc run --now\`.`,
     examples: [
       ['what was removed', 'trash'],
@@ -64,28 +66,49 @@ The space of an emptied trash is free after collect-grace, or at once with \`gc 
 
   async #restore([what = '', target]: readonly string[]): Promise<number> {
     const remote = await this.remote();
-    const node = await this.#find(remote.history, what);
-    const path = target === undefined ? node.path : this.remotePath(target);
-    if (!this.dryRun) {
+    const { node, inside } = await this.#find(remote, what);
+    const path = target === undefined ? (inside ?? node).path : this.remotePath(target);
+    // With a hint it says that a part was restored.
+    const explain = (error: unknown): never => {
+      throw isOffshoreError(error, 'exists') && error.details['hint'] === undefined ? isTaken(path, what) : error;
+    };
+    const options = { signal: this.signal, operationId: this.run.operationId };
+    let nodes = inside === undefined ? node.inodes : 1 + (inside.info.treeInodes ?? 0);
+    if (!this.dryRun && inside !== undefined) {
+      const when = { kind: 'index', index: await indexBeforeRemoval(inside.path, node, remote.history, this.signal) } as const;
+      ({ nodes } = await remote.history.copy({ path: inside.path, when }, path, { ...options, times: 'kept', replace: 'never' }).catch(explain));
+    } else if (!this.dryRun) {
       const parent = parentOf(path);
       const parts = await partsOf(node, remote.history, this.signal);
       await remote.history.runWhole([
         ...(parent === '/' ? [] : [{ kind: 'make-directory', path: parent, mode: 0o755, parents: 'make' } as const]),
         ...parts.map((part): GroupedOperation => ({ kind: 'attach', ino: part.ino, path: `${path}${part.below}`, replace: 'never' })),
-      ], { signal: this.signal, operationId: this.run.operationId }).catch((error: unknown) => {
-        // With a hint it says that a part was restored.
-        throw isOffshoreError(error, 'exists') && error.details['hint'] === undefined ? isTaken(path, what) : error;
-      });
+      ], options).catch(explain);
     }
-    if (this.json) await this.jsonLine({ type: 'restore', dryRun: this.dryRun, path, ino: node.ino, nodes: node.inodes });
+    if (this.json) await this.jsonLine({ type: 'restore', dryRun: this.dryRun, path, ino: (inside?.info ?? node).ino, nodes });
     else await this.note(`${this.dryRun ? 'Would restore' : 'Restored'} ${path}`);
     return exitStatus.ok;
   }
 
-  async #find(history: FileHistory, what: string): Promise<RemovedNode> {
+  /** `inside`: the path was removed with the tree `node`. */
+  async #find(remote: RemoteFiles, what: string): Promise<{ readonly node: RemovedNode; readonly inside?: { readonly path: string; readonly info: NodeInfo } }> {
     const path = /^\d{1,15}$/.test(what) ? undefined : this.remotePath(what);
-    for await (const node of history.removed(this.signal)) if (path === undefined ? node.index === Number(what) : node.path === path) return node;
-    throw new OffshoreError('not-found', { hint: '`trash` lists removed files. To bring back one file out of a removed directory: restore PATH --at TIME' }, { message: `${quoteName(what)} is not in the trash` });
+    for await (const node of remote.history.removed(this.signal)) {
+      if (path === undefined ? node.index === Number(what) : node.path === path) return { node };
+      if (node.inodes === 1 || path?.startsWith(`${node.path}/`) !== true) continue;
+      const info = await this.#statBefore(remote, path, node);
+      if (info !== undefined) return { node, inside: { path, info } };
+    }
+    throw new OffshoreError('not-found', { hint: '`trash` lists removed files. To restore an earlier version: restore PATH --at TIME' }, { message: `${quoteName(what)} is not in the trash` });
+  }
+
+  async #statBefore(remote: RemoteFiles, path: string, { index }: RemovedNode): Promise<NodeInfo | undefined> {
+    try {
+      return await (await remote.asOf({ kind: 'index', index: (index - 1) as LogIndex }, this.signal)).stat(path, 'never', this.signal);
+    } catch (error) {
+      if (!isOffshoreError(error) || !['not-found', 'not-a-directory', 'pruned'].includes(error.code)) throw error;
+      return undefined;
+    }
   }
 
   async #empty(): Promise<number> {
