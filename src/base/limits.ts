@@ -10,6 +10,7 @@ import { consoleLimits } from './limits/console.ts';
 import { davLimits } from './limits/dav.ts';
 import { httpLimits } from './limits/http.ts';
 import { idleLimits } from './limits/idle.ts';
+import { journalLimits } from './limits/journal.ts';
 import { linkLimits } from './limits/links.ts';
 import { day, GiB, hour, KiB, MiB, minute, second } from './limits/measures.ts';
 import { s3Limits } from './limits/s3.ts';
@@ -26,6 +27,7 @@ export const limits = {
   ...davLimits,
   ...httpLimits,
   ...idleLimits,
+  ...journalLimits,
   ...linkLimits,
   ...s3Limits,
   ...stateLimits,
@@ -236,9 +238,9 @@ export const limits = {
   streamBufferBytesMax: 32 * MiB,
   retriesDefault: 5,
   socketBufferBytes: 256 * KiB,
-  /** An unused connection is closed by the server after the first, by the client after the second: the client must be earlier. */
+  /** An unused connection is closed by the server after the first, by the client after the second: the client must be earlier. Both outlast `passRenewMs`, or each renewal would cost a handshake. */
   serverKeepAliveMs: 65 * second,
-  clientKeepAliveMs: 30 * second,
+  clientKeepAliveMs: 40 * second,
   /** When nothing was heard for so long the kernel asks whether the other machine is still there. */
   keepAliveProbeMs: 1 * second,
   /** Connections of one process to one node; further messages wait for one, within their own deadline. */
@@ -659,6 +661,8 @@ export const limits = {
   closeUploadMs: 2 * second,
   /** An edit begins again this often when others change the file meanwhile; then `precondition-failed`. */
   editConflictsMax: 64,
+  /** An edit checks the storage class of a manifest that is older than this. It must stay far below `collect-grace`. */
+  editClassTrustedMs: 2 * second,
   /** Chunks that one draft holds in memory before the first of them is stored, and bytes of all drafts of a client: beyond them each write is stored before the next. */
   draftChunksOpenMax: 8,
   draftBytesMax: 512 * MiB,
@@ -702,6 +706,10 @@ export const limits = {
   mountBlocksAhead: 4,
   /** Places of one file at which programs may be reading on; the one where that was longest ago counts as new when it is read on. */
   mountRunsPerFileMax: 8,
+  /** The first read of at most so many bytes in a block, in a file of at least this size, fetches only its pages. So many such blocks are remembered. */
+  mountPagesBytesMax: 16 * KiB,
+  mountPagedFileBytesMin: 64 * MiB,
+  mountTouchedBlocksMax: 2048,
   /** What `cache-dir` of a mount takes of its disk when `cache-size` does not say, and at least. It is looked at each time that this part of it is new. */
   diskCacheBytesDefault: 10 * GiB,
   diskCacheBytesMin: 64 * MiB,
@@ -759,6 +767,10 @@ export const limits = {
   mountUntoldBytesMax: 64 * MiB,
   /** Within that time, what programs remove or move is told by itself so many times at most; further changes go together, and cannot be taken back as one. */
   mountCommandTurnsMax: 8,
+  /** Once a program has removed so many nodes in a row, a directory that it empties and removes is one change. */
+  mountSingleRemovalsMax: 256,
+  /** Programs whose removals are counted. */
+  mountRemoversMax: 256,
   /** Rest before it tries again to tell them. */
   mountTellRestMs: 1 * second,
   /** How often the bytes of one group are stored again because the trackers want that, before it counts as a failure. */
@@ -779,6 +791,8 @@ export const limits = {
   mountKnownNamesMax: 200_000,
   /** A directory with more entries is not read as a whole to be remembered. */
   mountListedMax: 50_000,
+  /** Listings that are prefetched for a program that walks a leased tree. */
+  mountListingsAhead: 4,
   /** Names that are asked for one by one before a directory with so many entries more is read as a whole. */
   mountNamesAskedMax: 50,
   /** Questions that one change may need, such as for each directory on its way; then the trackers judge it. */

@@ -19,6 +19,11 @@ export function count<Value extends number = number>(): Shape<Value> {
 
 export const text: Shape<string> = { write: (writer, value) => writer.text(value), read: (reader) => reader.text() };
 
+export const blob: Shape<Uint8Array> = {
+  write: (writer, value) => writer.bytes(value),
+  read: (reader) => reader.bytes(),
+};
+
 /** Hex digits for exactly so many bytes. */
 export function hexOf(bytes: number): Shape<string> {
   return { write: (writer, value) => writer.raw(fromHex(value)), read: (reader) => toHex(reader.raw(bytes)) };

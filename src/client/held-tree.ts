@@ -1,8 +1,9 @@
 // Port: trees that a client changes alone. It answers its programs from its own memory and tells the trackers soon afterwards; whoever else looks there
 // makes the trackers recall the lease first, and then sees everything.
 
+import type { OffshoreError } from '../base/errors.ts';
 import type { ContentId, Ino, LogIndex } from '../base/ids.ts';
-import type { DoneBefore } from '../model/tree-lease.ts';
+import type { DoneBefore, JournaledFile } from '../model/tree-lease.ts';
 import type { FileContent, GroupedOperation, OperationId } from '../model/operation.ts';
 import type { Shortcuts } from './write/shortcuts.ts';
 
@@ -13,6 +14,8 @@ export interface TreeLeases {
    * The path leads to a directory by no symbolic link. `busy` while this client has a lease on it that it has not given back.
    */
   take(path: string, signal: AbortSignal): Promise<HeldTree | undefined>;
+  /** Discards the journals that are waiting for their replay, and returns their number. Root only. */
+  discardJournals(signal: AbortSignal): Promise<number>;
 }
 
 export interface HeldTree {
@@ -43,6 +46,15 @@ export interface HeldTree {
     signal: AbortSignal,
     operationId?: OperationId,
   ): Promise<LogIndex>;
+  /** False below format level 5. */
+  readonly hasJournal: boolean;
+  /**
+   * Makes a record durable (`protocol/journal-record.ts`); an empty one clears the stream. The leader replays it when the lease ends, unless it is superseded:
+   * a record of `file` by the next publish of the file, any other by the next `tell`. If this throws, the record may have been appended all the same.
+   */
+  journal(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void>;
+  /** Leaves the journal to the leader once `before` has settled. The lease is silent from now on, and then lost. */
+  forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void>;
   /** Gives it back, after everything was told. */
   release(): Promise<void>;
 }
@@ -52,7 +64,7 @@ export interface SmallFile {
   readonly path: string;
   /** A directory above it that gives files the same class. Files that name the same one cost one question. */
   readonly classDirectory?: string;
-  /** At most one chunk (4 MiB). They must not change before the answer. */
+  /** At most one chunk (4 MiB). The array must never change. */
   readonly bytes: Uint8Array;
 }
 
@@ -63,6 +75,6 @@ export interface ContentStore {
    * After `reupload` the caller stores them again, without shortcuts.
    */
   storeSmall(files: readonly SmallFile[], signal: AbortSignal, shortcuts?: Shortcuts): Promise<readonly FileContent[]>;
-  /** The content id that a small file with these bytes gets. Nothing is sent. */
+  /** The content id that a small file with these bytes gets. Nothing is sent. The array must never change. */
   idOf(bytes: Uint8Array): Promise<ContentId>;
 }

@@ -152,6 +152,8 @@ export interface RemoteFile {
   readonly chunkBytes?: number;
   /** Verified bytes of [start, end), in order; holes come as zeros. */
   read(range: { readonly start: number; readonly end: number }, options: ReadOptions): AsyncIterable<Uint8Array>;
+  /** A shortcut for a random read of less than a block, within the file. Undefined: use `read`. */
+  readPages?(range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<Uint8Array | undefined>;
   /** Its chunks and holes in order, to compare files by names; none when its bytes live at the trackers. */
   entries(signal: AbortSignal): AsyncIterable<ManifestEntry>;
   /**
@@ -168,13 +170,15 @@ export interface DraftStart {
 }
 
 /** Extended attributes that do not fit are left out: they do not decide about the file. */
-export type DraftPublishOptions = Pick<UploadOptions, 'signal' | 'attributes' | 'extended'>;
+export type DraftPublishOptions = Pick<UploadOptions, 'signal' | 'attributes' | 'extended' | 'expect'>;
 
 /** A version of a file that is being written. Nobody sees it before it is published; after that it may be written further. One call at a time. */
 export interface FileDraft {
   readonly bytes: number;
   /** How often it was written over a version of somebody else: its bytes are not only those that were written here. */
   readonly merges: number;
+  /** The version at the trackers that it changes, if there is one. */
+  readonly base?: { readonly version: LogIndex; readonly chunkBytes: number } | undefined;
   /** What the file would give, cut to its length. */
   read(range: { readonly start: number; readonly end: number }): Promise<Uint8Array>;
   /** Chunks that are full travel while others are written. Throws what went wrong with earlier ones, which are tried again by `publish`. */

@@ -10,7 +10,7 @@ import type { LockMode } from './lock.ts';
 import type { ExtendedAttribute } from './extended-attribute.ts';
 import type { ManifestEntry } from './manifest.ts';
 import type { Retention } from './retention.ts';
-import type { DoneBefore } from './tree-lease.ts';
+import type { DoneBefore, JournaledFile } from './tree-lease.ts';
 import type { TreeQuota } from './tree-quota.ts';
 import type { ChangeName } from './node-info.ts';
 import type { EditLockStep } from './edit-lock.ts';
@@ -95,6 +95,18 @@ export interface NodeVersion {
   readonly until?: ChangeName;
 }
 
+/**
+ * Appends a record to the journal of a lease: to the stream of `file`, or else to the stream of the holder's next group.
+ * An empty record clears the stream. Format level 5.
+ */
+export interface JournalOperation {
+  readonly kind: 'journal';
+  readonly top: Ino;
+  readonly granted: LogIndex;
+  readonly file?: JournaledFile;
+  readonly record: Uint8Array;
+}
+
 /** An operation that stands for itself. */
 export type SingleOperation =
   /**
@@ -152,6 +164,7 @@ export type SingleOperation =
    */
   | { readonly kind: 'renew-lease'; readonly top: Ino; readonly granted: LogIndex; readonly after?: Ino }
   | { readonly kind: 'drop-lease'; readonly top: Ino }
+  | JournalOperation
   /** Takes one change back: what it replaced or removed comes back, what it made goes. Changes of one shell command are taken back newest first. */
   | { readonly kind: 'take-back'; readonly change: ChangeName; readonly conflicts: 'refuse' | 'overrule' }
   /**
@@ -213,7 +226,7 @@ export function levelOfOperation(operation: Operation): number {
 }
 
 function needsLevel5(operation: SingleOperation): boolean {
-  return operation.kind === 'make-directory' && (operation.inherit ?? operation.implied) !== undefined;
+  return operation.kind === 'journal' || (operation.kind === 'make-directory' && (operation.inherit ?? operation.implied) !== undefined);
 }
 
 /** The operation for a cluster of this level. Clients may always ask to inherit the group bits; below level 5 they get the mode that they gave. */

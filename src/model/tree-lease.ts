@@ -1,7 +1,8 @@
 // A lease on a tree: one client changes the directory and all below it alone, and tells the trackers later, in order. When another client looks there, the
 // trackers recall the lease and wait until it is given back.
 
-import type { Ino, WallMillis } from '../base/ids.ts';
+import type { Ino, LogIndex, WallMillis } from '../base/ids.ts';
+import { limits } from '../base/limits.ts';
 
 /** Numbers of inodes that come with a lease, for what its holder makes. Part of format level 3. */
 export const leasedInos = 65_536;
@@ -14,3 +15,15 @@ export interface DoneBefore {
 
 /** As its holder asks about it. `recalled`: another client waits. `gone`: it was given back, or is over. */
 export type LeaseState = 'held' | 'recalled' | 'gone';
+
+/** The version of a file that the records of its journal stream change. */
+export interface JournaledFile {
+  readonly path: string;
+  readonly ino: Ino;
+  readonly version: LogIndex;
+}
+
+/** The longest file with chunks of this size that can have a stream. */
+export function journalFileBytesMax(chunkBytes: number): number {
+  return limits.journalFilePagesMax * limits.pageEntriesMax * chunkBytes;
+}

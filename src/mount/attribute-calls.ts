@@ -43,6 +43,8 @@ export class AttributeCalls {
     const isNews = Object.keys(change).length > 0 || extended !== undefined;
     const held = { ...change, ...(extended === undefined ? {} : { extended }) };
     if (isNews && this.#files.of(node)?.hold(held, caller.thread) !== true) {
+      // A later publish would overwrite the time that is set here.
+      await this.#files.of(node)?.publishSynced();
       const version = await this.#store(node, change, extended);
       node.info = { ...node.info, ...held, version: version ?? node.info.version };
     }

@@ -141,7 +141,7 @@ export class FileCalls {
   async sync(handle: number): Promise<void> {
     const { file } = this.#handle(handle);
     this.#context.held?.mustBeKept(file.node.ino);
-    await file.publish();
+    await file.sync();
     await this.#context.held?.sync(file.node.ino);
   }
 

@@ -2,7 +2,7 @@
 // it is published before others get it.
 
 import { sleep } from '../async/sleep.ts';
-import { OffshoreError } from '../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { KernelNode } from './core/node-table.ts';
 import type { FileCalls } from './file-calls.ts';
@@ -19,6 +19,8 @@ export class LockSight {
 
   /** Names, attributes, the locked file and every file that is open for writing are as others left them. */
   async catchUp(locked: ReadonlySet<KernelNode>, signal: AbortSignal): Promise<void> {
+    // If the last holder has died, this read makes the leader replay its journal.
+    await Promise.all([...locked].map((node) => this.#reach(node, signal)));
     await this.#hear(signal);
     // What a program is writing without a lock stays its own until it is complete.
     const written = [...this.#files.all].filter(({ writers, isAhead }) => writers > 0 && !isAhead);
@@ -53,6 +55,14 @@ export class LockSight {
     }
     // Others hear of it from the trackers.
     await this.#context.held?.settle();
+  }
+
+  async #reach(node: KernelNode, signal: AbortSignal): Promise<void> {
+    const path = this.#context.table.pathOf(node);
+    if (path === undefined) return;
+    await this.#context.deps.remote.stat(path, 'never', signal).catch((error: unknown) => {
+      if (!isOffshoreError(error, 'not-found')) throw error;
+    });
   }
 
   /** Until the kernel was told of every change that the cluster has now. */

@@ -12,7 +12,7 @@ import { usableSpace } from '../client/admin/usable-space.ts';
 import type { Operation } from '../model/operation.ts';
 import { defaultClass, parseStorageClass } from '../model/storage-class.ts';
 import type { AttributeCalls } from './attribute-calls.ts';
-import { listed, programKindOf, type Sight, type Space } from './core/answer.ts';
+import { listed, listedBytes, programKindOf, type Sight, type Space } from './core/answer.ts';
 import type { KernelNode, Place } from './core/node-table.ts';
 import { type SpecialFile, storedFacts, withFacts } from './core/posix-facts.ts';
 import { renameFlags, version } from './core/protocol.ts';
@@ -198,7 +198,7 @@ export class NameCalls {
       if (entries === 'names' || !this.#canShow(info)) {
         if (!add(listed(entry, unseen))) break;
       } else {
-        if (listed(entry, 'unseen').length > room) break;
+        if (listedBytes(name) > room) break;
         add(listed(entry, this.#context.shown(this.#seen({ parent: node, name }, info))));
       }
     }

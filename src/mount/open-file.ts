@@ -1,5 +1,5 @@
 // What all handles of one node share: the version that is read, and the draft that is written. Readers here see what was written here at once;
-// everybody else sees it when it is published, which closing the file and fsync(2) do.
+// everybody else sees it when it is published, which closing the file does. After fsync(2) it is published before another client can look.
 
 import { Mutex } from '../async/mutex.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
@@ -11,7 +11,7 @@ import type { AttributeChange } from '../model/operation.ts';
 import type { KernelNode } from './core/node-table.ts';
 import { storedFacts } from './core/posix-facts.ts';
 import { withoutSetIds } from '../model/permission.ts';
-import type { MountDraft } from './held/held-files.ts';
+import type { DraftOwner, MountDraft } from './held/mount-draft.ts';
 import type { MountContext } from './mount-context.ts';
 import type { ReadBlocks } from './read-blocks.ts';
 
@@ -21,7 +21,7 @@ export type HeldChange = AttributeChange & Pick<NodeInfo, 'extended'>;
 /** `emptied`: opening it dropped its bytes, and nothing was written yet. */
 type Standing = 'published' | 'emptied' | 'written';
 
-export class OpenFile {
+export class OpenFile implements DraftOwner {
   readonly node: KernelNode;
   readonly #context: MountContext;
   readonly #blocks: ReadBlocks;
@@ -54,6 +54,10 @@ export class OpenFile {
   /** True while there is something here that nobody else has. */
   get isAhead(): boolean {
     return this.#standing !== 'published';
+  }
+
+  get isRemoved(): boolean {
+    return this.node.info.links === 0 && this.#context.table.pathOf(this.node) === undefined;
   }
 
   /** The process that wrote last. */
@@ -129,6 +133,7 @@ export class OpenFile {
   /** Opened to be written anew: others keep the old bytes until there are new ones. */
   async empty(): Promise<void> {
     await this.#turn(async () => {
+      await this.#publishSynced();
       this.#dropDraft();
       await this.#writable({ kind: 'nothing', version: this.node.info.version });
       this.#note('emptied');
@@ -138,6 +143,8 @@ export class OpenFile {
   /** Its last name is about to go: what is open stays usable, and is nobody else's. */
   async keepWithoutName(): Promise<void> {
     const { signal } = new AbortController();
+    // For the trash. Removing must work without it, on full disks for example.
+    await this.publishSynced().catch(() => undefined);
     if (this.writers > 0) await this.#turn(async () => void await this.#writable({ kind: 'present' }));
     else if (this.#shown === undefined) await this.#reopen(signal);
   }
@@ -174,6 +181,29 @@ export class OpenFile {
     await this.#turn(() => this.#publish());
   }
 
+  /** For fsync(2): journals what was written, or else publishes it. */
+  async sync(): Promise<void> {
+    await this.#turn(async () => {
+      const path = this.#context.table.pathOf(this.node);
+      const hasOnlyBytes = this.isAhead && path !== undefined && Object.keys(this.#held).length === 0;
+      if (!hasOnlyBytes || await this.#draft?.journal?.({ path, mtimeMs: this.#changedMs, owner: this }) !== true) await this.#publish();
+    });
+  }
+
+  async publishSynced(): Promise<void> {
+    if (this.#draft?.hasRecords === true) await this.#turn(() => this.#publishSynced());
+  }
+
+  async discardSynced(): Promise<void> {
+    await this.#turn(async () => {
+      if (this.#draft?.hasRecords !== true) return;
+      this.#dropDraft();
+      this.#shown = undefined;
+      this.node.cached = undefined;
+      void this.#context.forgetPages(this.node, 0);
+    });
+  }
+
   /**
    * The last writer is gone. In one turn: what the next one writes or cuts meanwhile belongs to a draft of its own. Without a name the draft lives as long as
    * somebody has it open.
@@ -204,6 +234,10 @@ export class OpenFile {
   /** What has no writer was only resized, by whoever closes it now. */
   #isWriter(thread: number): boolean {
     return this.#writer === undefined || this.#writer.thread === thread || this.#writer.process === this.#context.deps.device.processOf(thread);
+  }
+
+  async #publishSynced(): Promise<void> {
+    if (this.#draft?.hasRecords === true) await this.#publish();
   }
 
   async #publish(): Promise<void> {

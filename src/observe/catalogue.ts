@@ -54,6 +54,8 @@ export const events = {
   'seeder.registered': { fields: ['seeder', 'name', 'url', 'zone', 'index'], about: 'A seeder joined or came back.', concerns: 'cluster' },
   'seeder.state-changed': { fields: ['seeder', 'name', 'state', 'silentMs'], about: 'Silence or a heartbeat changed what the leader thinks of a seeder.', concerns: 'cluster' },
   'state.collected': { fields: ['uploads', 'changes', 'trees', 'versions', 'kept', 'condemned', 'forgotten', 'index'], about: 'What nobody needs any more went by itself: uploads that ended, history and removed trees past their time, bytes of versions that are too many, what dropped snapshots kept, chunks without a file.' },
+  'journal.replayed': { fields: ['path', 'user'], about: 'A mount stopped before it had committed the changes that it had synced in this directory. The leader has committed them.' },
+  'journal.skipped': { fields: ['path', 'user', 'reason'], about: 'A change in the journal of a mount is invalid or not allowed, and was not replayed.' },
   'files.bundled': { fields: ['files'], about: 'Small files moved into a chunk that they share: out of one that lost files, or out of chunks of their own.' },
   'state.thinned': { fields: ['versions', 'index'], about: 'Versions that programs made within moments lost their bytes: of older ones fewer are kept (`history-thinning`).' },
   'state.gave-way': { fields: ['bytes', 'needed', 'index'], about: 'Seeders ran short of space, so the oldest removed files and replaced versions went before their time.', concerns: 'cluster' },

@@ -52,7 +52,9 @@ export class FuseDevice implements KernelDevice {
   readonly #joined = new Uint8Array(joinedBytesMax);
   readonly #onExit: () => void;
   #state: 'mounted' | 'ended' = 'mounted';
-  #lastSeen = { thread: 0, process: 0, ms: 0 };
+  /** Processes by thread, until `#processesUntilMs`. */
+  readonly #processes = new Map<number, number>();
+  #processesUntilMs = 0;
 
   constructor(file: number, directory: string) {
     this.#file = file;
@@ -85,11 +87,16 @@ export class FuseDevice implements KernelDevice {
     return new Promise((resolve) => write(this.#file, message, () => resolve()));
   }
 
-  /** One program asks many times in a row. The system uses no thread's number again so soon. */
+  /** The threads of a program ask many times in turn. The system uses no thread's number again so soon. */
   processOf(thread: number): number {
     const ms = performance.now();
-    if (this.#lastSeen.thread !== thread || ms > this.#lastSeen.ms + limits.mountThreadKnownMs) this.#lastSeen = { thread, process: readProcessOf(thread), ms };
-    return this.#lastSeen.process;
+    if (ms > this.#processesUntilMs) {
+      this.#processes.clear();
+      this.#processesUntilMs = ms + limits.mountThreadKnownMs;
+    }
+    const owner = this.#processes.get(thread) ?? readProcessOf(thread);
+    this.#processes.set(thread, owner);
+    return owner;
   }
 
   isDying(thread: number): boolean {

@@ -12,9 +12,10 @@ import type {
   FileContent,
   NodeVersion,
   PublishedPage,
+  JournalOperation,
   SingleOperation,
 } from '../model/operation.ts';
-import type { DoneBefore } from '../model/tree-lease.ts';
+import type { DoneBefore, JournaledFile } from '../model/tree-lease.ts';
 import { changeName, manifestEntryOf, retention, treeQuota } from './schema/node-info.ts';
 import { type KindsOf, kindsOf, meaning, objectOf } from './schema/typed.ts';
 import { chunkId, contentId, hex, ino, logIndex, pageId, path, text, whole } from './schema/values.ts';
@@ -24,7 +25,9 @@ export type WireFileContent =
   Exclude<FileContent, { kind: 'inline' }> | { readonly kind: 'inline'; readonly base64: string };
 type Publish = Extract<SingleOperation, { kind: 'publish' }>;
 export type WireSingleOperation =
-  Exclude<SingleOperation, { kind: 'publish' }> | (Omit<Publish, 'content'> & { readonly content: WireFileContent });
+  | Exclude<SingleOperation, { kind: 'publish' | 'journal' }>
+  | (Omit<Publish, 'content'> & { readonly content: WireFileContent })
+  | (Omit<JournalOperation, 'record'> & { readonly base64: string });
 export type WireOperation =
   | WireSingleOperation
   | {
@@ -135,6 +138,12 @@ const singles: KindsOf<WireSingleOperation> = {
   'take-lease': { path },
   'renew-lease': { top: ino, granted: logIndex, after: v.exactOptional(ino) },
   'drop-lease': { top: ino },
+  journal: {
+    top: ino,
+    granted: logIndex,
+    file: v.exactOptional(objectOf<JournaledFile>({ path, ino, version: logIndex })),
+    base64: v.pipe(v.string(), v.maxLength(4 * Math.ceil(limits.journalRecordBytesMax / 3))),
+  },
   'take-back': { change: changeName, conflicts: v.picklist(['refuse', 'overrule']) },
   'copy-node': {
     source: objectOf<NodeVersion>({ ino, version: logIndex, until: v.exactOptional(changeName) }),

@@ -68,6 +68,7 @@ export const routes = {
   editLocks: { roles: tracker, who: users, method: 'GET', pattern: '/v1/edit-locks', about: 'The locks of WebDAV above, on and below `path`.' },
   consoleFolders: { roles: tracker, who: users, method: 'POST', pattern: '/v1/console-folders', about: 'Makes the folders for the uploads and thumbnails of the console, unless they are there; leader only.' },
   lease: { roles: tracker, who: users, method: 'GET', pattern: '/v1/lease', about: 'Whether the client that the header `offshore-holder` names still has its lease on the tree at the inode `top`: `held`, `recalled` or `gone`. Waits a while for anything but `held`.' },
+  discardJournals: { roles: tracker, who: root, method: 'POST', pattern: '/v1/journals/discard', about: 'Discards the journals of mounts that are waiting for their replay; leader only.' },
   layout: { roles: tracker, who: ['user', 'link', 's3-user', 'seeder'], method: 'GET', pattern: '/v1/layout', about: 'Layout and the stamp for writes; `known=N` answers without lists when nothing changed since version N. With `class` it also does what the next one does, for clients of 0.1.0: they name their protocol, which no web page can.' },
   openClass: { roles: tracker, who: files, method: 'POST', pattern: '/v1/layout', about: 'Gives a storage class its first lists, if it has none: `class`; leader only.' },
 
@@ -147,7 +148,7 @@ export const routes = {
   snapshot: { roles: tracker, who: trackers, method: 'GET', pattern: '/raft/v1/snapshot/:id', about: 'A page of a pinned state: `after`.' },
   stream: { roles: tracker, who: trackers, method: 'GET', pattern: '/raft/v1/stream', about: 'Upgrade to offshore-raft/1: frames between trackers.' },
 
-  putChunk: { roles: seeder, who: chunks, method: 'PUT', pattern: '/v1/chunks/:class/:chunk', about: 'Stores one chunk and relays it, or its shards, to the other seeders of its partition; `shard` names the one that a coordinator relays.' },
+  putChunk: { roles: seeder, who: [...chunks, 'tracker'], method: 'PUT', pattern: '/v1/chunks/:class/:chunk', about: 'Stores one chunk and relays it, or its shards, to the other seeders of its partition; `shard` names the one that a coordinator relays.' },
   getChunk: { roles: seeder, who: chunks, method: 'GET', pattern: '/v1/chunks/:class/:chunk', about: 'Bytes of a chunk, or of a shard with its seal: `shard=N`, else whichever is here; one `Range` is served.' },
   headChunk: { roles: seeder, who: chunks, method: 'HEAD', pattern: '/v1/chunks/:class/:chunk', about: 'Length and block checksums of a chunk.' },
   touch: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/touch', about: 'Which of these chunks are held durably; renews their stamps.' },

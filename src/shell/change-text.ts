@@ -5,7 +5,7 @@ import type { OperationKind } from '../model/operation.ts';
 
 const words: Readonly<Record<OperationKind, string>> = {
   'make-directory': 'mkdir', publish: 'put', rename: 'mv', copy: 'cp', symlink: 'ln -s', link: 'ln', remove: 'rm', 'set-attributes': 'attributes', 'set-policy': 'policy',
-  'make-snapshot': 'snapshot create', 'drop-snapshot': 'snapshot rm', 'take-back': 'undo', attach: 'restore', 'copy-node': 'cp', 'set-quota': 'quota', 'set-retention': 'retention', 'set-extended': 'xattr', 'take-lock': 'lock', 'drop-lock': 'lock', 'edit-lock': 'lock', 'take-lease': 'lease', 'renew-lease': 'lease', 'drop-lease': 'lease', 'open-upload': 'upload', stage: 'upload', 'close-upload': 'upload', together: 'changes',
+  'make-snapshot': 'snapshot create', 'drop-snapshot': 'snapshot rm', 'take-back': 'undo', attach: 'restore', 'copy-node': 'cp', 'set-quota': 'quota', 'set-retention': 'retention', 'set-extended': 'xattr', 'take-lock': 'lock', 'drop-lock': 'lock', 'edit-lock': 'lock', 'take-lease': 'lease', 'renew-lease': 'lease', 'drop-lease': 'lease', journal: 'lease', 'open-upload': 'upload', stage: 'upload', 'close-upload': 'upload', together: 'changes',
 };
 
 /** `mv /a -> /b`, `mkdir /d, and 2,812 more changes`. `safe` makes a name fit for the output. */

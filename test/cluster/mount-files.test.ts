@@ -51,6 +51,9 @@ truncate -s 4E disk; truncate -s 4398046511105 disk; stat -c %s disk; rm disk ro
       await mounted.whileMounted([], async (mnt) => {
         await bash('head -c 1000000 /dev/urandom > db', mnt);
         assert.is((await client.files.open('/db', signal)).chunkBytes, limits.chunkBytesDefault);
+      });
+      // A mount that still has the bytes in memory may store the file whole.
+      await mounted.whileMounted([], async (mnt) => {
         await bash(`printf change | dd of=db bs=1 seek=500000 conv=notrunc status=none; cat db > ${local}/db`, mnt);
       });
       assert.is((await client.files.open('/db', signal)).chunkBytes, 64 * KiB);

@@ -24,6 +24,8 @@ for (const version of readdirSync(fixturesFolder)) {
         assert.equal(await readBucket(cluster, key), answers);
       }
       if (existsSync(parts.leases)) await mustGoOn(cluster, JSON.parse(readFileSync(parts.leases, 'utf8')) as readonly StoredLease[]);
+      const journaled = existsSync(parts.journaled) ? JSON.parse(readFileSync(parts.journaled, 'utf8')) : {};
+      for (const [path, text] of Object.entries(journaled)) assert.is((await cluster.must(['cat', path])).stdout, text);
     });
   });
 }

@@ -5,7 +5,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import type { Ino, LogIndex, WallMillis } from '../../src/base/ids.ts';
 import { randomId } from '../../src/base/random-id.ts';
 import { ClientSession } from '../../src/client/wire/session.ts';
-import type { Operation, OperationId, Outcome } from '../../src/model/operation.ts';
+import type { JournalOperation, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
 import type { HttpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { nodeRng } from '../../src/platform/node-rng.ts';
@@ -53,13 +53,18 @@ export class LastingHolder {
   }
 
   /** A file in its tree that it made before, at that time. */
-  async tell({ path, next }: StoredLease, name: string, wallMs: number): Promise<void> {
+  async tell({ path, next }: StoredLease, name: string, wallMs: number): Promise<LogIndex> {
     const content = { kind: 'inline', bytes: new TextEncoder().encode(`${name}\n`) } as const;
-    await this.#must({
+    const { index } = await this.#must({
       kind: 'together',
       operations: [{ kind: 'publish', path: `${path}/${name}`, content, attributes: {}, parents: 'must-exist' }],
       done: [{ wallMs: wallMs as WallMillis, ino: next }],
     });
+    return index;
+  }
+
+  async journal({ top, granted }: StoredLease, append: Pick<JournalOperation, 'file' | 'record'>): Promise<void> {
+    await this.#must({ kind: 'journal', top, granted, ...append });
   }
 
   async renew({ top, granted }: StoredLease): Promise<void> {

@@ -8,6 +8,7 @@ import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
+import { journaled, leaveJournal } from './journal.ts';
 import { LastingHolder } from './lasting-holder.ts';
 import { fillBucket, fillDenyingBucket } from './bucket.ts';
 
@@ -134,6 +135,7 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   // One holder comes back, and one does not.
   const leases = [await holder.take('/held'), await holder.take('/left')];
   for (const lease of leases) await holder.tell(lease, 'before', Date.now());
+  await leaveJournal(holder);
   holder.close();
   await cluster.must(['tracker', 'backup', 'state.backup']);
   await cluster.cluster('stop', 'seeder-1', 'tracker-1');
@@ -145,5 +147,6 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   await writeFile(parts.printed, stdout);
   await writeFile(parts.s3, `${JSON.stringify(s3, undefined, 2)}\n`);
   await writeFile(parts.leases, `${JSON.stringify(leases, undefined, 2)}\n`);
+  await writeFile(parts.journaled, `${JSON.stringify(journaled, undefined, 2)}\n`);
   process.stdout.write(`${fixture}: look at printed.txt, then commit it\n`);
 });

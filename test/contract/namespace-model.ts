@@ -168,6 +168,7 @@ export class NamespaceModel {
       // Locks are names beside the tree, leases say who changes it: test/meta/locks.test.ts, test/meta/tree-leases.test.ts.
       case 'take-lease':
       case 'renew-lease':
+      case 'journal':
       case 'drop-lease':
       case 'take-lock':
       case 'drop-lock': return;

@@ -9,6 +9,7 @@ import { limits } from '../../src/base/limits.ts';
 import { decodePage, pageBytes } from '../../src/model/manifest.ts';
 import type { ClassCode } from '../../src/model/storage-class.ts';
 import { spanOf } from '../../src/storage/meta/core/bundles.ts';
+import { journalRecordTable, journalTable } from '../../src/storage/meta/core/journal/records.ts';
 import { bodyAt, readHex, readU16, readU32, readU64, readUtf8, tableAt, u64 } from '../../src/storage/meta/core/key.ts';
 import type { Since } from '../../src/storage/meta/core/record-parts.ts';
 import { changeTable, operationTable } from '../../src/storage/meta/core/records-change.ts';
@@ -33,7 +34,7 @@ type Counted = ReadonlyMap<string, unknown>;
 
 /** What is wrong, one line each; nothing for a sound state. */
 export function audit(rows: StateRows): readonly string[] {
-  return [...auditHash(rows), ...auditTree(rows), ...auditVersions(rows), ...auditContents(rows), ...auditChunks(rows), ...auditClients(rows), ...auditLocks(rows), ...auditLeases(rows), ...auditChanges(rows)];
+  return [...auditHash(rows), ...auditTree(rows), ...auditVersions(rows), ...auditContents(rows), ...auditChunks(rows), ...auditClients(rows), ...auditLocks(rows), ...auditLeases(rows), ...auditJournals(rows), ...auditChanges(rows)];
 }
 
 function differences(what: string, found: Counted, expected: Counted): readonly string[] {
@@ -53,6 +54,14 @@ function auditLocks(rows: StateRows): readonly string[] {
   const locked = rows.all(lockTable).size;
   const counted = rows.all(lockCountTable).get('') ?? 0;
   return locked === counted ? [] : [`${locked} paths are locked, ${counted} are counted`];
+}
+
+/** Every journal has a lease, and counts exactly the records that exist. */
+function auditJournals(rows: StateRows): readonly string[] {
+  const tops = new Set(maybeFact(rows, treeLeasesFact)?.map(({ top }) => u64(top)));
+  const journals = [...rows.all(journalTable)];
+  const counted = journals.flatMap(([top, { streams }]) => streams.flatMap(({ file, records }) => Array.from({ length: records }, (_, at) => top + u64(file) + u64(at))));
+  return [...journals.filter(([top]) => !tops.has(top)).map(() => 'a journal has no lease'), ...differences('journal record', tally(rows.all(journalRecordTable).keys()), tally(counted))];
 }
 
 /** No two clients have leases on trees that lie in each other, no number is reserved twice, and none that the trackers may hand out. */

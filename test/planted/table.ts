@@ -6,6 +6,7 @@ import { electionBugs } from './bugs/elections.ts';
 import { erasureBugs } from './bugs/erasure.ts';
 import { idlingBugs } from './bugs/idling.ts';
 import { interfaceBugs } from './bugs/interfaces.ts';
+import { journalBugs } from './bugs/journal.ts';
 import { leaseBugs } from './bugs/leases.ts';
 import { membershipBugs } from './bugs/membership.ts';
 import { placementBugs } from './bugs/placement.ts';
@@ -17,4 +18,4 @@ import { storageBugs } from './bugs/storage.ts';
 import { timeTravelBugs } from './bugs/time-travel.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...idlingBugs, ...interfaceBugs];
+export const bugs: readonly PlantedBug[] = [...electionBugs, ...replicationBugs, ...readBugs, ...storageBugs, ...stateBugs, ...snapshotBugs, ...membershipBugs, ...placementBugs, ...chunkBugs, ...erasureBugs, ...collectionBugs, ...timeTravelBugs, ...leaseBugs, ...journalBugs, ...idlingBugs, ...interfaceBugs];

@@ -17,6 +17,7 @@ import { faults } from './faults.ts';
 import { fairWeather } from './links.ts';
 import { LeaseUser } from './lease-user.ts';
 import { LockUser } from './lock-user.ts';
+import { SyncUser } from './mounts/sync-user.ts';
 import { seederFaults } from './seeder-faults.ts';
 import type { SeedResult } from './seed-result.ts';
 import type { SimUser, UserOptions } from './sim-user.ts';
@@ -50,6 +51,9 @@ Object.assign(limits, { lockLeaseMs: 6000, lockRenewMs: 2000 });
 
 /** A lease on a tree ends more than once in a seed. Clocks differ by a twentieth, so holders stop earlier than real ones. */
 Object.assign(limits, { treeLeaseMs: 3000, treeRecallMs: 8000, treeRenewMs: 700, treeLeaseMarginMs: 800 });
+
+/** A mount has small files in memory and larger ones in drafts at the cluster, and its journal runs full now and then. */
+Object.assign(limits, { mountHeldFileBytesMax: 2048, mountHeldEditBytesMax: 1500, journalRecordsMax: 12 });
 
 /** Bundles fit the small segments, and are looked through several times in a seed. */
 Object.assign(limits, { bundleBytesMax: limits.shardedBytesMin, sharedBodyBytesMax: limits.shardedBytesMin, bundleSearchRestMs: 3000 });
@@ -96,6 +100,7 @@ class ClusterRun {
       new TreeClient({ ...user('tree'), chunkBytes, historyAgeMs }, this.world),
     ];
     this.clients.push(...this.#leaseUsers(seededRng(seed ^ 0x1ea5e)));
+    if (seed % 2 === 1) this.clients.push(new SyncUser({ name: 'sync', timeoutMs: 20_000 }, this.world));
     const locks = new LockBook(this.world);
     this.lockUsers = Array.from({ length: rng() < 0.6 ? 0 : 2 }, (_, at) => new LockUser(user(`l${at + 1}`), this.world, locks));
     this.world.clientNames.push(...[...this.clients, ...this.lockUsers].map(({ name }) => name));

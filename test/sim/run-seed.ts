@@ -4,6 +4,7 @@
 import type { NodeName } from '../../src/base/ids.ts';
 import { assert, AssertionError } from '../../src/base/assert.ts';
 import { messageOf } from '../../src/base/errors.ts';
+import { limits } from '../../src/base/limits.ts';
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import { checkHistory } from '../linearize/checker.ts';
 import { describeEvidence } from '../linearize/evidence.ts';
@@ -26,6 +27,8 @@ export async function runSeed(seed: number, print?: (line: string) => void): Pro
   const violation = await run.run().then(() => undefined, (error: unknown) => (error instanceof Error ? (error.stack ?? error.message) : messageOf(error)));
   return { seed, hash: trace.hash, events: trace.events, simulatedMs: run.world.nowMs, operations: run.workload.history.length, verdict: run.verdict, faults: run.struck, ...(violation === undefined ? {} : { violation }) };
 }
+
+const electionMsMax = 2000;
 
 class SeedRun {
   readonly world: World;
@@ -93,6 +96,21 @@ class SeedRun {
     if (verdict.kind === 'not-linearizable') throw new AssertionError(`linearizable: no order explains\n${describeEvidence(verdict.at)}`);
     this.verdict = verdict.kind;
     await this.#askPast();
+    await this.#freezeQuietLeader();
+  }
+
+  /** No client is there to wake the followers. */
+  async #freezeQuietLeader(): Promise<void> {
+    const { world } = this;
+    const isQuiet = (): boolean => world.trackers.every(({ tracker }) => tracker?.raft.isQuiet === true);
+    await world.run(5 * electionMsMax, isQuiet);
+    const frozen = world.trackers.find((each) => each.leads);
+    if (!isQuiet() || world.trackers.length < 3 || frozen === undefined) return;
+    const waitMs = 3 * limits.quietPeriodElections * electionMsMax;
+    const isReplaced = (): boolean => world.trackers.some((each) => each !== frozen && each.leads);
+    frozen.process?.pause(2 * waitMs);
+    await world.run(waitMs, isReplaced);
+    assert(isReplaced(), 'quiet followers replace a frozen leader');
   }
 
   async #askPast(): Promise<void> {

@@ -79,6 +79,7 @@ const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<Sin
   'drop-lock': plain({ kind: fc.constant('drop-lock'), path: text, owner: hex(16) }),
   'take-lease': plain({ kind: fc.constant('take-lease'), path: text }),
   'renew-lease': plain({ kind: fc.constant('renew-lease'), top: number, granted: number, after: fc.integer({ min: 1, max: 1000 }) }, 'after'),
+  journal: plain({ kind: fc.constant('journal'), top: number, granted: number, file: plain({ path: text, ino: number, version: number }), record: bytes }, 'file'),
   'drop-lease': plain({ kind: fc.constant('drop-lease'), top: number }),
   'take-back': plain({ kind: fc.constant('take-back'), change: plain<Since>({ index: number, position: number }), conflicts: fc.constantFrom('refuse', 'overrule') }),
   'copy-node': plain({

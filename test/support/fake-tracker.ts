@@ -387,6 +387,7 @@ function fromWire(wire: WireOperation): Operation {
 }
 
 function fromWireSingle(wire: WireSingleOperation): SingleOperation {
+  assert(wire.kind !== 'journal', 'journals are tested against real trackers');
   if (wire.kind !== 'publish') return wire;
   const { content } = wire;
   if (content.kind !== 'inline') return { ...wire, content };

@@ -198,6 +198,7 @@ export class MemoryNamespace<C extends StoredContent> {
         return {};
       case 'take-lease': return takeLease(this.leases, { ...operation, holder: this.#holder, node: this.#must(operation.path, 'none') }, this.index, () => this.#reserve(leasedInos));
       case 'renew-lease': return renewLease(this.leases, { ...operation, holder: this.#holder }, () => this.#reserve(leasedInos));
+      case 'journal':
       case 'drop-lease':
         dropLease(this.leases, operation.top, this.#holder);
         return {};

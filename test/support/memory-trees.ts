@@ -36,10 +36,16 @@ export class MemoryTrees implements TreeLeases {
     this.held.set(path, tree);
     return tree;
   }
+
+  async discardJournals(): Promise<number> {
+    return 0;
+  }
 }
 
 export class MemoryTree implements HeldTree {
   readonly top: Ino;
+  /** Journals are tested against real trackers, in test/journal. */
+  readonly hasJournal = false;
   readonly #deps: MemoryTreesDeps;
   readonly #ended: () => void;
   readonly #recalled = new AbortController();
@@ -125,6 +131,14 @@ export class MemoryTree implements HeldTree {
     this.told.push(operations);
     this.commands.push(operationId);
     return outcome.index;
+  }
+
+  async journal(): Promise<void> {
+    throw new OffshoreError('version-unsupported');
+  }
+
+  async forfeit(): Promise<void> {
+    this.lose();
   }
 
   async release(): Promise<void> {

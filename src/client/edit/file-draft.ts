@@ -66,6 +66,11 @@ export class ClusterDraft implements FileDraft {
     return this.#merges;
   }
 
+  get base(): FileDraft['base'] {
+    const { expect, chunkBytes } = this.#body.base;
+    return expect.kind === 'version' ? { version: expect.version, chunkBytes } : undefined;
+  }
+
   read(range: ByteSpan): Promise<Uint8Array> {
     return this.#body.read(range);
   }

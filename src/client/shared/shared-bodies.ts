@@ -4,9 +4,9 @@
 
 import { SharedCalls } from '../../async/shared-calls.ts';
 import { mustExist } from '../../base/assert.ts';
+import { isZero } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import type { FileContent } from '../../model/operation.ts';
-import { isZero } from '../core/chunk-plan.ts';
 import type { Reach } from '../core/reach.ts';
 import { abandonChunks } from '../write/abandon.ts';
 import { type FileToJoin, joinFiles } from '../write/join-files.ts';

@@ -11,7 +11,7 @@ import { limits } from '../../base/limits.ts';
 import { randomId } from '../../base/random-id.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../model/operation.ts';
-import type { DoneBefore } from '../../model/tree-lease.ts';
+import type { DoneBefore, JournaledFile } from '../../model/tree-lease.ts';
 import { leaseAnswer } from '../../protocol/lease-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { HeldTree } from '../held-tree.ts';
@@ -34,6 +34,7 @@ export interface TreeGrant {
   /** When it was granted: one that ended and was taken again has another version. */
   readonly version: LogIndex;
   readonly firstIno: Ino;
+  readonly hasJournal: boolean;
   /** Before the request. */
   readonly sent: Moment;
 }
@@ -49,6 +50,7 @@ export class ClusterTree implements HeldTree {
   /** Before the last requests that renewed the lease, and that showed that it was not recalled. */
   #renewed: Moment;
   #unrecalled: Moment;
+  #isForfeited = false;
   #telling: Promise<unknown> | undefined;
   #over: Promise<void> = Promise.resolve();
 
@@ -88,7 +90,12 @@ export class ClusterTree implements HeldTree {
     return this.#over;
   }
 
+  get hasJournal(): boolean {
+    return this.#grant.hasJournal;
+  }
+
   get isSilent(): boolean {
+    if (this.#isForfeited) return true;
     const { clock } = this.#deps;
     const leftMs = Math.min(
       limits.treeLeaseMs - msSince(this.#renewed, clock),
@@ -124,16 +131,42 @@ export class ClusterTree implements HeldTree {
       ...(operationId === undefined ? {} : { operationId }),
     });
     this.#telling = telling.catch(() => undefined);
-    const outcome = await telling;
-    if (outcome.ok) return outcome.index;
-    const error = new OffshoreError(outcome.code, outcome.details);
-    if (outcome.code === 'lease-lost') this.#lose(error);
-    throw error;
+    return this.#indexOf(await telling);
+  }
+
+  async journal(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void> {
+    mustNotBeAborted(this.#ending.signal);
+    const { top, version: granted } = this.#grant;
+    const operation = { kind: 'journal', top, granted, record, ...(file === undefined ? {} : { file }) } as const;
+    this.#indexOf(await runOne(operation, this.#deps, signal, { until: 'answered' }));
+  }
+
+  async forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void> {
+    this.#isForfeited = true;
+    await before?.catch(() => undefined);
+    // Until the trackers confirm it, they would show this client the tree without its journal.
+    while (!this.isEnding) {
+      try {
+        this.#indexOf(await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, this.#ending.signal));
+        this.#lose(reason);
+      } catch (error) {
+        if (!isOffshoreError(error)) throw error;
+        if (error.code === 'key-refused') this.#lose(reason);
+        await this.#rest(this.#ending.signal).catch(() => undefined);
+      }
+    }
   }
 
   async release(): Promise<void> {
     this.#ending.abort(notNeeded);
     await this.#over;
+  }
+
+  #indexOf(outcome: Outcome): LogIndex {
+    if (outcome.ok) return outcome.index;
+    const error = new OffshoreError(outcome.code, outcome.details);
+    if (outcome.code === 'lease-lost') this.#lose(error);
+    throw error;
   }
 
   async #live(): Promise<void> {

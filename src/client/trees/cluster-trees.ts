@@ -8,6 +8,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { randomId } from '../../base/random-id.ts';
 import type { Rng } from '../../base/rng.ts';
+import { discardJournalsAnswer } from '../../protocol/lease-api.ts';
 import { nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { HeldTree, TreeLeases } from '../held-tree.ts';
@@ -53,6 +54,10 @@ export class ClusterTrees implements TreeLeases {
     }
   }
 
+  async discardJournals(signal: AbortSignal): Promise<number> {
+    return (await this.#deps.trackers.mutate('discardJournals', {}, discardJournalsAnswer, signal)).value.discarded;
+  }
+
   /** Gives everything back. What was not told by now never happened. */
   async close(signal: AbortSignal): Promise<void> {
     await orAborted(Promise.all(this.#trees().map((tree) => tree.release())), signal);
@@ -73,7 +78,8 @@ export class ClusterTrees implements TreeLeases {
   }
 
   async #ask(path: string, signal: AbortSignal): Promise<ClusterTree | undefined> {
-    const { trackers, clock, rng } = this.#deps;
+    const { trackers, level, clock, rng } = this.#deps;
+    const hasJournal = await level.reaches(5, signal);
     if (this.#holder === undefined) {
       this.#holder = randomId(rng);
       trackers.holdAs(this.#holder);
@@ -86,7 +92,7 @@ export class ClusterTrees implements TreeLeases {
     if (version === undefined || firstIno === undefined) throw new OffshoreError('bad-answer', { path });
     // No other client can put another directory there while the lease lasts. If there is no answer, nobody renews it.
     const { node } = await trackers.read('node', { path, follow: 'never' }, nodeAnswer, signal);
-    return ClusterTree.hold({ path, top: node.ino, version, firstIno, sent }, this.#deps);
+    return ClusterTree.hold({ path, top: node.ino, version, firstIno, hasJournal, sent }, this.#deps);
   }
 
   #keep(path: string, tree: ClusterTree): void {

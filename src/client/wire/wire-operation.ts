@@ -11,6 +11,10 @@ export function toWireOperation(operation: Operation): WireOperation {
 }
 
 function toWireSingle(operation: SingleOperation): WireSingleOperation {
+  if (operation.kind === 'journal') {
+    const { record, ...target } = operation;
+    return { ...target, base64: toBase64(record) };
+  }
   if (operation.kind !== 'publish') return operation;
   const { content } = operation;
   if (content.kind !== 'inline') return { ...operation, content };

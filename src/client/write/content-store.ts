@@ -3,8 +3,9 @@
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { ContentId } from '../../base/ids.ts';
+import type { ChunkId, ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { FileContent } from '../../model/operation.ts';
 import { planPacks } from '../core/pack-plan.ts';
 import type { ContentStore, SmallFile } from '../held-tree.ts';
@@ -20,10 +21,13 @@ const groupBounds = { bytes: limits.treeGroupBytesMax, chunks: limits.treeGroupF
 export class ClusterContents implements ContentStore {
   readonly #context: UploadContext;
   readonly #classes: HeldFileClass;
+  /** `idOf` and `storeSmall` need the name of the same bytes. */
+  readonly #naming: UploadContext;
 
   constructor(deps: { readonly context: UploadContext; readonly classes: HeldFileClass }) {
     this.#context = deps.context;
     this.#classes = deps.classes;
+    this.#naming = { ...deps.context, hasher: memoized(deps.context.hasher) };
   }
 
   async storeSmall(
@@ -48,7 +52,7 @@ export class ClusterContents implements ContentStore {
   }
 
   idOf(bytes: Uint8Array): Promise<ContentId> {
-    return contentOfBytes(bytes, this.#context);
+    return contentOfBytes(bytes, this.#naming);
   }
 
   async #storeGroup(
@@ -69,7 +73,7 @@ export class ClusterContents implements ContentStore {
       const named = await mapLimit(
         files,
         limits.smallReadsMax,
-        (file, inner) => nameBytes(file.bytes, () => this.#classes.of(file, inner), this.#context),
+        (file, inner) => nameBytes(file.bytes, () => this.#classes.of(file, inner), this.#naming),
         signal,
       );
       const contents = new Map<NamedBytes, FileContent>();
@@ -82,4 +86,17 @@ export class ClusterContents implements ContentStore {
       budget[Symbol.dispose]();
     }
   }
+}
+
+/** For arrays that never change. */
+function memoized(hasher: ChunkHasher): ChunkHasher {
+  const names = new WeakMap<Uint8Array, ChunkId>();
+  return {
+    hash: (bytes) => hasher.hash(bytes),
+    name: async (bytes) => {
+      const name = names.get(bytes) ?? (await hasher.name(bytes));
+      names.set(bytes, name);
+      return name;
+    },
+  };
 }

@@ -2,9 +2,9 @@
 // holes take nothing, and neither do chunks that the cluster has.
 
 import { forEachLimit } from '../../async/for-each-limit.ts';
+import { isZero } from '../../base/bytes.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { isZero } from '../core/chunk-plan.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import type { Piece } from './chunk-cutter.ts';
 import type { UploadContext } from './upload-context.ts';

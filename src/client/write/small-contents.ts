@@ -2,13 +2,13 @@
 // chunks where the cluster can do that. Equal chunks travel once, and a class that has no room fails its own files only.
 
 import { mustExist } from '../../base/assert.ts';
+import { isZero } from '../../base/bytes.ts';
 import { isOffshoreError, type OffshoreError } from '../../base/errors.ts';
 import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import type { BundledContent, FileContent } from '../../model/operation.ts';
 import type { PackedChunk } from '../../protocol/seeder-api.ts';
-import { isZero } from '../core/chunk-plan.ts';
 import type { Reach } from '../core/reach.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import type { Holders, NamedChunk, WriteResult } from './chunk-writer.ts';

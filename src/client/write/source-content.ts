@@ -1,12 +1,12 @@
 // The content id that a local file would have in the cluster: cut and hashed as an upload does it, and nothing is sent.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
+import { isZero } from '../../base/bytes.ts';
 import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import { BudgetShare } from './budget-share.ts';
 import { cut, type Piece } from './chunk-cutter.ts';
-import { isZero } from '../core/chunk-plan.ts';
 import type { FileSource } from '../remote-files.ts';
 import type { UploadContext } from './upload-context.ts';
 
@@ -37,7 +37,9 @@ export async function contentOfBytes(bytes: Uint8Array, context: UploadContext):
   const chunkBytes = chunkBytesOf(bytes.length, context);
   const entries: ManifestEntry[] = [];
   for (let at = 0; at < bytes.length; at += chunkBytes)
-    entries.push(await entryOf(bytes.subarray(at, at + chunkBytes), bytes.length, context));
+    entries.push(
+      await entryOf(bytes.length <= chunkBytes ? bytes : bytes.subarray(at, at + chunkBytes), bytes.length, context),
+    );
   return contentIdOf({ bytes: bytes.length, chunkBytes, entries }, context.sha256);
 }
 

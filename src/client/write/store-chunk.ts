@@ -1,9 +1,9 @@
 // One chunk of a write, from bytes to durable: named by its hash, asked for, and sent when too few seeders have it.
 
+import { isZero } from '../../base/bytes.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { PackedChunk } from '../../protocol/seeder-api.ts';
 import type { Holders, NamedChunk } from './chunk-writer.ts';
-import { isZero } from '../core/chunk-plan.ts';
 import type { Reach } from '../core/reach.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import type { TouchQueue } from './touch-queue.ts';

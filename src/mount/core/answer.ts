@@ -36,7 +36,7 @@ const typeBits: Readonly<Record<ProgramKind, number>> = {
 const typeMask = 0o170000;
 
 export function programKindOf(info: NodeInfo): ProgramKind {
-  return factsOf(info).special?.kind ?? info.kind;
+  return (info.bytes === 0 ? factsOf(info).special?.kind : undefined) ?? info.kind;
 }
 
 /** What mknod(2) makes by this mode; undefined for a file. */
@@ -141,6 +141,11 @@ export interface ListedName {
   readonly kind: ProgramKind;
   /** Where to go on behind it. */
   readonly next: number;
+}
+
+/** At most so long is the entry of this name with its attributes. */
+export function listedBytes(name: string): number {
+  return entryBytes + 32 + 3 * name.length;
 }
 
 /** One name of a directory; with what there is to see of it when that was asked for. The kernel looks for nothing behind a node 0. */

@@ -14,6 +14,7 @@ import type { FileContent, OperationId } from '../../model/operation.ts';
 import { ChangeGroup, doneBefore, type GroupedChange } from './core/change-group.ts';
 import type { Change, Turn } from './core/judge.ts';
 import type { KnownNode } from './core/known-tree.ts';
+import { GroupJournal } from './journal/group-journal.ts';
 
 export interface QueueDeps {
   readonly lease: HeldTree;
@@ -37,6 +38,7 @@ export interface QueueDeps {
 
 interface ClosedGroup {
   readonly group: ChangeGroup;
+  readonly journal: GroupJournal;
   left: readonly GroupedChange[];
   /** Bytes that are durable, and how they are named. */
   readonly stored: Map<GroupedChange, FileContent>;
@@ -56,6 +58,7 @@ export class ChangeQueue {
   readonly #closed: ClosedGroup[] = [];
   readonly #waiters = new Set<Waiter>();
   #open = new ChangeGroup();
+  #journal: GroupJournal;
   #cancel: CancelTimer | undefined;
   #telling = false;
   #answered: Promise<void> = Promise.resolve();
@@ -63,10 +66,13 @@ export class ChangeQueue {
   /** Since when, and how often, changes of another command came. */
   #turnsMs = 0;
   #turns = 0;
+  /** How many nodes each recent command has removed. */
+  readonly #removals = new Map<string | undefined, number>();
   #standing: 'well' | 'lost' = 'well';
 
   constructor(deps: QueueDeps) {
     this.#deps = deps;
+    this.#journal = new GroupJournal(this.#open, deps);
     onAbort(deps.ended, () => void this.#lose());
   }
 
@@ -83,6 +89,7 @@ export class ChangeQueue {
   add(change: Change, turn: Turn): void {
     if (this.#beginsAnother(change, turn)) this.#close();
     this.#open.add(change, turn);
+    if (change.operation.kind === 'remove') this.#noteRemoval(change, turn);
     const { changes, contentBytes, entryBytes } = this.#open;
     const isFull =
       changes.size >= limits.togetherOperationsMax ||
@@ -120,15 +127,48 @@ export class ChangeQueue {
     await this.#wait(() => this.#told >= upTo, signal);
   }
 
+  /** Until everything up to a change is durable: in the journal if possible, or else committed. */
+  async sync(upTo: number, signal: AbortSignal): Promise<void> {
+    while (this.#told < upTo && this.#journal.synced < upTo) {
+      // The journal has one stream for groups, and that belongs to the next one.
+      const last = this.#closed.at(-1)?.group.last;
+      if (last !== undefined) {
+        await this.settle(Math.min(upTo, last), signal);
+        continue;
+      }
+      const journal = this.#journal;
+      // `undo` and `trash` must know a command's removals after a sync. The next change would close that group anyway.
+      if (!journal.isUsable || this.#open.operationId !== undefined) return this.settle(upTo, signal);
+      let isOver = false;
+      void journal.append().then(() => {
+        isOver = true;
+        this.#wake();
+      });
+      await this.#wait(() => isOver, signal);
+      if (journal.synced >= upTo) return;
+    }
+  }
+
   /** What belongs to a command is told by itself, so that it can be taken back; unless commands take turns so often that each change would be an entry of its own. */
   #beginsAnother({ operation, node }: Change, { operationId }: Turn): boolean {
     const { changes } = this.#open;
-    if (changes.size === 0 || this.#open.operationId === operationId || this.#open.isUnmade(operation, node))
-      return false;
+    if (changes.size === 0 || this.#open.operationId === operationId) return false;
+    // A synced file goes to the trash, unless its remover was at work before it was made: a database removes its
+    // rollback file at every commit, and each new group would delay an `fsync`.
+    if (operation.kind === 'remove' && this.#journal.hasRecords && this.#open.hasMade(node))
+      return !this.#removals.has(operationId);
+    if (this.#open.isUnmade(operation, node)) return false;
     const nowMs = this.#deps.clock.monotonicMs();
     if (nowMs >= this.#turnsMs + limits.mountTellMsMax) [this.#turnsMs, this.#turns] = [nowMs, 0];
     this.#turns += 1;
     return this.#turns <= limits.mountCommandTurnsMax;
+  }
+
+  #noteRemoval({ node }: Change, { operationId }: Turn): void {
+    const count = (this.#removals.get(operationId) ?? 0) + 1;
+    if (this.#removals.size >= limits.mountRemoversMax) this.#removals.clear();
+    this.#removals.set(operationId, count);
+    if (node.info.kind === 'directory' && count > limits.mountSingleRemovalsMax) this.#open.joinRemovals();
   }
 
   #close(): void {
@@ -136,13 +176,16 @@ export class ChangeQueue {
     this.#cancel = undefined;
     const group = this.#open;
     if (group.last === 0) return;
+    const journal = this.#journal;
     this.#open = new ChangeGroup();
+    this.#journal = new GroupJournal(this.#open, this.#deps);
     for (const [directory, mtimeMs] of group.times()) {
       if (directory.timed <= group.last && directory.info.mtimeMs !== mtimeMs)
         directory.info = { ...directory.info, mtimeMs };
     }
     const closed: ClosedGroup = {
       group,
+      journal,
       left: [...group.changes],
       stored: new Map(),
       storing: Promise.resolve(),
@@ -163,7 +206,7 @@ export class ChangeQueue {
         this.#closed.shift();
         this.#told = next.group.last;
         reached(next.group);
-        for (const waiter of [...this.#waiters]) if (waiter.isOver()) waiter.settle();
+        this.#wake();
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
         if (ended.aborted) break;
@@ -178,6 +221,7 @@ export class ChangeQueue {
   async #tell(closed: ClosedGroup): Promise<void> {
     const { lease, abandoned, ended, told } = this.#deps;
     await closed.storing;
+    await closed.journal.idle;
     for (let uploads = 0; closed.left.length > 0; ) {
       const part = closed.left.slice(0, closed.partSize);
       await this.#store(closed, noShortcuts);
@@ -191,6 +235,7 @@ export class ChangeQueue {
         const operationId = closed.group.operationId as OperationId | undefined;
         const telling = lease.tell(operations, part.map(doneBefore), abandoned, operationId).then((index) => {
           closed.left = closed.left.slice(part.length);
+          closed.journal.supersede();
           told(part, index);
         });
         this.#answered = telling.catch(() => undefined);
@@ -202,16 +247,22 @@ export class ChangeQueue {
           uploads += 1;
           closed.stored.clear();
         } else {
-          this.#leaveOut(closed, part, error);
+          await this.#leaveOut(closed, part, error);
         }
       }
     }
+    await closed.journal.clear();
   }
 
   /** One change that the trackers do not take must not hold up all others. Which one it is they say, or halves of the group do. */
-  #leaveOut(closed: ClosedGroup, part: readonly GroupedChange[], error: OffshoreError): void {
+  async #leaveOut(closed: ClosedGroup, part: readonly GroupedChange[], error: OffshoreError): Promise<void> {
     const { refused: at } = error.details;
     const change = part.length === 1 ? part[0] : typeof at === 'number' ? part[at] : undefined;
+    // Committing a part would remove the records of the rest, so the leader must replay them.
+    if (change === undefined ? closed.journal.hasRecords : closed.journal.has(change)) {
+      await this.#deps.lease.forfeit(error);
+      throw error;
+    }
     if (change === undefined) {
       closed.partSize = Math.ceil(part.length / 2);
       return;
@@ -287,8 +338,15 @@ export class ChangeQueue {
     this.#cancel?.();
     await this.#answered;
     this.#standing = 'lost';
-    lost([...this.#closed.flatMap(({ left }) => left), ...this.#open.changes]);
+    lost([
+      ...this.#closed.flatMap(({ journal, left }) => journal.unsynced(new Set(left))),
+      ...this.#journal.unsynced(this.#open.changes),
+    ]);
     this.#fail(toAbortError(ended));
+  }
+
+  #wake(): void {
+    for (const waiter of [...this.#waiters]) if (waiter.isOver()) waiter.settle();
   }
 
   #fail(error: unknown): void {

@@ -7,7 +7,7 @@ import { patternBytes, readAll } from '../../../test/support/fake-client.ts';
 import type { Ino } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import type { SmallFile } from '../../client/held-tree.ts';
-import type { MountDraft } from './held-files.ts';
+import type { MountDraft } from './mount-draft.ts';
 
 const { signal } = new AbortController();
 

@@ -3,9 +3,10 @@
 
 import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import type { DraftPublishOptions, DraftStart, FileDraft, Receipt } from '../../client/remote-files.ts';
+import type { DraftPublishOptions, DraftStart, Receipt } from '../../client/remote-files.ts';
 import { afterResize, afterWrite, nothingWritten, type WrittenPart } from './core/written-part.ts';
 import type { HeldContent } from './core/write-nodes.ts';
+import type { MountDraft, SyncRequest } from './mount-draft.ts';
 
 export interface DraftHome {
   /** Bytes that all drafts hold. */
@@ -18,7 +19,7 @@ export interface DraftHome {
     ino: DraftStart['ino'],
     over: ContentId | undefined,
     lastPath: string,
-  ): Promise<{ readonly draft: FileDraft; readonly has: 'same' | 'other' | 'nothing' }>;
+  ): Promise<{ readonly draft: MountDraft; readonly has: 'same' | 'other' | 'nothing' }>;
 }
 
 export interface HeldStart {
@@ -29,7 +30,7 @@ export interface HeldStart {
   readonly over?: ContentId | undefined;
 }
 
-export class HeldDraft implements FileDraft {
+export class HeldDraft implements MountDraft {
   readonly #ino: DraftStart['ino'];
   readonly #home: DraftHome;
   #buffer: Uint8Array;
@@ -44,7 +45,7 @@ export class HeldDraft implements FileDraft {
   /** What was written here stands over bytes that nobody here has seen, from the next publish on. */
   #mergesNext = 0;
   /** Takes over for good. */
-  #cluster: FileDraft | undefined;
+  #cluster: MountDraft | undefined;
 
   constructor({ ino, path, bytes, over }: HeldStart, home: DraftHome) {
     this.#ino = ino;
@@ -61,6 +62,15 @@ export class HeldDraft implements FileDraft {
 
   get merges(): number {
     return this.#merges + (this.#cluster?.merges ?? 0);
+  }
+
+  get hasRecords(): boolean {
+    return this.#cluster?.hasRecords === true;
+  }
+
+  /** A draft in memory is published instead, which sends nothing. */
+  async journal(request: SyncRequest): Promise<boolean> {
+    return (await this.#cluster?.journal?.(request)) === true;
   }
 
   async read(range: { readonly start: number; readonly end: number }): Promise<Uint8Array> {
@@ -109,7 +119,7 @@ export class HeldDraft implements FileDraft {
     this.#free();
   }
 
-  async #publishThere(cluster: FileDraft, path: string, options: DraftPublishOptions): Promise<Receipt> {
+  async #publishThere(cluster: MountDraft, path: string, options: DraftPublishOptions): Promise<Receipt> {
     const receipt = await cluster.publish(path, options);
     this.#merges += this.#mergesNext;
     this.#mergesNext = 0;
@@ -140,7 +150,7 @@ export class HeldDraft implements FileDraft {
     this.#standing = 'shown';
   }
 
-  async #leave(): Promise<FileDraft> {
+  async #leave(): Promise<MountDraft> {
     const { draft, has } = await this.#home.begin(this.#ino, this.#over, this.#path);
     try {
       if (has === 'nothing') {
@@ -160,7 +170,7 @@ export class HeldDraft implements FileDraft {
     return draft;
   }
 
-  async #repeat(draft: FileDraft): Promise<void> {
+  async #repeat(draft: MountDraft): Promise<void> {
     const { spans, cutTo, bytesMin, at } = this.#written;
     if (cutTo !== undefined && cutTo < draft.bytes) await draft.resize(cutTo);
     for (const { start, end } of spans)

@@ -4,17 +4,10 @@
 import type { Clock } from '../../base/clock.ts';
 import { concatBytes, emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
-import type { ContentId, Ino, LogIndex, WallMillis } from '../../base/ids.ts';
+import type { ContentId, Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, TreeLeases } from '../../client/held-tree.ts';
-import type {
-  DraftPublishOptions,
-  DraftStart,
-  FileDraft,
-  Receipt,
-  RemoteFile,
-  RemoteFiles,
-} from '../../client/remote-files.ts';
+import type { DraftPublishOptions, DraftStart, Receipt, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
@@ -24,16 +17,13 @@ import { Versions } from './core/versions.ts';
 import { WholeStores } from './core/whole-stores.ts';
 import type { HeldContent } from './core/write-nodes.ts';
 import { type DraftHome, HeldDraft } from './held-draft.ts';
+import { JournaledDraft } from './journal/journaled-draft.ts';
 import { type LeasedTree, type ToldChange, toError } from './leased-tree.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
+import type { MountDraft } from './mount-draft.ts';
 import { OwnTrees } from './own-trees.ts';
 import { RecentFiles } from './recent-files.ts';
 import type { User } from '../../model/permission.ts';
-
-/** `doneMs`: when the program did what is published, which counts for the times of the file as far as the mount works alone there. */
-export interface MountDraft extends FileDraft {
-  publish(path: string, options: DraftPublishOptions & { readonly doneMs?: WallMillis }): Promise<Receipt>;
-}
 
 /** What a mount needs of the cluster. */
 export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' | 'status' | 'locks' | 'history'> {
@@ -206,9 +196,9 @@ export class HeldFiles implements MountFiles {
     return this.#trees.settle();
   }
 
-  /** The same for a program that relies on a node: it hears when changes of that were lost. */
+  /** Until everything that was done here is durable. Throws if changes of the node were lost. */
   async sync(ino: Ino): Promise<void> {
-    await this.#trees.settle();
+    await this.#trees.sync();
     this.mustBeKept(ino);
   }
 
@@ -296,7 +286,7 @@ export class HeldFiles implements MountFiles {
     const labels = await extended;
     for (;;) {
       const tree = await this.#trees.toChange([path]);
-      if (tree === undefined) return 'elsewhere';
+      if (tree === undefined || (ino !== undefined && tree.files.has(ino))) return 'elsewhere';
       let outcome = await tree.change(
         labels === undefined ? operation : { ...operation, extended: labels },
         { signal: this.#forever },
@@ -327,28 +317,21 @@ export class HeldFiles implements MountFiles {
     return { draft, has: info.contentId === over ? 'same' : 'other' };
   }
 
-  async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<FileDraft> {
+  async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<MountDraft> {
     const draft = await this.#trees.claiming([path], 'nothing', () => {
       const start = from.kind === 'present' ? from : { ...from, version: this.#versions.realOf(from.version) };
       return this.#deps.remote.draft(path, { ino, from: start }, signal);
     });
-    return {
-      get bytes() {
-        return draft.bytes;
+    return new JournaledDraft(
+      draft,
+      { ino, from },
+      {
+        trees: this.#trees,
+        versions: this.#versions,
+        signal: this.#forever,
+        lost: () => this.#lose([], new Set([ino])),
       },
-      get merges() {
-        return draft.merges;
-      },
-      read: (range) => draft.read(range),
-      write: (at, bytes) => draft.write(at, bytes),
-      resize: (bytes) => draft.resize(bytes),
-      publish: async (to, options) => {
-        const receipt = await this.#trees.claiming([to], 'node', () => draft.publish(to, options));
-        this.#versions.heard(receipt.index);
-        return receipt;
-      },
-      drop: () => draft.drop(),
-    };
+    );
   }
 
   #told(changes: readonly ToldChange[], index: LogIndex): void {

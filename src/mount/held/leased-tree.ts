@@ -2,11 +2,11 @@
 // changed here after the lease is being given back: whoever comes then is sent to wait (`over`) and begins again. While the trackers are silent they may let
 // another client in, so nothing is answered or changed here until they are heard.
 
-import { anySignal, onAbort, orAborted } from '../../async/abort.ts';
+import { anySignal, onAbort } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
+import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
-import { joinPath } from '../../base/fs-path.ts';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
@@ -24,6 +24,8 @@ import type { Versions } from './core/versions.ts';
 import type { WholeStores } from './core/whole-stores.ts';
 import type { HeldContent } from './core/write-nodes.ts';
 import type { User } from '../../model/permission.ts';
+import { SyncedFiles } from './journal/synced-files.ts';
+import { TreeLookups } from './tree-lookups.ts';
 
 export interface LeasedTreeDeps {
   readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
@@ -52,11 +54,12 @@ type Standing = 'held' | 'telling' | 'over';
 
 export class LeasedTree {
   readonly path: string;
+  readonly files: SyncedFiles;
   readonly #lease: HeldTree;
   readonly #deps: LeasedTreeDeps;
   readonly #known: KnownTree;
   readonly #queue: ChangeQueue;
-  readonly #listing = new Map<KnownNode, Promise<void>>();
+  readonly #lookups: TreeLookups;
   readonly #abandoned = new AbortController();
   readonly #lost: AbortSignal;
   #standing: Standing = 'held';
@@ -89,6 +92,13 @@ export class LeasedTree {
       lost: deps.lost,
       reached: (group) => this.#reach(group),
     });
+    this.#lookups = new TreeLookups({
+      ...deps,
+      known: this.#known,
+      lost: this.#lost,
+      committed: () => this.#queue.told,
+    });
+    this.files = new SyncedFiles({ lease, clock: deps.clock, lost: this.#lost, settle: () => this.settle(this.#lost) });
     onAbort(this.#lost, () => {
       this.#standing = 'over';
     });
@@ -186,6 +196,7 @@ export class LeasedTree {
     const node = await this.look(path, signal);
     if (typeof node === 'string') return node;
     if (node.info.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
+    this.#lookups.visit(node, path);
     const changed = Math.max(node.changed, this.#changedOn(path));
     for (let asked = 0; !isWhole(node) && !hasShared(node) && asked < limits.mountQuestionsMax; asked += 1) {
       await this.#while(() => this.#learn({ unknown: 'names', directory: node, path, name: '', changed }, signal));
@@ -197,6 +208,22 @@ export class LeasedTree {
   /** Until the trackers know everything that was done here, so that they can go on. */
   async settle(signal: AbortSignal): Promise<void> {
     await this.#queue.settle(this.#number, signal);
+  }
+
+  /** Until everything that was done here is durable. */
+  sync(signal: AbortSignal): Promise<void> {
+    return this.#queue.sync(this.#number, signal);
+  }
+
+  /** Commits the changes of a node and its path. Undefined if this lease does not cover the node. */
+  async committed(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
+    // After the deadline of a recall the lease stays silent, and its files must still be published.
+    const spot = this.#is('over') ? undefined : this.#known.find(path);
+    const known = spot !== undefined && isSpot(spot) ? spot.node : undefined;
+    const node = known !== undefined && this.#lease.isSilent ? known : await this.look(path, signal);
+    if (typeof node === 'string') return undefined;
+    await this.#queue.settle(Math.max(node.changed, this.#changedOn(path)), signal);
+    return node.info;
   }
 
   /** Until a path leads to the same node there as here. */
@@ -225,12 +252,16 @@ export class LeasedTree {
     if (this.#standing === 'held') this.#standing = 'telling';
     while (this.#standing === 'telling') {
       try {
+        await this.files.flush();
         await this.settle(this.lost);
+        if (this.files.isForfeited) await this.#heard(this.lost);
         this.#standing = 'over';
       } catch (error) {
         // It is tried again until the lease is lost.
         if (!isOffshoreError(error)) throw error;
         if (this.#patience === 'one-request' && isOffshoreError(error, 'timeout')) this.#abandoned.abort(error);
+        if (!this.files.isEmpty && this.#lease.recalled.aborted && this.#lease.isSilent) this.files.forfeit(error);
+        if (!this.files.isEmpty) await sleep(limits.changePollMs, this.#deps.clock, this.lost).catch(() => undefined);
       }
     }
     // One that cannot be given back ends by itself.
@@ -309,50 +340,10 @@ export class LeasedTree {
     const isAll =
       unknown.unknown === 'names' ||
       (children <= limits.mountNamesAskedMax * (directory.asked + 1) && directory.standing === 'part');
-    if (isAll && children <= limits.mountListedMax) await this.#learnAll(directory, path, signal);
+    if (isAll && children <= limits.mountListedMax) await this.#lookups.all(directory, path, signal);
     else if (unknown.unknown === 'names') return false;
-    else await this.#learnOne(directory, { path, name }, signal);
+    else await this.#lookups.one(directory, { path, name }, signal);
     return true;
-  }
-
-  async #learnOne(
-    directory: KnownNode,
-    { path, name }: { readonly path: string; readonly name: string },
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { state } = this.#known;
-    const info = await this.#deps.remote.stat(joinPath(path, name), 'never', signal).catch((error: unknown) => {
-      if (isOffshoreError(error, 'not-found')) return undefined;
-      throw error;
-    });
-    // What moved meanwhile is asked for again.
-    if (this.#known.state !== state) return;
-    directory.asked += 1;
-    if (info !== undefined) this.#deps.versions.heard(info.version);
-    this.#known.learn(directory, name, info);
-  }
-
-  /** Everybody who needs the directory waits for the same answer. */
-  async #learnAll(directory: KnownNode, path: string, signal: AbortSignal): Promise<void> {
-    const listing =
-      this.#listing.get(directory) ??
-      this.#list(directory, path).finally(() => {
-        this.#listing.delete(directory);
-      });
-    this.#listing.set(directory, listing);
-    await orAborted(listing, signal);
-  }
-
-  async #list(directory: KnownNode, path: string): Promise<void> {
-    const { state } = this.#known;
-    const entries: DirectoryEntry[] = [];
-    for await (const entry of this.#deps.remote.list(path, this.lost)) entries.push(entry);
-    if (this.#known.state !== state) return;
-    for (const { name, node } of entries) {
-      this.#deps.versions.heard(node.version);
-      this.#known.learn(directory, name, node);
-    }
-    directory.standing = 'whole';
   }
 
   #told(changes: readonly GroupedChange[], index: LogIndex): void {

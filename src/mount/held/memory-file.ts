@@ -23,6 +23,7 @@ export function withInfo(file: RemoteFile, node: NodeInfo): RemoteFile {
     node,
     ...(file.chunkBytes === undefined ? {} : { chunkBytes: file.chunkBytes }),
     read: (range, options) => file.read(range, options),
+    readPages: async (range, signal) => file.readPages?.(range, signal),
     entries: (signal) => file.entries(signal),
     complete: (here, write, options) => file.complete(here, write, options),
   };

@@ -9,7 +9,6 @@ import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { HeldTree, TreeLeases } from '../../client/held-tree.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
-import type { Operation } from '../../model/operation.ts';
 import type { GroupedChange } from './core/change-group.ts';
 import { LeaseRests } from './core/lease-rests.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
@@ -83,7 +82,11 @@ export class OwnTrees {
       for (const tree of [...this.#trees]) {
         const isAbove = paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));
         if (isAbove && part !== 'nothing') await this.#end(tree);
-        else if (paths.some((path) => isWithin(path, tree.path))) await this.#settle(tree);
+        else if (paths.some((path) => isWithin(path, tree.path))) {
+          // A file with journal records must not leave the tree.
+          if (part === 'name') await tree.files.flush();
+          await this.#settle(tree);
+        }
       }
       return await work();
     } finally {
@@ -95,7 +98,21 @@ export class OwnTrees {
 
   /** Until the trackers know everything that was done here. Throws why they do not. */
   async settle(): Promise<void> {
-    await Promise.all([...this.#trees].map((tree) => this.#settle(tree)));
+    await Promise.all([...this.#trees].map((tree) => tree.files.flush().then(() => this.#settle(tree))));
+  }
+
+  /** Until everything that was done here is durable. */
+  async sync(): Promise<void> {
+    await Promise.all([...this.#trees].map((tree) => this.#settle(tree, 'sync')));
+  }
+
+  /** Resolves when the trackers have finished a change at, above or below one of the paths; undefined if there is none. */
+  claimed(paths: readonly string[]): Promise<void> | undefined {
+    for (const claim of this.#claims) {
+      if (claim.paths.some((taken) => paths.some((path) => isWithin(path, taken) || isWithin(taken, path))))
+        return claim.over;
+    }
+    return undefined;
   }
 
   /** For good: silent trackers are not waited for longer than one request takes. */
@@ -108,8 +125,8 @@ export class OwnTrees {
     );
   }
 
-  async #settle(tree: LeasedTree): Promise<void> {
-    await tree.settle(this.#forever).catch((error: unknown) => {
+  async #settle(tree: LeasedTree, way: 'settle' | 'sync' = 'settle'): Promise<void> {
+    await tree[way](this.#forever).catch((error: unknown) => {
       // What was lost is told where it matters.
       if (!tree.lost.aborted) throw error;
     });
@@ -158,7 +175,7 @@ export class OwnTrees {
         ...this.#deps,
         refused: (change, error) => this.#refuse(tree, change, error),
         lost: (changes) => this.#lose(tree, changes),
-        claimed: (operation) => this.#claimed(operation),
+        claimed: (operation) => (this.#claims.size === 0 ? undefined : this.claimed(pathsOf(operation))),
       });
       this.#trees.add(tree);
       onAbort(lease.recalled, () => {
@@ -183,16 +200,6 @@ export class OwnTrees {
         tree,
         clock.schedule(restMs, () => this.#endIdle(tree)),
       );
-  }
-
-  #claimed(operation: Operation): Promise<void> | undefined {
-    if (this.#claims.size === 0) return undefined;
-    const paths = pathsOf(operation);
-    for (const claim of this.#claims) {
-      if (claim.paths.some((taken) => paths.some((path) => isWithin(path, taken) || isWithin(taken, path))))
-        return claim.over;
-    }
-    return undefined;
   }
 
   #lose(tree: LeasedTree, changes: readonly GroupedChange[]): void {

@@ -23,25 +23,31 @@ export interface SeederQuestion {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export async function askSeeder(
+export function askSeeder(
   seeder: SeederInfo,
   { route, body, timeoutMs, headers }: SeederQuestion,
   deps: AskSeederDeps,
   signal: AbortSignal,
 ): Promise<Answer> {
-  const { cluster } = deps.raft.status();
-  if (cluster === undefined) throw new OffshoreError('starting');
-  const message = {
-    to: seeder.url,
+  const request = {
     method: 'POST',
     path: pathTo(route),
-    headers: {
-      [headerNames.contentType]: jsonType,
-      [headerNames.cluster]: cluster,
-      ...headers,
-    },
+    headers: { [headerNames.contentType]: jsonType, ...headers },
     body: [encodeJson(body)],
+    timeoutMs,
   } as const;
+  return sendToSeeder(seeder, request, deps, signal);
+}
+
+export async function sendToSeeder(
+  seeder: SeederInfo,
+  { timeoutMs, ...request }: Omit<Parameters<Send>[0], 'to'> & { readonly timeoutMs: number },
+  deps: AskSeederDeps,
+  signal: AbortSignal,
+): Promise<Answer> {
+  const { cluster } = deps.raft.status();
+  if (cluster === undefined) throw new OffshoreError('starting');
+  const message = { ...request, to: seeder.url, headers: { ...request.headers, [headerNames.cluster]: cluster } };
   return mustSucceed(await sendWithin(message, timeoutMs, deps, signal), seeder.name);
 }
 

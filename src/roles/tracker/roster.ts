@@ -11,6 +11,7 @@ import type { ClassCode } from '../../model/storage-class.ts';
 import type { HeartbeatRequest, PartitionRef } from '../../protocol/heartbeat-api.ts';
 import type { RepairQueue } from '../../protocol/status-api.ts';
 import type { Leadership } from '../../raft/driver/raft-status.ts';
+import { roomNeeded } from './core/room.ts';
 import type { SeederNews } from './duties/wake-ups.ts';
 import { HeartbeatHolds } from './heartbeat-holds.ts';
 import { measureSpeed, toRepairQueue, unknownSpeed, type RepairSpeed } from './core/repair-speed.ts';
@@ -152,6 +153,12 @@ export class Roster {
   /** The same, and also of one that was up when this leader was elected and has had no time to be heard yet. */
   mayBeAlive({ id, state }: Pick<SeederInfo, 'id' | 'state'>): boolean {
     return this.isAlive(id) || (state === 'up' && !this.#heard.has(id) && this.silentMs(id) < limits.suspectMs);
+  }
+
+  /** Whether enough seeders are alive to store a chunk, and they are not short of space. */
+  canStore(): boolean {
+    const spaces = [...this.#heard].filter(([id]) => this.isAlive(id)).map(([, { space }]) => space);
+    return spaces.length >= (this.#heard.size > 1 ? 2 : 1) && roomNeeded(spaces) === 0;
   }
 
   space(seeder: SeederId): SeederSpace | undefined {

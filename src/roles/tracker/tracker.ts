@@ -56,6 +56,8 @@ import { Backups } from './backups.ts';
 import { BundledBytes } from './bundled-bytes.ts';
 import { withCure } from './cure.ts';
 import { HealthMemo } from './health-memo.ts';
+import { mountJournalApi } from './journal/journal-api.ts';
+import { Replayer } from './journal/replayer.ts';
 import { LayoutMemo } from './layout-memo.ts';
 import { Proposer } from './proposer.ts';
 import { raftObserver } from './raft-observer.ts';
@@ -148,10 +150,11 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const roomMaker = new RoomMaker({ raft, proposer, roster, clock, log });
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, room: roomMaker });
   const consoleFolders = new ConsoleFolders({ ...deps, raft, proposer, recalls });
+  const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, onBug: fail });
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
-    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders,
+    new JobConverter({ ...deps, raft, proposer, layouts, rebalancer }), bundler, custodian, new BucketSweeper({ ...deps, raft, proposer, recalls }), consoleFolders, replayer,
   ];
 
   const app = createApi({ log, clock, metrics, cluster: () => raft.cluster, gate, onBug: fail });
@@ -166,7 +169,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountFindApi(app, { raft, recalls, clock });
   mountWatchApi(app, { raft, clock });
   mountHistoryApi(app, { raft, recalls });
-  mountBatchApi(app, { raft, proposer, recalls, onKeyless: (address) => gate.noteKeyless(address) });
+  mountBatchApi(app, { raft, proposer, recalls, canStore: () => roster.canStore(), onKeyless: (address) => gate.noteKeyless(address) });
   mount(app, 'consoleFolders', async (c, signal) => {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     mustLead(raft);
@@ -175,6 +178,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   });
   mountUploadCheckApi(app, { raft, recalls, roster });
   mountLeaseApi(app, { raft, wakeUps, clock });
+  mountJournalApi(app, replayer, { raft, proposer });
   mountLayoutApi(app, { raft, rebalancer, layouts });
   mountJobApi(app, { raft, proposer });
   mountFeedApi(app, { raft, clock });

@@ -8,7 +8,7 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ProposalUrgency } from '../../raft/driver/raft-status.ts';
 import type { BatchCommand, CommandResult } from '../../storage/meta/core/command.ts';
-import { endOf, type TreeLease, treeLeasesFact } from '../../storage/meta/core/records-leases.ts';
+import { endOf, isSealed, type TreeLease, treeLeasesFact } from '../../storage/meta/core/records-leases.ts';
 import { type Look, type Reach, treesReached } from '../../storage/meta/core/tree-reach.ts';
 import type { PinnedView } from '../../storage/meta/pinned-view.ts';
 import type { MetaQueries } from '../../storage/meta/queries.ts';
@@ -34,6 +34,9 @@ type SharedQuery<T> = (view: PinnedView, isFree: (look: () => Look) => boolean, 
 
 /** What the query answered, or the trees that are in its way. */
 type Answer<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
+
+const recalled = 'Another client works there, and was told to finish';
+const replaying = 'The last changes of a mount in this directory cannot be stored yet (see `offshore repair --help`)';
 
 export class TreeRecalls {
   readonly #deps: TreeRecallsDeps;
@@ -135,10 +138,12 @@ export class TreeRecalls {
     const left = this.#leases().filter(isMeant);
     if (left.length === 0) return 'none';
     const leftMs = endMs - clock.monotonicMs();
-    if (leftMs <= 0) throw askAgain(raft);
+    if (leftMs <= 0) throw askAgain(raft, left.some(isSealed) ? replaying : recalled);
     const age = proposer.clusterAge();
-    const over = left.filter((lease) => endOf(lease) <= age);
-    const unheard = left.filter(({ recalled }) => recalled === undefined);
+    // Sealed leases end with their replay.
+    const held = left.filter((lease) => !isSealed(lease));
+    const over = held.filter((lease) => endOf(lease) <= age);
+    const unheard = held.filter((lease) => lease.recalled === undefined);
     // So that its holder, if it comes back, learns that other clients were let in.
     if (over.length > 0) await this.#propose('expire-leases', over, signal);
     else if (unheard.length > 0) await this.#propose('recall-leases', unheard, signal);
@@ -146,7 +151,7 @@ export class TreeRecalls {
       const term = raft.leadership()?.term;
       const isOver = (): boolean => wakeUps.countOf([treeLeasesFact]) !== changes || raft.leadership()?.term !== term;
       await wakeUps.rest(
-        Math.min(leftMs, limits.leaseLookMs, ...left.map((lease) => endOf(lease) - age)),
+        Math.min(leftMs, limits.leaseLookMs, ...held.map((lease) => endOf(lease) - age)),
         isOver,
         signal,
       );
@@ -179,12 +184,12 @@ export class TreeRecalls {
  * Before the client takes this tracker for dead. Clients of every release ask again when a tracker says that it does not lead, and ask the one that it names,
  * without thinking ill of either; they show the message when their time is up.
  */
-function askAgain(raft: TrackerRaft): OffshoreError {
+function askAgain(raft: TrackerRaft, message: string): OffshoreError {
   const { id, members } = raft.status();
   const url = members.find((member) => member.id === id)?.url;
   return new OffshoreError(
     'not-leader',
     { ...(url === undefined ? {} : { leader: url }), reason: 'leased' },
-    { message: 'Another client works there, and was told to finish' },
+    { message },
   );
 }

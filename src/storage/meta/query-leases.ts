@@ -3,7 +3,7 @@
 import type { ClusterAge, Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { readU64, u64 } from './core/key.ts';
-import { endOf, treeLeasesFact } from './core/records-leases.ts';
+import { endOf, isSealed, treeLeasesFact } from './core/records-leases.ts';
 import { direntTable, quotaTable, standingTable } from './core/records-names.ts';
 import { above } from './core/tree-reach.ts';
 import { rowsOf } from './held/rows-of.ts';
@@ -12,7 +12,9 @@ import { clockOf, type PinnedView } from './pinned-view.ts';
 /** Whose holders will not come back. */
 export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): readonly Ino[] {
   const leases = view.get(treeLeasesFact, 'only') ?? [];
-  return leases.filter((lease) => endOf(lease) + limits.treeSilenceMsMax <= now).map(({ top }) => top);
+  return leases
+    .filter((lease) => !isSealed(lease) && endOf(lease) + limits.treeSilenceMsMax <= now)
+    .map(({ top }) => top);
 }
 
 /** Looks through the quotas, or where there are many through the tree. True also when both are too large to tell. */

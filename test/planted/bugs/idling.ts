@@ -17,7 +17,7 @@ export const idlingBugs: readonly PlantedBug[] = [
     file: 'src/raft/driver/quiet-mode.ts',
     find: 'Math.min(periodMs, this.#periodMs) + this.#electionMs',
     replace: '1e12',
-    detectors: ['test/raft-driver/quiet.test.ts'],
+    detectors: ['simulator', 'test/raft-driver/quiet.test.ts'],
   },
   {
     id: 'report-sums-ignore-partitions',

@@ -7,6 +7,7 @@ import type { ExtendedChange, FileContent, GroupedOperation } from '../../../mod
 import type { DoneBefore } from '../../../model/tree-lease.ts';
 import type { KnownNode, Spot } from './known-tree.ts';
 import type { Change, Turn } from './judge.ts';
+import { isInBuckets } from './paths.ts';
 
 export interface GroupedChange {
   operation: GroupedOperation;
@@ -100,6 +101,25 @@ export class ChangeGroup {
     else own.push(change);
   }
 
+  /**
+   * If the last change removes a directory, it replaces the removals in that directory right before it, and becomes the
+   * removal of a tree. That costs the trackers as much as one file does.
+   */
+  joinRemovals(): void {
+    const changes = [...this.#changes];
+    const last = changes.pop();
+    if (last?.operation.kind !== 'remove' || this.#operationId === undefined || !isPlainRemoval(last)) return;
+    for (let each = changes.pop(); each?.directories[0] === last.node && isPlainRemoval(each); each = changes.pop()) {
+      this.#changes.delete(each);
+      this.#count(each.operation, -1);
+      if (last.operation.what !== 'tree') last.operation = { ...last.operation, what: 'tree' };
+    }
+  }
+
+  hasMade(node: KnownNode): boolean {
+    return this.#own.get(node)?.[0]?.what === 'makes';
+  }
+
   /** Whether the operation removes what nobody else can have seen. */
   isUnmade({ kind }: GroupedOperation, node: KnownNode): boolean {
     const first = this.#own.get(node)?.[0];
@@ -110,23 +130,18 @@ export class ChangeGroup {
   /** A program is about to see the time of a directory. Gives it the time that the trackers will have, for good. */
   pinTime(directory: KnownNode): void {
     if (!this.#times.has(directory)) return;
-    const last = [...this.#changes].findLast(({ directories }) => directories.includes(directory));
+    const own = [...this.#changes].filter(
+      ({ node, directories }) => node === directory || directories.includes(directory),
+    );
+    const last = own.findLast(({ directories }) => directories.includes(directory));
     if (last !== undefined) this.#pinned.add(last);
-    const mtimeMs = this.times().get(directory) ?? directory.info.mtimeMs;
+    const mtimeMs = timesAfter(own, new Map()).get(directory) ?? this.#times.get(directory) ?? directory.info.mtimeMs;
     if (mtimeMs !== directory.info.mtimeMs) directory.info = { ...directory.info, mtimeMs };
   }
 
   /** When the names of directories changed last, as the trackers will have it. */
   times(): ReadonlyMap<KnownNode, WallMillis> {
-    const times = new Map(this.#times);
-    for (const { operation, node, what, directories, wallMs } of this.#changes) {
-      for (const directory of directories) times.set(directory, wallMs);
-      if (node.info.kind !== 'directory') continue;
-      if (what === 'makes') times.set(node, wallMs);
-      if (operation.kind === 'set-attributes' && operation.change.mtimeMs !== undefined)
-        times.set(node, operation.change.mtimeMs);
-    }
-    return times;
+    return timesAfter(this.#changes, new Map(this.#times));
   }
 
   #leaveOut(node: KnownNode, own: readonly GroupedChange[]): void {
@@ -154,6 +169,27 @@ export class ChangeGroup {
 
 export function doneBefore({ node, what, wallMs }: GroupedChange): DoneBefore {
   return what === 'makes' ? { wallMs, ino: node.ino } : { wallMs };
+}
+
+function timesAfter(
+  changes: Iterable<GroupedChange>,
+  times: Map<KnownNode, WallMillis>,
+): ReadonlyMap<KnownNode, WallMillis> {
+  for (const { operation, node, what, directories, wallMs } of changes) {
+    for (const directory of directories) times.set(directory, wallMs);
+    if (node.info.kind !== 'directory') continue;
+    if (what === 'makes') times.set(node, wallMs);
+    if (operation.kind === 'set-attributes' && operation.change.mtimeMs !== undefined)
+      times.set(node, operation.change.mtimeMs);
+  }
+  return times;
+}
+
+/** Other names, retention rules and the rules of buckets apply to each removal by itself. */
+function isPlainRemoval({ operation, node: { info } }: GroupedChange): boolean {
+  return (
+    operation.kind === 'remove' && info.links === 0 && info.retention === undefined && !isInBuckets(operation.path)
+  );
 }
 
 /** One operation that does what both do, the later one last; undefined when there is none. */

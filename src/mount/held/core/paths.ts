@@ -1,6 +1,7 @@
 // Paths as texts: what is in what.
 
 import type { Operation } from '../../../model/operation.ts';
+import { bucketsName } from '../../../model/s3.ts';
 
 /** The directory that a path is in. */
 export function parentOf(path: string): string {
@@ -24,4 +25,9 @@ export function commonTop(left: string, right: string): string {
 export function pathsOf(operation: Operation): readonly string[] {
   if ('from' in operation) return [operation.from, operation.to];
   return 'path' in operation ? [operation.path] : [];
+}
+
+/** There the trackers can refuse a change that the mount allows. */
+export function isInBuckets(path: string): boolean {
+  return isWithin(path, `/${bucketsName}`);
 }

@@ -33,6 +33,8 @@ export interface BatchApiDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'useMachine' | 'leadership' | 'status' | 'isLeader'>;
   readonly proposer: Pick<Proposer, 'one' | 'propose'>;
   readonly recalls: Pick<TreeRecalls, 'change'>;
+  /** False while a journal record could not be replayed, for lack of seeders or space. */
+  readonly canStore?: () => boolean;
   /** 64 hex digits that nobody can guess; those of the operating system if absent. */
   readonly drawSecret?: () => string;
   /** Told of each client that changes files without a key. */
@@ -114,6 +116,7 @@ async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, sign
   const request = sent.directories === undefined ? sent : withExpectation(sent, caller, deps.raft);
   const command = toCommand(request, { holder: holderOf(c), level: metaMachine(deps.raft).level() }, caller);
   checkBatch(command);
+  if (command.operations.some(isJournalRecord)) mustBeReplayable(deps);
   if (caller.by !== undefined && command.operations.some(copiesPast)) await mustHaveBeenOpen(c, command, deps);
   const { index, results } = await deps.recalls.change(command, signal, frees(command) ? 'frees' : 'ordinary');
   assert(results.kind === 'batch', 'a batch answers with outcomes');
@@ -121,6 +124,16 @@ async function runBatch(c: Context, sent: BatchRequest, deps: BatchApiDeps, sign
   const outcomes = await refuseBounded(command, results.outcomes, deps, signal);
   await recallBounded(command, deps, signal);
   return { index, outcomes };
+}
+
+function isJournalRecord(operation: Operation): boolean {
+  return operation.kind === 'journal' && operation.record.length > 0;
+}
+
+/** The mount then stores the bytes itself, so that `fsync` reports the error. */
+function mustBeReplayable({ raft, canStore }: BatchApiDeps): void {
+  mustLead(raft);
+  if (canStore?.() === false) throw new OffshoreError('busy', { reason: 'the seeders cannot store a journal now' });
 }
 
 function copiesPast(operation: Operation): operation is Extract<Operation, { kind: 'copy-node' }> {
@@ -150,15 +163,23 @@ function toGrouped(operation: WireSingleOperation): GroupedOperation {
 }
 
 function toSingle(operation: WireSingleOperation): SingleOperation {
+  if (operation.kind === 'journal') {
+    const { base64, ...target } = operation;
+    return { ...target, record: mustDecode(base64, 'base64') };
+  }
   if (operation.kind !== 'publish') return operation;
   const { content } = operation;
   if (content.kind !== 'inline') return { ...operation, content };
-  const bytes = fromBase64(content.base64);
-  if (bytes === undefined) throw new OffshoreError('bad-request', { field: 'content.base64', problem: 'is not base64' });
-  return { ...operation, content: { kind: 'inline', bytes } };
+  return { ...operation, content: { kind: 'inline', bytes: mustDecode(content.base64, 'content.base64') } };
+}
+
+function mustDecode(base64: string, field: string): Uint8Array {
+  const bytes = fromBase64(base64);
+  if (bytes === undefined) throw new OffshoreError('bad-request', { field, problem: 'is not base64' });
+  return bytes;
 }
 
 /** Removing must work on a tracker that is short of space (S8). */
 function frees(command: BatchCommand): boolean {
-  return singlesOf(command.operations).every(({ kind }) => kind === 'remove' || kind === 'close-upload' || kind === 'drop-lease');
+  return singlesOf(command.operations).every((each) => ['remove', 'close-upload', 'drop-lease', 'journal'].includes(each.kind) && !isJournalRecord(each));
 }

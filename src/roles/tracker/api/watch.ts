@@ -45,8 +45,11 @@ async function news(c: Context, { path, scope, after, leftOut }: Watch, { raft, 
     // A watch that is far behind has a full page to read anyway.
     if (raft.status().applied - from < limits.listPageMax) await sleep(Math.max(0, lookedMs + limits.watchCollectMs - clock.monotonicMs()), clock, signal);
     lookedMs = clock.monotonicMs();
-    const behindOwn = leftOut === undefined ? from : metaMachine(raft).holderEntries.lastInRow(leftOut, from);
-    const page = await look(behindOwn);
+    const machine = metaMachine(raft);
+    from = machine.holderEntries.lastInRow(undefined, from);
+    const behindOwn = machine.holderEntries.lastInRow(leftOut, from);
+    // A query would make the tracker write its state.
+    const page = behindOwn >= machine.progress().index ? { index: behindOwn, changes: [] } : await look(behindOwn);
     // The holder may be waiting to hear that nothing came between its own changes.
     if (page.changes.length > 0 || behindOwn > from) return toAnswer(page);
     from = page.index;

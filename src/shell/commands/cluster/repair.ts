@@ -5,7 +5,7 @@ import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { limits, second } from '../../../base/limits.ts';
 import { Option, ShellCommand } from '../../base-command.ts';
 import { missingSeeders } from '../../seeder-presence.ts';
-import { exitStatus } from '../../failure.ts';
+import { exitStatus, UsageProblem } from '../../failure.ts';
 import { headlineOf, repairLine } from '../../health-text.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
@@ -17,6 +17,7 @@ export class Repair extends ShellCommand {
     description: 'Show what is being copied or moved, and wait for it',
     details: `The cluster makes missing copies and balances the disks by itself; this command starts nothing. \`fsck --verify\` reads all data first; \`config set balance off\` stops balancing.
 With --wait it also waits for seeders that are away. To restart all seeders: restart one, run \`repair --wait\`, then restart the next.
+When a mount fails, the leader stores the changes that it had synced, and their directory is blocked until then. That needs working seeders with free space. If they cannot be restored, root can unblock the directory with --discard-journals, which loses those changes.
 Exit 0: nothing is missing or under way. 1: something is. 5: no leader.`,
     examples: [
       ['until all data is safe', 'repair --wait'],
@@ -24,8 +25,11 @@ Exit 0: nothing is missing or under way. 1: something is. 5: no leader.`,
   } as const;
 
   wait = Option.Boolean('-w,--wait', false, { description: 'Wait until every seeder is up, nothing is missing and nothing moves' });
+  discardJournals = Option.Boolean('--discard-journals', false, { description: 'Discard the synced changes of failed mounts that cannot be stored' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before discarding' });
 
   async execute(): Promise<number> {
+    if (this.discardJournals) return this.#discard();
     const remote = await this.remote();
     const { clock } = this.session.deps;
     const line = new StatusLine({ sink: this.run.stderr, clock });
@@ -46,6 +50,16 @@ Exit 0: nothing is missing or under way. 1: something is. 5: no leader.`,
       // The leader's next answer is then from after this moment.
       await this.session.sleep(Math.max(second, limits.healthMemoMs), this.signal);
     }
+  }
+
+  async #discard(): Promise<number> {
+    if (!this.yes && !this.session.options.stdin.isTerminal) throw new UsageProblem('--discard-journals requires --yes in a script');
+    if (!this.yes && !(await this.confirm('Discard changes that programs have synced? (y/N)'))) return exitStatus.failed;
+    const remote = await this.remote();
+    const discarded = await remote.trees.discardJournals(this.signal);
+    if (this.json) await this.jsonLine({ type: 'journals', discarded });
+    else if (!this.quiet) await this.line(`journals discarded: ${discarded}`);
+    return exitStatus.ok;
   }
 }
 

@@ -163,7 +163,9 @@ function readPutMeta(reader: ByteReader, bytes: number): PutRecord {
 export function readBlockCrcs(reader: ByteReader, bytes: number): Uint32Array {
   const count = blocksOf(bytes);
   if (count * 4 > reader.remaining) throw new DecodeError('checksums of blocks are missing');
-  return Uint32Array.from({ length: count }, () => reader.u32());
+  const crcs = new Uint32Array(count);
+  for (let at = 0; at < count; at += 1) crcs[at] = reader.u32();
+  return crcs;
 }
 
 function writePlaced(writer: ByteWriter, chunks: readonly PlacedChunk[]): ByteWriter {

@@ -9,6 +9,7 @@ import { setPolicy } from './attributes.ts';
 import type { BatchCommand, SessionMark } from './command.ts';
 import { type Context, Refusal, refusal, type Steps } from './context.ts';
 import { setExtended } from './extended.ts';
+import { appendToJournal, supersedeFile } from './journal/append.ts';
 import { link } from './link.ts';
 import { dropLock, takeLock } from './locks.ts';
 import { makeDirectory, makeSymlink } from './make.ts';
@@ -194,6 +195,7 @@ function performNoted(context: Context, batch: BatchCommand, operation: SingleOp
   const running = startRunning(context, operation, batch.operation);
   context.running = running;
   const outcome = perform(context, batch, operation);
+  if (outcome.ok && outcome.ino !== undefined && operation.kind === 'publish' && batch.holder !== undefined) supersedeFile(context, batch, outcome.ino);
   if (outcome.ok) markUnreadMoves(context, operation);
   if (outcome.ok && running !== undefined) applyBucketRules(context, running, outcome);
   if (outcome.ok && context.touched.size > 0) noteChange(context, { batch, operation, outcome });
@@ -233,6 +235,7 @@ function perform(context: Context, batch: BatchCommand, operation: SingleOperati
     case 'take-lease': return takeLease(context, operation, batch);
     case 'renew-lease': return renewLease(context, operation, batch);
     case 'drop-lease': return dropLease(context, operation, batch);
+    case 'journal': return appendToJournal(context, operation, batch);
     case 'take-back': return takeBack(context, operation, batch.operation);
     case 'copy-node': return copyNode(context, operation);
     case 'attach': return attach(context, operation);

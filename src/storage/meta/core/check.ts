@@ -90,6 +90,10 @@ function checkOperation(operation: Operation): void {
     case 'take-lease': return must(isWellFormed(operation.path), 'lease');
     case 'renew-lease': return must(isCount(operation.top) && isCount(operation.granted) && isCount(operation.after ?? 0), 'lease');
     case 'drop-lease': return must(isCount(operation.top), 'lease');
+    case 'journal': {
+      const { top, granted, file } = operation;
+      return must([top, granted, file?.ino ?? 0, file?.version ?? 0].every(isCount) && isWellFormed(file?.path ?? ''), 'journal');
+    }
     case 'take-back': return must(isChangeName(operation.change), 'change');
     case 'copy-node': {
       const { source, into } = operation;

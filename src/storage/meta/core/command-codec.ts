@@ -8,7 +8,8 @@ import type { ChunkId, ClusterAge, ClusterId, Incarnation, Ino, JobId, LogIndex,
 import { limits } from '../../../base/limits.ts';
 import type { FileContent, OperationId } from '../../../model/operation.ts';
 import type { BatchCommand, Command, ConfigSetting, CondemnItem, Entry, LayoutMove, RemovedTree, SettleItem, SettleProof, SystemCommand } from './command.ts';
-import { readContent, readOperation, writeContent, writeOperation } from './operation-codec.ts';
+import { readContent, writeContent } from './content-codec.ts';
+import { readOperation, writeOperation } from './operation-codec.ts';
 import { readClassCode, readHexField, readHexText, readSigned, readSince, readVariant, writeHex, writeSigned, writeSince } from './record-parts.ts';
 import { readSeederState, writeSeederState } from './records-cluster.ts';
 import { named, readJobProgress, readJobSpec, readMaybe, writeJobProgress, writeJobSpec, writeMaybe } from './records-jobs.ts';

@@ -4,13 +4,13 @@
 import { unreachable } from '../../../base/assert.ts';
 import { type ByteReader, type ByteWriter, DecodeError } from '../../../base/codec.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import type { ChunkId, ContentId, Ino, LogIndex, PageId, WallMillis } from '../../../base/ids.ts';
-import { limits } from '../../../base/limits.ts';
-import type { ManifestEntry } from '../../../model/manifest.ts';
+import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
+import { blob, count, maybe, struct, text } from '../../../base/shape.ts';
 import {
-  type AttributeChange, type Expect, type ExtendedChange, type FileContent, type Follow, type GroupedOperation, isGrouped, isResolving, type NodeVersion, type Operation, type OperationKind, type PublishedPage,
+  type AttributeChange, type Expect, type ExtendedChange, type Follow, type GroupedOperation, isGrouped, isResolving, type JournalOperation, type NodeVersion, type Operation, type OperationKind,
 } from '../../../model/operation.ts';
 import type { DoneBefore } from '../../../model/tree-lease.ts';
+import { readContent, readEntries, writeContent, writeEntries } from './content-codec.ts';
 import { readHexField, readQuota, readRetention, readSigned, readSince, readVariant, writeHex, writeQuota, writeRetention, writeSigned, writeSince } from './record-parts.ts';
 import { lockModes } from './records-locks.ts';
 import { editLockStepShape } from './held/edit-lock-shapes.ts';
@@ -31,18 +31,18 @@ export const operationTags = [
   'exchange', 'together', 'publish-with-attributes', 'without-links',
   'take-lease', 'renew-lease', 'drop-lease', 'told',
   'edit-lock',
-  'make-inheriting-directory', 'make-implied-directory',
+  'make-inheriting-directory', 'make-implied-directory', 'journal',
 ] as const satisfies readonly (OperationKind | FormTag)[];
 
 const parentModes = ['must-exist', 'make'] as const;
 const replaceModes = ['allowed', 'never'] as const;
 const removeWhats = ['file', 'empty-directory', 'tree'] as const;
 const followModes = ['final-symlink', 'never'] as const;
-const pageKinds = ['carried', 'staged'] as const;
-const entryKinds = ['hole', 'chunk'] as const;
-const contentKinds = ['inline', 'chunked', 'bundled'] as const;
 const conflictModes = ['refuse', 'overrule'] as const;
 const timeModes = ['kept', 'now'] as const;
+const journalShape = struct<Omit<JournalOperation, 'kind'>>({
+  top: count(), granted: count(), file: maybe(struct({ path: text, ino: count(), version: count() })), record: blob,
+});
 
 export function writeOperation(writer: ByteWriter, operation: Operation): void {
   if ('follow' in operation && operation.follow === 'none') writer.u8(operationTags.indexOf('without-links'));
@@ -131,6 +131,9 @@ export function writeOperation(writer: ByteWriter, operation: Operation): void {
       return;
     case 'drop-lease':
       writer.varint(operation.top);
+      return;
+    case 'journal':
+      journalShape.write(writer, operation);
       return;
     case 'take-back':
       writeSince(writer, operation.change);
@@ -230,6 +233,7 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
       return after === 0 ? lease : { ...lease, after: after as Ino };
     }
     case 'drop-lease': return { kind, top: reader.varint() as Ino };
+    case 'journal': return { kind, ...journalShape.read(reader) };
     case 'take-back': return { kind, change: readSince(reader), conflicts: readVariant(reader, conflictModes) };
     case 'copy-node': {
       const head = { kind, source: readVersion(reader), times: readVariant(reader, timeModes) };
@@ -328,68 +332,4 @@ function readAttributes(reader: ByteReader): AttributeChange {
     ...((flags & 4) === 0 ? {} : { gid: readSigned(reader) }),
     ...((flags & 8) === 0 ? {} : { mtimeMs: readSigned(reader) as WallMillis }),
   };
-}
-
-export function writeContent(writer: ByteWriter, content: FileContent): void {
-  writer.u8(contentKinds.indexOf(content.kind));
-  if (content.kind === 'inline') {
-    writer.bytes(content.bytes);
-    return;
-  }
-  writer.varint(content.bytes).varint(content.chunkBytes).text(content.storageClass);
-  writeHex(writer, content.contentId);
-  if (content.kind === 'bundled') {
-    writeHex(writer.varint(content.stamp).varint(content.offset).varint(content.bundle.bytes), content.bundle.chunk);
-    return;
-  }
-  writer.varint(content.stamp).u8(content.upload === undefined ? 0 : 1);
-  if (content.upload !== undefined) writeHex(writer, content.upload);
-  writer.varint(content.pages.length);
-  for (const page of content.pages) writePage(writer, page);
-}
-
-export function readContent(reader: ByteReader): FileContent {
-  const kind = readVariant(reader, contentKinds);
-  if (kind === 'inline') return { kind, bytes: reader.bytes() };
-  const head = {
-    bytes: reader.varint(), chunkBytes: reader.varint(), storageClass: reader.text(),
-    contentId: readHexField(reader, 32) as ContentId, stamp: reader.varint() as LogIndex,
-  };
-  if (kind === 'bundled') {
-    const offset = reader.varint();
-    const bytes = reader.varint();
-    return { kind, ...head, offset, bundle: { bytes, chunk: readHexField(reader, 32) as ChunkId } };
-  }
-  const upload = readVariant(reader, ['none', 'named'] as const) === 'named' ? { upload: readHexField(reader, 16) } : {};
-  const pages = reader.list(2, () => readPage(reader));
-  return { kind, ...head, ...upload, pages };
-}
-
-function writePage(writer: ByteWriter, page: PublishedPage): void {
-  writer.u8(pageKinds.indexOf(page.kind));
-  if (page.kind === 'carried') writeEntries(writer, page.entries);
-  else writeHex(writer, page.page);
-}
-
-function readPage(reader: ByteReader): PublishedPage {
-  const kind = readVariant(reader, pageKinds);
-  return kind === 'carried' ? { kind, entries: readEntries(reader) } : { kind, page: readHexField(reader, 32) as PageId };
-}
-
-function writeEntries(writer: ByteWriter, entries: readonly ManifestEntry[]): void {
-  writer.varint(entries.length);
-  for (const entry of entries) {
-    writer.u8(entryKinds.indexOf(entry.kind)).varint(entry.bytes);
-    if (entry.kind === 'chunk') writeHex(writer, entry.chunk);
-  }
-}
-
-function readEntries(reader: ByteReader): ManifestEntry[] {
-  const count = reader.count(2);
-  if (count > limits.pageEntriesMax) throw new DecodeError('page has too many entries');
-  return Array.from({ length: count }, (): ManifestEntry => {
-    const kind = readVariant(reader, entryKinds);
-    const bytes = reader.varint();
-    return kind === 'hole' ? { kind, bytes } : { kind, bytes, chunk: readHexField(reader, 32) as ChunkId };
-  });
 }

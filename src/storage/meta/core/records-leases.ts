@@ -60,3 +60,17 @@ export const treeLeasesFact = factTable<readonly TreeLease[]>(
 export function endOf({ renewed, recalled }: Pick<TreeLease, 'renewed' | 'recalled'>): number {
   return Math.min(renewed + limits.treeLeaseMs, (recalled ?? Infinity) + limits.treeRecallMs);
 }
+
+/** "replay" in ASCII. No client may name a holder that begins with it. */
+const sealedPrefix = '7265706c6179';
+
+/** The lease passes to the leader, which replays its journal. Its former holder now waits like any other client. */
+export function sealed(lease: TreeLease): TreeLease {
+  const digits = (value: number, length: number): string => value.toString(16).padStart(length, '0').slice(-length);
+  return { ...lease, holder: sealedPrefix + digits(lease.granted, 12) + digits(lease.top, 8) };
+}
+
+/** Also for a batch: whether it is part of a replay. */
+export function isSealed({ holder }: { readonly holder?: string | undefined }): boolean {
+  return holder?.startsWith(sealedPrefix) === true;
+}

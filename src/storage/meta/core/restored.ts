@@ -10,7 +10,7 @@ import { bumpVersion, eachPartition } from './layout.ts';
 import { seederTable } from './records-cluster.ts';
 import { partitionTable } from './records-data.ts';
 import { allocatorsFact, lostFact } from './records-facts.ts';
-import { treeLeasesFact } from './records-leases.ts';
+import { endLeases, leasesOf } from './tree-leases.ts';
 
 /** First entry after a backup of the state as of `from` was loaded. Every partition is unsettled: all seeders may have its chunks. */
 export function restored(context: Context, from: LogIndex): CommandResult {
@@ -23,7 +23,7 @@ export function restored(context: Context, from: LogIndex): CommandResult {
   });
   bumpVersion(context);
   // Their holders know trees that are gone.
-  draft.remove(treeLeasesFact, 'only');
+  endLeases(draft, leasesOf(draft));
   return { kind: 'done' };
 }
 

@@ -39,6 +39,9 @@ export const tableNumbers = {
   kept: 31,
   retention: 32,
   dayMark: 33,
+  /** Not at the end of the keys: every scan that is cut short seeks there, and would step over their tombstones. */
+  journal: 34,
+  journalRecord: 35,
   quota: 40,
   lock: 41,
   lockCount: 42,

@@ -6,7 +6,8 @@ import type { GroupedOperation } from '../../../model/operation.ts';
 import type { DoneBefore } from '../../../model/tree-lease.ts';
 import type { BatchCommand } from './command.ts';
 import { type Context, refusal } from './context.ts';
-import type { TreeLease } from './records-leases.ts';
+import { groupStream, removeStream, streamsOf } from './journal/records.ts';
+import { isSealed, type TreeLease } from './records-leases.ts';
 import { rootIno } from './resolve.ts';
 import type { Rows } from './tables.ts';
 import { keepLeases, leasesOf, mustHolder } from './tree-leases.ts';
@@ -28,11 +29,16 @@ const ofNodes: ReadonlySet<GroupedOperation['kind']> = new Set([
 
 export function beginTelling(context: Context, batch: BatchCommand): Telling {
   const holder = mustHolder(batch);
+  const isReplay = context.level >= 5 && isSealed(batch);
   // A group that its client gave up must not come late, when it has another lease: its session sees to that.
-  if (batch.session === undefined)
+  if (batch.session === undefined && !isReplay)
     throw refusal('bad-request', { reason: 'only a session tells what was done before' });
   const own = leasesOf(context.draft).filter((lease) => lease.holder === holder);
   if (own.length === 0) throw refusal('lease-lost');
+  // A replay has no session. It runs once because it removes its records.
+  const isReplayed = ({ top }: TreeLease): boolean =>
+    streamsOf(context.draft, top).every(({ file }) => file !== groupStream);
+  if (isReplay && own.every(isReplayed)) throw refusal('lease-lost');
   return new Map(own.map((lease) => [lease.top, lease]));
 }
 
@@ -49,6 +55,7 @@ export function prepareTold(context: Context, telling: Telling, operation: Group
     if (lease === undefined) throw refusal('lease-lost', { path: look.path });
     grantedMs = Math.max(grantedMs, lease.grantedMs);
     telling.set(lease.top, { ...lease, renewed: context.age });
+    removeStream(context.draft, { top: lease.top, file: groupStream });
   }
   context.wallMs = Math.min(context.enteredMs, Math.max(grantedMs, done.wallMs)) as WallMillis;
   context.given = done.ino;

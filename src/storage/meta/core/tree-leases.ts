@@ -13,8 +13,9 @@ import type { BatchCommand, CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import type { Draft } from './draft.ts';
 import { isOverShare } from './held/shares.ts';
+import { removeJournal, streamsOf } from './journal/records.ts';
 import { allocatorsFact } from './records-facts.ts';
-import { endOf, type NumberRange, type TreeLease, treeLeasesFact } from './records-leases.ts';
+import { endOf, isSealed, type NumberRange, sealed, type TreeLease, treeLeasesFact } from './records-leases.ts';
 import { inodeTable, quotaTable } from './records-names.ts';
 import { inoOf, mustResolve } from './resolve.ts';
 import { above, treesBelow, treesChanged } from './tree-reach.ts';
@@ -58,12 +59,14 @@ export function takeLease(
   if (
     isOverShare(
       context,
-      left.filter((lease) => endOf(lease) > age),
+      left.filter((lease) => endOf(lease) > age || hasRecords(draft, lease)),
       limits.treeLeasesMax,
     )
   )
     throw refusal('locked', { path, reason: 'this user has too many leases' });
   if (!hasNumbers(draft)) throw refusal('locked', { path, reason: 'too many numbers were reserved' });
+  const kept = new Set(left.map((lease) => lease.top));
+  for (const lease of leasesOf(draft)) if (!kept.has(lease.top)) removeJournal(draft, lease.top);
   const numbers = reserveNumbers(draft);
   const times = { granted: index, grantedMs: context.wallMs, renewed: age };
   keepLeases(draft, [...left, { top, holder, user: batch.user, ...times, numbers: [numbers] }]);
@@ -98,9 +101,9 @@ export function dropLease(
   batch: BatchCommand,
 ): Outcome {
   const holder = mustHolder(batch);
-  const leases = leasesOf(context.draft);
-  const left = leases.filter((lease) => lease.holder !== holder || lease.top !== top);
-  if (left.length < leases.length) keepLeases(context.draft, left);
+  const own = leasesOf(context.draft).filter((lease) => lease.holder === holder && lease.top === top);
+  if (own.some(isSealed)) removeJournal(context.draft, top);
+  endLeases(context.draft, own);
   return { ok: true, index: context.index };
 }
 
@@ -119,11 +122,33 @@ export function recallLeases(context: Context, tops: readonly Ino[]): CommandRes
 
 /** Other clients are let in, or the holder was silent for very long. Those that were renewed meanwhile go on. */
 export function expireLeases({ draft, age }: Context, tops: readonly Ino[]): CommandResult {
+  const over = leasesOf(draft).filter((lease) => tops.includes(lease.top) && endOf(lease) <= age);
+  endLeases(draft, over);
+  return { kind: 'counted', accepted: over.length, skipped: Math.max(0, tops.length - over.length) };
+}
+
+/** A lease with journal records is sealed instead, and the leases of its holder above and below it end. */
+export function endLeases(draft: Draft, ending: readonly TreeLease[]): void {
+  if (ending.length === 0) return;
+  const tops = new Set(
+    ending
+      .flatMap((lease) => (hasRecords(draft, lease) ? nestedWith(draft, lease.top) : [lease]))
+      .map(({ top }) => top),
+  );
+  const left = leasesOf(draft).flatMap((lease) => {
+    if (!tops.has(lease.top)) return [lease];
+    if (hasRecords(draft, lease)) return [sealed(lease)];
+    removeJournal(draft, lease.top);
+    return [];
+  });
+  keepLeases(draft, left);
+}
+
+/** The leases at, above and below a directory. */
+export function nestedWith(draft: Draft, top: Ino): readonly TreeLease[] {
   const leases = leasesOf(draft);
-  const left = leases.filter((lease) => !tops.includes(lease.top) || endOf(lease) > age);
-  const accepted = leases.length - left.length;
-  if (accepted > 0) keepLeases(draft, left);
-  return { kind: 'counted', accepted, skipped: Math.max(0, tops.length - accepted) };
+  const near = new Set([...above(draft, top), ...treesBelow(draft, top, new Set(leases.map((lease) => lease.top)))]);
+  return leases.filter((lease) => near.has(lease.top));
 }
 
 export function leasesOf(draft: Draft): readonly TreeLease[] {
@@ -140,24 +165,25 @@ export function mustHolder({ holder }: BatchCommand): string {
   return holder;
 }
 
-/** The leases that stay beside a new one. Those that are over give way to it. */
+/** The leases that stay beside a new one. Those that are over give way to it, unless they have journal records. */
 function makeRoom(
   { draft, age }: Context,
   { top, holder, path }: Pick<TreeLease, 'top' | 'holder'> & { readonly path: string },
 ): readonly TreeLease[] {
   const leases = leasesOf(draft);
-  const near = new Set([...above(draft, top), ...treesBelow(draft, top, new Set(leases.map((lease) => lease.top)))]);
+  const near = new Set(nestedWith(draft, top).map((lease) => lease.top));
   const isNear = (lease: TreeLease): boolean => near.has(lease.top);
   // A client that has to give a lease back gets no other one there before it did: else the clients that wait for it might wait for ever.
   const isKept = (lease: TreeLease): boolean =>
     endOf(lease) > age && (lease.holder !== holder || lease.recalled !== undefined) && isNear(lease);
   const isInTheWay = (lease: TreeLease): boolean => (lease.holder === holder ? lease.top === top : isNear(lease));
-  const other = leases.find(isKept);
+  const other = leases.find((lease) => isKept(lease) || (isInTheWay(lease) && hasRecords(draft, lease)));
   if (other !== undefined) throw refusal('locked', { path, user: other.user, index: other.granted });
   const left = leases.filter((lease) => !isInTheWay(lease));
   if (left.length < limits.treeLeasesMax) return left;
-  const first = left.reduce((least, lease) => (endOf(lease) < endOf(least) ? lease : least));
-  if (endOf(first) > age) throw refusal('locked', { path, leases: left.length });
+  const freeAt = (lease: TreeLease): number => (hasRecords(draft, lease) ? Infinity : endOf(lease));
+  const first = left.reduce((least, lease) => (freeAt(lease) < freeAt(least) ? lease : least));
+  if (freeAt(first) > age) throw refusal('locked', { path, leases: left.length });
   return left.filter((lease) => lease !== first);
 }
 
@@ -165,6 +191,10 @@ function makeRoom(
 function isSharedWithOthers({ draft, level, actor }: Context, top: Ino): boolean {
   const inode = level < 5 || actor === undefined ? undefined : draft.get(inodeTable, top);
   return inode !== undefined && actor !== undefined && (inode.mode & stickyBit) !== 0 && !owns(actor, inode);
+}
+
+function hasRecords(draft: Draft, { top }: TreeLease): boolean {
+  return streamsOf(draft, top).length > 0;
 }
 
 function hasNumbers(draft: Draft): boolean {

@@ -5,8 +5,10 @@ import { type Actor, type Asker, askerName } from '../../../../model/access.ts';
 import { modeGiven, type Owned, owns, permits, withoutSetIds } from '../../../../model/permission.ts';
 import type { BatchCommand } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
+import { journalTable } from '../journal/records.ts';
 import { changeTable, operationTable } from '../records-change.ts';
 import { sessionTable } from '../records-cluster.ts';
+import { isSealed, treeLeasesFact } from '../records-leases.ts';
 import { actorOf } from './actor.ts';
 import { momentOf } from './fact.ts';
 
@@ -21,6 +23,7 @@ export function sessionOwner(by: Asker | undefined): string {
 /** Throws when the key has ended, and when the session or the operation id is another's. */
 export function actorOfBatch(context: Context, batch: BatchCommand): Actor | undefined {
   if (isLeadersOwn(batch)) return undefined;
+  if (context.level >= 5 && isSealed(batch)) return actorOfReplay(context, batch);
   const { draft } = context;
   const actor = actorOf(draft, batch.by, momentOf(context), context.level);
   const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
@@ -32,6 +35,12 @@ export function actorOfBatch(context: Context, batch: BatchCommand): Actor | und
   if (user !== undefined && user !== batch.user)
     throw refusal('permission-denied', { reason: 'the operation id belongs to another user' });
   return actor;
+}
+
+function actorOfReplay({ draft }: Context, { holder }: BatchCommand): Actor | undefined {
+  const lease = draft.get(treeLeasesFact, 'only')?.find((each) => each.holder === holder);
+  if (lease === undefined) throw refusal('lease-lost');
+  return draft.get(journalTable, lease.top)?.actor;
 }
 
 /** The leader stages pages without a key when it converts a file. Such a batch changes no file, and the gate lets no client send one. */

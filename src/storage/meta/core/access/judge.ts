@@ -106,6 +106,12 @@ function isAllowed(
         'none',
         (node, found) => may.has(node, 'rwx') && rights.every((right) => may.grants(placeOf(found), right)),
       );
+    case 'journal': {
+      // A patch keeps bytes of the file, so it also requires the right to read them.
+      const mayPatch = (node: Inode, found: Found): boolean =>
+        mayWriteInPlace(may, found) && may.has(node, 'r') && may.grants(placeOf(found), 'read');
+      return operation.file === undefined || atNode(may, operation.file.path, 'none', mayPatch);
+    }
     case 'edit-lock': {
       const { path, step } = operation;
       const found = may.reach(path, 'final-symlink');

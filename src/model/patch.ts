@@ -1,0 +1,58 @@
+// A patch: the writes and resizes that turn one version of a file into another.
+
+import { limits } from '../base/limits.ts';
+
+export interface PatchWrite {
+  readonly kind: 'write';
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+}
+
+export type PatchStep = PatchWrite | { readonly kind: 'resize'; readonly bytes: number };
+
+/** The result of a patch: the first `keptBytes` of the old version, zeros up to `bytes`, and the writes in order. */
+export interface FlatPatch {
+  readonly keptBytes: number;
+  readonly bytes: number;
+  readonly writes: readonly PatchWrite[];
+}
+
+export function flatten(steps: readonly PatchStep[], oldBytes: number): FlatPatch {
+  let bytes = oldBytes;
+  for (const step of steps)
+    bytes = step.kind === 'resize' ? step.bytes : Math.max(bytes, step.offset + step.bytes.length);
+  const writes: PatchWrite[] = [];
+  // Backwards, because a truncation cuts every earlier write.
+  let end = Infinity;
+  for (const step of steps.toReversed()) {
+    if (step.kind === 'resize') end = Math.min(end, step.bytes);
+    else if (step.offset < end) writes.push({ ...step, bytes: step.bytes.subarray(0, end - step.offset) });
+  }
+  return { keptBytes: Math.min(oldBytes, end), bytes, writes: writes.reverse() };
+}
+
+/** Applies the writes to `part`, which begins at offset `start` of the file. */
+export function applyWrites(part: Uint8Array, start: number, writes: readonly PatchWrite[]): Uint8Array {
+  for (const { offset, bytes } of writes) {
+    const [from, to] = [Math.max(offset, start), Math.min(offset + bytes.length, start + part.length)];
+    if (from < to) part.set(bytes.subarray(from - offset, to - offset), from - start);
+  }
+  return part;
+}
+
+/** The writes are views of `after`. */
+export function patchBetween({ before, after }: Readonly<Record<'before' | 'after', Uint8Array>>): PatchStep[] {
+  if (before === after) return [];
+  const steps: PatchStep[] = [{ kind: 'resize', bytes: after.length }];
+  const differs = (start: number): boolean => {
+    const end = Math.min(start + limits.journalBlockBytes, after.length);
+    for (let at = start; at < end; at += 1) if (after[at] !== (at < before.length ? before[at] : 0)) return true;
+    return false;
+  };
+  for (let at = 0; at < after.length; at += limits.journalBlockBytes) {
+    const offset = at;
+    while (differs(at)) at += limits.journalBlockBytes;
+    if (at > offset) steps.push({ kind: 'write', offset, bytes: after.subarray(offset, at) });
+  }
+  return steps;
+}

@@ -1,0 +1,153 @@
+// A draft at the cluster, on a mount that takes leases. It remembers the writes since the last `fsync`, so that the
+// next one only has to append them to the journal. Once the lease is lost, a draft with records is never published.
+
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import type { Ino } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { DraftPublishOptions, DraftStart, FileDraft, Receipt } from '../../../client/remote-files.ts';
+import type { PatchStep } from '../../../model/patch.ts';
+import { journalFileBytesMax } from '../../../model/tree-lease.ts';
+import { fileRecord } from '../../../protocol/journal-record.ts';
+import { isInBuckets } from '../core/paths.ts';
+import type { Versions } from '../core/versions.ts';
+import type { ByteSpan } from '../core/written-part.ts';
+import type { LeasedTree } from '../leased-tree.ts';
+import type { MountDraft, SyncRequest } from '../mount-draft.ts';
+import type { OwnTrees } from '../own-trees.ts';
+
+export interface JournaledDraftDeps {
+  readonly trees: OwnTrees;
+  readonly versions: Versions;
+  readonly signal: AbortSignal;
+  /** Writes that were not synced are lost with the lease. */
+  readonly lost: () => void;
+}
+
+/** More than a step takes in a record beside its bytes. */
+const stepBytes = 32;
+
+export class JournaledDraft implements MountDraft {
+  readonly #draft: FileDraft;
+  readonly #ino: Ino;
+  readonly #deps: JournaledDraftDeps;
+  #base: FileDraft['base'];
+  /** Since the last record. Undefined: the next `fsync` must publish. */
+  #unsynced: { readonly steps: PatchStep[]; bytes: number } | undefined = { steps: [], bytes: 0 };
+  /** Since the last publish. */
+  #steps = 0;
+  #stepsSynced = 0;
+  /** The tree whose journal may have records of this draft. */
+  #tree: LeasedTree | undefined;
+
+  constructor(draft: FileDraft, { ino, from }: DraftStart, deps: JournaledDraftDeps) {
+    this.#draft = draft;
+    this.#ino = ino;
+    this.#deps = deps;
+    this.#base = draft.base;
+    if (from.kind === 'nothing') this.#remember({ kind: 'resize', bytes: 0 });
+  }
+
+  get bytes(): number {
+    return this.#draft.bytes;
+  }
+
+  get merges(): number {
+    return this.#draft.merges;
+  }
+
+  get hasRecords(): boolean {
+    return this.#tree !== undefined;
+  }
+
+  read(range: ByteSpan): Promise<Uint8Array> {
+    return this.#draft.read(range);
+  }
+
+  write(at: number | 'end', bytes: Uint8Array): Promise<void> {
+    if (bytes.length > 0) this.#remember({ kind: 'write', offset: at === 'end' ? this.bytes : at, bytes });
+    return this.#untilFailure(this.#draft.write(at, bytes));
+  }
+
+  resize(bytes: number): Promise<void> {
+    this.#remember({ kind: 'resize', bytes });
+    return this.#untilFailure(this.#draft.resize(bytes));
+  }
+
+  async journal({ path, mtimeMs, owner }: SyncRequest): Promise<boolean> {
+    const { trees, signal } = this.#deps;
+    const [base, steps, ino] = [this.#base, this.#unsynced?.steps, this.#ino];
+    if (steps?.length === 0) return this.hasRecords;
+    if (steps === undefined || base === undefined || isInBuckets(path)) return false;
+    if (this.bytes > journalFileBytesMax(base.chunkBytes)) return false;
+    const tree = this.#tree ?? (await trees.toChange([path]));
+    if (tree?.files.isUsable !== true) return false;
+    const node = await tree.committed(path, signal).catch((error: unknown) => {
+      if (!isOffshoreError(error, 'not-found')) throw error;
+    });
+    // Nothing may be awaited between these checks and the append.
+    if (node?.ino !== ino || node.links > 1 || node.version !== base.version || tree.standing !== 'held') return false;
+    if (trees.claimed([path]) !== undefined || tree.files.has(ino) !== this.hasRecords) return false;
+    this.#tree = tree;
+    this.#unsynced = undefined;
+    try {
+      await tree.files.append({ path, ino, version: base.version }, fileRecord.encode({ mtimeMs, steps }), owner);
+    } catch (error) {
+      if (!isOffshoreError(error) || error.code === 'timeout') throw error;
+      return false;
+    }
+    this.#unsynced = { steps: [], bytes: 0 };
+    this.#stepsSynced = this.#steps;
+    return true;
+  }
+
+  async publish(path: string, options: DraftPublishOptions): Promise<Receipt> {
+    const { trees, versions } = this.#deps;
+    const publishing = trees.claiming([path], 'node', async () => {
+      // Any publish supersedes the records of the file, also those of another draft.
+      if (!this.hasRecords) await trees.over(path)?.files.flushOne(this.#ino);
+      return this.#draft.publish(path, { ...options, ...(await this.#fence(path)) });
+    });
+    const receipt = await this.#untilFailure(publishing);
+    versions.heard(receipt.index);
+    this.#tree?.files.remove(this.#ino);
+    this.#tree = undefined;
+    this.#base = this.#draft.base;
+    this.#unsynced = { steps: [], bytes: 0 };
+    this.#steps = 0;
+    this.#stepsSynced = 0;
+    return receipt;
+  }
+
+  drop(): void {
+    if (this.#tree?.lost.aborted === true && this.#stepsSynced < this.#steps) this.#deps.lost();
+    this.#tree?.files.abandon(this.#ino);
+    this.#draft.drop();
+  }
+
+  /** A replay changes the version, so a publish that expects this one cannot apply the records a second time. */
+  async #fence(path: string): Promise<Pick<DraftPublishOptions, 'expect'>> {
+    if (this.#tree === undefined) return {};
+    const node = await this.#tree.committed(path, this.#deps.signal);
+    if (node?.ino !== this.#ino) throw new OffshoreError(node === undefined ? 'lease-lost' : 'changed', { path });
+    return { expect: { kind: 'version', ino: node.ino, version: node.version } };
+  }
+
+  #remember(step: PatchStep): void {
+    const unsynced = this.#unsynced;
+    this.#steps += 1;
+    if (unsynced === undefined) return;
+    unsynced.bytes += stepBytes + (step.kind === 'write' ? step.bytes.length : 0);
+    if (unsynced.bytes > limits.journalRecordBytesMax || this.#steps > limits.journalStepsMax)
+      this.#unsynced = undefined;
+    // A copy, because the buffer of a request is used again.
+    else unsynced.steps.push(step.kind === 'write' ? { ...step, bytes: new Uint8Array(step.bytes) } : step);
+  }
+
+  /** After a failure the draft may differ from its steps, and the next `fsync` must find out whether it can be stored. */
+  #untilFailure<T>(work: Promise<T>): Promise<T> {
+    return work.catch((error: unknown) => {
+      this.#unsynced = undefined;
+      throw error;
+    });
+  }
+}

@@ -1,0 +1,121 @@
+// The files of one leased tree that have a stream in its journal. Each is published within a second, and before the
+// lease is released.
+
+import { onAbort } from '../../../async/abort.ts';
+import { within } from '../../../async/deadline.ts';
+import type { CancelTimer, Clock } from '../../../base/clock.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import type { Ino } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { HeldTree } from '../../../client/held-tree.ts';
+import type { JournaledFile } from '../../../model/tree-lease.ts';
+import type { DraftOwner } from '../mount-draft.ts';
+
+export interface SyncedFilesDeps {
+  readonly lease: Pick<HeldTree, 'hasJournal' | 'journal' | 'forfeit'>;
+  readonly clock: Clock;
+  readonly lost: AbortSignal;
+  /** Commits the other changes of the tree. */
+  readonly settle: () => Promise<void>;
+}
+
+interface SyncedFile {
+  readonly owner: DraftOwner;
+  /** Flushes that wait for it. */
+  readonly waiters: Set<() => void>;
+  cancelTimer: CancelTimer;
+}
+
+export class SyncedFiles {
+  readonly #deps: SyncedFilesDeps;
+  readonly #files = new Map<Ino, SyncedFile>();
+  #isForfeited = false;
+
+  constructor(deps: SyncedFilesDeps) {
+    this.#deps = deps;
+    onAbort(deps.lost, () => {
+      for (const [ino, { owner }] of this.#files) {
+        this.remove(ino);
+        owner.discardSynced().catch(ignoreFailure);
+      }
+    });
+  }
+
+  get isUsable(): boolean {
+    return this.#deps.lease.hasJournal && !this.#isForfeited;
+  }
+
+  get isEmpty(): boolean {
+    return this.#files.size === 0;
+  }
+
+  get isForfeited(): boolean {
+    return this.#isForfeited;
+  }
+
+  has(ino: Ino): boolean {
+    return this.#files.has(ino);
+  }
+
+  /** The file has a stream from now on, also if this throws. */
+  append(file: JournaledFile, record: Uint8Array, owner: DraftOwner): Promise<void> {
+    const { lease, clock, lost } = this.#deps;
+    const { ino } = file;
+    if (!this.has(ino)) this.#files.set(ino, { owner, waiters: new Set(), cancelTimer: this.#flushLater(ino) });
+    return within(lost, limits.requestTimeoutMs, clock, (signal) => lease.journal(record, signal, file));
+  }
+
+  /** The file was published. */
+  remove(ino: Ino): void {
+    const file = this.#files.get(ino);
+    this.#files.delete(ino);
+    file?.cancelTimer();
+    for (const wake of file?.waiters ?? []) wake();
+  }
+
+  /** The draft of the file was dropped, so only the leader can still publish its records. */
+  abandon(ino: Ino): void {
+    if (this.#files.get(ino)?.owner.isRemoved === false) this.forfeit(new OffshoreError('lease-lost', { ino }));
+    this.remove(ino);
+  }
+
+  /** Ends the lease, and leaves the records to the leader. */
+  forfeit(reason: OffshoreError): void {
+    if (this.#isForfeited) return;
+    this.#isForfeited = true;
+    void this.#deps.lease.forfeit(reason, this.#deps.settle());
+  }
+
+  async flush(): Promise<void> {
+    await Promise.all([...this.#files.keys()].map((ino) => this.flushOne(ino)));
+  }
+
+  async flushOne(ino: Ino): Promise<void> {
+    const file = this.#files.get(ino);
+    if (file === undefined) return;
+    // Another call of the owner may publish first, and the call after that may wait for the end of the lease.
+    let wake = (): void => undefined;
+    await new Promise<void>((resolve, reject) => {
+      wake = resolve;
+      file.waiters.add(wake);
+      file.owner.publishSynced().then(resolve, reject);
+    }).finally(() => file.waiters.delete(wake));
+    // A removed file cannot be published, and a replay skips it.
+    if (file.owner.isRemoved) this.remove(ino);
+  }
+
+  #flushLater(ino: Ino): CancelTimer {
+    return this.#deps.clock.schedule(limits.mountTellMsMax, () => {
+      const file = this.#files.get(ino);
+      this.flushOne(ino).catch((error: unknown) => {
+        ignoreFailure(error);
+        if (file !== undefined && this.#files.get(ino) === file) file.cancelTimer = this.#flushLater(ino);
+      });
+    });
+  }
+}
+
+/** The next `fsync` or `close` of the file reports it. */
+function ignoreFailure(error: unknown): void {
+  if (!isOffshoreError(error)) throw error;
+}

@@ -1,0 +1,27 @@
+// Port: the draft of a file on a mount, and the open file that owns it.
+
+import type { WallMillis } from '../../base/ids.ts';
+import type { DraftPublishOptions, FileDraft, Receipt } from '../../client/remote-files.ts';
+
+export interface MountDraft extends FileDraft {
+  /** `doneMs`: when the program made the change. Under a lease the times of the file follow it. */
+  publish(path: string, options: DraftPublishOptions & { readonly doneMs?: WallMillis }): Promise<Receipt>;
+  /** Makes the writes durable in the journal. False: the caller must publish instead. */
+  journal?(request: SyncRequest): Promise<boolean>;
+  /** Some of its writes are only in the journal. Dropping it now costs the mount its lease. */
+  readonly hasRecords?: boolean;
+}
+
+export interface SyncRequest {
+  readonly path: string;
+  readonly mtimeMs: WallMillis;
+  readonly owner: DraftOwner;
+}
+
+/** Serializes the calls of a draft. Its methods do nothing unless the draft has records. */
+export interface DraftOwner {
+  readonly isRemoved: boolean;
+  publishSynced(): Promise<void>;
+  /** The lease is lost: the leader replays the records, so the draft must not be published too. */
+  discardSynced(): Promise<void>;
+}

@@ -1,0 +1,105 @@
+// Reads and stores the chunks of a replay, in one storage class and under one stamp, as a client would.
+
+import { mustExist } from '../../../base/assert.ts';
+import { concatBytes, isZero, toHex } from '../../../base/bytes.ts';
+import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import type { ChunkId, LogIndex } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { Sha256 } from '../../../model/chunk.ts';
+import { type Layout, listsOf, readersOf, type SeederInfo } from '../../../model/layout.ts';
+import type { ManifestEntry } from '../../../model/manifest.ts';
+import type { BundleChunk } from '../../../model/operation.ts';
+import { type ClassCode, classCode, parseStorageClass } from '../../../model/storage-class.ts';
+import { bytesType, headerNames } from '../../../protocol/headers.ts';
+import { pathTo } from '../../../protocol/routes.ts';
+import type { ReadPartsRequest } from '../../../protocol/seeder-api.ts';
+import { askSeeder, type AskSeederDeps, sendToSeeder, storingHeaders } from '../ask-seeder.ts';
+import type { Rebalancer } from '../duties/rebalance.ts';
+import type { LayoutMemo } from '../layout-memo.ts';
+import type { Roster } from '../roster.ts';
+import { readLocal, type TrackerRaft } from '../tracker-raft.ts';
+
+export interface ReplayChunksDeps extends AskSeederDeps {
+  readonly raft: TrackerRaft;
+  readonly layouts: LayoutMemo;
+  readonly rebalancer: Pick<Rebalancer, 'layOut'>;
+  readonly roster: Pick<Roster, 'isAlive'>;
+  readonly sha256: Sha256;
+}
+
+interface Target {
+  readonly storageClass: string;
+  readonly code: ClassCode;
+  readonly stamp: LogIndex;
+  readonly layout: Layout;
+}
+
+export class ReplayChunks {
+  readonly target: Target;
+  readonly #deps: ReplayChunksDeps;
+
+  static async open(storageClass: string, deps: ReplayChunksDeps, signal: AbortSignal): Promise<ReplayChunks> {
+    const code = classCode(mustExist(parseStorageClass(storageClass), 'the state has valid storage classes'));
+    await deps.rebalancer.layOut(code, signal);
+    return readLocal(deps.raft, async (queries) => {
+      // In this order: a stamp that is newer than the layout could lose a chunk.
+      const stamp = await queries.index();
+      return new ReplayChunks({ storageClass, code, stamp, layout: await deps.layouts.read(queries) }, deps);
+    });
+  }
+
+  private constructor(target: Target, deps: ReplayChunksDeps) {
+    this.target = target;
+    this.#deps = deps;
+  }
+
+  read({ chunk, bytes }: BundleChunk, signal: AbortSignal): Promise<Uint8Array> {
+    const { storageClass } = this.target;
+    const body: ReadPartsRequest = { storageClass, chunks: [{ chunk, bytes, parts: [{ offset: 0, bytes }] }] };
+    return this.#atAnySeeder(chunk, signal, async (seeder) => {
+      const question = { route: 'readParts', body, timeoutMs: timeoutFor(bytes) } as const;
+      const found = concatBytes((await askSeeder(seeder, question, this.#deps, signal)).body);
+      if (this.#idOf(found) !== chunk) throw new OffshoreError('chunk-corrupt', { chunk, node: seeder.name });
+      return found;
+    });
+  }
+
+  async store(bytes: Uint8Array, signal: AbortSignal): Promise<ManifestEntry> {
+    if (isZero(bytes)) return { kind: 'hole', bytes: bytes.length };
+    const { storageClass, stamp, layout } = this.target;
+    const chunk = this.#idOf(bytes);
+    const headers = storingHeaders({ layout: layout.version, stamp, reach: undefined });
+    const request = {
+      method: 'PUT',
+      path: pathTo('putChunk', { class: storageClass, chunk }),
+      headers: { ...headers, [headerNames.contentType]: bytesType },
+      body: [bytes],
+      timeoutMs: timeoutFor(bytes.length),
+    } as const;
+    await this.#atAnySeeder(chunk, signal, (seeder) => sendToSeeder(seeder, request, this.#deps, signal));
+    return { kind: 'chunk', chunk, bytes: bytes.length };
+  }
+
+  #idOf(bytes: Uint8Array): ChunkId {
+    return toHex(this.#deps.sha256([bytes])) as ChunkId;
+  }
+
+  async #atAnySeeder<T>(chunk: ChunkId, signal: AbortSignal, send: (seeder: SeederInfo) => Promise<T>): Promise<T> {
+    const { layout, code } = this.target;
+    let failure: OffshoreError | undefined;
+    for (const seeder of readersOf(layout, listsOf(layout, code, chunk))) {
+      try {
+        if (this.#deps.roster.isAlive(seeder.id)) return await send(seeder);
+      } catch (error) {
+        if (!isOffshoreError(error) || signal.aborted) throw error;
+        failure ??= error;
+      }
+    }
+    throw failure ?? new OffshoreError('chunk-unreachable', { chunk });
+  }
+}
+
+/** Clients wait for the replay, so a silent seeder must not delay it for as long as their own requests may take. */
+function timeoutFor(bytes: number): number {
+  return limits.replayRequestMs + Math.ceil(bytes / limits.replayBytesPerMsMin);
+}

@@ -1,0 +1,56 @@
+// Duty of the leader: replays the journals of sealed leases until each has succeeded. One replay runs for each user at
+// a time, so that a long one keeps no other user out of a tree.
+
+import { AssertionError } from '../../../base/assert.ts';
+import { limits } from '../../../base/limits.ts';
+import { errorFields } from '../../../observe/log.ts';
+import type { Leadership } from '../../../raft/driver/raft-status.ts';
+import { isSealed, type TreeLease, treeLeasesFact } from '../../../storage/meta/core/records-leases.ts';
+import type { Duty } from '../duties/duty.ts';
+import { metaMachine } from '../tracker-raft.ts';
+import { Replay, type ReplayDeps } from './replay.ts';
+
+export interface ReplayerDeps extends ReplayDeps {
+  readonly onBug: (error: Error) => void;
+}
+
+export class Replayer implements Duty {
+  readonly name = 'replay';
+  readonly restMs = limits.changePollMs;
+  readonly wokenBy = [treeLeasesFact];
+  readonly #deps: ReplayerDeps;
+  readonly #busyUsers = new Set<string>();
+
+  constructor(deps: ReplayerDeps) {
+    this.#deps = deps;
+  }
+
+  async round(_: Leadership, signal: AbortSignal): Promise<number | undefined> {
+    const sealed = this.#sealed();
+    for (const { user } of sealed) if (!this.#busyUsers.has(user)) void this.#replayFor(user, signal);
+    return sealed.length === 0 ? undefined : limits.replayRetryMs;
+  }
+
+  /** Ends every sealed lease without its journal. Returns how many there were. */
+  async discardAll(signal: AbortSignal): Promise<number> {
+    const sealed = this.#sealed();
+    for (const lease of sealed) await new Replay(lease, this.#deps, signal).endLease();
+    return sealed.length;
+  }
+
+  async #replayFor(user: string, signal: AbortSignal): Promise<void> {
+    this.#busyUsers.add(user);
+    for (const lease of this.#sealed().filter((each) => each.user === user)) {
+      await new Replay(lease, this.#deps, signal).run().catch((error: unknown) => {
+        if (signal.aborted) return;
+        if (error instanceof AssertionError) this.#deps.onBug(error);
+        else this.#deps.log.warn('duty.failed', { duty: this.name, ...errorFields(error) });
+      });
+    }
+    this.#busyUsers.delete(user);
+  }
+
+  #sealed(): readonly TreeLease[] {
+    return metaMachine(this.#deps.raft).treeLeases().filter(isSealed);
+  }
+}

@@ -1,0 +1,60 @@
+// Appends to the journal of a lease, and removes the records that a publish supersedes.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
+import type { JournalOperation, Outcome } from '../../../../model/operation.ts';
+import type { JournaledFile } from '../../../../model/tree-lease.ts';
+import { checkExpect } from '../attributes.ts';
+import type { BatchCommand } from '../command.ts';
+import { type Context, refusal } from '../context.ts';
+import { mustResolve } from '../resolve.ts';
+import { leasesOf, mustHolder, nestedWith } from '../tree-leases.ts';
+import { above } from '../tree-reach.ts';
+import { groupStream, journalRecordTable, journalTable, removeStream, streamsOf } from './records.ts';
+
+export function appendToJournal(context: Context, operation: JournalOperation, batch: BatchCommand): Outcome {
+  const { draft, index, actor } = context;
+  const { top, granted, record } = operation;
+  const holder = mustHolder(batch);
+  // Without a session, a request that is sent again would be appended twice.
+  if (batch.session === undefined) throw refusal('bad-request', { reason: 'a journal requires a session' });
+  if (batch.by !== undefined && batch.by.kind !== 'key') throw refusal('permission-denied');
+  const lease = leasesOf(draft).find((each) => each.top === top && each.holder === holder && each.granted === granted);
+  if (lease === undefined || lease.user !== batch.user) throw refusal('lease-lost');
+  const file = operation.file === undefined ? groupStream : mustBeInTree(context, operation.file, top);
+  if (record.length === 0) {
+    removeStream(draft, { top, file });
+    return { ok: true, index };
+  }
+  // Of nested leases at most one may have records, so that a replay is alone in its tree.
+  if (lease.recalled !== undefined || nestedWith(draft, top).length > 1)
+    throw refusal('busy', { reason: 'the lease is ending' });
+  const before = streamsOf(draft, top);
+  const { records = 0, bytes = 0 } = before.find((each) => each.file === file) ?? {};
+  const streams = [
+    ...before.filter((each) => each.file !== file),
+    { file, records: records + 1, bytes: bytes + record.length },
+  ];
+  const isFull =
+    streams.length > limits.journalStreamsMax ||
+    streams.reduce((sum, each) => sum + each.records, 0) > limits.journalRecordsMax ||
+    streams.reduce((sum, each) => sum + each.bytes, 0) > limits.journalBytesMax;
+  if (isFull) throw refusal('busy', { reason: 'the journal is full' });
+  draft.insert(journalRecordTable, { top, file, number: records }, record);
+  draft.put(journalTable, top, actor === undefined ? { streams } : { actor, streams });
+  return { ok: true, index };
+}
+
+/** The holder has published the file, with everything that it had synced. */
+export function supersedeFile({ draft }: Context, { holder }: BatchCommand, file: Ino): void {
+  for (const lease of leasesOf(draft)) if (lease.holder === holder) removeStream(draft, { top: lease.top, file });
+}
+
+function mustBeInTree(context: Context, { path, ino, version }: JournaledFile, top: Ino): Ino {
+  const found = mustResolve(context.draft, path, 'none');
+  if (found.kind !== 'entry' || found.dirent.kind !== 'file') throw refusal('not-a-file', { path });
+  checkExpect(context, { kind: 'version', ino, version }, { ino: found.dirent.ino, path });
+  if (![...above(context.draft, found.parent)].includes(top))
+    throw refusal('bad-request', { reason: 'the file must be in the leased tree', path });
+  return ino;
+}

@@ -1,0 +1,65 @@
+// The rows of journals (docs/decisions/0294). A journal belongs to one lease, and has a stream of records for the
+// holder's next group and one for each large file. `apply` never looks into a record.
+
+import type { Ino } from '../../../../base/ids.ts';
+import { blob, count, listOf, maybe, struct, text } from '../../../../base/shape.ts';
+import type { Actor } from '../../../../model/access.ts';
+import { scopesShape, table } from '../access/records.ts';
+import type { Draft } from '../draft.ts';
+import { u64 } from '../key.ts';
+import { tableNumbers } from '../tables.ts';
+
+/** In place of a file's inode number: the stream of the next group. */
+export const groupStream = 0 as Ino;
+
+export interface JournalStream {
+  readonly file: Ino;
+  readonly records: number;
+  readonly bytes: number;
+}
+
+export interface Journal {
+  /** The user at the last append. A replay has these rights, also if the key has been revoked since. */
+  readonly actor?: Omit<Actor, 'link' | 'linkMade'>;
+  readonly streams: readonly JournalStream[];
+}
+
+interface RecordName {
+  readonly top: Ino;
+  readonly file: Ino;
+  readonly number: number;
+}
+
+/** By the top of the lease. The row lasts from the first append to the end of the lease. */
+export const journalTable = table<Ino, Journal>(
+  tableNumbers.journal,
+  u64,
+  struct<Journal>({
+    actor: maybe(struct({ name: text, uid: count(), gid: count(), groups: listOf(count()), scopes: scopesShape })),
+    streams: listOf(struct<JournalStream>({ file: count(), records: count(), bytes: count() })),
+  }),
+);
+
+export const journalRecordTable = table<RecordName, Uint8Array>(
+  tableNumbers.journalRecord,
+  ({ top, file, number }) => u64(top) + u64(file) + u64(number),
+  blob,
+);
+
+export function streamsOf(draft: Draft, top: Ino): readonly JournalStream[] {
+  return draft.get(journalTable, top)?.streams ?? [];
+}
+
+export function removeStream(draft: Draft, { top, file }: Omit<RecordName, 'number'>): void {
+  const journal = draft.get(journalTable, top);
+  const stream = journal?.streams.find((each) => each.file === file);
+  if (journal === undefined || stream === undefined) return;
+  for (let number = 0; number < stream.records; number += 1) draft.remove(journalRecordTable, { top, file, number });
+  draft.put(journalTable, top, { ...journal, streams: journal.streams.filter((each) => each !== stream) });
+}
+
+export function removeJournal(draft: Draft, top: Ino): void {
+  if (draft.get(journalTable, top) === undefined) return;
+  for (const { file } of streamsOf(draft, top)) removeStream(draft, { top, file });
+  draft.remove(journalTable, top);
+}

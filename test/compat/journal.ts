@@ -1,0 +1,28 @@
+// Leaves a journal with both kinds of streams in the state, as a mount does that dies after `fsync`.
+
+import type { Ino, WallMillis } from '../../src/base/ids.ts';
+import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
+import type { LastingHolder } from './lasting-holder.ts';
+
+/** What the files must hold after the replay. */
+export const journaled = { '/journaled/moved': 'before\nand synced\n', '/journaled/new': 'synced\n'.repeat(300) };
+
+export async function leaveJournal(holder: LastingHolder): Promise<void> {
+  const lease = await holder.take('/journaled');
+  const wallMs = Date.now() as WallMillis;
+  const write = (offset: number, text: string) => [{ kind: 'write', offset, bytes: Buffer.from(text) } as const];
+  const file = { path: '/journaled/before', ino: lease.next, version: await holder.tell(lease, 'before', wallMs) };
+  await holder.journal(lease, {
+    file,
+    record: fileRecord.encode({ mtimeMs: wallMs, steps: write(7, 'and synced\n') }),
+  });
+  const content = { kind: 'inline', bytes: new Uint8Array(0) } as const;
+  const publish = { kind: 'publish', path: '/journaled/new', content, attributes: {}, parents: 'must-exist' } as const;
+  const rename = { kind: 'rename', from: file.path, to: '/journaled/moved', replace: 'never' } as const;
+  const done = { wallMs, ino: (lease.next + 1) as Ino };
+  const record = groupRecord.encode([
+    { id: 0, change: { operation: publish, done, steps: write(0, journaled[publish.path]) } },
+    { id: 1, change: { operation: rename, done: { wallMs }, steps: [] } },
+  ]);
+  await holder.journal(lease, { record });
+}

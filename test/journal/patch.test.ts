@@ -1,0 +1,71 @@
+// Patches, against the same steps on a plain array.
+
+import fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ChunkId } from '../../src/base/ids.ts';
+import { flatten, patchBetween, type PatchStep } from '../../src/model/patch.ts';
+import { patchedEntries } from '../../src/roles/tracker/journal/patched-entries.ts';
+import type { FileBody } from '../../src/storage/meta/query-types.ts';
+
+const bytes = fc.uint8Array({ maxLength: 600, max: 1, size: 'max' });
+const step: fc.Arbitrary<PatchStep> = fc.oneof(
+  fc.record({ kind: fc.constant('write'), offset: fc.nat(900), bytes }),
+  fc.record({ kind: fc.constant('resize'), bytes: fc.nat(900) }),
+);
+
+function play(old: Uint8Array, steps: readonly PatchStep[]): string {
+  let file = Buffer.from(old);
+  for (const each of steps) {
+    const length = each.kind === 'resize' ? each.bytes : Math.max(file.length, each.offset + each.bytes.length);
+    file = Buffer.concat([file], length);
+    if (each.kind === 'write') file.set(each.bytes, each.offset);
+  }
+  return file.toString('hex');
+}
+
+/** Here the id of a chunk is its content. */
+const entryOf = (part: Uint8Array) =>
+  ({ kind: 'chunk', chunk: Buffer.from(part).toString('hex') as ChunkId, bytes: part.length }) as const;
+
+function formsOf(old: Uint8Array): FileBody[] {
+  const parts = Array.from({ length: Math.ceil(old.length / 64) }, (_, at) => old.subarray(64 * at, 64 * (at + 1)));
+  const others = Buffer.from('another file');
+  return [
+    { kind: 'inline', bytes: old },
+    { kind: 'chunked', chunkBytes: 64, pageCount: 1, pages: [parts.map(entryOf)] },
+    { kind: 'bundled', chunkBytes: 4096, bundle: entryOf(Buffer.concat([others, old, others])), offset: others.length },
+  ];
+}
+
+test('the patch between two versions turns one into the other', () => {
+  fc.assert(
+    fc.property(bytes, fc.array(step), (before, steps) => {
+      const after = Buffer.from(play(before, steps), 'hex');
+      assert.is(play(before, patchBetween({ before, after })), after.toString('hex'));
+    }),
+  );
+});
+
+test('a replay gives the same bytes for every form in which a file is stored', async () => {
+  const chunks = {
+    read: async ({ chunk }: { chunk: string }) => Buffer.from(chunk, 'hex'),
+    store: async (part: Uint8Array) => entryOf(part),
+  };
+  await fc.assert(
+    fc.asyncProperty(bytes, fc.array(step), async (old, steps) => {
+      for (const body of formsOf(old)) {
+        const { entries } = await patchedEntries(
+          body,
+          flatten(steps, old.length),
+          chunks,
+          new AbortController().signal,
+        );
+        const hex = entries.map((entry) => (entry.kind === 'hole' ? '00'.repeat(entry.bytes) : entry.chunk));
+        assert.is(hex.join(''), play(old, steps));
+      }
+    }),
+  );
+});
+
+test.run();

@@ -1,0 +1,193 @@
+// `fsync` through the journal, on production mounts, trackers and seeders in a simulated cluster.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { OffshoreError } from '../../src/base/errors.ts';
+import type { WallMillis } from '../../src/base/ids.ts';
+import { KiB, limits } from '../../src/base/limits.ts';
+import type { HeldTree } from '../../src/client/held-tree.ts';
+import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
+import { openClient } from '../sim/client.ts';
+import { SimMount } from '../sim/mounts/sim-mount.ts';
+import { Script } from '../sim/script.ts';
+import { fileOf, patternBytes, readAll } from '../support/fake-client.ts';
+
+const { signal } = new AbortController();
+const chunkBytes = 2 * KiB;
+// Simulated seeders have small segments.
+Object.assign(limits, { mountHeldFileBytesMax: chunkBytes, mountHeldEditBytesMax: chunkBytes });
+
+/** `/d/large` has the returned `content`. */
+async function mounted(largeBytes = 3 * chunkBytes, directory = 'd') {
+  const script = await Script.begin({ seeders: 2 });
+  const content = Buffer.from(patternBytes(largeBytes, 1));
+  const path = `/${directory}`;
+  await script.play(script.client().run([{ kind: 'make-directory', path, mode: 0o755, parents: 'make' }], { signal }));
+  await script.play(script.client().upload(fileOf(content), `${path}/large`, { signal }));
+  await script.pass(2 * limits.heartbeatMs);
+  const machine = openClient('mount', { timeoutMs: 10_000, chunkBytes }, script.world);
+  const mount = await script.play(SimMount.enter(directory, machine));
+  return {
+    script,
+    mount,
+    content,
+    files: machine.files,
+    play: <T>(work: () => Promise<T>) => script.play(work()),
+    kill: () => machine.process.die(),
+    read: async (name: string) => Buffer.from(await script.play(readAll(script.client(), `${path}/${name}`))),
+    cutOff: (prefix: string) =>
+      script.world.requests.holdBack(
+        (from, message) => from === 'mount' && message.method !== 'GET' && message.path.startsWith(prefix),
+      ),
+  };
+}
+
+const codeOf = (work: Promise<unknown>) =>
+  work.then(
+    () => 'ok',
+    (error: OffshoreError) => error.code,
+  );
+
+test('fsync stores no chunk, and another client finds what a dead mount has synced', async () => {
+  const { mount, content, play, kill, read, cutOff } = await mounted(300 * chunkBytes);
+  const chunks = cutOff('/v1/chunks');
+  const small = Buffer.from(patternBytes(2000, 2));
+  await play(async () => {
+    const [file, large] = [await mount.create('new'), await mount.open('large')];
+    await large.write(270 * chunkBytes + 5, Buffer.from('second page'));
+    await file.write(0, patternBytes(1500, 3));
+    await file.fsync();
+    await file.write(0, small);
+    await large.write(content.length + 3 * chunkBytes, Buffer.from('after a hole'));
+    await large.fsync();
+    await file.fsync();
+    await large.write(0, Buffer.from('not synced'));
+  });
+  kill();
+  assert.is(chunks.count(), 0);
+  content.write('second page', 270 * chunkBytes + 5);
+  assert.ok(
+    (await read('large')).equals(Buffer.concat([content, Buffer.alloc(3 * chunkBytes), Buffer.from('after a hole')])),
+  );
+  assert.ok((await read('new')).equals(small));
+});
+
+test('a mount that misses the deadline of a recall goes on, although no client waits for its lease any more', async () => {
+  const { script, mount, play, read, cutOff } = await mounted();
+  const large = await play(() => mount.open('large'));
+  await play(() => large.write(0, Buffer.from('synced')).then(() => large.fsync()));
+  const chunks = cutOff('/v1/chunks');
+  const other = openClient('other', { timeoutMs: 1000, chunkBytes }, script.world);
+  assert.is.not(await play(() => codeOf(other.files.stat('/d/large', 'never', signal))), 'ok');
+  await script.pass(limits.treeRecallMs + limits.requestTimeoutMs);
+  chunks.release();
+  await play(() => mount.create('next'));
+  assert.is((await read('large')).toString('latin1', 0, 6), 'synced');
+});
+
+test('a file that was synced and then removed does not come back', async () => {
+  const { script, mount, play, kill, read } = await mounted();
+  await play(async () => {
+    // The second time, the removal cancels the creation.
+    for (const _ of [1, 2]) {
+      const file = await mount.create('brief');
+      await file.fsync();
+      await file.close();
+      await mount.remove('brief');
+    }
+  });
+  await script.pass(2 * limits.mountTellMsMax);
+  kill();
+  assert.is(await codeOf(read('brief')), 'not-found');
+});
+
+test('a mount that has lost its lease does not write its synced bytes over those of another client', async () => {
+  const { script, mount, content, play, read, cutOff } = await mounted();
+  const log = await play(() => mount.open('large', 'appended'));
+  await play(() => log.write(content.length, Buffer.from('once')).then(log.fsync));
+  const cut = cutOff('/');
+  assert.is((await read('large')).subarray(content.length).toString(), 'once');
+  await script.play(script.put('/d/large', 7));
+  cut.release();
+  await script.pass(60_000);
+  await play(log.close);
+  await script.mustRead('/d/large', 7);
+});
+
+test('synced bytes survive a close that cannot store them', async () => {
+  const { script, mount, play, read, cutOff } = await mounted();
+  const file = await play(() => mount.open('large'));
+  await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
+  cutOff('/v1/chunks');
+  const closing = codeOf(file.close());
+  await script.pass(600_000);
+  assert.is.not(await closing, 'ok');
+  assert.is((await read('large')).toString('utf8', 0, 6), 'synced');
+});
+
+for (const end of ['the seeders are back', 'root discards the journal'] as const) {
+  test(`without seeders the tree of a dead mount stays blocked until ${end}`, async () => {
+    const { script, mount, content, play, kill, read } = await mounted();
+    const file = await play(() => mount.open('large'));
+    await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
+    kill();
+    const cut = script.world.requests.holdBack((from, { method }) => from === 't1' && method === 'PUT');
+    const refusal = await script
+      .play(script.client().stat('/d', 'never', signal))
+      .catch((error: Error) => error.message);
+    assert.match(String(refusal), 'cannot be stored yet');
+    if (end === 'the seeders are back') content.write('synced');
+    else assert.is(await script.play(script.client().trees.discardJournals(signal)), 1);
+    cut.release();
+    await script.pass(5000);
+    assert.ok((await read('large')).equals(content));
+  });
+}
+
+test('fsync fails while too few seeders are alive to replay it', async () => {
+  const { script, mount, play } = await mounted();
+  script.world.requests.holdBack((from, { to }) => from === 's1' || to === script.seeder(1).url);
+  await script.pass(60_000);
+  const file = await play(() => mount.create('new'));
+  assert.is.not(await play(() => codeOf(file.write(0, patternBytes(2000, 2)).then(file.fsync))), 'ok');
+});
+
+test('in a bucket, fsync waits until the trackers have accepted the change', async () => {
+  const { script, mount, play, cutOff } = await mounted(3 * chunkBytes, 's3');
+  for (const file of [await play(() => mount.create('new')), await play(() => mount.open('large'))]) {
+    const chunks = cutOff('/v1/chunks');
+    const syncing = file.write(0, patternBytes(2000, 2)).then(file.fsync);
+    assert.is(await Promise.race([syncing, script.pass(300).then(() => 'waits')]), 'waits');
+    chunks.release();
+    await script.play(syncing);
+  }
+});
+
+test('invalid records neither end the leader nor block the tree, nor change anything outside of it', async () => {
+  const { script, files, content, play, read } = await mounted();
+  await script.play(script.put('/outside', 5));
+  const done = { wallMs: 1 as WallMillis };
+  const huge = [{ kind: 'resize', bytes: 2 ** 52 }] as const;
+  const inline = { kind: 'inline', bytes: new Uint8Array(0) } as const;
+  const publish = { kind: 'publish', path: '/d/x', content: inline, attributes: {}, parents: 'must-exist' } as const;
+  const records = [
+    patternBytes(100, 1),
+    fileRecord.encode({ mtimeMs: done.wallMs, steps: huge }),
+    groupRecord.encode([{ id: 0, change: { operation: publish, done, steps: huge } }]),
+    groupRecord.encode([{ id: 0, change: { operation: { ...publish, path: '\ud800' }, done, steps: [] } }]),
+    groupRecord.encode([{ id: 0, change: { operation: { ...publish, path: '/outside' }, done, steps: [] } }]),
+  ];
+  for (const record of records) {
+    await play(async () => {
+      const tree = (await files.trees.take('/d', signal)) as HeldTree;
+      const { ino, version } = await files.stat('/d/large', 'never', signal);
+      await tree.journal(record, signal);
+      await tree.journal(record, signal, { path: '/d/large', ino, version });
+      await tree.release();
+    });
+    assert.ok((await read('large')).equals(content));
+  }
+  await script.mustRead('/outside', 5);
+});
+
+test.run();

@@ -1,0 +1,90 @@
+// The production calls of a mount, without a kernel: a program's system calls on the files of one directory.
+
+import { mustExist } from '../../../src/base/assert.ts';
+import type { Clock } from '../../../src/base/clock.ts';
+import { seededRng } from '../../../src/base/rng.ts';
+import type { RemoteFiles } from '../../../src/client/remote-files.ts';
+import { AttributeCalls } from '../../../src/mount/attribute-calls.ts';
+import { type KernelNode, NodeTable } from '../../../src/mount/core/node-table.ts';
+import { renameFlags } from '../../../src/mount/core/protocol.ts';
+import { FileCalls } from '../../../src/mount/file-calls.ts';
+import { MountContext } from '../../../src/mount/mount-context.ts';
+import { NameCalls } from '../../../src/mount/name-calls.ts';
+import { ReadBlocks } from '../../../src/mount/read-blocks.ts';
+
+const { signal } = new AbortController();
+const caller = { uid: 0, gid: 0, thread: 1 };
+const device = {
+  receive: async () => undefined,
+  answer: () => undefined,
+  notify: async () => undefined,
+  processOf: () => 1,
+  isDying: () => false,
+};
+
+export interface SimFile {
+  readonly ino: number;
+  write(offset: number, data: Uint8Array): Promise<void>;
+  truncate(bytes: number): Promise<void>;
+  fsync(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export class SimMount {
+  readonly #context: MountContext;
+  readonly #files: FileCalls;
+  readonly #names: NameCalls;
+  #parent: KernelNode;
+
+  /** `directory`: a name in the root. */
+  static async enter(directory: string, { files, process }: { files: RemoteFiles; process: Clock }, seed = 1) {
+    const table = new NodeTable(await files.stat('/', 'never', signal));
+    const deps = { remote: files, device, clock: process, rng: seededRng(seed), machineOf: () => '0123456789' };
+    const mount = new SimMount(new MountContext({ cacheMs: 0 }, table, { ...deps, warn: () => undefined }));
+    mount.#parent = await mount.#lookup(directory);
+    return mount;
+  }
+
+  private constructor(context: MountContext) {
+    this.#context = context;
+    this.#files = new FileCalls(context, new ReadBlocks(signal));
+    this.#names = new NameCalls(context, this.#files, new AttributeCalls(context, this.#files));
+    this.#parent = context.table.root;
+  }
+
+  async create(name: string, writes: 'placed' | 'appended' = 'placed'): Promise<SimFile> {
+    await this.#names.makeFile(this.#parent, { name, mode: 0o644 }, caller);
+    return this.open(name, writes);
+  }
+
+  async open(name: string, writes: 'placed' | 'appended' = 'placed'): Promise<SimFile> {
+    const files = this.#files;
+    const node = await this.#lookup(name);
+    const { handle } = await files.open(node, { access: 'write', writes, content: 'kept', existing: 'taken' }, signal);
+    return {
+      ino: node.ino,
+      write: (offset, data) => files.write(handle, { offset, data, origin: 'program', privileges: 'kept' }, 1),
+      truncate: (bytes) => files.resize(node, bytes),
+      fsync: () => files.sync(handle),
+      close: () => files.flush(handle, 1).finally(() => files.release(handle)),
+    };
+  }
+
+  rename(from: string, to: string, how: keyof typeof renameFlags = 'never'): Promise<void> {
+    const parent = this.#parent;
+    return this.#names.rename({ parent, name: from }, { parent, name: to }, renameFlags[how], caller);
+  }
+
+  remove(name: string): Promise<void> {
+    return this.#names.remove({ parent: this.#parent, name }, 'file', caller);
+  }
+
+  async fsyncDirectory(): Promise<void> {
+    await this.#context.held?.sync(this.#parent.ino);
+  }
+
+  async #lookup(name: string): Promise<KernelNode> {
+    const { node } = await this.#names.lookup(this.#parent, name, signal);
+    return mustExist(this.#context.table.get(node), 'a lookup enters its node');
+  }
+}

@@ -1,0 +1,133 @@
+// A program that writes, renames and syncs files on a mount, and remembers every state that a crash may leave.
+
+import { assert, mustExist } from '../../../src/base/assert.ts';
+import { equalBytes } from '../../../src/base/bytes.ts';
+import { randomInt, type Rng } from '../../../src/base/rng.ts';
+import type { SimFile, SimMount } from './sim-mount.ts';
+
+interface TrackedFile {
+  handle: SimFile;
+  readonly writes: 'placed' | 'appended';
+  /** The synced content first, the present one last. */
+  versions: Uint8Array[];
+}
+
+export interface FoundFile {
+  readonly name: string;
+  readonly ino: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Three times as long as the files that a simulated mount keeps in memory. */
+const fileBytesMax = 6000;
+
+export class SyncProgram {
+  readonly #mount: SimMount;
+  readonly #rng: Rng;
+  /** The synced names first, the present ones last. A name without a file is being created. */
+  #names: Map<string, TrackedFile | undefined>[] = [new Map()];
+  #created = 0;
+
+  constructor(mount: SimMount, rng: Rng) {
+    this.#mount = mount;
+    this.#rng = rng;
+  }
+
+  async step(): Promise<void> {
+    if (this.#now.size < 3) return this.#create();
+    const [[name, file], [other, otherFile]] = [this.#pick(), this.#pick()];
+    const dice = this.#rng();
+    if (dice < 0.5) {
+      await this.#write(file);
+      if (dice < 0.4) await this.#sync(file);
+    } else if (dice < 0.6) {
+      await file.handle.truncate(this.#resized(file, randomInt(this.#rng, 0, fileBytesMax)).length);
+    } else if (dice < 0.7) {
+      await file.handle.close();
+      file.handle = await this.#mount.open(name, file.writes);
+    } else if (dice < 0.85 && other !== name) {
+      this.#changedNames().set(name, otherFile).set(other, file);
+      await this.#mount.rename(name, other, 'exchange');
+    } else if (dice < 0.9) {
+      this.#changedNames().delete(name);
+      await this.#mount.remove(name);
+      await file.handle.close();
+    } else {
+      await this.#sync(file);
+    }
+  }
+
+  async syncAll(): Promise<void> {
+    for (const file of this.#now.values()) if (file !== undefined) await this.#sync(file);
+  }
+
+  async writeAndSync(): Promise<void> {
+    const [, file] = this.#pick();
+    await this.#write(file);
+    await this.#sync(file);
+  }
+
+  /** Call before the directory is read. The function checks what was read. */
+  expect(): (found: readonly FoundFile[]) => void {
+    // A sync replaces these lists, and later changes are added to them.
+    const names = this.#names;
+    const versions = new Map(names.flatMap((each) => [...each.values()]).map((file) => [file, file?.versions]));
+    return (found) => {
+      const fits = (each: (typeof names)[number]) =>
+        each.size === found.length &&
+        found.every(({ name, ino }) => each.has(name) && (each.get(name)?.handle.ino ?? ino) === ino);
+      const state = names.find(fits);
+      assert(state !== undefined, `synced changes of names happen exactly once: ${found.map(({ name }) => name)}`);
+      for (const { name, bytes } of found) {
+        const allowed = versions.get(state.get(name)) ?? [new Uint8Array(0)];
+        assert(
+          allowed.some((each) => equalBytes(each, bytes)),
+          `synced writes happen exactly once: ${name} has ${bytes.length} bytes, and none of the contents of ${allowed.map(({ length }) => length)}`,
+        );
+      }
+    };
+  }
+
+  get #now() {
+    return mustExist(this.#names.at(-1), 'there is a present state');
+  }
+
+  #changedNames() {
+    this.#names.push(new Map(this.#now));
+    return this.#now;
+  }
+
+  #pick() {
+    return [...this.#now][randomInt(this.#rng, 0, this.#now.size - 1)] as [string, TrackedFile];
+  }
+
+  async #create(): Promise<void> {
+    const name = `f${this.#created++}`;
+    const writes = this.#rng() < 0.3 ? 'appended' : 'placed';
+    const names = this.#changedNames().set(name, undefined);
+    names.set(name, { handle: await this.#mount.create(name, writes), writes, versions: [new Uint8Array(0)] });
+  }
+
+  #resized({ versions }: TrackedFile, bytes: number): Uint8Array {
+    const next = new Uint8Array(bytes);
+    next.set(versions.at(-1)?.subarray(0, bytes) ?? []);
+    versions.push(next);
+    return next;
+  }
+
+  async #write(file: TrackedFile): Promise<void> {
+    const length = file.versions.at(-1)?.length ?? 0;
+    const offset = file.writes === 'appended' ? length : randomInt(this.#rng, 0, Math.min(fileBytesMax, length + 1500));
+    const data = Uint8Array.from({ length: randomInt(this.#rng, 1, 900) }, () => randomInt(this.#rng, 0, 255));
+    this.#resized(file, Math.max(length, offset + data.length)).set(data, offset);
+    await file.handle.write(offset, data);
+  }
+
+  async #sync(file: TrackedFile): Promise<void> {
+    await file.handle.fsync();
+    file.versions = file.versions.slice(-1);
+    // The names may have been lost with a lease, which only the directory reports.
+    await this.#mount.fsyncDirectory();
+    this.#names = this.#names.slice(-1);
+  }
+}
