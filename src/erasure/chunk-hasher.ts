@@ -17,4 +17,6 @@ export interface ChunkHasher {
   nameOwned?(bytes: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }>;
   /** The checksums too, for whoever stores the chunk; a third more work. */
   hash(bytes: Uint8Array): Promise<HashedChunk>;
+  /** Only the checksums, which cost a fraction of the name. */
+  checksums?(bytes: Uint8Array): Promise<Uint32Array>;
 }

@@ -29,6 +29,8 @@ export class ReadBlocks {
   readonly #versions = new Map<string, HeldVersion>();
   /** In the order of their last use. */
   readonly #pieces = new Set<Piece>();
+  /** Blocks of which only some pages were fetched. */
+  readonly #touched = new Set<string>();
   readonly #signal: AbortSignal;
   readonly #cache: BlockCache | undefined;
   #bytes = 0;
@@ -44,6 +46,10 @@ export class ReadBlocks {
     const end = Math.min(range.end, file.node.bytes);
     if (range.start >= end) return [];
     const read = { first: Math.floor(range.start / blockBytes), next: Math.ceil(end / blockBytes) };
+    if (end - range.start <= limits.mountPagesBytesMax && this.#isFirstTouch(file, read.first)) {
+      const pages = await file.readPages?.({ start: range.start, end }, signal);
+      if (pages !== undefined) return [pages];
+    }
     const parts: Uint8Array[] = [];
     for (const { first, next, content } of this.#piecesOf(file, read)) {
       const bytes = await orAborted(content, signal);
@@ -52,6 +58,16 @@ export class ReadBlocks {
       parts.push(bytes.subarray(Math.max(0, range.start - offset), end - offset));
     }
     return parts;
+  }
+
+  /** In a large file most blocks are read only once, and the kernel caches the pages. A second read fetches the block. */
+  #isFirstTouch({ node }: RemoteFile, block: number): boolean {
+    if (this.#cache !== undefined || node.bytes < limits.mountPagedFileBytesMin) return false;
+    const name = `${node.ino} ${block}`;
+    if (this.#touched.has(name) || this.#versions.get(keyOf(node))?.pieces.has(block) === true) return false;
+    if (this.#touched.size >= limits.mountTouchedBlocksMax) this.#touched.clear();
+    this.#touched.add(name);
+    return true;
   }
 
   /** Those with the blocks of a read, in order. What is missing of them, and ahead of them, is on its way from now on. */
@@ -78,7 +94,7 @@ export class ReadBlocks {
   }
 
   #versionOf({ node }: RemoteFile): HeldVersion {
-    const key = node.contentId ?? `${node.ino}@${node.version}`;
+    const key = keyOf(node);
     const version = this.#versions.get(key) ?? { key, pieces: new Map<number, Piece>(), runs: [] };
     this.#versions.set(key, version);
     return version;
@@ -109,4 +125,8 @@ export class ReadBlocks {
     if (version.pieces.size === 0) this.#versions.delete(version.key);
     this.#bytes -= bytes;
   }
+}
+
+function keyOf({ contentId, ino, version }: RemoteFile['node']): string {
+  return contentId ?? `${ino}@${version}`;
 }

@@ -55,15 +55,20 @@ parentPort.on('message', ({ wants, buffer, offset, length }) => {
 });
 `;
 
-export function hashPool(options: { readonly threads?: number } = {}): HashPool {
-  return new ThreadPool(options.threads ?? Math.min(limits.hashThreadsMax, availableParallelism()));
+/** `reservedCores` are left to the rest of the process. Each thread takes about 15 MiB. */
+export function hashPool({ threads, reservedCores = 0 }: { readonly threads?: number; readonly reservedCores?: number } = {}): HashPool {
+  return new ThreadPool(threads ?? Math.min(limits.hashThreadsMax, Math.max(1, availableParallelism() - reservedCores)));
 }
 
 /** The same result on the calling thread; for small bodies and for tests. */
 export function hashInline(bytes: Uint8Array): HashedChunk {
+  return { chunk: nameInline(bytes), blockCrcs: checksumsInline(bytes) };
+}
+
+function checksumsInline(bytes: Uint8Array): Uint32Array {
   const blockCrcs = new Uint32Array(Math.ceil(bytes.length / limits.blockBytes));
   for (let i = 0; i < blockCrcs.length; i += 1) blockCrcs[i] = crc32(bytes.subarray(i * limits.blockBytes, (i + 1) * limits.blockBytes));
-  return { chunk: nameInline(bytes), blockCrcs };
+  return blockCrcs;
 }
 
 function nameInline(bytes: Uint8Array): ChunkId {
@@ -102,6 +107,11 @@ class ThreadPool implements HashPool {
 
   async hash(bytes: Uint8Array): Promise<HashedChunk> {
     return bytes.length <= limits.hashInlineBytesMax ? hashInline(bytes) : this.#enqueue(bytes, 'checksums');
+  }
+
+  /** On this thread: copying the bytes to another one would take as long. */
+  async checksums(bytes: Uint8Array): Promise<Uint32Array> {
+    return checksumsInline(bytes);
   }
 
   async #enqueue(bytes: Uint8Array, wants: Task['wants'], memory: Job['memory'] = 'kept'): Promise<Result> {

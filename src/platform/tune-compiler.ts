@@ -1,4 +1,4 @@
-// Tunes V8's optimizing compiler for nodes (docs/decisions/0284). By default it waits for thousands of calls and then
+// Tunes V8's optimizing compiler for nodes and mounts (docs/decisions/0284). By default it waits for thousands of calls and then
 // inlines deeply, so a burst of requests runs in slow code while the compiler competes with it for the processor.
 
 import { setFlagsFromString } from 'node:v8';
@@ -8,5 +8,6 @@ export function tuneCompiler(optimizes: 'early' | 'as-usual'): void {
   // Later versions have a quick compiler between the two tiers, and lack the second flag.
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
-  if (optimizes === 'early') setFlagsFromString('--interrupt-budget=2500');
+  // Code that is optimized late at least skips the interpreter.
+  setFlagsFromString(optimizes === 'early' ? '--interrupt-budget=2500' : '--always-sparkplug');
 }

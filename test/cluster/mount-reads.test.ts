@@ -62,6 +62,26 @@ if (why === undefined) {
     });
   });
 
+  test('in a large file only pages travel, and reads go on while either seeder is down', async () => {
+    const { cluster } = mounted;
+    await writeFile(cluster.path('large'), [bytes, bytes]);
+    await cluster.must(['put', '-q', cluster.path('large'), '/large']);
+    await mounted.whileMounted([], async (mnt) => {
+      const before = await sentBytes();
+      await readHereAndThere(`${mnt}/large`, 20);
+      const moved = (await sentBytes()) - before;
+      assert.ok(moved < 16 * limits.blockBytes, `${moved} bytes`);
+    });
+    for (const seeder of ['seeder-1', 'seeder-2']) {
+      await mounted.whileMounted([], async (mnt) => {
+        await readHereAndThere(`${mnt}/large`, 5);
+        await cluster.cluster('kill', seeder);
+        await readHereAndThere(`${mnt}/large`, 30);
+      });
+      await cluster.cluster('start', seeder);
+    }
+  });
+
   test('what a folder keeps is read without seeders, also after the mount was killed', async () => {
     const { cluster, mnt } = mounted;
     const folder = cluster.path('kept');

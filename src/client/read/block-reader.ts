@@ -73,6 +73,10 @@ export async function blocksOfShards(
   );
 }
 
+export function checksumsOf(bytes: Uint8Array, hasher: ChunkHasher): Promise<Uint32Array> {
+  return hasher.checksums?.(bytes) ?? hasher.hash(bytes).then(({ blockCrcs }) => blockCrcs);
+}
+
 async function checkedBlocks(
   seeder: SeederInfo,
   chunk: ChunkRef & { readonly shard?: number },
@@ -83,7 +87,7 @@ async function checkedBlocks(
   try {
     const { bytes, crcs } = await seeders.getBlocks(seeder, chunk, part, signal);
     if (crcs === undefined) return undefined;
-    if (formatCrcs((await hasher.hash(bytes)).blockCrcs) === crcs) return bytes;
+    if (formatCrcs(await checksumsOf(bytes, hasher)) === crcs) return bytes;
     seeders.blame(seeder);
     doubts.tell(seeder, chunk);
     return undefined;

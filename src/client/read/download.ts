@@ -5,7 +5,7 @@ import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { mustNotBeAborted } from '../../async/abort.ts';
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { fromBase64 } from '../../base/base64.ts';
-import { equalBytes } from '../../base/bytes.ts';
+import { equalBytes, isZero } from '../../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
@@ -15,7 +15,7 @@ import type { Bandwidth } from '../wire/bandwidth.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { blocksAround } from './block-reader.ts';
 import type { ChunkReader, ChunkToRead } from './chunk-reader.ts';
-import { isZero, slicesOfRange, type ByteSpan, type ChunkSlice } from '../core/chunk-plan.ts';
+import { slicesOfRange, type ByteSpan, type ChunkSlice } from '../core/chunk-plan.ts';
 import { inOrder } from './in-order.ts';
 import type { BundledPlace, BundleReader } from './bundle-reader.ts';
 import { BundledFile } from './bundled-file.ts';
@@ -41,36 +41,65 @@ type ReadDeps = Omit<DownloadDeps, 'trackers'>;
 
 /** Opens the present version. Throws `is-a-directory` and what else the path deserves. */
 export async function openFile(name: FileName, deps: DownloadDeps, signal: AbortSignal): Promise<RemoteFile> {
-  return fileOf(name, await deps.trackers.read('manifest', { ...name, page: 0, pages: 1, bundled: 'too' }, manifestAnswer, signal), deps);
+  return fileOf(
+    name,
+    await deps.trackers.read('manifest', { ...name, page: 0, pages: 1, bundled: 'too' }, manifestAnswer, signal),
+    deps,
+  );
 }
 
 /** The version whose first manifest page a tracker has sent. */
-export function fileOf({ path, follow }: FileName, { node, content }: Omit<ManifestAnswer, 'index'>, deps: DownloadDeps): RemoteFile {
+export function fileOf(
+  { path, follow }: FileName,
+  { node, content }: Omit<ManifestAnswer, 'index'>,
+  deps: DownloadDeps,
+): RemoteFile {
   if (content.kind === 'inline') return new InlineFile(path, node, mustDecode(path, content.base64, node));
-  if (content.kind === 'chunked') return new ChunkedFile(path, node, new ManifestPages({ path, follow, node, content }, deps), deps);
+  if (content.kind === 'chunked')
+    return new ChunkedFile(path, node, new ManifestPages({ path, follow, node, content }, deps), deps);
   return new BundledFile(node, placeIn(path, node, content), {
-    bundles: deps.bundles, hasher: deps.hasher, bandwidth: deps.bandwidth,
+    bundles: deps.bundles,
+    hasher: deps.hasher,
+    bandwidth: deps.bandwidth,
     readMoved: async (place, inner) => {
-      const now = await deps.trackers.read('manifest', { path, follow, version: node.version, page: 0, pages: 1, bundled: 'too' }, manifestAnswer, inner).catch((error: unknown) => {
-        throw isGone(error, deps.trackers) ? new OffshoreError('changed', { path }, { cause: error }) : error;
-      });
+      const now = await deps.trackers
+        .read(
+          'manifest',
+          { path, follow, version: node.version, page: 0, pages: 1, bundled: 'too' },
+          manifestAnswer,
+          inner,
+        )
+        .catch((error: unknown) => {
+          throw isGone(error, deps.trackers) ? new OffshoreError('changed', { path }, { cause: error }) : error;
+        });
       // This route does not name bundles to users.
       if (now.content.kind === 'inline') return mustDecode(path, now.content.base64, node);
-      if (now.content.kind === 'bundled') return now.content.bundle.chunk === place.bundle.chunk ? undefined : deps.bundles.read(placeIn(path, node, now.content), inner);
+      if (now.content.kind === 'bundled')
+        return now.content.bundle.chunk === place.bundle.chunk
+          ? undefined
+          : deps.bundles.read(placeIn(path, node, now.content), inner);
       const entry = now.content.kind === 'chunked' ? now.content.pages[0]?.[0] : undefined;
       if (now.content.kind !== 'chunked' || entry?.kind !== 'chunk') return undefined;
-      return deps.reader.read({ path, storageClass: now.content.storageClass, chunk: entry.chunk, bytes: entry.bytes }, inner);
+      return deps.reader.read(
+        { path, storageClass: now.content.storageClass, chunk: entry.chunk, bytes: entry.bytes },
+        inner,
+      );
     },
   });
 }
 
-export function placeIn(path: string, node: NodeInfo, { storageClass, bundle, offset, chunkBytes }: BundledContent): BundledPlace {
+export function placeIn(
+  path: string,
+  node: NodeInfo,
+  { storageClass, bundle, offset, chunkBytes }: BundledContent,
+): BundledPlace {
   return { path, storageClass, bundle, offset, bytes: node.bytes, chunkBytes, contentId: node.contentId };
 }
 
 function mustDecode(path: string, base64: string, node: NodeInfo): Uint8Array {
   const bytes = fromBase64(base64);
-  if (bytes === undefined || bytes.length !== node.bytes) throw new OffshoreError('bad-answer', { path, reason: 'inline bytes' });
+  if (bytes === undefined || bytes.length !== node.bytes)
+    throw new OffshoreError('bad-answer', { path, reason: 'inline bytes' });
   return bytes;
 }
 
@@ -89,13 +118,23 @@ class InlineFile implements RemoteFile {
     mustNotBeAborted(options.signal);
     const part = this.#bytes.slice(Math.max(0, range.start), Math.max(0, range.end));
     if (part.length === 0) return;
-    options.onProgress?.({ path: this.#path, bytesTotal: part.length, bytesDone: part.length, bytesShared: 0, chunksDone: 0 });
+    options.onProgress?.({
+      path: this.#path,
+      bytesTotal: part.length,
+      bytesDone: part.length,
+      bytesShared: 0,
+      chunksDone: 0,
+    });
     yield part;
   }
 
   async *entries(): AsyncGenerator<ManifestEntry, void, undefined> {}
 
-  async complete(here: FileSource, write: (offset: number, bytes: Uint8Array) => Promise<void>, options: TransferOptions): Promise<number> {
+  async complete(
+    here: FileSource,
+    write: (offset: number, bytes: Uint8Array) => Promise<void>,
+    options: TransferOptions,
+  ): Promise<number> {
     const { length } = this.#bytes;
     const isRight = here.bytes >= length && equalBytes(await here.read(0, length), this.#bytes);
     if (!isRight && length > 0) await write(0, this.#bytes);
@@ -133,7 +172,10 @@ class ChunkedFile implements RemoteFile {
     let chunksDone = 0;
     const read = (slice: ChunkSlice, signal: AbortSignal): Promise<Uint8Array> => this.#slice(slice, signal, options);
     // A file of one chunk has nothing to read ahead.
-    const parts = this.node.bytes <= chunkBytes ? [...slices].map((slice) => read(slice, options.signal)) : inOrder(slices, ahead, read, options.signal);
+    const parts =
+      this.node.bytes <= chunkBytes
+        ? [...slices].map((slice) => read(slice, options.signal))
+        : inOrder(slices, ahead, read, options.signal);
     for await (const part of parts) {
       bytesDone += part.length;
       chunksDone += 1;
@@ -142,24 +184,51 @@ class ChunkedFile implements RemoteFile {
     }
   }
 
-  async *entries(signal: AbortSignal): AsyncGenerator<ManifestEntry, void, undefined> {
-    for (const { number } of slicesOfRange({ start: 0, end: this.node.bytes }, { bytes: this.node.bytes, chunkBytes: this.#pages.chunkBytes })) yield await this.#pages.entry(number, signal);
+  async readPages({ start, end }: ByteSpan, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    const { chunkBytes, storageClass } = this.#pages;
+    const offset = start - (start % chunkBytes);
+    const entry = await this.#pages.entry(offset / chunkBytes, signal);
+    if (entry.kind === 'hole' || end > offset + entry.bytes) return undefined;
+    const read = (): Promise<Uint8Array | undefined> =>
+      this.#deps.reader.readPages(
+        { storageClass, chunk: entry.chunk, bytes: entry.bytes },
+        { start: start - offset, end: end - offset },
+        signal,
+      );
+    return this.#deps.bandwidth.run({ bytes: end - start, direction: 'down' }, signal, read);
   }
 
-  async complete(here: FileSource, write: (offset: number, bytes: Uint8Array) => Promise<void>, options: TransferOptions): Promise<number> {
+  async *entries(signal: AbortSignal): AsyncGenerator<ManifestEntry, void, undefined> {
+    for (const { number } of slicesOfRange(
+      { start: 0, end: this.node.bytes },
+      { bytes: this.node.bytes, chunkBytes: this.#pages.chunkBytes },
+    ))
+      yield await this.#pages.entry(number, signal);
+  }
+
+  async complete(
+    here: FileSource,
+    write: (offset: number, bytes: Uint8Array) => Promise<void>,
+    options: TransferOptions,
+  ): Promise<number> {
     const { chunkBytes } = this.#pages;
     const bytesTotal = this.node.bytes;
     const progress = { path: this.#path, bytesTotal, bytesDone: 0, bytesShared: 0, chunksDone: 0 };
-    await forEachLimit(slicesOfRange({ start: 0, end: bytesTotal }, { bytes: bytesTotal, chunkBytes }), this.#ahead(options.chunksInFlight), async (slice, signal) => {
-      const offset = slice.number * chunkBytes;
-      const entry = await this.#pages.entry(slice.number, signal);
-      const isRight = await this.#isRight(entry, offset, here);
-      if (!isRight) await write(offset, await this.#slice(slice, signal));
-      progress.bytesDone += slice.bytes;
-      progress.bytesShared += isRight ? slice.bytes : 0;
-      progress.chunksDone += 1;
-      options.onProgress?.({ ...progress });
-    }, options.signal);
+    await forEachLimit(
+      slicesOfRange({ start: 0, end: bytesTotal }, { bytes: bytesTotal, chunkBytes }),
+      this.#ahead(options.chunksInFlight),
+      async (slice, signal) => {
+        const offset = slice.number * chunkBytes;
+        const entry = await this.#pages.entry(slice.number, signal);
+        const isRight = await this.#isRight(entry, offset, here);
+        if (!isRight) await write(offset, await this.#slice(slice, signal));
+        progress.bytesDone += slice.bytes;
+        progress.bytesShared += isRight ? slice.bytes : 0;
+        progress.chunksDone += 1;
+        options.onProgress?.({ ...progress });
+      },
+      options.signal,
+    );
     return progress.bytesShared;
   }
 
@@ -170,15 +239,22 @@ class ChunkedFile implements RemoteFile {
     const bytes = await here.read(offset, entry.bytes);
     // Zeros are what was not written yet; they need no hash.
     if (isZero(bytes)) return entry.kind === 'hole';
-    return entry.kind === 'chunk' && await this.#deps.hasher.name(bytes) === entry.chunk;
+    return entry.kind === 'chunk' && (await this.#deps.hasher.name(bytes)) === entry.chunk;
   }
 
   /** Chunks that are worked on at once. */
   #ahead(wish: number | undefined): number {
-    return Math.max(1, Math.min(wish ?? limits.chunksAheadDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)));
+    return Math.max(
+      1,
+      Math.min(wish ?? limits.chunksAheadDefault, Math.floor(limits.readAheadBytesMax / this.#pages.chunkBytes)),
+    );
   }
 
-  async #slice(slice: ChunkSlice, signal: AbortSignal, { fetch, cache }: Pick<ReadOptions, 'fetch' | 'cache'> = {}): Promise<Uint8Array> {
+  async #slice(
+    slice: ChunkSlice,
+    signal: AbortSignal,
+    { fetch, cache }: Pick<ReadOptions, 'fetch' | 'cache'> = {},
+  ): Promise<Uint8Array> {
     const { start, end } = slice.wanted;
     const isWhole = end - start === slice.bytes;
     if (this.#recent?.number === slice.number) return this.#recent.bytes.slice(start, end);
@@ -195,19 +271,30 @@ class ChunkedFile implements RemoteFile {
   }
 
   /** Out of the blocks around it, those kept here or those of a seeder. Undefined when the whole chunk is needed. */
-  async #blocks(chunk: ChunkToRead, wanted: ByteSpan, cache: ReadOptions['cache'], signal: AbortSignal): Promise<Uint8Array | undefined> {
+  async #blocks(
+    chunk: ChunkToRead,
+    wanted: ByteSpan,
+    cache: ReadOptions['cache'],
+    signal: AbortSignal,
+  ): Promise<Uint8Array | undefined> {
     const blocks = blocksAround(wanted, chunk.bytes);
     const bytes = blocks.end - blocks.start;
     const kept = await cache?.read(chunk.chunk, blocks);
     if (kept === undefined && bytes === chunk.bytes) return undefined;
-    const found = kept ?? await this.#deps.bandwidth.run({ bytes, direction: 'down' }, signal, () => this.#deps.reader.readBlocks(chunk, blocks, signal));
+    const found =
+      kept ??
+      (await this.#deps.bandwidth.run({ bytes, direction: 'down' }, signal, () =>
+        this.#deps.reader.readBlocks(chunk, blocks, signal),
+      ));
     if (kept === undefined && found !== undefined) cache?.keep(chunk.chunk, blocks.start, found);
     return found?.subarray(wanted.start - blocks.start, wanted.end - blocks.start);
   }
 
   async #chunk(chunk: ChunkToRead, signal: AbortSignal): Promise<Uint8Array> {
     try {
-      return await this.#deps.bandwidth.run({ bytes: chunk.bytes, direction: 'down' }, signal, () => this.#deps.reader.read(chunk, signal));
+      return await this.#deps.bandwidth.run({ bytes: chunk.bytes, direction: 'down' }, signal, () =>
+        this.#deps.reader.read(chunk, signal),
+      );
     } catch (error) {
       // A version that was pruned meanwhile loses its chunks: that is `changed`, not damage.
       const moved = isOffshoreError(error, 'chunk-unreachable') ? await this.#pages.check(signal) : undefined;

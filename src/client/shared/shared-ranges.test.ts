@@ -6,7 +6,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { SharedRanges } from './shared-ranges.ts';
 
-test('a seeder is preferred from a quick response until a slow one, a failure or a long silence', async () => {
+test('a seeder is preferred from a quick response until several slow ones, a failure or a long silence', async () => {
   const timers = new ManualClock();
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, schedule: timers.schedule.bind(timers) };
@@ -28,6 +28,8 @@ test('a seeder is preferred from a quick response until a slow one, a failure or
   assert.is(await after(2, 1), 2);
   assert.is(await after(3, 1), 2);
   assert.is(await after(3, slowMs), 2);
+  assert.is(await after(2, slowMs), 2);
+  assert.is(await after(2, slowMs), 2);
   assert.is(await after(2, slowMs), undefined);
   assert.is(await after(3, 1), 3);
   assert.is(await after(3, 'fails'), undefined);

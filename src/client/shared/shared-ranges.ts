@@ -8,6 +8,7 @@ import type { SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { SeederInfo } from '../../model/layout.ts';
 import type { ReadRangesRequest } from '../../protocol/seeder-api.ts';
+import { SeederAffinity } from '../wire/seeder-affinity.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
 
 type Range = ReadRangesRequest['ranges'][number];
@@ -21,16 +22,15 @@ interface Lane {
 export class SharedRanges {
   readonly #deps: { readonly seeders: SeederClient; readonly clock: Clock };
   readonly #lanes = new Map<string, Lane>();
-  #preferred: SeederId | undefined;
-  #preferredUntilMs = 0;
+  readonly #affinity: SeederAffinity;
 
   constructor(deps: { readonly seeders: SeederClient; readonly clock: Clock }) {
     this.#deps = deps;
+    this.#affinity = new SeederAffinity(deps.clock);
   }
 
-  /** A seeder that responds quickly. While there is one, spreading reads would only cost more calls (docs/decisions/0289). */
   get preferred(): SeederId | undefined {
-    return this.#preferred;
+    return this.#affinity.preferred;
   }
 
   /** Undefined when the seeder has failed, or is late. */
@@ -47,16 +47,10 @@ export class SharedRanges {
       return await lane.calls.run(range, signal);
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
-      if (this.#preferred === seeder.id) this.#preferred = undefined;
+      this.#affinity.drop(seeder.id);
       if (error.code === 'no-such-route') lane.unknownUntilMs = clock.monotonicMs() + limits.sharedRetryMs;
       return undefined;
     }
-  }
-
-  /** A preference expires unless it is renewed: its seeder may have left the cluster. */
-  #prefer(seeder: SeederId, nowMs: number): void {
-    if (this.#preferred === undefined || nowMs >= this.#preferredUntilMs) this.#preferred = seeder;
-    if (this.#preferred === seeder) this.#preferredUntilMs = nowMs + limits.latencyBelievedMs;
   }
 
   #laneTo(seeder: SeederInfo, storageClass: string): Lane {
@@ -67,8 +61,7 @@ export class SharedRanges {
     const call = async (ranges: readonly Range[], signal: AbortSignal): Promise<readonly Uint8Array[]> => {
       const beganMs = clock.monotonicMs();
       const body = await seeders.getRanges(seeder, { storageClass, ranges }, signal);
-      if (clock.monotonicMs() - beganMs <= limits.affinityReadMsMax) this.#prefer(seeder.id, beganMs);
-      else if (this.#preferred === seeder.id) this.#preferred = undefined;
+      this.#affinity.noteResponse(seeder.id, beganMs);
       let end = 0;
       return ranges.map(({ bytes }) => {
         end += bytes;

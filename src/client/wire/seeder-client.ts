@@ -19,6 +19,7 @@ import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChu
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
+import type { ByteSpan } from '../core/chunk-plan.ts';
 import { afterFailure, afterSuccess, unknownHealth, type HealthOf, type SeederHealth } from '../core/copy-rank.ts';
 import type { AskOptions } from './ask-hedged.ts';
 import { Latency } from './latency.ts';
@@ -189,6 +190,14 @@ export class SeederClient {
     const bytes = concatBytes(answer.body);
     if (bytes.length !== part.bytes) throw new OffshoreError('chunk-corrupt', { chunk: chunk.chunk, node: seeder.name, bytes: bytes.length });
     return { bytes, crcs: answer.headers[headerNames.crcs] };
+  }
+
+  /** A few pages, with the checksum that the seeder has computed for them after it verified their blocks. A late response is a `timeout`. */
+  async getPages(seeder: SeederInfo, chunk: ChunkRef, { start, end }: ByteSpan, signal: AbortSignal): Promise<CheckedBlocks> {
+    const headers = { [headerNames.range]: `bytes=${start}-${end - 1}`, [headerNames.verifies]: 'crc32', ...this.#identity.headers() };
+    const message = { method: 'GET', path: pathTo('getChunk', { class: chunk.storageClass, chunk: chunk.chunk }), headers, body: [] } as const;
+    const answer = await this.#exchange({ seeder, ms: smallLateMs(this.#smallReads), message, latency: this.#smallReads }, signal);
+    return { bytes: concatBytes(answer.body), crcs: answer.headers[headerNames.crcs] };
   }
 
   async #read(seeder: SeederInfo, chunk: ChunkRef, shard: number | undefined, signal: AbortSignal): Promise<Uint8Array> {

@@ -13,6 +13,7 @@ export function lateHashPool(): HashPool {
     name: async (bytes) => (await (loading ??= load())).name(bytes),
     nameOwned: async (bytes) => (await (loading ??= load())).nameOwned(bytes),
     hash: async (bytes) => (await (loading ??= load())).hash(bytes),
+    checksums: async (bytes) => (await (loading ??= load())).checksums(bytes),
     close: async () => (await loading)?.close(),
   };
 }

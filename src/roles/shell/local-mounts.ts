@@ -9,11 +9,13 @@ import { onAbort } from '../../async/abort.ts';
 import type { BlockCache } from '../../client/read/block-cache.ts';
 import { ClusterMount } from '../../mount/cluster-mount.ts';
 import { openDiskCache } from '../../platform/disk-block-cache.ts';
+import { expectBodies } from '../../platform/expect-bodies.ts';
 import { type FuseDevice, mountFuse } from '../../platform/fuse-device.ts';
 import { machineTag } from '../../platform/machine-tag.ts';
 import { mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
+import { tuneCompiler } from '../../platform/tune-compiler.ts';
 import { startVariables } from '../../shell/options/variable-names.ts';
 import type { LocalMounts, MountWish } from '../../shell/shell-io.ts';
 import { isAlive, logTail, ownProgram, startProcess } from '../local-cluster/node-process.ts';
@@ -34,6 +36,8 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       const directory = realPath(wish.directory);
       const cached = wish.kept === undefined ? {} : { cache: await openKept(wish.kept, directory) };
       onServe();
+      expectBodies();
+      tuneCompiler('as-usual');
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
       const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
         { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn });
