@@ -1,6 +1,6 @@
 // Bounds of a cluster that has nothing to do: quiet mode, scrubbing in stretches, and memory that is given back.
 
-import { MiB, minute, second } from './measures.ts';
+import { KiB, MiB, minute, second } from './measures.ts';
 
 export const idleLimits = {
   /** In election timeouts: how long nothing is written before quiet mode begins, and the time between its heartbeats. */
@@ -24,6 +24,11 @@ export const idleLimits = {
   idleCpuShare: 0.02,
   /** On a busy machine it must have been idle at so many checks in a row. */
   idleChecksOnBusyMachine: 10,
-  /** An idle process releases memory if it has grown by this much since it last did. */
-  idleGrowthBytes: 4 * MiB,
+  /** An idle process releases memory if it has grown by this much since it last did. The garbage of heartbeats stays below it. */
+  idleGrowthBytes: 16 * MiB,
+  /** V8 shrinks its heap 8 s after a collection, if it is told to prefer memory to speed for so long. */
+  heapShrinkMs: 18 * second,
+  /** Buffers that sockets have read into are collected after so many bytes. Those of small requests do not count. */
+  socketGarbageBytesMax: 8 * MiB,
+  socketGarbagePartBytesMin: 32 * KiB,
 } as const;

@@ -8,6 +8,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } from '../../protocol/call-frame.ts';
 import type { Answer } from '../../protocol/send.ts';
+import { countSocketBuffer } from '../memory/garbage.ts';
 import { writeParts } from './write-parts.ts';
 
 export interface FramedRequest extends RequestHead {
@@ -53,6 +54,7 @@ export class FramedConnection {
     this.#socket = socket;
     this.#deps = deps;
     socket.on('data', (part: Buffer) => {
+      countSocketBuffer(part);
       this.#received = this.#received.length === 0 ? part : Buffer.concat([this.#received, part]);
       this.#advance();
     });

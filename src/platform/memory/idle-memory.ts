@@ -2,12 +2,12 @@
 // has glibc return its free pages. Under load nothing is given back, since fresh pages are costly (docs/decisions/0288).
 
 import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { sleep } from '../../async/sleep.ts';
 import { releaseSpareMemory } from '../../async/spare-memory.ts';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { loadBundledAddon, systemName } from '../bundled-file.ts';
+import { collectGarbage } from './garbage.ts';
 import { IdlePeriods, readCpuTimes } from './idle-periods.ts';
 
 /** Names of the addon beside the bundle, by system. There is none for systems without glibc. */
@@ -19,30 +19,29 @@ interface Ffi {
 
 /** Runs until `signal`. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
-  let release: (() => Promise<void>) | undefined;
+  let trim: ReturnType<typeof loadTrim>;
   let leanBytes = 0;
   const periods = new IdlePeriods(readCpuTimes());
   while (!signal.aborted) {
     await sleep(limits.idleCheckMs, clock, signal).catch(() => undefined);
     if (signal.aborted || periods.end(readCpuTimes()) === 'wait') continue;
     if (process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes) continue;
-    release ??= prepareRelease();
-    await release();
+    await releaseSpareMemory();
+    await shrinkHeap(clock, signal);
+    trim ??= loadTrim();
+    trim?.(0);
     leanBytes = process.memoryUsage.rss();
   }
 }
 
-function prepareRelease(): () => Promise<void> {
-  setFlagsFromString('--expose-gc');
-  const collectGarbage = runInNewContext('gc') as () => void;
-  const trim = loadTrim();
-  return async () => {
-    await releaseSpareMemory();
-    // V8 frees buffers on another thread, and the second collection waits for that.
-    collectGarbage();
-    collectGarbage();
-    trim?.(0);
-  };
+/** Left alone, V8 would compact the heap 100 s after a collection, when the process may be busy again. */
+async function shrinkHeap(clock: Clock, signal: AbortSignal): Promise<void> {
+  setFlagsFromString('--optimize-for-size');
+  // V8 frees buffers on another thread, and the second collection waits for that.
+  collectGarbage('all');
+  collectGarbage('all');
+  await sleep(limits.heapShrinkMs, clock, signal).catch(() => undefined);
+  setFlagsFromString('--no-optimize-for-size');
 }
 
 /** `malloc_trim(3)`. Where it cannot be loaded, the process only keeps more memory. */

@@ -9,6 +9,7 @@ import { mustExist } from '../../base/assert.ts';
 import { concatBytes, emptyBytes, totalBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { askForBody, type FrameBindings, type SocketBindings } from '../../platform/http-server.ts';
+import { countSocketBuffer } from '../../platform/memory/garbage.ts';
 import { callsProtocol } from '../../protocol/call-frame.ts';
 import { formatTook, headerNames, jsonType } from '../../protocol/headers.ts';
 import { decodeJson, encodeJson } from '../../protocol/json-body.ts';
@@ -103,7 +104,7 @@ export async function readBody(c: Context, bytesMax: number, signal: AbortSignal
   const { budget, moved } = frameOf(c);
   if ((incoming ?? framed) !== undefined) budget.take(length ?? bytesMax);
   if (outgoing !== undefined) askForBody(outgoing);
-  const body = await (framed?.readBody(allocators[memory](framed.bodyBytes)) ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax }, signal)));
+  const body = await (framed?.readBody(allocators[memory](framed.bodyBytes)) ?? (incoming === undefined ? readWebBody(c, bytesMax) : collect(incoming, { length, bytesMax, memory }, signal)));
   moved.in += body.length;
   return body;
 }
@@ -212,13 +213,14 @@ async function readWebBody(c: Context, bytesMax: number): Promise<Uint8Array> {
 interface Expected {
   readonly length: number | undefined;
   readonly bytesMax: number;
+  readonly memory: keyof typeof allocators;
 }
 
 function collect(incoming: IncomingMessage, expected: Expected, signal: AbortSignal): Promise<Uint8Array> {
   if (expected.length === 0) return Promise.resolve(emptyBytes);
   return new Promise((resolve, reject) => {
     // Not zeroed: all of it is overwritten, or the body is incomplete and never seen.
-    const whole = expected.length === undefined ? undefined : Buffer.allocUnsafeSlow(expected.length);
+    const whole = expected.length === undefined ? undefined : allocators[expected.memory](expected.length) ?? Buffer.allocUnsafeSlow(expected.length);
     const parts: Uint8Array[] = [];
     let at = 0;
     const onData = (part: Uint8Array): void => {
@@ -226,6 +228,7 @@ function collect(incoming: IncomingMessage, expected: Expected, signal: AbortSig
       if (whole === undefined) parts.push(part);
       else whole.set(part, at);
       at += part.length;
+      countSocketBuffer(part);
     };
     const onEnd = (): void => {
       if (whole !== undefined && at < whole.length) return fail(hungUp(undefined));

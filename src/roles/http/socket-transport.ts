@@ -10,6 +10,7 @@ import type { Transport } from '../../http/frame.ts';
 import type { HttpReply } from '../../http/reply.ts';
 import type { Peer } from '../../http/service.ts';
 import { askForBody, timeOutOnlySilentPeer } from '../../platform/http-server.ts';
+import { countSocketBuffer } from '../../platform/memory/garbage.ts';
 import { connectionOf } from '../../platform/tls/both-protocols.ts';
 
 export class SocketTransport implements Transport {
@@ -110,6 +111,7 @@ export class SocketTransport implements Transport {
       for await (const part of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Uint8Array>) {
         this.#isReading = false;
         this.bytesIn += part.length;
+        countSocketBuffer(part);
         yield part;
         this.#isReading = true;
       }

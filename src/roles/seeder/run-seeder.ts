@@ -22,7 +22,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const { clock, log } = deps;
   const lifecycle = new Lifecycle({ clock });
   const files = nodeFileIo();
-  const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', hashPool({ reservedCores: 1 }), (each) => each.close());
   const identity = NodeIdentity.open({ folder: options.data, role: 'seeder', name: options.id, invitation: options.invitation }, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const dialer = access?.dialer;
