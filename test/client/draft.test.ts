@@ -1,9 +1,11 @@
 // Drafts of files against an array of bytes: what is written in small steps is what a reader gets, once it is published.
 
+import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../src/base/errors.ts';
+import type { ChunkId } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import type { FileDraft, RemoteFiles } from '../../src/client/remote-files.ts';
 import { refused } from '../contract/file-outcomes.ts';
@@ -50,6 +52,24 @@ test('a draft has the bytes that an array would have, before and after it is pub
     })());
     await world.files.close();
   }), runs(25));
+});
+
+test('a draft whose chunk was collected is refused at every publish, not only at the first', async () => {
+  const world = fakeWorld({ chunkBytes: 2048 });
+  await world.drive((async () => {
+    await world.files.upload(fileOf(patternBytes(1)), '/f', { signal });
+    const draft = await draftOf(world.files, '/f');
+    const bytes = patternBytes(2048, 7);
+    await draft.write(0, bytes);
+    await refused(draft.publish('/f', { signal, expect: { kind: 'absent' } }), 'exists');
+    const chunk = createHash('sha256').update(bytes).digest('hex') as ChunkId;
+    world.cluster.tracker.condemn(chunk);
+    for (const seeder of world.cluster.seeders.values()) seeder.drop(chunk);
+    for (const _ of [1, 2]) await refused(draft.publish('/f', { signal }), 'chunk-unreachable');
+    draft.drop();
+    assert.is((await readAll(world.files, '/f')).length, 1);
+  })());
+  await world.files.close();
 });
 
 test('a short file whose only chunk was stored, written again and published has the new bytes', async () => {

@@ -69,6 +69,57 @@ if (why === undefined) {
     }
   });
 
+  test('after a long rm -r, the trash restores one file, one directory, and all of it', async () => {
+    const { cluster, local } = mounted;
+    const make = 'for d in many/{0..7}/{0..7}; do mkdir -p $d; for f in {0..9}; do echo $d/$f > $d/$f; done; done';
+    await bash(make, local);
+    await cluster.must(['put', '-qr', `${local}/many`, '/many']);
+    await mounted.whileMounted([], async (mnt) => assert.is((await bash('rm -r many', mnt)).stderr, ''));
+    await cluster.must(['trash', 'restore', '/many/7/3/5', '/one-file']);
+    assert.is((await cluster.must(['cat', '/one-file'])).stdout, 'many/7/3/5\n');
+    await cluster.must(['trash', 'restore', '/many/6/2', '/one-directory']);
+    assert.is((await cluster.must(['ls', '/one-directory'])).stdout.trim().split('\n').length, 10);
+    assert.match((await cluster.run(['trash', 'restore', '/many/7/3/none'])).stderr, 'is not in the trash');
+    await cluster.must(['put', '-qr', `${local}/many`, '/again']);
+    await mounted.whileMounted([], async (mnt) => assert.is((await bash('rm -r again', mnt)).stderr, ''));
+    await cluster.must(['trash', 'restore', '/again']);
+    await cluster.must(['get', '-qr', '/again', `${local}/again`]);
+    assert.equal(await bash('diff -r many again', local), { stdout: '', stderr: '' });
+  });
+
+  test('a file that is converted while it is open is not published with the chunks of its old class', async () => {
+    const { cluster } = mounted;
+    await cluster.must(['mkdir', '/class']);
+    await cluster.must(['put', '-', '/class/f'], { stdin: '.'.repeat(5_000_000) });
+    await mounted.whileMounted([], async (mnt) => {
+      const file = await open(`${mnt}/class/f`, 'a');
+      await file.write('a').then(() => file.sync());
+      assert.is((await cluster.must(['tail', '-c', '2', '/class/f'])).stdout, '.a');
+      await cluster.must(['policy', 'set', 'copies=2', '/class', '--convert', '--yes']);
+      await pause(limits.editClassTrustedMs);
+      await file.write('b').then(() => file.close());
+    });
+    assert.match((await cluster.must(['stat', '/class/f'])).stdout, 'copies=2');
+    assert.is((await cluster.must(['tail', '-c', '3', '/class/f'])).stdout, '.ab');
+  });
+
+  test('a mount that is killed right after fsync leaves the synced bytes of a small and a large file', async () => {
+    const serving = await mounted.mount();
+    const { mnt, cluster } = mounted;
+    await mkdir(`${mnt}/synced`);
+    const [small, large] = [await open(`${mnt}/synced/small`, 'w'), await open(`${mnt}/synced/large`, 'w')];
+    await large.write('.'.repeat(5_000_000));
+    for (let i = 0; i < 10; i += 1) {
+      for (const file of [large, small]) await file.write(String(i), i).then(() => file.sync());
+    }
+    serving.child.kill('SIGKILL');
+    await serving.done;
+    await Promise.allSettled([small.close(), large.close()]);
+    await cluster.run(['umount', '--lazy', mnt]);
+    assert.is((await cluster.must(['cat', '/synced/small'])).stdout, '0123456789');
+    assert.ok((await cluster.must(['cat', '/synced/large'])).stdout === '0123456789'.padEnd(5_000_000, '.'));
+  });
+
   test('a mount that is killed leaves everything that was synced, and of the rest a beginning', async () => {
     const serving: Serving = await mounted.mount();
     const { mnt, cluster } = mounted;

@@ -86,6 +86,7 @@ function sizeOf(operation: Operation): OperationSize {
     case 'copy-node': return plain(operation.into?.name.length ?? 0);
     case 'make-snapshot':
     case 'drop-snapshot': return plain(operation.name.length);
+    case 'journal': return plain(operation.record.length / 2 + (operation.file?.path.length ?? 0));
     case 'take-back':
     case 'renew-lease':
     case 'drop-lease':

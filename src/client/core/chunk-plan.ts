@@ -54,15 +54,3 @@ export function isRegularPage(entries: readonly ManifestEntry[], at: { readonly 
   return entries.length === expected
     && entries.every((entry, i) => entry.bytes === Math.min(at.chunkBytes, at.fileBytes - (first + i) * at.chunkBytes));
 }
-
-/** True when every byte is zero. The first byte that is not decides, so that ordinary data costs nothing. */
-export function isZero(bytes: Uint8Array): boolean {
-  const head = Math.min(bytes.length, (8 - (bytes.byteOffset % 8)) % 8);
-  const words = Math.floor((bytes.length - head) / 8);
-  for (let i = 0; i < head; i += 1) if (bytes[i] !== 0) return false;
-  // A view must begin at a multiple of its element size, which a short array may not reach.
-  const view = words === 0 ? [] : new Uint32Array(bytes.buffer, bytes.byteOffset + head, words * 2);
-  for (let i = 0; i < view.length; i += 1) if (view[i] !== 0) return false;
-  for (let i = head + words * 8; i < bytes.length; i += 1) if (bytes[i] !== 0) return false;
-  return true;
-}

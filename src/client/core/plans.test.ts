@@ -1,12 +1,13 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { isZero } from '../../base/bytes.ts';
 import type { ChunkId, ContentId, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { Operation } from '../../model/operation.ts';
 import { splitOperations } from './batch-split.ts';
-import { isRegularPage, isZero, pageOfChunk, slicesOfRange } from './chunk-plan.ts';
+import { isRegularPage, pageOfChunk, slicesOfRange } from './chunk-plan.ts';
 import { planPacks } from './pack-plan.ts';
 import '../../../test/support/properties.ts';
 

@@ -63,6 +63,7 @@ export class EditPublisher {
     const contentId = contentIdOf({ bytes, chunkBytes, entries }, this.#context.sha256);
     for (let round = 0; ; round += 1) {
       const { stamp } = chunks.grant;
+      if (await base.wasConverted(this.#path, signal)) return 'overtaken';
       const pages = await this.#hold(base, entries, chunks);
       if (pages === 'overtaken') return pages;
       if (pages !== 'reupload') {

@@ -2,9 +2,10 @@
 
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
+import { isZero } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
-import { chunkCount, isZero } from '../core/chunk-plan.ts';
+import { chunkCount } from '../core/chunk-plan.ts';
 import { type Reach, weakest } from '../core/reach.ts';
 import type { EditContext, FileBase } from './file-base.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
@@ -194,23 +195,25 @@ export class EditedChunks {
   /** The trackers want the chunks under a newer stamp. What too few hold by now is read from those who have it, and sent again. */
   async renew(signal: AbortSignal): Promise<void> {
     const { layouts, writer, reader } = this.#context;
-    this.#grant = await layouts.grant(this.#base.storageClass, signal);
+    const grant = await layouts.grant(this.#base.storageClass, signal);
     for (const stored of inBatches(this.#stored, limits.touchChunksMax)) {
-      const held = await writer.touch(stored, this.#grant, signal);
+      const held = await writer.touch(stored, grant, signal);
       await forEachLimit(
         stored,
         limits.chunksInFlightDefault,
         async (entry, inner) => {
-          if (writer.judge(entry, held.get(entry.chunk) ?? new Set(), this.#grant).enough) return;
+          if (writer.judge(entry, held.get(entry.chunk) ?? new Set(), grant).enough) return;
           const bytes = await reader.read(
             { path: this.#path, storageClass: this.#base.storageClass, chunk: entry.chunk, bytes: entry.bytes },
             inner,
           );
-          await sendChunk({ chunk: entry.chunk, bytes }, this.#grant, this.#context, inner);
+          await sendChunk({ chunk: entry.chunk, bytes }, grant, this.#context, inner);
         },
         signal,
       );
     }
+    // Only now: after a failure, the next publish must not claim the new stamp for a chunk that may be deleted.
+    this.#grant = grant;
   }
 
   /** Frees the chunks that were sent; none of them may be read or published afterwards. */

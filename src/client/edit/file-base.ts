@@ -30,6 +30,8 @@ interface BaseFacts {
   readonly chunkBytes: number;
   readonly storageClass: string;
   readonly body: BaseBody;
+  /** When the trackers had it so; now, if absent. */
+  readonly knownMs?: number;
 }
 
 /** `cut-anew`: the same bytes as another base has, in chunks of another size, none of which is stored yet. */
@@ -119,12 +121,12 @@ export class FileBase {
   readonly #body: BaseFacts['body'];
   /** One for all: a sparse file has a million of them. */
   readonly #hole: ManifestEntry;
-  readonly #facts: BaseFacts;
+  readonly #facts: Required<BaseFacts>;
   readonly #path: string;
   readonly #context: EditContext;
 
   constructor(facts: BaseFacts, path: string, context: EditContext) {
-    this.#facts = facts;
+    this.#facts = { knownMs: context.clock.wallMs(), ...facts };
     this.expect = facts.expect;
     this.bytes = facts.bytes;
     this.chunkBytes = facts.chunkBytes;
@@ -137,7 +139,7 @@ export class FileBase {
 
   /** The version that was published over this one. */
   after(next: { readonly version: LogIndex; readonly ino: Ino }, bytes: number, body: BaseFacts['body']): FileBase {
-    return new FileBase({ ...this.#facts, expect: { kind: 'version', ...next }, bytes, body }, this.#path, this.#context);
+    return new FileBase({ ...this.#facts, expect: { kind: 'version', ...next }, bytes, body, knownMs: this.#context.clock.wallMs() }, this.#path, this.#context);
   }
 
   /** The same in chunks of another size. */
@@ -217,6 +219,16 @@ export class FileBase {
       throw error;
     });
     return expect.kind === 'absent' ? node === undefined : node?.version === expect.version && node.ino === expect.ino;
+  }
+
+  /** A conversion keeps the version, but the chunks of the old class are collected, so they must not be named again. */
+  async wasConverted(path: string, signal: AbortSignal): Promise<boolean> {
+    const { clock, trackers } = this.#context;
+    if (this.#body.kind === 'inline' || this.bytes === 0 || clock.wallMs() - this.#facts.knownMs < limits.editClassTrustedMs) return false;
+    const answer = await trackers.read('node', { path, follow: 'final-symlink' }, nodeAnswer, signal).catch((error: unknown) => {
+      if (!isOffshoreError(error, 'not-found')) throw error;
+    });
+    return (answer?.node.storageClass ?? this.storageClass) !== this.storageClass;
   }
 
   async #old(number: number, signal: AbortSignal): Promise<Uint8Array> {
