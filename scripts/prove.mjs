@@ -32,6 +32,7 @@ const proofs = {
   'mount-files': { folder: 'mount-files', on: 'executable' },
   'shared-mounts': { folder: 'shared-mounts', with: ['network-process'], on: 'executable' },
   'mount-kills': { folder: 'mount-kills', on: 'executable' },
+  'database-kills': { folder: 'database-kills', on: 'executable' },
   'many-mounts': { folder: 'many-mounts', on: 'executable' },
   rebalance: { folder: 'rebalance', on: 'executable' },
   fixture: { folder: 'compat', on: 'executable' },

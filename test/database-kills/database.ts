@@ -1,0 +1,76 @@
+// One database whose machine dies again and again. Each life is a new mount, which must find every earlier commit.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Mounts } from '../mount-steps/mounts.ts';
+
+export const engines = [
+  { name: 'SQLite, rollback journal', script: 'sqlite', MODE: 'delete', ROW_BYTES: '10' },
+  { name: 'SQLite, WAL', script: 'sqlite', MODE: 'wal', ROW_BYTES: '500' },
+  { name: 'PostgreSQL', script: 'postgres', MODE: '', ROW_BYTES: '200' },
+  { name: 'SQLite, large rows', script: 'sqlite', MODE: 'truncate', ROW_BYTES: '3000' },
+] as const;
+
+export interface DatabaseDeps {
+  readonly mounts: Mounts;
+  readonly trackers: readonly string[];
+  readonly folder: string;
+}
+
+/** A mount commits once a second: some die before the first time, others after several. */
+const loadMsMax = 2500;
+
+export class Database {
+  readonly engine: (typeof engines)[number];
+  readonly #number: number;
+  readonly #deps: DatabaseDeps;
+  /** The last commit that the database has acknowledged, or that was found after a kill. */
+  commits = 0;
+  #exists = false;
+
+  constructor(number: number, deps: DatabaseDeps) {
+    this.engine = engines[number % engines.length] as (typeof engines)[number];
+    this.#number = number;
+    this.#deps = deps;
+  }
+
+  /** Recovers and checks the database, commits for a while, and kills the mount. Throws what is wrong. */
+  async live(): Promise<void> {
+    const { mounts, trackers, folder } = this.#deps;
+    const [directory, KIT] = [`${folder}/mnt-${this.#number}`, `${folder}/kit-${this.#number}`];
+    await mkdir(KIT, { recursive: true });
+    const mount = await mounts.start({ trackers, directory, options: ['allow_other'] });
+    const script = `set -euo pipefail; shopt -s inherit_errexit; . "$0"; ${this.#exists ? '' : 'create;'} found=$(recover); echo "$found"; FIRST=$((found + 1)) load`;
+    // The end of this namespace ends every process of the machine.
+    const machine = spawn(
+      'unshare',
+      ['--pid', '--ipc', '--kill-child', 'bash', '-c', script, resolve(`test/database-kills/${this.engine.script}.sh`)],
+      { cwd: '/', env: { ...process.env, ...this.engine, KIT, DATA: `${directory}/db-${this.#number}` } },
+    );
+    let stderr = '';
+    machine.stderr.on('data', (part) => (stderr += part));
+    const ended = once(machine, 'close');
+    const kill = () => mounts.kill(mount).then(() => machine.kill('SIGKILL'));
+    let killing: Promise<unknown> | undefined;
+    let isChecked = false;
+    try {
+      for await (const line of createInterface({ input: machine.stdout })) {
+        if (isChecked) killing ??= wait(Math.random() * loadMsMax).then(kill);
+        // The commit that was under way may be there too.
+        else if (line !== String(this.commits) && line !== String(this.commits + 1))
+          throw new Error(`${this.commits} commits were acknowledged, and "${line}" are there`);
+        isChecked = true;
+        this.commits = Number(line);
+      }
+    } finally {
+      await (killing ?? kill());
+      await ended;
+    }
+    if (killing === undefined) throw new Error(`it did not recover and commit: ${stderr}`);
+    this.#exists = true;
+  }
+}

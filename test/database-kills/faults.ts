@@ -1,0 +1,41 @@
+// Kills, freezes and cuts off trackers, mostly the leader. It must run in a network namespace of its own.
+
+import { execFileSync } from 'node:child_process';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { LiveCluster } from '../cluster/live-cluster.ts';
+
+const trackers = ['tracker-1', 'tracker-2', 'tracker-3'];
+const ip = (words: string) => execFileSync('ip', words.split(' '));
+
+/** Makes room for rules before the one that delivers local packets. */
+export function prepareNetwork(): void {
+  for (const words of ['link set lo up', 'rule add pref 10 lookup local', 'rule del pref 0']) ip(words);
+}
+
+/** Returns how often each fault struck. */
+export async function strikeUntil(cluster: LiveCluster, over: AbortSignal): Promise<Record<string, number>> {
+  const cutOff = async (names: readonly string[]) => {
+    const rules = names.map((name) => `pref 5 dport ${new URL(cluster.url(name)).port} blackhole`);
+    for (const rule of rules) ip(`rule add ${rule}`);
+    await wait(3000);
+    for (const rule of rules) ip(`rule del ${rule}`);
+  };
+  const faults = Object.entries<(name: string) => Promise<unknown>>({
+    killed: (name) => cluster.cluster('kill', name).then(() => cluster.cluster('start', name)),
+    'cut off': (name) => cutOff([name]),
+    frozen: async (name) => {
+      const pid = cluster.pid(name) as number;
+      process.kill(pid, 'SIGSTOP');
+      await wait(3000);
+      process.kill(pid, 'SIGCONT');
+    },
+    'all cut off': () => cutOff(trackers),
+  });
+  const struck: Record<string, number> = {};
+  for (let turn = 0; await wait(25_000, true, { signal: over }).catch(() => false); turn += 1) {
+    const [name, strike] = faults[turn % faults.length] as (typeof faults)[number];
+    await strike(Math.random() < 0.7 ? await cluster.leader() : (trackers[turn % trackers.length] as string));
+    struck[name] = (struck[name] ?? 0) + 1;
+  }
+  return struck;
+}
