@@ -32,8 +32,6 @@ interface Program {
   readonly task: (sizes: Sizes) => Task;
 }
 
-/** Of the local disk's time, at most. */
-const localTimesMax = { 'each step': 10, hardly: 3 } as const;
 const fileBytes = 4096;
 
 const programs: readonly Program[] = [
@@ -145,7 +143,7 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
     {
       ours: { name: 'offshore', play: playOn((use) => onOwnCluster(bench, use)) },
       others: [
-        { name: 'the local disk', aim: localTimesMax[syncs], play: playOn((use) => onLocalDisk(bench, use)) },
+        { name: 'the local disk', play: playOn((use) => onLocalDisk(bench, use)) },
         ...peers.map((peer) => ({
           name: peer.name,
           aim: peer.aim,

@@ -23,13 +23,13 @@ type Use = (disk: Disk) => Promise<void>;
 export interface Peer {
   readonly name: string;
   /** Of its time, at most. */
-  readonly aim?: number;
+  readonly aim: number;
   readonly packages: readonly string[];
   start(bench: Bench, options: ReferenceOptions): Promise<MountedReference>;
 }
 
 export const peers: readonly Peer[] = [
-  { name: 'bindfs', packages: bindfsPackages, start: (...how) => Bindfs.start(...how) },
+  { name: 'bindfs', aim: 1.5, packages: bindfsPackages, start: (...how) => Bindfs.start(...how) },
   { name: 'MooseFS', aim: 1, packages: moosefsPackages, start: (...how) => Moosefs.start(...how) },
   { name: 'GlusterFS', aim: 1, packages: glusterfsPackages, start: (...how) => Glusterfs.start(...how) },
 ];
