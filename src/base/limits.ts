@@ -767,7 +767,7 @@ export const limits = {
   mountUntoldBytesMax: 64 * MiB,
   /** Within that time, what programs remove or move is told by itself so many times at most; further changes go together, and cannot be taken back as one. */
   mountCommandTurnsMax: 8,
-  /** Once a program has removed so many nodes in a row, a directory that it empties and removes is one change. */
+  /** Once a program has removed so many nodes, a directory that it empties and removes is one change. */
   mountSingleRemovalsMax: 256,
   /** Programs whose removals are counted. */
   mountRemoversMax: 256,

@@ -214,21 +214,23 @@ export class FileBase {
   /** Whether the path still leads to this version. */
   async isCurrent(signal: AbortSignal): Promise<boolean> {
     const { expect } = this;
-    const node = await this.#context.trackers.read('node', { path: this.#path, follow: 'final-symlink' }, nodeAnswer, signal).then((answer) => answer.node, (error: unknown) => {
-      if (isOffshoreError(error, 'not-found')) return undefined;
-      throw error;
-    });
+    const node = await this.#nodeAt(this.#path, signal);
     return expect.kind === 'absent' ? node === undefined : node?.version === expect.version && node.ino === expect.ino;
   }
 
   /** A conversion keeps the version, but the chunks of the old class are collected, so they must not be named again. */
   async wasConverted(path: string, signal: AbortSignal): Promise<boolean> {
-    const { clock, trackers } = this.#context;
+    const { clock } = this.#context;
     if (this.#body.kind === 'inline' || this.bytes === 0 || clock.wallMs() - this.#facts.knownMs < limits.editClassTrustedMs) return false;
-    const answer = await trackers.read('node', { path, follow: 'final-symlink' }, nodeAnswer, signal).catch((error: unknown) => {
-      if (!isOffshoreError(error, 'not-found')) throw error;
+    const node = await this.#nodeAt(path, signal);
+    return (node?.storageClass ?? this.storageClass) !== this.storageClass;
+  }
+
+  #nodeAt(path: string, signal: AbortSignal): Promise<ManifestAnswer['node'] | undefined> {
+    return this.#context.trackers.read('node', { path, follow: 'final-symlink' }, nodeAnswer, signal).then((answer) => answer.node, (error: unknown) => {
+      if (isOffshoreError(error, 'not-found')) return undefined;
+      throw error;
     });
-    return (answer?.node.storageClass ?? this.storageClass) !== this.storageClass;
   }
 
   async #old(number: number, signal: AbortSignal): Promise<Uint8Array> {
