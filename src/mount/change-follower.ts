@@ -41,7 +41,7 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   const isNamed = !what.startsWith('set-');
   for (const place of isNamed ? places : []) if (place?.parent.children.has(place.name) === true) void context.forgetName(place);
   // Not only the directory of the name: those above it may be new too, and are entries of the last one that is known.
-  for (const path of paths) void context.forgetAttributes(table.nearest(path));
+  for (const path of paths) void context.attributes.invalidate(table.nearest(path));
   // Who stands in a directory, or has a file open, goes along with it.
   if (what === 'rename' && from !== undefined && to !== undefined) {
     if (exchanged === true) table.swap(from, to);
@@ -51,7 +51,7 @@ function tell({ index, ino, paths, what, exchanged }: WatchedChange, context: Mo
   // Its other names lead to it still.
   if (what === 'remove' && from !== undefined && moved?.ino === ino && moved.places.length > 1) table.leave(from);
   const node = table.ofIno(ino);
-  if (node !== undefined) void context.forgetAttributes(node);
+  if (node !== undefined) void context.attributes.invalidate(node);
 }
 
 /** A tree goes in one change, and programs may stand anywhere in it. */

@@ -3,14 +3,17 @@
 import type { DirectoryEntry } from '../model/node-info.ts';
 
 export class DirectoryListing {
+  /** Of the `AttributeCache`, from before any entry was read. */
+  readonly epoch: number;
   readonly #list: () => AsyncIterable<DirectoryEntry>;
   #rest: AsyncIterator<DirectoryEntry> | undefined;
   /** Entries that were read, from this number on. */
   #first = 0;
   #held: DirectoryEntry[] = [];
 
-  constructor(list: () => AsyncIterable<DirectoryEntry>) {
+  constructor(list: () => AsyncIterable<DirectoryEntry>, epoch: number) {
     this.#list = list;
+    this.epoch = epoch;
   }
 
   /** Entries from a number on, until the caller has enough. From the beginning it is the directory as it is now. */

@@ -51,7 +51,7 @@ export class FileCalls {
     const path = this.#context.pathOf(node);
     if (wish.content === 'dropped') {
       const info = await deps.remote.stat(path, 'never', signal);
-      await this.meet(node, info, signal);
+      await this.#meetAtOpen(node, info, signal);
       return this.#entered(node, wish, async (file) => {
         await file.empty();
         node.cached = undefined;
@@ -60,7 +60,7 @@ export class FileCalls {
     }
     const newest = await deps.remote.open(path, signal);
     // The kernel looks again when it hears that the node is not what the name leads to.
-    if (!await this.meet(node, newest.node, signal)) throw new OffshoreError('changed', { path });
+    if (!await this.#meetAtOpen(node, newest.node, signal)) throw new OffshoreError('changed', { path });
     return this.#entered(node, wish, async (file) => {
       await file.show(newest);
       const isCached = !file.isAhead && node.cached !== undefined && node.cached === node.info.contentId;
@@ -103,7 +103,6 @@ export class FileCalls {
       void this.#context.forgetPages(node, 0);
     }
     node.info = info;
-    if (info.version !== old.version) await this.#context.forgetAttributes(node);
     return true;
   }
 
@@ -168,6 +167,14 @@ export class FileCalls {
     for (const file of this.#files.values()) {
       await file.publish().catch((error: unknown) => this.#context.deps.warn(`${this.#context.table.pathOf(file.node) ?? 'a file'} could not be saved: ${messageOf(error)}`));
     }
+  }
+
+  /** The response to `open` has no attributes, so the kernel must request those of a new version. */
+  async #meetAtOpen(node: KernelNode, info: NodeInfo, signal: AbortSignal): Promise<boolean> {
+    const { version } = node.info;
+    const isSameNode = await this.meet(node, info, signal);
+    if (node.info.version !== version) await this.#context.attributes.invalidate(node);
+    return isSameNode;
   }
 
   /** The next look at the name gives another node. */

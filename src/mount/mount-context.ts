@@ -8,6 +8,7 @@ import type { Rng } from '../base/rng.ts';
 import type { BlockCache } from '../client/read/block-cache.ts';
 import type { RemoteFiles } from '../client/remote-files.ts';
 import type { Operation, Outcome } from '../model/operation.ts';
+import { AttributeCache } from './attribute-cache.ts';
 import { invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
 import type { KernelDevice } from './device.ts';
@@ -52,6 +53,7 @@ export class MountContext {
   /** Of work that nobody may give up. Making a signal for each takes as long as the work. */
   readonly forever = new AbortController().signal;
   readonly table: NodeTable;
+  readonly attributes: AttributeCache;
   readonly deps: Omit<MountDeps, 'remote'> & { readonly remote: MountFiles };
   /** Absent: the trackers know every change. */
   readonly held: HeldFiles | undefined;
@@ -70,6 +72,7 @@ export class MountContext {
   constructor(options: MountOptions, table: NodeTable, deps: MountDeps) {
     this.#options = options;
     this.table = table;
+    this.attributes = new AttributeCache(deps.device);
     this.held = options.writes === 'synced' ? undefined : this.#hold(deps);
     this.deps = this.held === undefined ? deps : { ...deps, remote: this.held };
     this.#runs = new ProgramRuns(deps);
@@ -140,9 +143,9 @@ export class MountContext {
     return this.#own.delete(`${index}/${ino}`);
   }
 
-  /** The kernel asks for the attributes again. Waits for nothing. */
-  forgetAttributes(node: KernelNode): Promise<void> {
-    return this.deps.device.notify(invalidateInode(node.id, undefined));
+  /** How long the kernel may cache attributes that were read at an epoch of `attributes`. */
+  attributesMs(node: KernelNode, epoch: number): number {
+    return this.cacheMs > 0 && this.attributes.admit(node, epoch) ? this.cacheMs : 0;
   }
 
   /** The kernel lets go of its pages from an offset on. Waits for requests about them: whoever is needed for those must not wait for this. */

@@ -50,11 +50,12 @@ export class NameCalls {
 
   async lookup(parent: KernelNode, name: string, signal: AbortSignal): Promise<Sight> {
     const place = { parent, name };
+    const { epoch } = this.#context.attributes;
     try {
       const info = await this.#remote.stat(this.#pathIn(place), 'never', signal);
       const known = this.#context.table.ofIno(info.ino);
-      if (known !== undefined && await this.#files.meet(known, info, signal)) return this.#seen(place, known.info);
-      return this.#seen(place, info);
+      if (known !== undefined && await this.#files.meet(known, info, signal)) return this.#seen(place, known.info, epoch);
+      return this.#seen(place, info, epoch);
     } catch (error) {
       if (error instanceof OffshoreError && error.code === 'not-found') this.#context.table.leave(place);
       throw error;
@@ -72,8 +73,9 @@ export class NameCalls {
     // Programs may stand in a directory that was removed.
     if (path === undefined && node.info.links === 0 && open === undefined) return { info: node.info, attributesMs: 0 };
     if (open?.isAhead === true || (open !== undefined && path === undefined)) return { info: open.info, attributesMs: 0 };
+    const { epoch } = this.#context.attributes;
     const info = await this.#remote.stat(this.#context.pathOf(node), 'never', signal);
-    if (await this.#files.meet(node, info, signal)) return { info: this.#attributes.infoOf(node), attributesMs: this.#context.cacheMs };
+    if (await this.#files.meet(node, info, signal)) return { info: this.#attributes.infoOf(node), attributesMs: this.#context.attributesMs(node, epoch) };
     // Whoever has it open keeps what was opened.
     if (open === undefined) throw new OffshoreError('changed', { ino: node.ino });
     return { info: open.info, attributesMs: 0 };
@@ -143,7 +145,7 @@ export class NameCalls {
     await this.#files.of(node)?.publish();
     const path = this.#pathIn(place);
     const { version } = await this.#context.run({ kind: 'link', from: this.#context.pathOf(node), to: path, replace: 'never' }, changeOf(path));
-    return this.#seen(place, { ...node.info, links: node.info.links + 1, version: version ?? node.info.version }, 0);
+    return this.#seen(place, { ...node.info, links: node.info.links + 1, version: version ?? node.info.version });
   }
 
   /** A cluster whose trackers are not all of this version cannot do it yet: programs take that for a file system that cannot (rename(2)). */
@@ -173,7 +175,7 @@ export class NameCalls {
 
   openDirectory(node: KernelNode): number {
     const handle = (this.#last += 1);
-    this.#listings.set(handle, new DirectoryListing(() => this.#remote.list(this.#context.pathOf(node), this.#context.forever)));
+    this.#listings.set(handle, new DirectoryListing(() => this.#remote.list(this.#context.pathOf(node), this.#context.forever), this.#context.attributes.epoch));
     return handle;
   }
 
@@ -191,7 +193,8 @@ export class NameCalls {
     const dots = [{ name: '.', ino: node.ino }, { name: '..', ino: node.places[0]?.parent.ino ?? node.ino }];
     for (const [i, dot] of dots.entries()) if (i >= offset) add(listed({ ...dot, kind: 'directory', next: i + 1 }, unseen));
     let next = Math.max(0, offset - dots.length);
-    for await (const { name, node: info } of this.#listing(handle).from(next)) {
+    const listing = this.#listing(handle);
+    for await (const { name, node: info } of listing.from(next)) {
       next += 1;
       const entry = { name, ino: info.ino, kind: programKindOf(info), next: next + dots.length };
       // Room first: what the kernel is shown it has to forget one day.
@@ -199,7 +202,7 @@ export class NameCalls {
         if (!add(listed(entry, unseen))) break;
       } else {
         if (listedBytes(name) > room) break;
-        add(listed(entry, this.#context.shown(this.#seen({ parent: node, name }, info))));
+        add(listed(entry, this.#context.shown(this.#seen({ parent: node, name }, info, listing.epoch))));
       }
     }
     return concatBytes(parts);
@@ -243,14 +246,15 @@ export class NameCalls {
   /** What was just made under a lease of this mount, which knows its times: the kernel need not ask for them. */
   async #seenHere(place: Place, { ino, index }: { readonly ino?: NodeInfo['ino']; readonly index: NodeInfo['version'] }): Promise<Sight | undefined> {
     if (Number.isInteger(index)) return undefined;
+    const { epoch } = this.#context.attributes;
     const info = await this.#remote.stat(this.#pathIn(place), 'never', this.#context.forever).catch(() => undefined);
-    return info?.ino === ino && info !== undefined ? this.#seen(place, info) : undefined;
+    return info?.ino === ino && info !== undefined ? this.#seen(place, info, epoch) : undefined;
   }
 
   #fresh(place: Place, kind: NodeInfo['kind'], facts: MadeFacts, { ino, index, contentId }: { readonly ino?: NodeInfo['ino']; readonly index: NodeInfo['version']; readonly contentId?: NodeInfo['contentId'] }): Sight {
     if (ino === undefined) throw new OffshoreError('bad-answer', { name: place.name });
     const times = { mtimeMs: this.#context.nowMs, ctimeMs: this.#context.nowMs };
-    return this.#seen(place, { bytes: 0, links: 1, ...times, ...facts, ino, kind, version: index, ...(contentId === undefined ? {} : { contentId }) }, 0);
+    return this.#seen(place, { bytes: 0, links: 1, ...times, ...facts, ino, kind, version: index, ...(contentId === undefined ? {} : { contentId }) });
   }
 
   /** The file keeps another name: that it has one less counts as a change of it (unlink(2), rename(2)). */
@@ -265,12 +269,12 @@ export class NameCalls {
     if (node !== undefined) node.info = { ...node.info, links: Math.max(0, node.info.links - 1) };
   }
 
-  /** The kernel holds one answer more about what it sees. */
-  #seen(place: Place, info: NodeInfo, attributesMs = this.#context.cacheMs): Sight {
+  /** The kernel holds one answer more about what it sees. It may cache the attributes only if the `epoch` at which they were read is given. */
+  #seen(place: Place, info: NodeInfo, epoch?: number): Sight {
     const node = this.#context.table.enter(place, info);
     node.lookups += 1;
-    const isAhead = this.#files.of(node)?.isAhead === true;
-    return { node: node.id, info: this.#attributes.infoOf(node), nameMs: this.#context.cacheMs, attributesMs: isAhead ? 0 : attributesMs };
+    const attributesMs = epoch === undefined || this.#files.of(node)?.isAhead === true ? 0 : this.#context.attributesMs(node, epoch);
+    return { node: node.id, info: this.#attributes.infoOf(node), nameMs: this.#context.cacheMs, attributesMs };
   }
 
   #pathIn({ parent, name }: Place): string {

@@ -166,7 +166,7 @@ export class OpenFile implements DraftOwner {
     const killed = withoutSetIds(mode);
     if (killed === mode) return;
     this.#held = { ...this.#held, mode: killed };
-    await this.#context.forgetAttributes(this.node);
+    await this.#context.attributes.invalidate(this.node);
   }
 
   /**

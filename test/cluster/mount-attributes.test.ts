@@ -1,6 +1,6 @@
 // Groups and extended attributes on a mount, beside a local disk.
 
-import { writeFile } from 'node:fs/promises';
+import { chmod, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { diskAttributes } from '../support/disk-attributes.ts';
@@ -31,6 +31,17 @@ if (why === undefined) {
       await mounted.cluster.must(['shell', '-c', 'echo text > offshore:/shared/a/b/f']);
       const { stdout } = await bash("stat -c '%n %a %g' shared/a shared/a/b shared/a/b/f; rm -r shared", mnt);
       assert.is(stdout, 'shared/a 2775 2000\nshared/a/b 2775 2000\nshared/a/b/f 664 2000\n');
+    });
+  });
+
+  test('the first access after another client has changed a mode is checked against the new mode', async () => {
+    await chmod(mounted.cluster.path('.'), 0o755);
+    await mounted.whileMounted(['-o', 'allow_other,cache=0'], async (mnt) => {
+      for (const mode of ['700', '755', '700', '755']) {
+        await mounted.cluster.must(['chmod', mode, '/']);
+        const { stdout } = await bash(`setpriv --reuid=1234 --regid=1234 --clear-groups env -C ${mnt} echo in`, '/');
+        assert.is(stdout, mode === '755' ? 'in\n' : '', mode);
+      }
     });
   });
 

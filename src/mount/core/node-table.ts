@@ -16,6 +16,9 @@ export interface KernelNode {
   lookups: number;
   /** Content that the kernel's pages are from. */
   cached: ContentId | undefined;
+  /** These two belong to `AttributeCache`. */
+  hasCachedAttributes: boolean;
+  invalidatedAt: number;
   readonly places: Place[];
   readonly children: Map<string, KernelNode>;
 }
@@ -156,5 +159,5 @@ function placeAmong({ places }: KernelNode, { parent, name }: Place): number {
 }
 
 function newNode(id: number, info: NodeInfo): KernelNode {
-  return { id, ino: info.ino, info, lookups: 0, cached: undefined, places: [], children: new Map() };
+  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, places: [], children: new Map() };
 }

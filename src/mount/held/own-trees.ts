@@ -78,10 +78,11 @@ export class OwnTrees {
     });
     const claim = { paths, over };
     this.#claims.add(claim);
+    const changesTop = (tree: LeasedTree): boolean =>
+      part !== 'nothing' && paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));
     try {
       for (const tree of [...this.#trees]) {
-        const isAbove = paths.some((path) => path === tree.path || (part === 'name' && isWithin(tree.path, path)));
-        if (isAbove && part !== 'nothing') await this.#end(tree);
+        if (changesTop(tree)) await this.#end(tree);
         else if (paths.some((path) => isWithin(path, tree.path))) {
           // A file with journal records must not leave the tree.
           if (part === 'name') await tree.files.flush();
@@ -93,6 +94,8 @@ export class OwnTrees {
       if (part !== 'nothing') for (const tree of this.#trees) for (const path of paths) tree.doubt(path, part);
       this.#claims.delete(claim);
       settle();
+      // A lease that was taken meanwhile may know its top as it was before.
+      for (const tree of [...this.#trees]) if (changesTop(tree)) await this.#end(tree);
     }
   }
 

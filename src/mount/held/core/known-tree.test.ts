@@ -75,4 +75,11 @@ test('what is made in a directory with the set-gid bit gets its group, and direc
   assert.equal([found.directory.info.mode, found.directory.info.gid, found.node?.info.gid], [0o2755, 7, 7]);
 });
 
+test('a directory whose attributes the trackers have changed is looked up again', () => {
+  const { tree, done } = newTree();
+  assert.is(done(mkdir('/w/d')), 'done');
+  tree.doubt('/w/d', 'node');
+  assert.not(isKnown(tree, '/w/d'));
+});
+
 test.run();

@@ -176,8 +176,8 @@ export class KnownTree {
     const { directory, name } = spot;
     const node = directory.entries.get(name)?.node;
     if (node !== undefined && node.info.kind !== 'directory') node.standing = 'part';
-    // A name that led nowhere may have been taken.
-    if (what === 'node' && node !== undefined) return;
+    // A name that led nowhere may have been taken. A directory gets new attributes only by being looked up again.
+    if (what === 'node' && isDoubtful(node)) return;
     directory.standing = 'part';
     this.#drop(directory, name);
   }
