@@ -4,6 +4,7 @@
 import { onAbort } from '../../../async/abort.ts';
 import { within } from '../../../async/deadline.ts';
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
+import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
@@ -24,7 +25,12 @@ interface SyncedFile {
   /** Flushes that wait for it. */
   readonly waiters: Set<() => void>;
   cancelTimer: CancelTimer;
+  /** When its draft first failed with one of `draftFaults`. */
+  brokenMs?: number;
 }
+
+/** The draft itself cannot be published, for example because chunks that it stored long ago were collected. */
+const draftFaults: readonly ErrorCodeName[] = ['chunk-unreachable', 'chunk-corrupt', 'changed', 'precondition-failed'];
 
 export class SyncedFiles {
   readonly #deps: SyncedFilesDeps;
@@ -108,10 +114,19 @@ export class SyncedFiles {
     return this.#deps.clock.schedule(limits.mountTellMsMax, () => {
       const file = this.#files.get(ino);
       this.flushOne(ino).catch((error: unknown) => {
-        ignoreFailure(error);
-        if (file !== undefined && this.#files.get(ino) === file) file.cancelTimer = this.#flushLater(ino);
+        if (!isOffshoreError(error)) throw error;
+        if (file === undefined || this.#files.get(ino) !== file) return;
+        file.cancelTimer = this.#flushLater(ino);
+        if (draftFaults.includes(error.code)) this.#maybeGiveUp(file, error);
       });
     });
+  }
+
+  /** The leader needs only the records. Retrying forever would block every program in the tree. */
+  #maybeGiveUp(file: SyncedFile, error: OffshoreError): void {
+    const nowMs = this.#deps.clock.monotonicMs();
+    file.brokenMs ??= nowMs;
+    if (nowMs - file.brokenMs >= limits.requestTimeoutMs) this.forfeit(error);
   }
 }
 
