@@ -41,7 +41,7 @@ process.stdout.write(`${reports.length} rows: ${missed.length} aims missed, ${fa
 process.exitCode = stop.signal.aborted ? 130 : missed.length + failed.length === 0 ? 0 : 1;
 
 /** In a folder of its own, which is gone afterwards whatever happened. */
-async function runRow(row: Row, { sizes, disks, basePort, profiles }: Options): Promise<Report> {
+async function runRow(row: Row, { sizes, disks, basePort, profiles, earlier }: Options): Promise<Report> {
   const about = { row: row.name, about: row.about, date: new Date().toISOString(), machine: describeMachine(), sizes };
   mkdirSync(disks, { recursive: true });
   const folder = await mkdtemp(join(disks, `offshore-bench-${row.name}-`));
@@ -50,7 +50,7 @@ async function runRow(row: Row, { sizes, disks, basePort, profiles }: Options): 
   const profileFolder = profiles === undefined ? undefined : join(profiles, row.name);
   try {
     say(`${row.name}: ${row.about}`);
-    const bench = new Bench({ ...sizes, folder, basePort, signal: stop.signal, clients: new Clients(stop.signal), say: (line) => say(`${row.name}: ${line}`) });
+    const bench = new Bench({ ...sizes, folder, basePort, earlier, signal: stop.signal, clients: new Clients(stop.signal), say: (line) => say(`${row.name}: ${line}`) });
     bench.install(row.packages);
     if (profileFolder !== undefined) startProfiling(profileFolder);
     const results = await row.run(bench);

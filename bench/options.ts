@@ -14,6 +14,7 @@ export interface Options {
   readonly basePort: number;
   readonly json?: string;
   readonly profiles?: string;
+  readonly earlier?: string;
   readonly record: boolean;
 }
 
@@ -24,7 +25,7 @@ const sizes = {
 
 /** Ends the process on wrong use. */
 export function readOptions(): Options {
-  const { names, quick, json, profile, disks, 'base-port': basePort, record, 'no-fill': noFill, ...given } = toldOptions({
+  const { names, quick, json, profile, earlier, disks, 'base-port': basePort, record, 'no-fill': noFill, ...given } = toldOptions({
     name: 'bench', names: rows.map(({ name }) => name),
     about: `How fast a real cluster is, beside programs that do a part of its work. Missing ones are installed from Debian's packages (root).\n\n${rows.map(({ name, about }) => `  ${name.padEnd(14)} ${about}`).join('\n')}`,
   }, {
@@ -32,12 +33,13 @@ export function readOptions(): Options {
     'no-fill': flag('leave free memory as it is before each turn: quicker, and enough for rows that write little'),
     disks: text(tmpdir(), 'where the data goes, in a fresh folder for each row'), 'base-port': whole(24_000, 'our own nodes listen above it, references above N + 200', 1024, 60_000),
     json: text(undefined, 'a file for the results as JSON'), record: flag('results into docs/evidence/bench.jsonl and the table of docs/performance.md'),
+    earlier: text(undefined, 'the program of an earlier release, as one more reference of the rows mount-…'),
     profile: text(undefined, 'a folder for processor profiles of all that is ours, and where their time went; makes everything slower'),
   });
   if (record && (quick || profile !== undefined)) wrongUse('bench', '--record takes neither --quick nor --profile: such figures say nothing');
   const told = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   return {
     rows: rows.filter(({ name }) => names.includes(name)), sizes: { ...(quick ? quickSizes : fullSizes), ...told, ...(noFill ? { memory: 'as it is' as const } : {}) }, disks: resolve(disks), basePort, record,
-    ...(json === undefined ? {} : { json: resolve(json) }), ...(profile === undefined ? {} : { profiles: resolve(profile) }),
+    ...(json === undefined ? {} : { json: resolve(json) }), ...(profile === undefined ? {} : { profiles: resolve(profile) }), ...(earlier === undefined ? {} : { earlier: resolve(earlier) }),
   };
 }

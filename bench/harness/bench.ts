@@ -37,6 +37,8 @@ export interface BenchOptions extends Sizes {
   readonly signal: AbortSignal;
   readonly clients: Clients;
   readonly say: (line: string) => void;
+  /** The program of an earlier release, which the rows of mounts then time too. */
+  readonly earlier?: string | undefined;
 }
 
 export class Bench {
@@ -46,9 +48,11 @@ export class Bench {
   readonly signal: AbortSignal;
   readonly clients: Clients;
   readonly say: (line: string) => void;
+  readonly earlier: string | undefined;
   readonly #packages = new Map<string, Package>();
 
-  constructor({ folder, basePort, signal, clients, say, ...sizes }: BenchOptions) {
+  constructor({ folder, basePort, signal, clients, say, earlier, ...sizes }: BenchOptions) {
+    this.earlier = earlier;
     this.sizes = sizes;
     this.folder = folder;
     this.basePort = basePort;

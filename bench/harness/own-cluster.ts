@@ -1,7 +1,6 @@
 // Our side of every row: a cluster of processes as users start it, and the commands that they type.
 
 import { rm } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { LiveCluster, writeRandomFile, type ClusterOptions } from '../../test/cluster/live-cluster.ts';
 import type { Bench } from './bench.ts';
 import type { ClientCommand } from './clients.ts';
@@ -54,7 +53,7 @@ export class OwnCluster {
 
   #program(...args: readonly string[]): Pick<ClientCommand, 'program' | 'args' | 'env'> {
     const env = { OFFSHORE_TRACKER: this.live.trackerUrls.join(','), HOME: this.live.path('home'), XDG_CACHE_HOME: this.live.path('cache'), XDG_STATE_HOME: this.live.path('state'), XDG_CONFIG_HOME: this.live.path('config'), OFFSHORE_DISKS: this.live.dir };
-    return { program: process.execPath, args: [resolve('dist/offshore'), ...args], env };
+    return { program: process.execPath, args: [this.live.program, ...args], env };
   }
 
   /** Processes of the cluster, by name. Nobody waits for a node that did not start. */

@@ -144,6 +144,10 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
       ours: { name: 'offshore', play: playOn((use) => onOwnCluster(bench, use)) },
       others: [
         { name: 'the local disk', play: playOn((use) => onLocalDisk(bench, use)) },
+        ...(bench.earlier === undefined ? [] : [bench.earlier]).map((program) => ({
+          name: 'the earlier release',
+          play: playOn((use) => onOwnCluster(bench, use, { program })),
+        })),
         ...peers.map((peer) => ({
           name: peer.name,
           aim: peer.aim,

@@ -2,6 +2,7 @@
 // at a time, and nothing of it stays.
 
 import { mkdir, rm } from 'node:fs/promises';
+import type { ClusterOptions } from '../../test/cluster/live-cluster.ts';
 import type { Bench } from '../harness/bench.ts';
 import { withOwnCluster } from '../harness/own-cluster.ts';
 import type { Groups } from '../harness/process-usage.ts';
@@ -34,8 +35,8 @@ export const peers: readonly Peer[] = [
   { name: 'GlusterFS', aim: 1, packages: glusterfsPackages, start: (...how) => Glusterfs.start(...how) },
 ];
 
-export async function onOwnCluster(bench: Bench, use: Use): Promise<void> {
-  await withOwnCluster(bench, {}, async (cluster) => {
+export async function onOwnCluster(bench: Bench, use: Use, options: ClusterOptions = {}): Promise<void> {
+  await withOwnCluster(bench, options, async (cluster) => {
     await cluster.warmUp();
     await use(cluster);
   });

@@ -20,6 +20,8 @@ export interface Ran {
 }
 
 export interface RunOptions {
+  /** Default: the one that was built here. */
+  readonly program?: string;
   readonly cwd?: string;
   readonly stdin?: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -30,7 +32,7 @@ export interface RunOptions {
 
 /** Starts the executable; the caller waits for it or kills it by its pid. */
 export function startOffshore(args: readonly string[], options: RunOptions = {}): { readonly child: ChildProcess; readonly done: Promise<Ran> } {
-  const child = spawn(process.execPath, [executable, ...args], {
+  const child = spawn(process.execPath, [options.program ?? executable, ...args], {
     cwd: options.cwd, stdio: ['pipe', 'pipe', 'pipe'], env: { ...process.env, NO_COLOR: '1', ...options.env }, detached: options.group === 'own',
   });
   const output = { stdout: '', stderr: '' };
@@ -48,7 +50,7 @@ export function startOffshore(args: readonly string[], options: RunOptions = {})
   return { child, done };
 }
 
-export interface ClusterOptions {
+export interface ClusterOptions extends Pick<RunOptions, 'program'> {
   readonly trackers?: number;
   readonly seeders?: number;
   /** Default: none. */
@@ -68,6 +70,7 @@ export interface ClusterOptions {
 
 export class LiveCluster {
   readonly dir: string;
+  readonly program: string;
   readonly #basePort: number;
   readonly #folder: string;
   readonly #commands = new Set<ChildProcess>();
@@ -79,7 +82,7 @@ export class LiveCluster {
   /** Brings a cluster up in `dir`, or in a fresh temporary folder. */
   static async up(options: ClusterOptions = {}): Promise<LiveCluster> {
     const folder = options.folder ?? await makeTempFolder();
-    const cluster = new LiveCluster(folder, options.basePort ?? basePortIn(folder) ?? await freeBasePort(), options.folder === undefined ? 'remove' : 'keep');
+    const cluster = new LiveCluster(folder, options.basePort ?? basePortIn(folder) ?? await freeBasePort(), options.folder === undefined ? 'remove' : 'keep', options.program ?? executable);
     await options.prepare?.(cluster.dir);
     const up = await startOffshore([
       'cluster', 'up', '--detach', '--dir', cluster.dir, '--base-port', String(cluster.#basePort),
@@ -87,7 +90,7 @@ export class LiveCluster {
       ...(options.access === 'open' ? ['--open'] : []),
       // What is there already may be large: every tracker checks all of it first.
       ...(options.folder === undefined ? [] : ['--timeout', '600s']),
-    ], { timeoutMs: options.folder === undefined ? 120_000 : 620_000 }).done;
+    ], { program: cluster.program, timeoutMs: options.folder === undefined ? 120_000 : 620_000 }).done;
     if (up.code !== 0) {
       await cluster.down();
       throw new Error(`cluster did not come up (${up.code}): ${up.stderr}`);
@@ -95,7 +98,8 @@ export class LiveCluster {
     return cluster;
   }
 
-  private constructor(folder: string, basePort: number, afterwards: 'remove' | 'keep') {
+  private constructor(folder: string, basePort: number, afterwards: 'remove' | 'keep', program: string) {
+    this.program = program;
     this.#folder = folder;
     this.#afterwards = process.env['OFFSHORE_TEST_KEEP'] === undefined ? afterwards : 'keep';
     this.dir = join(folder, 'disks');
@@ -135,7 +139,7 @@ export class LiveCluster {
   }
 
   start(args: readonly string[], options: RunOptions = {}): ReturnType<typeof startOffshore> {
-    const command = startOffshore(args, { cwd: this.#folder, ...options, env: { OFFSHORE_TRACKER: this.trackerUrls.join(','), ...options.env } });
+    const command = startOffshore(args, { program: this.program, cwd: this.#folder, ...options, env: { OFFSHORE_TRACKER: this.trackerUrls.join(','), ...options.env } });
     this.#commands.add(command.child);
     if (this.#state === 'going down') command.child.kill('SIGKILL');
     void command.done.then(() => this.#commands.delete(command.child));
@@ -168,7 +172,7 @@ export class LiveCluster {
   async cluster(verb: 'kill' | 'stop' | 'start' | 'status', ...nodes: readonly string[]): Promise<Ran> {
     // A test that was given up may still want nodes back: nobody would end them.
     if (this.#state === 'going down') return { code: 1, stdout: '', stderr: 'the cluster is going down' };
-    const order = startOffshore(['cluster', verb, ...nodes, '--dir', this.dir]).done;
+    const order = startOffshore(['cluster', verb, ...nodes, '--dir', this.dir], { program: this.program }).done;
     this.#orders.add(order);
     return order.finally(() => this.#orders.delete(order));
   }
