@@ -1,6 +1,7 @@
 // The cluster as a directory of this machine: takes the kernel's requests, has them done, answers. It has many under way at once; each is answered
 // exactly once, with an error number if need be, and none ends the mount.
 
+import { Canceller } from '../async/canceller.ts';
 import { sleep } from '../async/sleep.ts';
 import { AssertionError, unreachable } from '../base/assert.ts';
 import { isOffshoreError, messageOf, OffshoreError } from '../base/errors.ts';
@@ -37,9 +38,7 @@ export class ClusterMount {
   readonly #locks: LockCalls;
   readonly #ending = new AbortController();
   /** Requests that can be given up, by their id. */
-  readonly #waits = new Map<number, { readonly thread: number; readonly stop: AbortController; readonly endsBy: 'any-signal' | 'death' }>();
-  /** Of a request that was answered and not given up. Making a signal takes longer than most answers. */
-  #spareStop: AbortController | undefined;
+  readonly #waits = new Map<number, { readonly thread: number; readonly stop: Canceller; readonly endsBy: 'any-signal' | 'death' }>();
   #explainedMs = Number.NEGATIVE_INFINITY;
   #running = 0;
   #onIdle: (() => void) | undefined;
@@ -91,7 +90,7 @@ export class ClusterMount {
       if (!isOffshoreError(error) && !(error instanceof Refused)) warn(`${call.kind} failed: ${messageOf(error)}`);
       else if (isOffshoreError(error) && errnoOfCode(error.code) === 'EIO') this.#explain(request, error);
     } finally {
-      this.#endWait(id);
+      this.#waits.delete(id);
       message.release();
       this.#running -= 1;
       if (this.#running === 0) this.#onIdle?.();
@@ -116,18 +115,10 @@ export class ClusterMount {
     return undefined;
   }
 
-  #endWait(id: number): void {
-    const wait = this.#waits.get(id);
-    if (wait === undefined) return;
-    this.#waits.delete(id);
-    if (!wait.stop.signal.aborted) this.#spareStop = wait.stop;
-  }
-
-  /** Only calls that can be given up have their own. No work may listen to it after the answer: the next call gets it. */
+  /** Only calls that can be given up have their own. */
   #signalFor({ id, thread, call }: KernelRequest): AbortSignal {
     if (!interruptible.has(call.kind) && call.kind !== 'set-lock') return this.#context.forever;
-    const stop = this.#spareStop ?? new AbortController();
-    this.#spareStop = undefined;
+    const stop = new Canceller();
     this.#waits.set(id, { thread, stop, endsBy: call.kind === 'set-lock' ? 'any-signal' : 'death' });
     return stop.signal;
   }

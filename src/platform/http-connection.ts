@@ -9,8 +9,10 @@ import { limits } from '../base/limits.ts';
 import { headerNames } from '../protocol/headers.ts';
 import type { Answer, Headers, Message } from '../protocol/send.ts';
 import { callsProtocol, encodeRequest } from '../protocol/call-frame.ts';
+import { pagesProtocol } from '../protocol/page-frame.ts';
 import { routes } from '../protocol/routes.ts';
 import { FrameAnswerReader } from './calls/frame-answer.ts';
+import { SocketPageLine } from './calls/socket-page-line.ts';
 import { writeParts } from './calls/write-parts.ts';
 import { AnswerReader, type WholeAnswer } from './http-answer.ts';
 import type { PeerCertificate } from '../security/peers.ts';
@@ -40,10 +42,14 @@ export type Settle = (answer: Answer | undefined, error?: unknown) => void;
 
 export class HttpConnection {
   readonly #node: HttpNode;
+  readonly #clock: Clock;
   readonly #socket: Socket;
   readonly #http = new AnswerReader();
   /** Set once the connection carries frames. */
   #frames: FrameAnswerReader | undefined;
+  /** Set once the connection carries page frames, and no more messages. */
+  #line: SocketPageLine | undefined;
+  #wantsLine = false;
   /** Responses that offered frames; negative once the node has refused the switch. */
   #offers = 0;
   /** It waits for the switch to frames. */
@@ -58,9 +64,10 @@ export class HttpConnection {
   /** `onClose` is called once, whoever closed it. */
   constructor(node: HttpNode, { clock, secured, onClose }: ConnectionDeps & { readonly onClose: () => void }) {
     this.#node = node;
+    this.#clock = clock;
     const options = {
       host: node.host, port: node.port, noDelay: true, keepAlive: true, keepAliveInitialDelay: limits.keepAliveProbeMs,
-      onread: { buffer: () => (this.#frames ?? this.#http).room, callback: (length: number) => this.#take(length) },
+      onread: { buffer: () => (this.#line ?? this.#frames ?? this.#http).room, callback: (length: number) => this.#take(length) },
     };
     const dialled = secured?.dial(options);
     this.#socket = dialled?.socket ?? connect(options);
@@ -84,12 +91,13 @@ export class HttpConnection {
 
   /** It takes another message. */
   get isUsable(): boolean {
-    return !this.#socket.destroyed && this.#pending === undefined && this.#unsent === 0;
+    return !this.#socket.destroyed && this.#pending === undefined && this.#unsent === 0 && this.#line === undefined;
   }
 
   /** Fails with `unreachable`, `bad-answer`, and `bad-request` for what HTTP cannot carry. */
   exchange(message: Message, settle: Settle): void {
     this.#pending = settle;
+    this.#wantsLine = asksForLine(message);
     this.#socket.ref();
     const send = (headers: Headers | undefined): void =>
       this.#send(headers === undefined ? message : { to: message.to, method: message.method, path: message.path, headers: { ...message.headers, ...headers }, body: message.body });
@@ -133,6 +141,10 @@ export class HttpConnection {
   }
 
   #take(length: number): boolean {
+    if (this.#line !== undefined) {
+      this.#line.take(length);
+      return true;
+    }
     // Bytes that nobody asked for end it as well.
     const progress = !this.#isAsked ? { kind: 'wrong', reason: 'unasked' } as const : (this.#frames ?? this.#http).take(length);
     if (progress.kind === 'wrong') this.#fail('bad-answer', progress.reason);
@@ -155,7 +167,8 @@ export class HttpConnection {
     if (connection === 'ends' || this.#unsent > 0) this.#socket.destroy();
     // What is kept for later must not keep the process.
     else this.#socket.unref();
-    pending?.(answer);
+    if (this.#wantsLine && answer.status === 101) this.#line = new SocketPageLine(this.#socket, this.#clock);
+    pending?.(this.#line === undefined ? answer : { ...answer, line: this.#line });
   }
 
   #end(): void {
@@ -175,6 +188,11 @@ export class HttpConnection {
     this.#socket.destroy();
     pending?.(undefined, error);
   }
+}
+
+/** Such a message needs a new connection, which still speaks HTTP. */
+export function asksForLine({ headers }: Message): boolean {
+  return headers['upgrade'] === pagesProtocol;
 }
 
 /** Undefined when something in it would end a line, or a word of the first one, too early. */

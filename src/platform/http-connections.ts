@@ -3,7 +3,7 @@
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { Message } from '../protocol/send.ts';
-import { type ConnectionDeps, HttpConnection, type HttpNode, type Settle } from './http-connection.ts';
+import { asksForLine, type ConnectionDeps, HttpConnection, type HttpNode, type Settle } from './http-connection.ts';
 
 export interface Exchange {
   readonly message: Message;
@@ -56,7 +56,7 @@ export class HttpConnections {
 
   #send(exchange: Exchange): void {
     try {
-      const connection = this.#take();
+      const connection = asksForLine(exchange.message) ? this.#connect() : this.#take();
       exchange.connection = connection;
       connection.exchange(exchange.message, (answer, error) => {
         exchange.connection = undefined;
@@ -76,6 +76,10 @@ export class HttpConnections {
       this.#open.delete(connection);
       connection.close();
     }
+    return this.#connect();
+  }
+
+  #connect(): HttpConnection {
     const connection: HttpConnection = new HttpConnection(this.#node, { clock: this.#clock, secured: this.#secured, onClose: () => this.#forget(connection) });
     this.#open.add(connection);
     return connection;

@@ -89,6 +89,10 @@ export async function startHttpServer(options: HttpServerOptions, deps: { readon
   if (options.onUpgrade !== undefined) handUpgrades(server, traffic, { onUpgrade: options.onUpgrade, serveFrames });
   const endEarly = options.tls === undefined ? undefined : serveBothProtocols(server, options.tls, deps);
   const noteIdle = evictIdleConnections(server);
+  // Any user may hold connections for page frames, and a reader does without one that is evicted.
+  if (options.onUpgrade !== undefined) server.on('upgrade', ({ url, socket }: IncomingMessage) => {
+    if (url === routes.readPages.pattern) noteIdle(socket.once('close', () => noteIdle(socket, false)), true);
+  });
   await listen(server, options);
   const address = server.address() as AddressInfo;
   const host = address.family === 'IPv6' ? `[${address.address}]` : address.address;

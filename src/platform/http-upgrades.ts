@@ -1,4 +1,4 @@
-// Which requests with `Upgrade` leave HTTP: those for streams between trackers, for relays between seeders, and for calls in frames. A client may offer any protocol, as Java's does with each first
+// Which requests with `Upgrade` leave HTTP: those for streams between trackers, for relays between seeders, and for calls and pages in frames. A client may offer any protocol, as Java's does with each first
 // request, and a server that does not want it answers as if nothing had been offered (RFC 9110, 7.8).
 
 import { IncomingMessage } from 'node:http';
@@ -10,6 +10,7 @@ const streamPaths: readonly (string | undefined)[] = [
   routes.stream.pattern,
   routes.relays.pattern,
   routes.calls.pattern,
+  routes.readPages.pattern,
 ];
 
 /**

@@ -39,7 +39,7 @@ export const headerNames = {
   took: 'offshore-took',
   /** On responses by HTTP: the connection may be upgraded to frames (docs/formats.md, "Call frames 1"). */
   frames: 'offshore-frames',
-  /** `sha256`: the reader of a whole chunk compares it with its name, so the seeder need not compare its checksums. `crc32`: the reader of a range of at most 64 KiB wants its checksum. */
+  /** `sha256`: the reader of a whole chunk compares it with its name, so the seeder need not compare its checksums. */
   verifies: 'offshore-verifies',
   /** Where to go on reading; absent at the end. */
   next: 'offshore-next',

@@ -160,6 +160,7 @@ export const routes = {
   convertChunk: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/convert', about: 'Stores a chunk of one class in another one too; answers once every place of its list has it and read it back.' },
   readChunks: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/read', about: 'Many small chunks in one pack: those of the named ones that are held, as far as a pack has room.' },
   readRanges: { roles: seeder, who: chunks, method: 'POST', pattern: '/v1/chunks/ranges', about: 'Small ranges of several chunks as one body, for a reader that verifies them itself; zeros for those that are not held.' },
+  readPages: { roles: seeder, who: chunks, method: 'GET', pattern: '/v1/chunks/pages', about: 'Upgrade to offshore-pages/1: frames with up to 64 KiB of a copy each, for random reads.' },
   relays: { roles: seeder, who: ['seeder'], method: 'GET', pattern: '/v1/relays', about: 'Upgrade to offshore-relay/1, for a seeder that was invited: frames with the chunks that are relayed to it.' },
   readParts: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/parts', about: 'Parts of chunks as one body, from whichever seeders hold them; whoever reads them compares them with what they should be.' },
   bundle: { roles: seeder, who: trackers, method: 'POST', pattern: '/v1/chunks/bundle', about: 'Makes a chunk of parts of others and stores it, in their class or another one.' },

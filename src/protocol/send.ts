@@ -1,6 +1,8 @@
 // The one port for traffic between parts: a message goes out, an answer comes back.
 // platform/http-send maps it to sockets, test/support/in-process-send to a role's handler without any.
 
+import type { PageLine } from './page-frame.ts';
+
 /** Lower-case header names, as Node gives them. */
 export type Headers = Readonly<Record<string, string>>;
 
@@ -16,6 +18,8 @@ export interface Message {
 
 export interface Answer {
   readonly status: number;
+  /** The connection, if the node has upgraded it to page frames. */
+  readonly line?: PageLine;
   readonly headers: Headers;
   readonly body: readonly Uint8Array[];
 }

@@ -5,9 +5,11 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
+import type { ChunkId } from '../../src/base/ids.ts';
 import type { Layout } from '../../src/model/layout.ts';
 import { classCode, parseStorageClass } from '../../src/model/storage-class.ts';
 import { headerNames } from '../../src/protocol/headers.ts';
+import { encodePagesRequest, pagesProtocol, parsePages } from '../../src/protocol/page-frame.ts';
 import { pathTo } from '../../src/protocol/routes.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
@@ -148,6 +150,42 @@ test('neither opens a Raft stream, and no seeder takes frames that it did not as
       assert.ok(status >= 400 && status < 500, `${path}: ${status}`);
     }
   }
+});
+
+const openPages = (shown: Shown) =>
+  ask(cluster.url('seeder-1'), shown, {
+    method: 'GET',
+    path: pathTo('readPages'),
+    headers: { connection: 'Upgrade', upgrade: pagesProtocol },
+  });
+
+/** What the seeder sends for these bytes, until it has sent a whole response or closes the connection. */
+async function pagesFor(request: Uint8Array): Promise<string> {
+  const socket = mustExist((await openPages(user('seeder-1'))).socket, 'a user may read pages');
+  socket.write(request);
+  let received = Buffer.alloc(0);
+  for await (const part of socket) {
+    received = Buffer.concat([received, part]);
+    const pages = parsePages(received, received.length);
+    if (typeof pages !== 'string') return Buffer.from(pages).toString();
+  }
+  return 'closed';
+}
+
+test('pages need a ticket for this seeder, and a malformed request closes their connection', async () => {
+  for (const shown of [{}, { protocol: 'http' } as const, user('seeder-2')])
+    assert.ok([401, 403].includes((await openPages(shown)).status));
+  const request = (start: number, end: number, classCode = code) =>
+    encodePagesRequest({ classCode, chunk: chunk as ChunkId, start, end });
+  assert.is(await pagesFor(request(65_000, 70_000)), text.slice(65_000, 70_000));
+  assert.is(await pagesFor(request(text.length - 1, text.length + 1)), '');
+  const malformed = [
+    request(5, 5),
+    request(0, 65_537),
+    request(0, 9, 0),
+    Buffer.concat([request(0, 9), request(0, 9)]),
+  ];
+  for (const each of malformed) assert.is(await pagesFor(each), 'closed');
 });
 
 test('afterwards each seeder has the chunk, and the cluster is whole', async () => {

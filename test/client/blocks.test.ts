@@ -64,15 +64,6 @@ test('only the blocks travel that a range touches, and a whole chunk where all o
   assert.is(await read(0, bytes.length), bytes.length);
 });
 
-test('pages are accepted only with a checksum that matches', async () => {
-  const { world, file } = await readerOf();
-  const read = (end: number) => world.drive(Promise.resolve(file.readPages?.({ start: 0, end }, world.signal)));
-  assert.is((await read(blockBytes))?.length, blockBytes);
-  assert.is(await read(4096), undefined, 'this seeder, like an old one, sends checksums only of whole blocks');
-  for (const seeder of world.cluster.seeders.values()) seeder.lies = true;
-  assert.is((await read(blockBytes))?.length, undefined);
-});
-
 test('without that wish a range fetches whole chunks', async () => {
   const { world, file } = await readerOf();
   const before = world.cluster.count('GET /v1/chunks');

@@ -58,6 +58,16 @@ const rules: ChunkStoreRules = {
     assert.is(store.lookup(later.key)?.stamp, 50);
   },
 
+  'pages come only from blocks that are intact': async ({ store, damage }) => {
+    const chunk = makeChunk(1);
+    await store.put([toStore(chunk, 5)]);
+    const range = { start: 10, end: 500 };
+    assert.equal([...await store.readPages(chunk.key, range) ?? []], [...chunk.body.subarray(10, 500)]);
+    assert.is(await store.readPages(chunk.key, { start: 10, end: 1001 }), undefined);
+    await damage(chunk);
+    assert.is(await store.readPages(chunk.key, range), undefined);
+  },
+
   'a chunk not verified for a day is read before touch counts it': async ({ store, clock, damage }) => {
     const [good, bad] = [makeChunk(1), makeChunk(2)];
     await store.put([toStore(good, 5), toStore(bad, 5)]);

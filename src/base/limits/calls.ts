@@ -23,6 +23,11 @@ export const callLimits = {
   affinityWriteMs: 60 * second,
   /** A small read or write goes to another seeder after four times the usual time, and no earlier than this. */
   smallCallLateMsMin: 250,
+  /** A read of pages falls back to whole blocks after this time, and when so many are under way at its seeder. */
+  pagesLateMs: 500,
+  pageLinesMax: 16,
+  /** A seeder that has refused page frames is asked again after this time. */
+  pageLineRetryMs: 10 * second,
   /** A seeder that was slow is tried again after this time. */
   latencyBelievedMs: 2 * second,
   /** Requests that wait for one kind of call; more are refused with `overloaded`. */

@@ -73,7 +73,7 @@ export async function blocksOfShards(
   );
 }
 
-export function checksumsOf(bytes: Uint8Array, hasher: ChunkHasher): Promise<Uint32Array> {
+function checksumsOf(bytes: Uint8Array, hasher: ChunkHasher): Promise<Uint32Array> {
   return hasher.checksums?.(bytes) ?? hasher.hash(bytes).then(({ blockCrcs }) => blockCrcs);
 }
 

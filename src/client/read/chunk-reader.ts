@@ -1,7 +1,6 @@
 // Reads one chunk from the best copy that gives the right bytes, or from the first shards that do. What it returns has been compared with the chunk's id;
 // it never says that a chunk is gone before it has asked every seeder of a fresh layout.
 
-import { formatCrcs } from '../../protocol/headers.ts';
 import type { RecentBodies } from '../shared/recent-bodies.ts';
 import type { SharedRanges } from '../shared/shared-ranges.ts';
 import type { ChunkPart } from '../../model/chunk-parts.ts';
@@ -13,7 +12,7 @@ import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Rng } from '../../base/rng.ts';
 import { listsOf, type Layout, readersOf, type SeederInfo } from '../../model/layout.ts';
-import { classCode, type ErasureCode, isCut, parseStorageClass, slotsHolding } from '../../model/storage-class.ts';
+import { classCode, formatStorageClass, fromClassCode, type ErasureCode, isCut, parseStorageClass, slotsHolding } from '../../model/storage-class.ts';
 import { askHedged } from '../wire/ask-hedged.ts';
 import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import type { ClientLog } from '../client-log.ts';
@@ -21,8 +20,8 @@ import { rankCopies, rankShards } from '../core/copy-rank.ts';
 import { type ShardQuestion, shardQuestions } from '../../erasure/shard-order.ts';
 import { joinVerified, type ShardSource } from '../../erasure/join-verified.ts';
 import type { ByteSpan } from '../core/chunk-plan.ts';
-import { SeederAffinity } from '../wire/seeder-affinity.ts';
-import { blocksOfCopies, blocksOfShards, checksumsOf } from './block-reader.ts';
+import { PageReader } from './page-reader.ts';
+import { blocksOfCopies, blocksOfShards } from './block-reader.ts';
 import type { Doubts } from './doubts.ts';
 import type { LayoutCache } from '../wire/layout-cache.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
@@ -59,13 +58,13 @@ export class ChunkReader {
   readonly #zone: string | undefined;
   readonly #retry: RetryOptions;
   readonly #deps: ChunkReaderDeps;
-  readonly #affinity: SeederAffinity;
+  readonly pages: PageReader;
 
   constructor(options: { readonly zone?: string; readonly timeoutMs: number; readonly retries: number }, deps: ChunkReaderDeps) {
     this.#zone = options.zone;
     this.#retry = { attemptsMax: options.retries + 1, deadlineMs: options.timeoutMs, backoff: { baseMs: 100, capMs: 4000 } };
     this.#deps = deps;
-    this.#affinity = new SeederAffinity(deps.clock);
+    this.pages = new PageReader(options, { ...deps, best: ({ classCode: code, chunk, end }, layout) => this.copiesOf({ storageClass: formatStorageClass(fromClassCode(code)), chunk, bytes: end }, layout)[0] });
   }
 
   /** Verified bytes. Throws `chunk-unreachable` when no copy could be read, `chunk-corrupt` when every copy was wrong. */
@@ -100,25 +99,6 @@ export class ChunkReader {
       });
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
-      return undefined;
-    }
-  }
-
-  /** One try at one seeder, without the cost of hedging. Undefined when that fails: the caller then reads whole blocks. */
-  async readPages(chunk: Omit<ChunkToRead, 'path'>, pages: ByteSpan, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { layouts, seeders, hasher, clock } = this.#deps;
-    const layout = layouts.peek();
-    if (layout === undefined || parseStorageClass(chunk.storageClass)?.kind !== 'copies') return undefined;
-    const copy = this.copiesOf(chunk, layout, this.#affinity.preferred)[0];
-    if (copy === undefined) return undefined;
-    const sentMs = clock.monotonicMs();
-    try {
-      const { bytes, crcs } = await seeders.getPages(copy, chunk, pages, signal);
-      this.#affinity.noteResponse(copy.id, sentMs);
-      return bytes.length === pages.end - pages.start && formatCrcs(await checksumsOf(bytes, hasher)) === crcs ? bytes : undefined;
-    } catch (error) {
-      if (!isOffshoreError(error) || signal.aborted) throw error;
-      this.#affinity.drop(copy.id);
       return undefined;
     }
   }

@@ -185,17 +185,15 @@ class ChunkedFile implements RemoteFile {
   }
 
   async readPages({ start, end }: ByteSpan, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { chunkBytes, storageClass } = this.#pages;
+    const { chunkBytes, copiesCode: classCode } = this.#pages;
+    if (classCode === undefined) return undefined;
     const offset = start - (start % chunkBytes);
     const entry = await this.#pages.entry(offset / chunkBytes, signal);
     if (entry.kind === 'hole' || end > offset + entry.bytes) return undefined;
-    const read = (): Promise<Uint8Array | undefined> =>
-      this.#deps.reader.readPages(
-        { storageClass, chunk: entry.chunk, bytes: entry.bytes },
-        { start: start - offset, end: end - offset },
-        signal,
-      );
-    return this.#deps.bandwidth.run({ bytes: end - start, direction: 'down' }, signal, read);
+    const request = { classCode, chunk: entry.chunk, start: start - offset, end: end - offset };
+    const { bandwidth, reader } = this.#deps;
+    if (!bandwidth.isLimited) return reader.pages.read(request, signal);
+    return bandwidth.run({ bytes: end - start, direction: 'down' }, signal, () => reader.pages.read(request, signal));
   }
 
   async *entries(signal: AbortSignal): AsyncGenerator<ManifestEntry, void, undefined> {

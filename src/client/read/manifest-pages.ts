@@ -8,6 +8,7 @@ import { OffshoreError, isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
+import { classCode, type ClassCode, parseStorageClass } from '../../model/storage-class.ts';
 import { type ManifestAnswer, manifestAnswer } from '../../protocol/namespace-api.ts';
 import { isRegularPage, pageOfChunk } from '../core/chunk-plan.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
@@ -24,6 +25,8 @@ export function isGone(error: unknown, { showsPast }: Pick<TrackerClient, 'shows
 }
 
 export class ManifestPages {
+  /** The code of the storage class, unless that cuts chunks into shards. */
+  readonly copiesCode: ClassCode | undefined;
   readonly #path: string;
   readonly #follow: 'none' | undefined;
   readonly #node: NodeInfo;
@@ -39,6 +42,8 @@ export class ManifestPages {
     this.#node = options.node;
     this.#content = options.content;
     this.#trackers = deps.trackers;
+    const storageClass = parseStorageClass(options.content.storageClass);
+    this.copiesCode = storageClass?.kind === 'copies' ? classCode(storageClass) : undefined;
     this.#keep(options.content);
   }
 

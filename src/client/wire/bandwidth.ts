@@ -29,6 +29,10 @@ export class Bandwidth {
     this.#clock = deps.clock;
   }
 
+  get isLimited(): boolean {
+    return this.#limits.size > 0;
+  }
+
   /** Holds until the returned function is called; of several limits the lowest counts. */
   limit(bytesPerSecond: number): () => void {
     const limit = { bytesPerSecond };

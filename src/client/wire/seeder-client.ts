@@ -14,12 +14,12 @@ import type { SeederInfo } from '../../model/layout.ts';
 import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
+import { type PageLine, pagesProtocol } from '../../protocol/page-frame.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
 import type { Answer, Message, Send } from '../../protocol/send.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
 import type { ClusterIdentity } from '../../rpc/cluster-identity.ts';
-import type { ByteSpan } from '../core/chunk-plan.ts';
 import { afterFailure, afterSuccess, unknownHealth, type HealthOf, type SeederHealth } from '../core/copy-rank.ts';
 import type { AskOptions } from './ask-hedged.ts';
 import { Latency } from './latency.ts';
@@ -192,12 +192,11 @@ export class SeederClient {
     return { bytes, crcs: answer.headers[headerNames.crcs] };
   }
 
-  /** A few pages, with the checksum that the seeder has computed for them after it verified their blocks. A late response is a `timeout`. */
-  async getPages(seeder: SeederInfo, chunk: ChunkRef, { start, end }: ByteSpan, signal: AbortSignal): Promise<CheckedBlocks> {
-    const headers = { [headerNames.range]: `bytes=${start}-${end - 1}`, [headerNames.verifies]: 'crc32', ...this.#identity.headers() };
-    const message = { method: 'GET', path: pathTo('getChunk', { class: chunk.storageClass, chunk: chunk.chunk }), headers, body: [] } as const;
-    const answer = await this.#exchange({ seeder, ms: smallLateMs(this.#smallReads), message, latency: this.#smallReads }, signal);
-    return { bytes: concatBytes(answer.body), crcs: answer.headers[headerNames.crcs] };
+  /** Undefined if the seeder refuses, as one of an earlier release does. */
+  async openPageLine(seeder: SeederInfo, signal: AbortSignal): Promise<PageLine | undefined> {
+    const headers = { ...this.#identity.headers(), connection: 'Upgrade', upgrade: pagesProtocol };
+    const message: Message = { to: seeder.url, method: 'GET', path: pathTo('readPages'), headers, body: [] };
+    return (await sendWithin(message, limits.pagesLateMs, { send: this.#send, clock: this.#clock }, signal)).line;
   }
 
   async #read(seeder: SeederInfo, chunk: ChunkRef, shard: number | undefined, signal: AbortSignal): Promise<Uint8Array> {

@@ -1,4 +1,4 @@
-// Connections that leave HTTP, Raft's streams and relays, pass the same gate as requests. They last, so the gate is asked again whenever the list of nodes
+// Connections that leave HTTP, Raft's streams, relays and page frames, pass the same gate as requests. They last, so the gate is asked again whenever the list of nodes
 // changes: a stream ends when its key is removed, and one without a key when the cluster closes.
 
 import type { IncomingMessage } from 'node:http';
@@ -11,20 +11,22 @@ import { connectionOf } from '../../platform/tls/both-protocols.ts';
 import { admit, type Caller, type Gate, type Knock } from './gate.ts';
 import { RefusalLog } from './refusal-log.ts';
 
+type UpgradeRoute = 'stream' | 'relays' | 'readPages';
+
 export interface GuardedUpgradesDeps {
   readonly gate: Gate;
   readonly log: Logger;
   readonly clock: Clock;
-  readonly accept: (request: IncomingMessage, socket: Socket, head: Buffer, caller: Caller) => void;
+  readonly accept: (request: IncomingMessage, socket: Socket, head: Buffer, caller: Caller, knock: Knock) => void;
 }
 
 export class GuardedUpgrades {
-  readonly #route: 'stream' | 'relays';
+  readonly #route: UpgradeRoute;
   readonly #deps: GuardedUpgradesDeps;
   readonly #refusals: RefusalLog;
   readonly #open = new Map<Socket, Knock>();
 
-  constructor(route: 'stream' | 'relays', deps: GuardedUpgradesDeps) {
+  constructor(route: UpgradeRoute, deps: GuardedUpgradesDeps) {
     this.#route = route;
     this.#deps = deps;
     this.#refusals = new RefusalLog(deps);
@@ -38,7 +40,7 @@ export class GuardedUpgrades {
         if (socket.destroyed) return;
         this.#open.set(socket, knock);
         socket.once('close', () => this.#open.delete(socket));
-        this.#deps.accept(request, socket, head, caller);
+        this.#deps.accept(request, socket, head, caller, knock);
       },
       (error: unknown) => {
         this.#refusals.note(error, { route: this.#route, address: knock.connection.address });

@@ -8,9 +8,11 @@ import { Lifecycle } from '../../platform/lifecycle.ts';
 import { drawIncarnation, sha256Of } from '../../platform/node-crypto.ts';
 import { nodeFileIo } from '../../platform/node-file-io.ts';
 import { RelayLines } from '../../platform/relays/relay-lines.ts';
+import { routes } from '../../protocol/routes.ts';
 import { checkedOpen } from '../../storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../storage/kv/kv-level.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
+import { servePages } from './api/pages.ts';
 import { RelayIntake } from './relays/relay-intake.ts';
 import { Seeder } from './seeder.ts';
 import { NodeAccess } from '../access/node-access.ts';
@@ -34,9 +36,13 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
     gate: access, send: dialer?.send ?? deps.send,
   });
 
-  const upgrades = new GuardedUpgrades('relays', { ...deps, gate: access ?? openGate, accept: (request, socket, head) => relays.accept(request, socket, head) });
+  const gate = access ?? openGate;
+  const pagesDeps = { ...deps, gate, station: () => seeder.station() };
+  const pages = new GuardedUpgrades('readPages', { ...deps, gate, accept: (_request, socket, _head, _caller, knock) => servePages(socket, knock, pagesDeps) });
+  const upgrades = new GuardedUpgrades('relays', { ...deps, gate, accept: (request, socket, head) => relays.accept(request, socket, head) });
   identity?.list.onChange(() => upgrades.judgeAgain());
-  const server = await startHttpServer({ ...options.listen, app: seeder.app, onUpgrade: upgrades.onUpgrade, tls: identity?.serverTls }, { clock });
+  const onUpgrade: typeof upgrades.onUpgrade = (request, ...rest) => (request.url === routes.readPages.pattern ? pages : upgrades).onUpgrade(request, ...rest);
+  const server = await startHttpServer({ ...options.listen, app: seeder.app, onUpgrade, tls: identity?.serverTls }, { clock });
   lifecycle.own('http', server, (each) => each.close());
   log.info('role.listening', { role: 'seeder', url: server.url });
 

@@ -24,6 +24,7 @@ import { mountDoubtApi } from './api/doubt.ts';
 import { mountChunkGate } from './api/gate.ts';
 import { mountHeldApi } from './api/held.ts';
 import { mountPartsApi } from './api/parts.ts';
+import { mountPagesApi } from './api/pages.ts';
 import { mountRangesApi } from './api/ranges.ts';
 import { mountSeederStatus } from './api/status.ts';
 import { mountWakeApi } from './api/wake.ts';
@@ -98,6 +99,7 @@ export class Seeder {
     mountAbandonApi(this.app, { station: () => this.station() });
     mountConvertApi(this.app, { station: () => this.station() });
     mountPartsApi(this.app, { station: () => this.station() });
+    mountPagesApi(this.app);
     mountRangesApi(this.app, { station: () => this.station() });
     mountHeldApi(this.app, { station: () => this.station(), clock });
     mountDoubtApi(this.app, { station: () => this.station() });

@@ -1,6 +1,7 @@
 // Reading chunks, and what follows from it: an intact one was verified, a damaged one is missing from that moment on.
 // It hands out nothing that fails its checksum, and tells damage from a chunk that compaction moved while it was read.
 
+import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -48,6 +49,16 @@ export class ChunkReads {
       if (now === undefined || sameLocation(now.at, row.at)) return this.#reportCorrupt({ key, row });
     }
     throw new OffshoreError('overloaded', { chunk: key.chunk });
+  }
+
+  async readPages(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
+    const row = this.#deps.index.get(key);
+    if (row === undefined || row.verifiedMs === 0 || range.end > row.bytes) return undefined;
+    const blocks = await this.#deps.reader.body(row, range, 'mostly-once');
+    if (blocks === undefined) return undefined;
+    const pages = Buffer.from(blocks);
+    chunkBuffers.giveBack(blocks);
+    return pages;
   }
 
   async readUnchecked(key: ChunkKey, { start, end }: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {

@@ -99,6 +99,8 @@ export interface ChunkStore {
    * after taking the chunk out of the index, so that it counts as missing from now on.
    */
   read(key: ChunkKey, range?: { readonly start: number; readonly end: number }): Promise<Uint8Array>;
+  /** A small range of a body that was hashed here, its blocks checked. Undefined for anything else: `read` then finds out why. */
+  readPages(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined>;
   /** For a reader that verifies the bytes itself: no CRC is compared, and it does not count as a scrub. Undefined when they are not here. */
   readUnchecked(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined>;
 

@@ -103,6 +103,11 @@ export class MemoryChunkStore implements ChunkStore {
     return held.body.subarray(start, end);
   }
 
+  async readPages(key: ChunkKey, { start, end }: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
+    const held = this.#held.get(keyText(key));
+    return held !== undefined && held.verifiedMs > 0 && end <= held.body.length && this.#isIntact(held) ? held.body.subarray(start, end) : undefined;
+  }
+
   async readUnchecked(key: ChunkKey, { start, end }: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
     const body = this.#held.get(keyText(key))?.body;
     return body === undefined || end > body.length ? undefined : body.subarray(start, end);

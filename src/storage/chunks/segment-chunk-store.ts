@@ -155,6 +155,10 @@ export class SegmentChunkStore implements ChunkStore {
     return this.#parts.reads.read(key, range);
   }
 
+  readPages(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
+    return this.#parts.reads.readPages(key, range);
+  }
+
   readUnchecked(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
     return this.#parts.reads.readUnchecked(key, range);
   }

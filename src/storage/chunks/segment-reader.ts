@@ -15,6 +15,9 @@ export interface BodyPlace {
   readonly blockCrcs: Uint32Array;
 }
 
+/** `mostly-once`: a short read that is to be cached as long ones are. */
+type Use = 'mostly-once';
+
 interface OpenFile {
   readonly handle: Promise<FileHandle>;
   readers: number;
@@ -37,22 +40,22 @@ export class SegmentReader {
   }
 
   /** The bytes from `start` to `end` of a body; undefined when they are damaged or cannot be read. */
-  async body(place: BodyPlace, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
+  async body(place: BodyPlace, range: { readonly start: number; readonly end: number }, use?: Use): Promise<Uint8Array | undefined> {
     const firstBlock = Math.floor(range.start / limits.blockBytes);
     const from = firstBlock * limits.blockBytes;
     const to = Math.min(place.bytes, Math.ceil(range.end / limits.blockBytes) * limits.blockBytes);
-    const bytes = await this.bytes(place.at.slot, place.at.offset + place.headBytes + from, to - from);
+    const bytes = await this.bytes(place.at.slot, place.at.offset + place.headBytes + from, to - from, use);
     if (bytes.length !== to - from) return undefined;
     return blocksMatch(bytes, place.blockCrcs.subarray(firstBlock)) ? bytes.subarray(range.start - from, range.end - from) : undefined;
   }
 
   /** Raw bytes of a segment, fewer where the file ends; none when the disk cannot give them. */
-  async bytes(slot: number, offset: number, length: number): Promise<Uint8Array> {
+  async bytes(slot: number, offset: number, length: number, use?: Use): Promise<Uint8Array> {
     if (this.#closed) throw new OffshoreError('store-closed', { reason: 'the store was closed' });
     const file = this.#use(slot);
     try {
       const handle = await file.handle;
-      return await handle.read(offset, length, this.#cachingOf(slot, offset, length)).catch(() => new Uint8Array(0));
+      return await handle.read(offset, length, this.#cachingOf(slot, offset, length, use)).catch(() => new Uint8Array(0));
     } catch (error) {
       this.#open.delete(slot);
       if (isAbsent(error)) return new Uint8Array(0);
@@ -76,8 +79,8 @@ export class SegmentReader {
   }
 
   /** Most chunks are read once: for a download, a scrub or a repair. Only those that are read again are worth the page cache. */
-  #cachingOf(slot: number, offset: number, length: number): Caching {
-    if (length < limits.directBytesMin) return 'cache';
+  #cachingOf(slot: number, offset: number, length: number, use: Use | undefined): Caching {
+    if (use === undefined && length < limits.directBytesMin) return 'cache';
     const place = `${slot} ${offset}`;
     const isRepeated = this.#readOnce.delete(place);
     this.#readOnce.add(place);

@@ -1,7 +1,6 @@
 // Routes of the chunk store: PUT, GET, HEAD, touch, pack. There is no route that deletes (S4).
 // Every byte is hashed here before it is stored, whoever sends it: the chunk is compared with its name, a shard with its seal.
 
-import { crc32 } from 'node:zlib';
 import { chunkBuffers } from '../../../async/chunk-buffers.ts';
 import type { Context, Hono } from 'hono';
 import { equalBytes } from '../../../base/bytes.ts';
@@ -174,11 +173,8 @@ async function getChunk(c: Context, deps: ChunkApiDeps): Promise<Response> {
     return response;
   }
   const { store } = deps.station();
-  const recorded = await checksumsOf(info, range, store);
+  const crcs = await checksumsOf(info, range, store);
   const body = await store.read(key, range);
-  // The store has verified the blocks around the range, so this checksum only has to cover the way to the reader.
-  const isComputed = recorded === undefined && info.verifiedMs > 0 && body.length <= limits.blockBytes && c.req.header(headerNames.verifies) === 'crc32';
-  const crcs = isComputed ? Uint32Array.of(crc32(body)) : recorded;
   return answer(c, { status: 206, headers: { ...headers, ...(crcs === undefined ? {} : { [headerNames.crcs]: formatCrcs(crcs) }), [headerNames.contentRange]: formatContentRange(range, info.bytes) }, body: [body] });
 }
 

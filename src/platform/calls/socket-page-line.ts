@@ -1,0 +1,85 @@
+// The client's end of a connection for page frames. A program waits for each request, so it runs as little code as
+// possible: one timer serves all requests. Any failure closes the connection.
+
+import type { Socket } from 'node:net';
+import type { CancelTimer, Clock } from '../../base/clock.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import {
+  encodePagesRequest,
+  type PageLine,
+  pagesHeadBytes,
+  type PagesRequest,
+  parsePages,
+} from '../../protocol/page-frame.ts';
+
+interface Pending {
+  readonly bytes: number;
+  readonly dueMs: number;
+  readonly resolve: (pages: Uint8Array | undefined) => void;
+  readonly reject: (error: OffshoreError) => void;
+}
+
+export class SocketPageLine implements PageLine {
+  readonly #socket: Socket;
+  readonly #clock: Clock;
+  readonly #buffer = Buffer.allocUnsafeSlow(pagesHeadBytes + limits.blockBytes);
+  #filled = 0;
+  #pending: Pending | undefined;
+  /** The timer also keeps the process alive during a request, which the socket does not. */
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(socket: Socket, clock: Clock) {
+    this.#socket = socket;
+    this.#clock = clock;
+    socket.on('close', () => this.#fail('unreachable'));
+  }
+
+  get isOpen(): boolean {
+    return !this.#socket.destroyed;
+  }
+
+  /** Where the next bytes belong. */
+  get room(): Uint8Array {
+    return this.#filled === 0 ? this.#buffer : this.#buffer.subarray(this.#filled);
+  }
+
+  read(request: PagesRequest): Promise<Uint8Array | undefined> {
+    return new Promise((resolve, reject) => {
+      const dueMs = this.#clock.monotonicMs() + limits.pagesLateMs;
+      this.#pending = { bytes: request.end - request.start, dueMs, resolve, reject };
+      this.#cancelTimer ??= this.#clock.schedule(limits.pagesLateMs, () => this.#checkDeadline());
+      this.#socket.write(encodePagesRequest(request));
+    });
+  }
+
+  /** So many bytes came into `room`. */
+  take(length: number): void {
+    const pending = this.#pending;
+    this.#filled += length;
+    const pages = pending === undefined ? 'wrong' : parsePages(this.#buffer, this.#filled);
+    if (pages === 'incomplete') return;
+    this.#filled = 0;
+    if (pages === 'wrong' || (pages.length > 0 && pages.length !== pending?.bytes)) {
+      this.#fail('bad-answer');
+      return;
+    }
+    this.#pending = undefined;
+    pending?.resolve(pages.length === 0 ? undefined : pages);
+  }
+
+  #checkDeadline(): void {
+    this.#cancelTimer = undefined;
+    if (this.#pending === undefined) return;
+    const leftMs = this.#pending.dueMs - this.#clock.monotonicMs();
+    if (leftMs <= 0) this.#fail('timeout');
+    else this.#cancelTimer = this.#clock.schedule(leftMs, () => this.#checkDeadline());
+  }
+
+  #fail(code: 'unreachable' | 'timeout' | 'bad-answer'): void {
+    this.#socket.destroy();
+    this.#cancelTimer?.();
+    this.#pending?.reject(new OffshoreError(code));
+    this.#pending = undefined;
+  }
+}
