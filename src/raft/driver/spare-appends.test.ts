@@ -5,9 +5,19 @@ import { limits } from '../../base/limits.ts';
 import type { ConfState, Message } from '../core/types.ts';
 import { SpareAppends } from './spare-appends.ts';
 
-const append = (to: number, index: number, type = 'normal') =>
-  ({ type: 'MsgApp', to, term: 1, index: index - 1, entries: [{ type }] }) as unknown as Message;
-const names = (messages: readonly Message[]) => messages.map(({ to, index }) => `${index + 1}>${to}`).join(' ');
+const append = (to: number, index: number, type = 'normal', bytes = 0) =>
+  ({
+    type: 'MsgApp',
+    to,
+    term: 1,
+    index: index - 1,
+    commit: index - 1,
+    entries: [{ type, data: new Uint8Array(bytes) }],
+  }) as unknown as Message;
+const names = (messages: readonly Message[]) =>
+  messages
+    .map(({ to, index, entries }) => `${index + 1}${'+'.repeat(Math.max(0, entries.length - 1))}>${to}`)
+    .join(' ');
 
 /** Tracker 1 leads, and tracker 4 is a learner. Entry 10 was sent to all. */
 function afterFirstEntry(...responders: number[]) {
@@ -33,7 +43,8 @@ test('the slower follower gets entries later and in order, and then takes over i
   const { clock, late, propose, respond } = afterFirstEntry(3, 2);
   assert.equal([propose(11), propose(12)], ['11>3', '12>3']);
   await clock.advance(limits.spareAppendMs);
-  assert.is(names(late), '11>2 12>2');
+  assert.is(names(late), '11+>2');
+  assert.is(late[0]?.commit, 11);
   assert.is(propose(13), '13>2 13>3');
   respond(2, 13);
   assert.is(propose(14), '14>2');
@@ -45,7 +56,7 @@ test('any other message takes the held entries along, ahead of it', () => {
   const read = { type: 'MsgReadIndexResp', to: 2, index: 98, entries: [] } as unknown as Message;
   assert.is(names(appends.pass([read])), '11>2 99>2');
   propose(12);
-  assert.is(propose(13, 'conf-change-v2'), '12>2 13>2 13>3');
+  assert.is(propose(13, 'conf-change-v2'), '12+>2 13>3');
 });
 
 test('a follower that catches up does not wait, and does not win by its old entries', async () => {
@@ -55,6 +66,14 @@ test('a follower that catches up does not wait, and does not win by its old entr
   appends.pass([append(2, 5)]);
   respond(2, 5);
   assert.is(propose(11), '11>2 11>3');
+});
+
+test('held appends are joined only where they continue each other, and up to the size of a message', () => {
+  const { appends } = afterFirstEntry(3);
+  const half = limits.messageBytesMax / 2;
+  const messages = [append(2, 4), append(2, 6), append(2, 7, 'normal', half), append(2, 8, 'normal', half)];
+  appends.pass([append(2, 11)]);
+  assert.is(names(appends.pass(messages)), '11>2 4>2 6+>2 8>2');
 });
 
 test.run();

@@ -5,6 +5,7 @@
 import type { CancelTimer, Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { ConfState, Message } from '../core/types.ts';
+import { entryBytes } from './log-blocks.ts';
 
 export interface SpareAppendsDeps {
   readonly clock: Clock;
@@ -45,15 +46,17 @@ export class SpareAppends {
       this.#last = { term, index };
       if (this.#race?.term !== term || nowMs - this.#race.beganMs >= limits.spareAppendMs) {
         this.#race = { term, index, beganMs: nowMs, winners: [] };
-        return [...this.#takeHeld(), ...messages];
+        return joinAppends([...this.#takeHeld(), ...messages]);
       }
     }
     const urgent = new Set(messages.filter((message) => !this.#mayWait(message, fresh)).map(({ to }) => to));
     const all = [...this.#held, ...messages];
     this.#held = all.filter(({ to }) => !urgent.has(to));
     if (this.#held.length > 0)
-      this.#cancelFlush ??= this.#deps.clock.schedule(limits.spareAppendMs, () => this.#deps.send(this.#takeHeld()));
-    return all.filter(({ to }) => urgent.has(to));
+      this.#cancelFlush ??= this.#deps.clock.schedule(limits.spareAppendMs, () =>
+        this.#deps.send(joinAppends(this.#takeHeld())),
+      );
+    return joinAppends(all.filter(({ to }) => urgent.has(to)));
   }
 
   heard({ type, from, term, index, reject }: Message): void {
@@ -95,6 +98,34 @@ export class SpareAppends {
     this.#cancelFlush = undefined;
     return held;
   }
+}
+
+/** Appends to one follower that continue each other become one message, which costs it one step and one response. */
+function joinAppends(messages: readonly Message[]): readonly Message[] {
+  const joined: Message[] = [];
+  /** The last message to each follower. */
+  const latest = new Map<number, { readonly at: number; readonly bytes: number }>();
+  for (const message of messages) {
+    const bytes = message.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+    const before = latest.get(message.to);
+    const first = before && joined[before.at];
+    if (
+      before !== undefined &&
+      first !== undefined &&
+      continues(message, first) &&
+      before.bytes + bytes <= limits.messageBytesMax
+    ) {
+      joined[before.at] = { ...first, commit: message.commit, entries: [...first.entries, ...message.entries] };
+      latest.set(message.to, { at: before.at, bytes: before.bytes + bytes });
+    } else latest.set(message.to, { at: joined.push(message) - 1, bytes });
+  }
+  return joined;
+}
+
+function continues(next: Message, first: Message): boolean {
+  return (
+    first.type === 'MsgApp' && next.type === 'MsgApp' && next.term === first.term && next.index === lastIndexOf(first)
+  );
 }
 
 function lastIndexOf({ index, entries }: Message): number {
