@@ -157,7 +157,7 @@ export class ClusterMount {
       case 'bad-name': throw new Refused(call.wish === 'find' ? 'ENOENT' : 'EILSEQ');
       case 'unknown': throw new Refused('ENOSYS');
       case 'space': return [spaceAnswer(await names.space(signal))];
-      case 'read': return files.read(call.handle, { start: call.offset, end: call.offset + call.bytes }, signal);
+      case 'read': return await files.read(call.handle, { start: call.offset, end: call.offset + call.bytes }, signal);
       case 'write': await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
       case 'flush': await files.flush(call.handle, request.thread).finally(() => this.#locks.closed(request.node, call.owner)); return [];
       case 'sync': await files.sync(call.handle); return [];
@@ -222,7 +222,7 @@ export class ClusterMount {
   async #create(parent: KernelNode, call: Extract<KernelCall, { kind: 'create' }>, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
     try {
       const sight = await this.#names.makeFile(parent, call, caller);
-      return [this.#sightAnswer(sight), openAnswer(await this.#files.openNew(this.#node(sight.node), call.open))];
+      return [this.#sightAnswer(sight), openAnswer(await this.#files.openNew(this.#node(sight.node), call.open, call.isWriteOnly ? 'direct' : 'cached'))];
     } catch (error) {
       if (!isOffshoreError(error, 'exists') || call.open.existing === 'refused') throw error;
       const sight = await this.#names.lookup(parent, call.name, signal);

@@ -4,9 +4,9 @@
 import { unreachable } from '../base/assert.ts';
 import { messageOf, OffshoreError } from '../base/errors.ts';
 import type { NodeInfo } from '../model/node-info.ts';
-import { programKindOf } from './core/answer.ts';
+import { invalidateInode, programKindOf } from './core/answer.ts';
 import type { KernelNode } from './core/node-table.ts';
-import { keepCache } from './core/protocol.ts';
+import { directIo, keepCache } from './core/protocol.ts';
 import type { KernelCall, OpenWish } from './core/request.ts';
 import type { MountContext } from './mount-context.ts';
 import { OpenFile } from './open-file.ts';
@@ -16,7 +16,11 @@ import { hasSameBeginning } from './same-beginning.ts';
 interface Handle {
   readonly file: OpenFile;
   readonly wish: OpenWish;
+  readonly io: HandleIo;
 }
+
+/** `direct`: its writes bypass the kernel's pages. */
+type HandleIo = 'direct' | 'cached';
 
 export class FileCalls {
   readonly #context: MountContext;
@@ -69,9 +73,12 @@ export class FileCalls {
     });
   }
 
-  /** Of a file that was made just now, and is empty. */
-  async openNew(node: KernelNode, wish: OpenWish): Promise<{ readonly handle: number; readonly flags: number }> {
-    return this.#entered(node, wish, async () => 0);
+  /**
+   * Of a file that was made just now, and is empty. `direct` suits a handle that cannot read: through its pages the kernel splits every unaligned
+   * write in two requests, and sends a third one before the first write.
+   */
+  async openNew(node: KernelNode, wish: OpenWish, io: HandleIo = 'cached'): Promise<{ readonly handle: number; readonly flags: number }> {
+    return this.#entered(node, wish, async () => (io === 'direct' ? directIo : 0), io);
   }
 
   /**
@@ -106,16 +113,18 @@ export class FileCalls {
     return true;
   }
 
-  async read(handle: number, range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<readonly Uint8Array[]> {
+  read(handle: number, range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<readonly Uint8Array[]> {
     return this.#handle(handle).file.read(range, signal);
   }
 
   async write(handle: number, write: Pick<Extract<KernelCall, { kind: 'write' }>, 'offset' | 'data' | 'origin' | 'privileges'>, writer: number): Promise<void> {
-    const { file, wish } = this.#handle(handle);
+    const { file, wish, io } = this.#handle(handle);
     if (write.privileges === 'killed') await file.killPrivileges();
     const at = await file.write(wish.writes === 'appended' && write.origin === 'program' ? 'end' : write.offset, write.data, writer);
     // The kernel thought that the file was shorter or longer, and has its pages accordingly.
     if (at !== write.offset) void this.#context.forgetPages(file.node, 0);
+    // Not behind other notices: one of those may wait for a lock that this write holds.
+    if (io === 'direct' && file.hasPages) await this.#context.deps.device.notify(invalidateInode(file.node.id, write.offset));
   }
 
   async resize(node: KernelNode, bytes: number): Promise<void> {
@@ -123,7 +132,7 @@ export class FileCalls {
     const { handle } = await this.#entered(node, { access: 'write', writes: 'placed', content: 'kept', existing: 'taken' }, async (file) => {
       await file.resize(bytes);
       return 0;
-    });
+    }, 'direct');
     await this.release(handle);
   }
 
@@ -193,13 +202,14 @@ export class FileCalls {
     return true;
   }
 
-  async #entered(node: KernelNode, wish: OpenWish, enter: (file: OpenFile) => Promise<number>): Promise<{ readonly handle: number; readonly flags: number }> {
+  async #entered(node: KernelNode, wish: OpenWish, enter: (file: OpenFile) => Promise<number>, io: HandleIo = 'cached'): Promise<{ readonly handle: number; readonly flags: number }> {
     const file = this.#files.get(node) ?? new OpenFile(node, this.#context, this.#blocks);
     this.#files.set(node, file);
     count(file, wish, 1);
     if (wish.access === 'write') file.writing += 1;
     const handle = (this.#last += 1);
-    this.#handles.set(handle, { file, wish });
+    this.#handles.set(handle, { file, wish, io });
+    file.hasPages ||= io === 'cached';
     try {
       return { handle, flags: await enter(file) };
     } catch (error) {

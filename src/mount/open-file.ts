@@ -40,6 +40,8 @@ export class OpenFile implements DraftOwner {
   writers = 0;
   /** Writers that have not closed it yet; the others are having their bytes published. */
   writing = 0;
+  /** It was opened by a handle that uses the kernel's pages. */
+  hasPages = false;
 
   constructor(node: KernelNode, context: MountContext, blocks: ReadBlocks) {
     this.node = node;
@@ -95,7 +97,7 @@ export class OpenFile implements DraftOwner {
     });
   }
 
-  async read(range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<readonly Uint8Array[]> {
+  read(range: { readonly start: number; readonly end: number }, signal: AbortSignal): Promise<readonly Uint8Array[]> {
     if (this.#draft !== undefined) return this.#turn(async () => (this.#draft === undefined ? this.#readShown(range, signal) : [await this.#draft.read(range)]));
     return this.#readShown(range, signal);
   }

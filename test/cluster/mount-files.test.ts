@@ -1,5 +1,6 @@
 // Several programs use one file on a mount as they would on a local disk. `npm run mount-files` plays many more seeds.
 
+import { open } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { KiB, limits } from '../../src/base/limits.ts';
@@ -26,6 +27,20 @@ if (why === undefined) {
     } finally {
       await client.close();
     }
+  });
+
+  test('a reader sees at once what is written to a new file that was opened only for writing', async () => {
+    await mounted.whileMounted([], async (mnt) => {
+      await using writer = await open(`${mnt}/log`, 'wx');
+      await writer.write('first');
+      await using reader = await open(`${mnt}/log`, 'r');
+      const read = async () => (await reader.read({ position: 0 })).buffer.toString().replace(/\0+$/, '');
+      assert.is(await read(), 'first');
+      await writer.write(' second');
+      assert.is(await read(), 'first second');
+      await writer.write('F', 0);
+      assert.is(await read(), 'First second');
+    });
   });
 
   test('a sparse file of a terabyte is made, written and read at once, and 4 TiB is the limit', async () => {

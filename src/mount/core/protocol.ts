@@ -27,11 +27,13 @@ export const lockAbilities = { record: 1 << 1, flock: 1 << 10 } as const;
 /** Bits of `valid` in a change of attributes. */
 export const changed = { mode: 1 << 0, uid: 1 << 1, gid: 1 << 2, size: 1 << 3, atime: 1 << 4, mtime: 1 << 5, atimeNow: 1 << 7, mtimeNow: 1 << 8, killPrivileges: 1 << 11 } as const;
 
-export const openFlags = { accessMode: 3, exclusive: 0o200, truncate: 0o1000, append: 0o2000 } as const;
+export const openFlags = { accessMode: 3, writeOnly: 1, exclusive: 0o200, truncate: 0o1000, append: 0o2000 } as const;
 /** Beside the flags of an open that drops the content: whoever asks may not keep set-id bits. */
 export const openKillsPrivileges = 1 << 0;
 /** In the answer to `open`: pages of the file that the kernel has are still right. */
 export const keepCache = 1 << 1;
+/** Likewise: reads and writes by this handle bypass the kernel's pages. */
+export const directIo = 1 << 0;
 export const renameFlags = { never: 1, exchange: 2 } as const;
 /** Flags of a write. From the page cache, it says where the bytes belong, however the file was opened. */
 export const writeIsCached = 1 << 0;

@@ -22,7 +22,7 @@ export type KernelCall =
   | { readonly kind: 'rename'; readonly name: string; readonly newParent: number; readonly newName: string; readonly flags: number }
   | { readonly kind: 'link'; readonly target: number; readonly name: string }
   | { readonly kind: 'open'; readonly open: OpenWish; readonly privileges: 'kept' | 'killed' }
-  | { readonly kind: 'create'; readonly name: string; readonly mode: number; readonly open: OpenWish; readonly privileges: 'kept' | 'killed' }
+  | { readonly kind: 'create'; readonly name: string; readonly mode: number; readonly open: OpenWish; readonly isWriteOnly: boolean; readonly privileges: 'kept' | 'killed' }
   | { readonly kind: 'read'; readonly handle: number; readonly offset: number; readonly bytes: number }
   /** `origin`: a program called write(2), or the kernel writes pages back that a program changed through a memory map. */
   | { readonly kind: 'write'; readonly handle: number; readonly offset: number; readonly data: Uint8Array; readonly origin: 'program' | 'page-cache'; readonly privileges: 'kept' | 'killed' }
@@ -103,7 +103,7 @@ function parseCall(opcode: number, node: number, body: Fields): KernelCall {
     case opcodes.rename2: return named(body.texts(16, 2), ([name, newName]) => ({ kind: 'rename', name, newParent: body.long(0), newName, flags: body.int(8) }));
     case opcodes.link: return named(body.texts(8, 1), ([name]) => ({ kind: 'link', target: body.long(0), name }));
     case opcodes.open: return { kind: 'open', open: parseOpen(body.int(0)), privileges: privilegesOf(body.int(4) & openKillsPrivileges) };
-    case opcodes.create: return named(body.texts(16, 1), ([name]) => ({ kind: 'create', name, mode: body.int(4), open: parseOpen(body.int(0)), privileges: privilegesOf(body.int(12) & openKillsPrivileges) }));
+    case opcodes.create: return named(body.texts(16, 1), ([name]) => ({ kind: 'create', name, mode: body.int(4), open: parseOpen(body.int(0)), isWriteOnly: (body.int(0) & openFlags.accessMode) === openFlags.writeOnly, privileges: privilegesOf(body.int(12) & openKillsPrivileges) }));
     case opcodes.read: return { kind: 'read', handle: body.long(0), offset: body.long(8), bytes: body.int(16) };
     case opcodes.write: return {
       kind: 'write', handle: body.long(0), offset: body.long(8), data: body.bytes(headerBytes.write, body.int(16)),
