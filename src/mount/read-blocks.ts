@@ -60,9 +60,13 @@ export class ReadBlocks {
     return parts;
   }
 
+  #isPaged({ bytes }: RemoteFile['node']): boolean {
+    return this.#cache === undefined && bytes >= limits.mountPagedFileBytesMin;
+  }
+
   /** In a large file most blocks are read only once, and the kernel caches the pages. A second read fetches the block. */
   #isFirstTouch({ node }: RemoteFile, block: number): boolean {
-    if (this.#cache !== undefined || node.bytes < limits.mountPagedFileBytesMin) return false;
+    if (!this.#isPaged(node)) return false;
     const name = `${node.ino} ${block}`;
     if (this.#touched.has(name) || this.#versions.get(keyOf(node))?.pieces.has(block) === true) return false;
     if (this.#touched.size >= limits.mountTouchedBlocksMax) this.#touched.clear();
@@ -112,6 +116,8 @@ export class ReadBlocks {
   }
 
   async #bytesOf(file: RemoteFile, range: { readonly start: number; readonly end: number }): Promise<Uint8Array> {
+    const block = range.end - range.start <= blockBytes && this.#isPaged(file.node) ? await file.readPages?.(range, this.#signal) : undefined;
+    if (block !== undefined) return block;
     const parts: Uint8Array[] = [];
     const cached = this.#cache === undefined ? {} : { cache: this.#cache };
     for await (const part of file.read(range, { signal: this.#signal, fetch: 'blocks', ...cached })) parts.push(part);

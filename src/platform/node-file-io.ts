@@ -120,6 +120,10 @@ class NodeFileHandle implements FileHandle {
     return bytes;
   }
 
+  readNow(offset: number, length: number): Uint8Array | undefined {
+    return this.#direct().readNow(offset, length);
+  }
+
   async write(offset: number, parts: readonly Uint8Array[], caching: Caching = 'cache'): Promise<void> {
     // Where an fdatasync is due anyway, writing through would flush the disk twice.
     if (caching === 'write-through' && this.#changesSynced === this.#changes) {

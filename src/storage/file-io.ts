@@ -9,6 +9,8 @@ export type Caching = 'cache' | 'bypass' | 'write-through';
 export interface FileHandle {
   /** Exactly `length` bytes from `offset`, fewer only at the end of the file. */
   read(offset: number, length: number, caching?: Caching): Promise<Uint8Array>;
+  /** A short `bypass` read that blocks. Undefined unless the disk has just been quick, and gives all the bytes. */
+  readNow?(offset: number, length: number): Uint8Array | undefined;
   /** Writes all parts one after the other from `offset`. */
   write(offset: number, parts: readonly Uint8Array[], caching?: Caching): Promise<void>;
   /** fdatasync. After a failure the handle must not be used again. */

@@ -182,7 +182,7 @@ test('pages need a ticket for this seeder, and a malformed request closes their 
   const malformed = [
     request(5, 5),
     request(0, 65_537),
-    request(0, 9, 0),
+    request(0, 9, 0 as typeof code),
     Buffer.concat([request(0, 9), request(0, 9)]),
   ];
   for (const each of malformed) assert.is(await pagesFor(each), 'closed');

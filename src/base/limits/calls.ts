@@ -96,6 +96,11 @@ export const callLimits = {
   pageBytes: 4 * KiB,
   /** Shorter reads and writes go through the page cache. */
   directBytesMin: 512 * KiB,
+  /** After a direct read of a segment that took at most this long, pages that are wanted within the gap are read on the main thread. */
+  quickReadMsMax: 1,
+  quickReadGapMsMax: 200,
+  /** Index rows that a seeder keeps decoded for page reads, until the index changes. */
+  pageRowsMax: 1024,
   /** Rows of such shorter chunks that wait for the next batch of a seeder's index. It bounds what a start must replay. */
   deferredIndexRowsMax: 64,
   /** Long reads that a seeder remembers. One that is repeated goes through the page cache, and stays there. */

@@ -188,11 +188,11 @@ class ChunkedFile implements RemoteFile {
     const { chunkBytes, copiesCode: classCode } = this.#pages;
     if (classCode === undefined) return undefined;
     const offset = start - (start % chunkBytes);
-    const entry = await this.#pages.entry(offset / chunkBytes, signal);
+    const entry = this.#pages.peek(offset / chunkBytes) ?? (await this.#pages.entry(offset / chunkBytes, signal));
     if (entry.kind === 'hole' || end > offset + entry.bytes) return undefined;
     const request = { classCode, chunk: entry.chunk, start: start - offset, end: end - offset };
     const { bandwidth, reader } = this.#deps;
-    if (!bandwidth.isLimited) return reader.pages.read(request, signal);
+    if (!bandwidth.isLimited) return await reader.pages.read(request, signal);
     return bandwidth.run({ bytes: end - start, direction: 'down' }, signal, () => reader.pages.read(request, signal));
   }
 

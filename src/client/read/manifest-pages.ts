@@ -17,7 +17,14 @@ export type ChunkedContent = Extract<ManifestAnswer['content'], { kind: 'chunked
 export type BundledContent = Extract<ManifestAnswer['content'], { kind: 'bundled' }>;
 type Page = readonly ManifestEntry[];
 
-const goneCodes: ReadonlySet<ErrorCodeName> = new Set(['pruned', 'not-found', 'precondition-failed', 'is-a-directory', 'not-a-directory', 'symlink-in-path']);
+const goneCodes: ReadonlySet<ErrorCodeName> = new Set([
+  'pruned',
+  'not-found',
+  'precondition-failed',
+  'is-a-directory',
+  'not-a-directory',
+  'symlink-in-path',
+]);
 
 /** What a tracker says when the version of an open file is not there any more. */
 export function isGone(error: unknown, { showsPast }: Pick<TrackerClient, 'showsPast'>): boolean {
@@ -36,7 +43,15 @@ export class ManifestPages {
   readonly #kept = new Map<number, Page>();
   readonly #fetches = new Coalesce<number, void>();
 
-  constructor(options: { readonly path: string; readonly follow?: 'none' | undefined; readonly node: NodeInfo; readonly content: ChunkedContent }, deps: { readonly trackers: TrackerClient }) {
+  constructor(
+    options: {
+      readonly path: string;
+      readonly follow?: 'none' | undefined;
+      readonly node: NodeInfo;
+      readonly content: ChunkedContent;
+    },
+    deps: { readonly trackers: TrackerClient },
+  ) {
     this.#path = options.path;
     this.#follow = options.follow;
     this.#node = options.node;
@@ -55,6 +70,12 @@ export class ManifestPages {
     return this.#content.storageClass;
   }
 
+  /** The same as `entry`, if its page is here. */
+  peek(number: number): ManifestEntry | undefined {
+    const { page, entry } = pageOfChunk(number);
+    return this.#kept.get(page)?.[entry];
+  }
+
   /** The entry of the chunk with this number. */
   async entry(number: number, signal: AbortSignal): Promise<ManifestEntry> {
     const { page: pageNumber, entry } = pageOfChunk(number);
@@ -64,8 +85,12 @@ export class ManifestPages {
 
   /** Throws `changed` when the version is not there any more. Answers where a small file is that shares a chunk by now. */
   async check(signal: AbortSignal): Promise<BundledContent | undefined> {
-    const { node, content } = await this.#read({ path: this.#path, follow: this.#follow, version: this.#node.version, page: 0, pages: 1, bundled: 'too' }, signal);
-    if (node.version !== this.#node.version || content.kind === 'inline') throw new OffshoreError('changed', { path: this.#path });
+    const { node, content } = await this.#read(
+      { path: this.#path, follow: this.#follow, version: this.#node.version, page: 0, pages: 1, bundled: 'too' },
+      signal,
+    );
+    if (node.version !== this.#node.version || content.kind === 'inline')
+      throw new OffshoreError('changed', { path: this.#path });
     return content.kind === 'bundled' ? content : undefined;
   }
 
@@ -79,18 +104,30 @@ export class ManifestPages {
   }
 
   async #fetch(number: number, signal: AbortSignal): Promise<void> {
-    const query = { path: this.#path, follow: this.#follow, version: this.#node.version, page: number, pages: limits.manifestPagesPerRead };
+    const query = {
+      path: this.#path,
+      follow: this.#follow,
+      version: this.#node.version,
+      page: number,
+      pages: limits.manifestPagesPerRead,
+    };
     const answer = await this.#read(query, signal);
     const { content } = answer;
-    if (answer.node.version !== this.#node.version || content.kind !== 'chunked') throw new OffshoreError('changed', { path: this.#path });
+    if (answer.node.version !== this.#node.version || content.kind !== 'chunked')
+      throw new OffshoreError('changed', { path: this.#path });
     this.#keep(content);
   }
 
-  async #read(query: Readonly<Record<string, string | number | undefined>>, signal: AbortSignal): Promise<ManifestAnswer> {
+  async #read(
+    query: Readonly<Record<string, string | number | undefined>>,
+    signal: AbortSignal,
+  ): Promise<ManifestAnswer> {
     try {
       return await this.#trackers.read('manifest', query, manifestAnswer, signal);
     } catch (error) {
-      throw isGone(error, this.#trackers) ? new OffshoreError('changed', { path: this.#path }, { cause: error }) : error;
+      throw isGone(error, this.#trackers)
+        ? new OffshoreError('changed', { path: this.#path }, { cause: error })
+        : error;
     }
   }
 
@@ -98,7 +135,8 @@ export class ManifestPages {
     content.pages.forEach((page, i) => {
       const number = content.firstPage + i;
       const at = { page: number, fileBytes: this.#node.bytes, chunkBytes: this.#content.chunkBytes };
-      if (!isRegularPage(page, at)) throw new OffshoreError('bad-answer', { path: this.#path, page: number, reason: 'irregular manifest' });
+      if (!isRegularPage(page, at))
+        throw new OffshoreError('bad-answer', { path: this.#path, page: number, reason: 'irregular manifest' });
       this.#kept.set(number, page);
     });
     for (const number of this.#kept.keys()) {

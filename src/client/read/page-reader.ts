@@ -11,7 +11,7 @@ import { SeederAffinity } from '../wire/seeder-affinity.ts';
 import type { SeederClient } from '../wire/seeder-client.ts';
 
 export interface PageReaderDeps {
-  readonly layouts: Pick<LayoutCache, 'peek'>;
+  readonly layouts: Pick<LayoutCache, 'peek' | 'current'>;
   readonly seeders: Pick<SeederClient, 'openPageLine' | 'blame'>;
   readonly clock: Clock;
   /** The seeder that ranks first for a chunk. */
@@ -41,8 +41,8 @@ export class PageReader {
 
   async read(request: PagesRequest, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const { layouts, seeders, clock, best } = this.#deps;
-    const layout = layouts.peek();
-    const seeder = layout && (this.#preferredFor(request, layout) ?? best(request, layout));
+    const layout = layouts.peek() ?? (await layouts.current(signal));
+    const seeder = this.#preferredFor(request, layout) ?? best(request, layout);
     if (seeder === undefined) return undefined;
     const lines = this.#linesTo(seeder);
     if (lines.busy >= limits.pageLinesMax) return undefined;

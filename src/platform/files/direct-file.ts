@@ -1,9 +1,10 @@
 // Reads and writes whole pages of an open file past the page cache (O_DIRECT), through a second descriptor.
 // Where the system or the file system cannot, it says so, and the caller uses the page cache as usual.
 
-import { constants } from 'node:fs';
+import { constants, readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
+import type { ByteRange } from '../../base/byte-range.ts';
 import { limits } from '../../base/limits.ts';
 import { errnoCodeOf } from '../errno-code.ts';
 import { reopen } from './reopen.ts';
@@ -21,6 +22,8 @@ export function pageEnd(offset: number): number {
 export class DirectFile {
   readonly #opened: Promise<FileHandle | undefined>;
   #isRefused = false;
+  /** Set while the disk counts as awake and quick. */
+  #quick: { readonly fd: number; readonly untilMs: number } | undefined;
 
   /** `flags`: the access mode of `file`. */
   constructor(file: FileHandle, flags: number) {
@@ -31,10 +34,30 @@ export class DirectFile {
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
     const from = pageStart(offset);
     const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
-    const bytesRead = await this.#try(async (file) => (await file.read(pages, 0, pages.length, from)).bytesRead);
-    if (from + bytesRead >= offset + length) return pages.subarray(offset - from, offset - from + length);
-    chunkBuffers.giveBack(pages);
-    return undefined;
+    const bytesRead = await this.#try(async (file) => {
+      const startMs = performance.now();
+      const read = await file.read(pages, 0, pages.length, from);
+      this.#noteRead(file.fd, startMs);
+      return read.bytesRead;
+    });
+    return partOf(pages, bytesRead, { start: offset - from, end: offset - from + length });
+  }
+
+  /** The same on this thread, if the last read was quick and recent. Handing it to another would take as long as the disk. */
+  readNow(offset: number, length: number): Uint8Array | undefined {
+    const startMs = performance.now();
+    if (this.#quick === undefined || startMs > this.#quick.untilMs) return undefined;
+    const { fd } = this.#quick;
+    const from = pageStart(offset);
+    const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
+    try {
+      const bytesRead = readSync(fd, pages, 0, pages.length, from);
+      this.#noteRead(fd, startMs);
+      return partOf(pages, bytesRead, { start: offset - from, end: offset - from + length });
+    } catch {
+      this.#quick = undefined;
+      return undefined;
+    }
   }
 
   /** `offset` and `length` are whole pages, and `parts` have at least so many bytes. Returns how many were written. */
@@ -54,7 +77,14 @@ export class DirectFile {
   }
 
   async close(): Promise<void> {
+    this.#quick = undefined;
     await (await this.#opened)?.close();
+  }
+
+  #noteRead(fd: number, startMs: number): void {
+    const endMs = performance.now();
+    this.#quick =
+      endMs - startMs <= limits.quickReadMsMax ? { fd, untilMs: endMs + limits.quickReadGapMsMax } : undefined;
   }
 
   /** Returns the bytes moved. EINVAL means that the device needs another alignment, so it is not asked again. */
@@ -69,4 +99,11 @@ export class DirectFile {
       return 0;
     }
   }
+}
+
+/** Undefined, and the buffer is given back, unless all of the range was read. */
+function partOf(pages: Uint8Array, bytesRead: number, { start, end }: ByteRange): Uint8Array | undefined {
+  if (bytesRead >= end) return pages.subarray(start, end);
+  chunkBuffers.giveBack(pages);
+  return undefined;
 }

@@ -26,6 +26,7 @@ export class ChunkReads {
   readonly #deps: ChunkReadsDeps;
   /** Whole reads that found a chunk intact; written with the next upkeep. */
   readonly #notes = new Map<string, Verified>();
+  #rows = { version: -1, byKey: new Map<string, HeldChunk['row'] | undefined>() };
 
   constructor(deps: ChunkReadsDeps) {
     this.#deps = deps;
@@ -52,13 +53,23 @@ export class ChunkReads {
   }
 
   async readPages(key: ChunkKey, range: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {
-    const row = this.#deps.index.get(key);
+    const { reader } = this.#deps;
+    const row = this.#cachedRow(key);
     if (row === undefined || row.verifiedMs === 0 || range.end > row.bytes) return undefined;
-    const blocks = await this.#deps.reader.body(row, range, 'mostly-once');
+    const blocks = reader.bodyNow(row, range) ?? await reader.body(row, range, 'mostly-once');
     if (blocks === undefined) return undefined;
     const pages = Buffer.from(blocks);
     chunkBuffers.giveBack(blocks);
     return pages;
+  }
+
+  #cachedRow(key: ChunkKey): HeldChunk['row'] | undefined {
+    const { index } = this.#deps;
+    if (this.#rows.version !== index.version || this.#rows.byKey.size >= limits.pageRowsMax) this.#rows = { version: index.version, byKey: new Map() };
+    const text = keyText(key);
+    const row = this.#rows.byKey.get(text) ?? index.get(key);
+    this.#rows.byKey.set(text, row);
+    return row;
   }
 
   async readUnchecked(key: ChunkKey, { start, end }: { readonly start: number; readonly end: number }): Promise<Uint8Array | undefined> {

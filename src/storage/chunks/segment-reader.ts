@@ -2,6 +2,7 @@
 // It never hands out a byte whose block does not match, and never writes.
 
 import { crc32 } from 'node:zlib';
+import type { ByteRange } from '../../base/byte-range.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { Caching, FileHandle, FileIo } from '../file-io.ts';
@@ -20,6 +21,7 @@ type Use = 'mostly-once';
 
 interface OpenFile {
   readonly handle: Promise<FileHandle>;
+  opened?: FileHandle;
   readers: number;
   /** Forgotten while it was read; the last reader closes it. */
   retired: boolean;
@@ -41,12 +43,15 @@ export class SegmentReader {
 
   /** The bytes from `start` to `end` of a body; undefined when they are damaged or cannot be read. */
   async body(place: BodyPlace, range: { readonly start: number; readonly end: number }, use?: Use): Promise<Uint8Array | undefined> {
-    const firstBlock = Math.floor(range.start / limits.blockBytes);
-    const from = firstBlock * limits.blockBytes;
-    const to = Math.min(place.bytes, Math.ceil(range.end / limits.blockBytes) * limits.blockBytes);
-    const bytes = await this.bytes(place.at.slot, place.at.offset + place.headBytes + from, to - from, use);
-    if (bytes.length !== to - from) return undefined;
-    return blocksMatch(bytes, place.blockCrcs.subarray(firstBlock)) ? bytes.subarray(range.start - from, range.end - from) : undefined;
+    const { offset, length } = blocksAround(place, range);
+    return verified(await this.bytes(place.at.slot, offset, length, use), place, range);
+  }
+
+  /** The same for a short range, without waiting for a thread. Undefined also when the disk is not known to be quick. */
+  bodyNow(place: BodyPlace, range: ByteRange): Uint8Array | undefined {
+    const { offset, length } = blocksAround(place, range);
+    const bytes = this.#open.get(place.at.slot)?.opened?.readNow?.(offset, length);
+    return bytes && verified(bytes, place, range);
   }
 
   /** Raw bytes of a segment, fewer where the file ends; none when the disk cannot give them. */
@@ -55,6 +60,7 @@ export class SegmentReader {
     const file = this.#use(slot);
     try {
       const handle = await file.handle;
+      file.opened = handle;
       return await handle.read(offset, length, this.#cachingOf(slot, offset, length, use)).catch(() => new Uint8Array(0));
     } catch (error) {
       this.#open.delete(slot);
@@ -115,6 +121,20 @@ export class SegmentReader {
     const handle = await file.handle.catch(() => undefined);
     await handle?.close();
   }
+}
+
+/** Where the whole blocks of a range are in their segment. */
+function blocksAround({ at, headBytes, bytes }: BodyPlace, { start, end }: ByteRange): { readonly offset: number; readonly length: number } {
+  const from = start - (start % limits.blockBytes);
+  return { offset: at.offset + headBytes + from, length: Math.min(bytes, Math.ceil(end / limits.blockBytes) * limits.blockBytes) - from };
+}
+
+/** The range within its blocks, if these are complete and intact. */
+function verified(blocks: Uint8Array, place: BodyPlace, range: ByteRange): Uint8Array | undefined {
+  const firstBlock = Math.floor(range.start / limits.blockBytes);
+  const from = firstBlock * limits.blockBytes;
+  const isIntact = blocks.length === blocksAround(place, range).length && blocksMatch(blocks, place.blockCrcs.subarray(firstBlock));
+  return isIntact ? blocks.subarray(range.start - from, range.end - from) : undefined;
 }
 
 /** True when every block of `bytes` has the CRC-32 at its place in `crcs`. */

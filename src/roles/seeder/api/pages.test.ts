@@ -25,7 +25,11 @@ test('a connection serves no pages once its ticket has expired', async () => {
     if (isExpired) throw new OffshoreError('ticket-refused');
     return { parties: ['user'] };
   };
-  const station = { isOpen: () => true, pace: { serve: (work) => work() }, store: { readPages: async () => pages } };
+  const station = {
+    isOpen: () => true,
+    pace: { serve: (work: () => unknown) => work() },
+    store: { readPages: async () => pages },
+  };
   const deps = {
     gate: { isClosed: () => true, identify },
     station: () => station,
