@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mkdir, must, newWorld, publish, type World } from '../../../test/mount-files/held-world.ts';
 import { patternBytes, readAll } from '../../../test/support/fake-client.ts';
+import { settle } from '../../../test/support/manual-clock.ts';
 import type { Ino } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import type { SmallFile } from '../../client/held-tree.ts';
@@ -108,6 +109,24 @@ test('a name is known to be absent only while the lease holds', async () => {
   );
   await files.end();
   assert.is(files.isKnownAbsent('/w/d/g'), false);
+});
+
+test('the next directories are listed ahead once a program has listed two in a row', async () => {
+  const { remote, files } = await newWorld();
+  await remote.run(
+    ['a', 'b', 'c', 'd'].map((name) => mkdir(`/w/${name}`)),
+    { signal },
+  );
+  await must(files, publish('/w/f'));
+  const listedAfter = async (path: string) => {
+    for await (const _ of files.list(path, signal));
+    await settle();
+    return remote.asked.filter((each) => each.startsWith('list /w/')).join(', ');
+  };
+  await listedAfter('/w');
+  assert.is(await listedAfter('/w/a'), 'list /w/a');
+  assert.is(await listedAfter('/w/b'), 'list /w/a, list /w/c, list /w/d, list /w/b');
+  assert.is(await listedAfter('/w/c'), 'list /w/a, list /w/c, list /w/d, list /w/b');
 });
 
 test.run();
