@@ -78,7 +78,7 @@ export const callLimits = {
 
   // Pooled buffers (src/async/chunk-buffers.ts). What is returned beyond the bound is left to the garbage collector.
   pooledBytesMin: 128 * KiB,
-  pooledFreeBytesMax: 48 * MiB,
+  pooledFreeBytesMax: 32 * MiB,
 
   /** Samples that wait to be handed to prom-client together. */
   metricSamplesMax: 256,

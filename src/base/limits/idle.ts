@@ -31,4 +31,10 @@ export const idleLimits = {
   /** Buffers that sockets have read into are collected after so many bytes. Those of small requests do not count. */
   socketGarbageBytesMax: 8 * MiB,
   socketGarbagePartBytesMin: 32 * KiB,
+  /** Both halves of V8's young generation together. */
+  youngGenerationBytesMax: 16 * MiB,
+  /** At an idle check, a busy node that has grown by so much returns free pages. It collects garbage first if it moves large bodies, and its heap allows a short pause. */
+  busyGrowthBytes: 16 * MiB,
+  busyBufferBytesMin: 32 * MiB,
+  busyHeapBytesMax: 96 * MiB,
 } as const;

@@ -1,5 +1,5 @@
 // Gives memory back to the system once a process has become idle: it empties pools and caches, collects garbage, and
-// has glibc return its free pages. Under load nothing is given back, since fresh pages are costly (docs/decisions/0288).
+// has glibc return its free pages. Under load only garbage is given back, since fresh pages are costly (docs/decisions/0288).
 
 import { setFlagsFromString } from 'node:v8';
 import { sleep } from '../../async/sleep.ts';
@@ -20,17 +20,28 @@ interface Ffi {
 /** Runs until `signal`. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
   let trim: ReturnType<typeof loadTrim>;
+  const returnFreePages = (): number => {
+    trim ??= loadTrim();
+    trim?.(0);
+    return process.memoryUsage.rss();
+  };
   let leanBytes = 0;
+  let collectedBytes = process.memoryUsage.rss();
   const periods = new IdlePeriods(readCpuTimes());
   while (!signal.aborted) {
     await sleep(limits.idleCheckMs, clock, signal).catch(() => undefined);
-    if (signal.aborted || periods.end(readCpuTimes()) === 'wait') continue;
-    if (process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes) continue;
-    await releaseSpareMemory();
-    await shrinkHeap(clock, signal);
-    trim ??= loadTrim();
-    trim?.(0);
-    leanBytes = process.memoryUsage.rss();
+    if (signal.aborted) return;
+    const bytes = process.memoryUsage.rss();
+    if (periods.end(readCpuTimes()) !== 'wait') {
+      if (bytes < leanBytes + limits.idleGrowthBytes) continue;
+      await releaseSpareMemory();
+      await shrinkHeap(clock, signal);
+      leanBytes = collectedBytes = returnFreePages();
+    } else if (bytes >= collectedBytes + limits.busyGrowthBytes) {
+      const { heapUsed, arrayBuffers } = process.memoryUsage();
+      if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) collectGarbage('all');
+      collectedBytes = returnFreePages();
+    }
   }
 }
 

@@ -22,6 +22,7 @@ import { mustBeMounted } from '../../platform/mounted-disk.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { onStopSignals } from '../../platform/process-signals.ts';
+import { boundYoungGeneration } from '../../platform/memory/young-generation.ts';
 import { tuneCompiler } from '../../platform/tune-compiler.ts';
 import { learnHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
@@ -110,6 +111,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
       for (const [at, each] of roles.entries()) if (await start(each, at) === 'failed') return;
       // Only now, so that code which runs once at the start is not optimized.
       tuneCompiler(roles.every(({ role }) => role === 'seeder') ? 'as-usual' : 'early');
+      boundYoungGeneration();
     })();
   });
 }
