@@ -1,0 +1,45 @@
+// The server's end of a connection for page frames. A malformed or pipelined request closes it, and so does a peer that
+// stays silent or does not take its responses.
+
+import type { Socket } from 'node:net';
+import { limits } from '../../base/limits.ts';
+import {
+  encodePages,
+  pagesProtocol,
+  type PagesRequest,
+  pagesRequestBytes,
+  parsePagesRequest,
+} from '../../protocol/page-frame.ts';
+
+export interface PageConnectionDeps {
+  /** No bytes if the pages cannot be served. A rejection closes the connection. */
+  readonly read: (request: PagesRequest) => Promise<Uint8Array>;
+  readonly onSent: (pages: Uint8Array) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+const noBytes: Buffer = Buffer.alloc(0);
+
+/** Takes over a socket that has asked for the upgrade. */
+export function servePageFrames(socket: Socket, { read, onSent, onError }: PageConnectionDeps): void {
+  let received = noBytes;
+  const destroy = (): void => void socket.destroy();
+  const respond = (pages: Uint8Array): void => {
+    received = noBytes;
+    socket.write(encodePages(pages));
+    onSent(pages);
+  };
+  const fail = (error: unknown): void => {
+    destroy();
+    onError(error);
+  };
+  socket.setTimeout(limits.serverKeepAliveMs, destroy).on('end', destroy);
+  socket.on('data', (part: Buffer) => {
+    received = received.length === 0 ? part : Buffer.concat([received, part]);
+    if (received.length < pagesRequestBytes) return;
+    const request = parsePagesRequest(received);
+    if (request === undefined || socket.writableLength > limits.socketBufferBytes) destroy();
+    else read(request).then(respond, fail);
+  });
+  socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${pagesProtocol}\r\n\r\n`);
+}
