@@ -14,7 +14,7 @@ export const layers = {
   core: { imports: [...ground, 'core'], node: [] },
   async: { imports: ground, node: [] },
   observe: { imports: ground, node: [] },
-  protocol: { imports: ground, node: ['zlib', ] },
+  protocol: { imports: ground, node: ['zlib'] },
   config: { imports: [...ground, 'core'], node: [] },
   security: { imports: ground, node: ['crypto'] },
   storage: { imports: [...ground, 'async', 'observe', 'core', 'erasure'], node: ['crypto', 'zlib'] },
