@@ -272,12 +272,14 @@ test('a frame that stops in the middle gives its buffer back, and its chunk come
 test('a seeder that hangs does not hold up others, and is given up in time', () =>
   onStage(
     async ({ world, lines, two, store }) => {
-      two.store.put = () => new Promise(() => undefined);
+      let resume: (() => void) | undefined;
+      two.store.put = () => new Promise((resolve) => (resume = resolve));
       assert.equal([...(await store(bodyOf(2)))].sort(), ['s1', 's3']);
+      await until('the seeder hangs', () => resume !== undefined);
       assert.ok(lines.to('http://s2') !== undefined);
       await world.clock.advance(limits.requestTimeoutMs);
       await until('the connection is closed', () => lines.to('http://s2') === undefined);
-      two.store.put = () => Promise.resolve();
+      resume?.();
     },
     undefined,
     [1, 2, 3],
