@@ -82,8 +82,8 @@ export const chunkBugs: readonly PlantedBug[] = [
   {
     id: 'damage-is-served', what: 'A seeder does not compare the blocks that it reads with their checksums.',
     file: 'src/storage/chunks/segment-reader.ts',
-    find: 'return blocksMatch(bytes, place.blockCrcs.subarray(firstBlock)) ?',
-    replace: 'return bytes.length > 0 ?',
+    find: '&& blocksMatch(blocks, place.blockCrcs.subarray(firstBlock));',
+    replace: '&& firstBlock >= 0;',
     detectors: ['cluster simulator', 'test/contract/chunk-store.test.ts'],
   },
   {
