@@ -4,9 +4,11 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { pathTo } from '../../src/protocol/routes.ts';
 import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { Person, rootOf } from './people.ts';
+import { ask } from './raw-requests.ts';
 
 let cluster: LiveCluster;
 let alice: Person;
@@ -35,6 +37,18 @@ async function order(verb: 'kill' | 'stop' | 'start', ...nodes: readonly string[
 }
 
 const untilWhole = () => cluster.must(['repair', '--wait', '--quiet', '--timeout', '100s']);
+
+test('when `secure off` or `secure on` returns, every seeder follows the new rule', async () => {
+  const request = { method: 'GET', path: pathTo('getChunk', { class: 'copies=3', chunk: '0'.repeat(64) }) };
+  const statusesAfter = async (verb: string) => {
+    await cluster.must(['secure', verb, '--yes']);
+    const asked = [1, 2, 3].map((at) => ask(cluster.url(`seeder-${at}`), { protocol: 'http' }, request));
+    return (await Promise.all(asked)).map(({ status }) => status);
+  };
+
+  assert.equal(await statusesAfter('off'), [404, 404, 404]);
+  assert.equal(await statusesAfter('on'), [403, 403, 403]);
+});
 
 test('a machine with only an invitation joins; removed while it is off, it comes back and is refused', async () => {
   // On a slow machine the new seeder would get partitions, and could not be removed.

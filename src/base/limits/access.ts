@@ -38,6 +38,8 @@ export const accessLimits = {
   /** Seeders and gateways ask the leader for the list of nodes so often; after a surprise at once, but with this rest between two questions. */
   passRenewMs: 30 * second,
   passRestMs: 250,
+  /** Closing or opening a cluster waits so long for its seeders to learn of it. */
+  trustWaitMsMax: 5 * second,
   /** A seeder counts cluster age on by itself for so long after it heard the leader; then tickets stop ageing. */
   ageGuessedMsMax: 2 * minute,
   /** The last use of a key or link is written so often at most, and so many wait to be written. */

@@ -41,6 +41,7 @@ import { metaMachine } from '../tracker-raft.ts';
 import { admissionOf, type GuestDeps, mustBeTls } from './admission.ts';
 import type { Custodian } from './custodian.ts';
 import { change, type DeskDeps, nowOf, readRows, mustActorOf } from './desk.ts';
+import type { SeederTrust } from './seeder-trust.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { fixedEndOf } from '../../../storage/meta/core/access/people.ts';
 
@@ -48,6 +49,7 @@ export interface NodesApiDeps extends DeskDeps, GuestDeps {
   readonly custodian: Pick<Custodian, 'mustSecret' | 'tidy'>;
   readonly list: Pick<PeerList, 'peers'> | undefined;
   readonly drawSecret: () => string;
+  readonly seederTrust: Pick<SeederTrust, 'noteSent'>;
 }
 
 export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
@@ -157,6 +159,7 @@ async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
   const nodes = needsProofs ? trust.nodes.filter(({ role, state }) => role !== 'tracker' && state !== 'removed') : [];
   const proofs = nodes.map(({ key }) => ({ node: key, proof: proofOf(ticket, secret.ticketKey(key, dayOf(now.age))) }));
   const own = caller.peer === undefined ? {} : { own: ownPart(c, { secret, now, certified }, deps) };
+  if (caller.peer?.role === 'seeder') deps.seederTrust.noteSent(caller.peer.name, trust.changed);
   return answerJson(c, { ...(trust.changed === known ? {} : { trust }), ticket, proofs, ...own } satisfies PassAnswer);
 }
 
@@ -209,7 +212,7 @@ function ownPart(
   return { age: now.age, ticketKeys, metricsKeys, ...certificate };
 }
 
-function presentTrust({ raft }: NodesApiDeps): Trust {
+export function presentTrust({ raft }: Pick<DeskDeps, 'raft'>): Trust {
   const { rows } = metaMachine(raft);
   return trustOf(rows, mustExist(rows.get(accessFact, 'only'), 'a state with a secret says so'));
 }

@@ -23,6 +23,8 @@ import { seeTrackers, type TrackerViewDeps } from '../tracker-view.ts';
 import type { Custodian } from './custodian.ts';
 import { change, type DeskDeps, noteDeed, readRows } from './desk.ts';
 import type { Keeper } from './keeper.ts';
+import { presentTrust } from './nodes-api.ts';
+import type { SeederTrust } from './seeder-trust.ts';
 import type { TrackerGate } from './tracker-gate.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
 import { isFront } from '../../../model/access.ts';
@@ -32,6 +34,7 @@ export interface SecretApiDeps extends DeskDeps, TrackerViewDeps {
   readonly custodian: Pick<Custodian, 'mustSecret' | 'rotate' | 'secretFile'>;
   readonly keeper: Pick<Keeper, 'fetchSecrets'>;
   readonly gate: Pick<TrackerGate, 'keylessClients'>;
+  readonly seederTrust: Pick<SeederTrust, 'untilSent'>;
   readonly clientOf: (trackers: readonly string[]) => TrackerClient;
 }
 
@@ -106,6 +109,9 @@ async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): 
     );
   }
   await change(c, deps, { kind: 'set-access', access }, signal);
+  const { changed, nodes } = presentTrust(deps);
+  const names = nodes.filter(({ role, state }) => role === 'seeder' && state !== 'removed').map(({ name }) => name);
+  await deps.seederTrust.untilSent(names, changed, signal);
   return answerJson(c, {});
 }
 

@@ -19,6 +19,7 @@ import { TrackerGate } from './tracker-gate.ts';
 import type { TrackerIdentity } from './tracker-identity.ts';
 import { mountS3Api } from '../s3/s3-api.ts';
 import { S3Secrets } from './s3-secrets.ts';
+import { SeederTrust } from './seeder-trust.ts';
 
 export interface TrackerAccessDeps extends RoleDeps {
   readonly raft: TrackerRaft;
@@ -63,11 +64,12 @@ export function trackerAccess(
     read: (read) => readLocal(raft, (queries) => queries.pinned(read)),
     clock: deps.clock,
   });
+  const seederTrust = new SeederTrust(deps);
   const mount = (app: Hono): void => {
     mountPeopleApi(app, { ...deps, custodian, owners });
-    mountNodesApi(app, { ...deps, custodian, list });
+    mountNodesApi(app, { ...deps, custodian, list, seederTrust });
     mountS3Api(app, { ...deps, s3Secrets });
-    mountSecretApi(app, { ...deps, custodian, keeper, gate, clientOf });
+    mountSecretApi(app, { ...deps, custodian, keeper, gate, clientOf, seederTrust });
   };
   return { gate, keeper, custodian, mount };
 }
