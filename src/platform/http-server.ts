@@ -13,7 +13,7 @@ import { routes } from '../protocol/routes.ts';
 import { FramedConnection, type FramedRequest } from './calls/framed-connection.ts';
 import { evictIdleConnections } from './idle-connections.ts';
 import { answerUnparsable, type Exchanges } from './http-unparsable.ts';
-import { UpgradableMessage } from './http-upgrades.ts';
+import { confirmUpgrade, UpgradableMessage } from './http-upgrades.ts';
 import { type ServerTls, serveBothProtocols } from './tls/both-protocols.ts';
 
 /** What a handler finds in `c.env` when the request came over a socket. */
@@ -178,7 +178,7 @@ function handUpgrades(server: Server, traffic: Traffic, { onUpgrade, serveFrames
     if (request.url === routes.calls.pattern) {
       if (request.headers.upgrade !== callsProtocol || head.length > 0 || traffic.isClosing) return void socket.destroy();
       traffic.framed.set(socket.once('close', () => traffic.framed.delete(socket)), serveFrames(socket));
-      return void socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${callsProtocol}\r\n\r\n`);
+      return confirmUpgrade(socket, callsProtocol);
     }
     traffic.upgraded.add(socket);
     socket.once('close', () => traffic.upgraded.delete(socket));

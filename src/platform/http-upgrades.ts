@@ -2,6 +2,7 @@
 // request, and a server that does not want it answers as if nothing had been offered (RFC 9110, 7.8).
 
 import { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
 import { routes } from '../protocol/routes.ts';
 
 /** What the names of our own protocols begin with, and where they are spoken. */
@@ -28,6 +29,10 @@ export class UpgradableMessage extends IncomingMessage {
   get upgrade(): boolean {
     return this.offered === true && (this.method === 'CONNECT' || isForStream(this));
   }
+}
+
+export function confirmUpgrade(socket: Duplex, protocol: string): void {
+  socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`);
 }
 
 function isForStream({ headers, url }: IncomingMessage): boolean {

@@ -14,6 +14,7 @@ import { limits } from '../base/limits.ts';
 import type { DialResult, Hello, Lane, RaftDial, RaftStream, RaftStreamOwner, StreamLoss } from '../raft/driver/stream.ts';
 import { rejections } from '../raft/driver/stream.ts';
 import { writeParts } from './calls/write-parts.ts';
+import { confirmUpgrade } from './http-upgrades.ts';
 import { streamPulse } from './stream-pulse.ts';
 
 const upgradeToken = 'offshore-raft/1';
@@ -84,7 +85,7 @@ export class RaftStreamServer implements AsyncDisposable {
       refuseUpgrade(socket, verdict.kind === 'reject' ? verdict.code : 'version-unsupported');
       return true;
     }
-    socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${upgradeToken}\r\n\r\n`);
+    confirmUpgrade(socket, upgradeToken);
     this.#serve(hello, socket, head);
     return true;
   }

@@ -10,6 +10,7 @@ import {
   pagesRequestBytes,
   parsePagesRequest,
 } from '../../protocol/page-frame.ts';
+import { confirmUpgrade } from '../http-upgrades.ts';
 
 export interface PageConnectionDeps {
   /** No bytes if the pages cannot be served. A rejection closes the connection. */
@@ -41,5 +42,5 @@ export function servePageFrames(socket: Socket, { read, onSent, onError }: PageC
     if (request === undefined || socket.writableLength > limits.socketBufferBytes) destroy();
     else read(request).then(respond, fail);
   });
-  socket.write(`HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${pagesProtocol}\r\n\r\n`);
+  confirmUpgrade(socket, pagesProtocol);
 }

@@ -32,15 +32,14 @@ export class DirectFile {
 
   /** At most a chunk. Undefined unless all of it was read. */
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
-    const from = pageStart(offset);
-    const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
+    const { from, pages, wanted } = pagesFor(offset, length);
     const bytesRead = await this.#try(async (file) => {
       const startMs = performance.now();
       const read = await file.read(pages, 0, pages.length, from);
       this.#noteRead(file.fd, startMs);
       return read.bytesRead;
     });
-    return partOf(pages, bytesRead, { start: offset - from, end: offset - from + length });
+    return partOf(pages, bytesRead, wanted);
   }
 
   /** The same on this thread, if the last read was quick and recent. Handing it to another would take as long as the disk. */
@@ -48,12 +47,11 @@ export class DirectFile {
     const startMs = performance.now();
     if (this.#quick === undefined || startMs > this.#quick.untilMs) return undefined;
     const { fd } = this.#quick;
-    const from = pageStart(offset);
-    const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
+    const { from, pages, wanted } = pagesFor(offset, length);
     try {
       const bytesRead = readSync(fd, pages, 0, pages.length, from);
       this.#noteRead(fd, startMs);
-      return partOf(pages, bytesRead, { start: offset - from, end: offset - from + length });
+      return partOf(pages, bytesRead, wanted);
     } catch {
       this.#quick = undefined;
       return undefined;
@@ -99,6 +97,13 @@ export class DirectFile {
       return 0;
     }
   }
+}
+
+/** A buffer for the whole pages from `from` on that hold a range, and where the range lies in it. */
+function pagesFor(offset: number, length: number): { from: number; pages: Uint8Array; wanted: ByteRange } {
+  const from = pageStart(offset);
+  const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
+  return { from, pages, wanted: { start: offset - from, end: offset - from + length } };
 }
 
 /** Undefined, and the buffer is given back, unless all of the range was read. */

@@ -8,6 +8,7 @@ import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { headerNames } from '../../protocol/headers.ts';
 import { relayProtocol } from '../../protocol/relay-frame.ts';
+import { confirmUpgrade } from '../http-upgrades.ts';
 import { RelayLine } from './relay-line.ts';
 
 interface Invitation {
@@ -72,6 +73,6 @@ export class RelayLines {
         if (this.#lines.get(url) === line) this.#lines.delete(url);
       },
     });
-    socket.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: ${relayProtocol}\r\n\r\n`);
+    confirmUpgrade(socket, relayProtocol);
   }
 }
