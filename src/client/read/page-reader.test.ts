@@ -1,0 +1,26 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ManualClock } from '../../../test/support/manual-clock.ts';
+import { limits } from '../../base/limits.ts';
+import { PageReader } from './page-reader.ts';
+
+test('a seeder that refuses page frames, as earlier releases do, is left alone for a while and not blamed', async () => {
+  const clock = new ManualClock();
+  const pages = new Uint8Array(limits.pageBytes);
+  const lines = [undefined, { isOpen: true, read: async () => pages }];
+  const reader = new PageReader({}, {
+    clock,
+    layouts: { peek: () => ({}) },
+    best: () => ({ id: 1, url: 'http://seeder' }),
+    seeders: { openPageLine: async () => lines.shift(), blame: () => assert.unreachable() },
+  } as never);
+  const read = () => reader.read({} as never, new AbortController().signal);
+
+  assert.is(await read(), undefined);
+  assert.is(await read(), undefined);
+  assert.is(lines.length, 1);
+  await clock.advance(limits.pageLineRetryMs);
+  assert.is(await read(), pages);
+});
+
+test.run();
