@@ -33,7 +33,8 @@ export const idleLimits = {
   socketGarbagePartBytesMin: 32 * KiB,
   /** Both halves of V8's young generation together. */
   youngGenerationBytesMax: 16 * MiB,
-  /** At an idle check, a busy node that has grown by so much returns free pages. It collects garbage first if it moves large bodies, and its heap allows a short pause. */
+  /** So often at most, a busy node that has grown by so much returns free pages. It collects garbage first if it moves large bodies, and its heap allows a short pause. */
+  busyCheckMs: 5 * second,
   busyGrowthBytes: 16 * MiB,
   busyBufferBytesMin: 32 * MiB,
   busyHeapBytesMax: 96 * MiB,

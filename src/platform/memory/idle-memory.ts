@@ -1,6 +1,7 @@
 // Gives memory back to the system once a process has become idle: it empties pools and caches, collects garbage, and
 // has glibc return its free pages. Under load only garbage is given back, since fresh pages are costly (docs/decisions/0288).
 
+import { PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { sleep } from '../../async/sleep.ts';
 import { releaseSpareMemory } from '../../async/spare-memory.ts';
@@ -19,30 +20,42 @@ interface Ffi {
 
 /** Runs until `signal`. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
-  let trim: ReturnType<typeof loadTrim>;
-  const returnFreePages = (): number => {
-    trim ??= loadTrim();
-    trim?.(0);
-    return process.memoryUsage.rss();
-  };
+  releaseGarbageUnderLoad(clock);
   let leanBytes = 0;
-  let collectedBytes = process.memoryUsage.rss();
   const periods = new IdlePeriods(readCpuTimes());
   while (!signal.aborted) {
     await sleep(limits.idleCheckMs, clock, signal).catch(() => undefined);
     if (signal.aborted) return;
-    const bytes = process.memoryUsage.rss();
-    if (periods.end(readCpuTimes()) !== 'wait') {
-      if (bytes < leanBytes + limits.idleGrowthBytes) continue;
-      await releaseSpareMemory();
-      await shrinkHeap(clock, signal);
-      leanBytes = collectedBytes = returnFreePages();
-    } else if (bytes >= collectedBytes + limits.busyGrowthBytes) {
-      const { heapUsed, arrayBuffers } = process.memoryUsage();
-      if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) collectGarbage('all');
-      collectedBytes = returnFreePages();
-    }
+    if (periods.end(readCpuTimes()) === 'wait' || process.memoryUsage.rss() < leanBytes + limits.idleGrowthBytes)
+      continue;
+    await releaseSpareMemory();
+    await shrinkHeap(clock, signal);
+    leanBytes = returnFreePages();
   }
+}
+
+/** Runs after V8's own collections, so it never wakes an idle process. */
+function releaseGarbageUnderLoad(clock: Clock): void {
+  let leanBytes = process.memoryUsage.rss();
+  let checkedMs = clock.monotonicMs();
+  new PerformanceObserver(() => {
+    if (clock.monotonicMs() - checkedMs < limits.busyCheckMs) return;
+    checkedMs = clock.monotonicMs();
+    leanBytes = Math.min(leanBytes, process.memoryUsage.rss());
+    if (process.memoryUsage.rss() < leanBytes + limits.busyGrowthBytes) return;
+    const { heapUsed, arrayBuffers } = process.memoryUsage();
+    if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) collectGarbage('all');
+    leanBytes = returnFreePages();
+  }).observe({ type: 'gc' });
+}
+
+let trim: ReturnType<typeof loadTrim>;
+
+/** Returns the resident bytes afterwards. */
+function returnFreePages(): number {
+  trim ??= loadTrim();
+  trim?.(0);
+  return process.memoryUsage.rss();
 }
 
 /** Left alone, V8 would compact the heap 100 s after a collection, when the process may be busy again. */
