@@ -253,6 +253,8 @@ export const limits = {
   // hashing (a full queue refuses with `overloaded`)
   /** Up to this size a hash costs less than handing it to a thread (32 to 80 µs). */
   hashInlineBytesMax: 64 * KiB,
+  /** A command or a mount hashes so many bytes before it starts a thread. */
+  hashUnthreadedBytesMax: 32 * MiB,
   hashThreadsMax: 4,
   hashQueueMax: 1024,
 
@@ -665,6 +667,8 @@ export const limits = {
   editClassTrustedMs: 2 * second,
   /** Chunks that one draft holds in memory before the first of them is stored, and bytes of all drafts of a client: beyond them each write is stored before the next. */
   draftChunksOpenMax: 8,
+  /** Full chunks that were written in one piece are stored once they have so many bytes together. */
+  draftStreamBytesMin: 1 * MiB,
   draftBytesMax: 512 * MiB,
   /** Stretches that a draft remembers as written, to write them again over somebody else's version; more are taken for one. */
   draftSpansMax: 1024,
@@ -780,11 +784,15 @@ export const limits = {
   mountDraftBytesMax: 128 * MiB,
   /** Of a file that is longer only the parts that change are fetched and sent. */
   mountHeldEditBytesMax: 64 * KiB,
-  /** Except for its first versions while its bytes are in memory. They are counted for so many files; the oldest is forgotten first. */
-  mountWholeStoresMax: 3,
+  /** Except for its first versions while its bytes are in memory, until they add up to so many bytes. They are counted for so many files; the oldest is forgotten first. */
+  mountWholeStoresBytesMax: 12 * MiB,
   mountWholeStoresKept: 4096,
   /** Memory for files that were written or opened lately; the one that was unused longest goes. */
   mountRecentBytesMax: 64 * MiB,
+  /** So many files of up to this length are read ahead together, once a program has opened so many of them. */
+  mountSiblingsMax: 64,
+  mountSiblingBytesMax: 16 * KiB,
+  mountSiblingOpensMin: 3,
   /** The manifest of an unchanged file serves further opens for so long: the leader may move its bytes. */
   mountManifestMs: 5 * second,
   /** Names that are remembered; then everything is forgotten that the trackers can be asked for. */

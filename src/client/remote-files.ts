@@ -184,6 +184,8 @@ export interface FileDraft {
   /** Chunks that are full travel while others are written. Throws what went wrong with earlier ones, which are tried again by `publish`. */
   write(at: number | 'end', bytes: Uint8Array): Promise<void>;
   resize(bytes: number): Promise<void>;
+  /** The first half of `publish`, for a caller that cannot publish yet: stores the chunks that were written. */
+  store?(): Promise<void>;
   /**
    * When somebody else changed the file meanwhile, what was written is written over their version; what was only written to the end stands behind
    * theirs. `changed` when the path does not lead to the file any more.

@@ -55,9 +55,11 @@ parentPort.on('message', ({ wants, buffer, offset, length }) => {
 });
 `;
 
-/** `reservedCores` are left to the rest of the process. Each thread takes about 15 MiB. */
-export function hashPool({ threads, reservedCores = 0 }: { readonly threads?: number; readonly reservedCores?: number } = {}): HashPool {
-  return new ThreadPool(threads ?? Math.min(limits.hashThreadsMax, Math.max(1, availableParallelism() - reservedCores)));
+/** `reservedCores` are left to the rest of the process. Each thread takes about 15 MiB; none starts for the first `unthreadedBytesMax`. */
+export function hashPool(
+  { threads, reservedCores = 0, unthreadedBytesMax = 0 }: { readonly threads?: number; readonly reservedCores?: number; readonly unthreadedBytesMax?: number } = {},
+): HashPool {
+  return new ThreadPool(threads ?? Math.min(limits.hashThreadsMax, Math.max(1, availableParallelism() - reservedCores)), unthreadedBytesMax);
 }
 
 /** The same result on the calling thread; for small bodies and for tests. */
@@ -80,8 +82,10 @@ class ThreadPool implements HashPool {
   readonly #threads = new Set<HashThread>();
   readonly #waiting: Job[] = [];
   #closed = false;
+  #unthreadedBytesLeft: number;
 
-  constructor(threads: number) {
+  constructor(threads: number, unthreadedBytesMax: number) {
+    this.#unthreadedBytesLeft = unthreadedBytesMax;
     this.#threadsMax = threads;
     registerSpareMemory(this);
   }
@@ -94,7 +98,7 @@ class ThreadPool implements HashPool {
   }
 
   async name(bytes: Uint8Array): Promise<ChunkId> {
-    return bytes.length <= limits.hashInlineBytesMax ? nameInline(bytes) : (await this.#enqueue(bytes, 'name')).chunk;
+    return this.#isQuickerHere(bytes) ? nameInline(bytes) : (await this.#enqueue(bytes, 'name')).chunk;
   }
 
   async nameOwned(owned: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }> {
@@ -106,12 +110,19 @@ class ThreadPool implements HashPool {
   }
 
   async hash(bytes: Uint8Array): Promise<HashedChunk> {
-    return bytes.length <= limits.hashInlineBytesMax ? hashInline(bytes) : this.#enqueue(bytes, 'checksums');
+    return this.#isQuickerHere(bytes) ? hashInline(bytes) : this.#enqueue(bytes, 'checksums');
   }
 
   /** On this thread: copying the bytes to another one would take as long. */
   async checksums(bytes: Uint8Array): Promise<Uint32Array> {
     return checksumsInline(bytes);
+  }
+
+  /** Starting a thread takes as long as hashing tens of megabytes, so the first ones do without. */
+  #isQuickerHere({ length }: Uint8Array): boolean {
+    if (length <= limits.hashInlineBytesMax) return true;
+    this.#unthreadedBytesLeft -= length;
+    return this.#unthreadedBytesLeft >= 0 && this.#threads.size === 0 && !this.#closed;
   }
 
   async #enqueue(bytes: Uint8Array, wants: Task['wants'], memory: Job['memory'] = 'kept'): Promise<Result> {

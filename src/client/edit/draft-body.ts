@@ -86,7 +86,7 @@ export class DraftBody {
       done += part.length;
       this.#bytes = Math.max(this.#bytes, at + done);
       if (from + part.length === chunkBytes) this.#full.add(number);
-      if (this.#full.size >= this.#atOnce) await this.#store([...this.#full]);
+      if (this.#full.size >= this.#atOnce || this.#isStreaming(number)) await this.#store([...this.#full]);
     }
     if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#atOnce) await this.#store(this.#waiting.slice(0, this.#atOnce));
     if (this.#deps.memory.bytes > limits.draftBytesMax) await this.settle();
@@ -171,6 +171,12 @@ export class DraftBody {
       for (const number of left) this.#storing.delete(number);
     });
     for (const number of left) this.#storing.set(number, storing);
+  }
+
+  /** Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. */
+  #isStreaming(last: number): boolean {
+    if (!this.#full.has(last) || this.#full.size * this.#base.chunkBytes < limits.draftStreamBytesMin) return false;
+    return [...this.#full].every((number, at) => at === 0 || this.#open.get(number)?.from === 0);
   }
 
   /** Chunks that travel together. */

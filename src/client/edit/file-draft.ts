@@ -39,6 +39,7 @@ export class ClusterDraft implements FileDraft {
   readonly #ending = new AbortController();
   #body: DraftBody;
   #done: Doings = nothingDone;
+  #cutFor: Doings | undefined;
   #merges = 0;
   #check: UploadCheck | undefined;
   /** Bytes written since the last publish. */
@@ -96,14 +97,21 @@ export class ClusterDraft implements FileDraft {
       : { ...this.#done, bytesMin: bytes, way: 'placed' };
   }
 
+  async store(): Promise<void> {
+    const { base, bytes } = this.#body;
+    // The cut is a matter of chance, so it is decided once for a change.
+    if (this.#cutFor !== this.#done) await this.#moveTo(cutForChange(base, { spans: this.#done.spans, fileBytes: bytes }, this.#deps.context), 0);
+    this.#cutFor = this.#done;
+    if (bytes > limits.inlineBytesMax) await this.#body.settle();
+  }
+
   async publish(path: string, options: DraftPublishOptions): Promise<Receipt> {
     const { context } = this.#deps;
     const publisher = new EditPublisher(path, { ...options, labels: 'may-fail' }, context);
     try {
       const published = await untilPublished(path, async (conflicts) => {
         if (conflicts > 0) await this.#catchUp(path, options.signal);
-        const { base, bytes } = this.#body;
-        await this.#moveTo(cutForChange(base, { spans: this.#done.spans, fileBytes: bytes }, context), 0);
+        await this.store();
         return this.#publish(publisher, this.#body);
       }, context, options.signal);
       return this.#follow(path, published);
@@ -132,7 +140,6 @@ export class ClusterDraft implements FileDraft {
 
   async #publish(publisher: EditPublisher, body: DraftBody): Promise<PublishedEdit | 'overtaken'> {
     if (body.bytes <= limits.inlineBytesMax) return publisher.publishInline(body.base, await body.read({ start: 0, end: body.bytes }));
-    await body.settle();
     return publisher.publishChunks(body.base, await body.chunks(), body.bytes);
   }
 

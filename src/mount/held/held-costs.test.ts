@@ -35,7 +35,7 @@ function storedBy({ remote }: World): readonly SmallFile[] {
   return stored;
 }
 
-function openedBy({ remote }: World): readonly string[] {
+function openedBy({ remote }: World): string[] {
   const opened: string[] = [];
   const open = remote.open.bind(remote);
   remote.open = (path, inner) => {
@@ -49,7 +49,7 @@ for (const how of ['stays open', 'is opened each time']) {
   test(`a log that ${how} is stored whole a few times only, however often it is synced`, async () => {
     const world = await newWorld();
     const stored = storedBy(world);
-    const parts = [patternBytes(200 * KiB), ...Array.from({ length: 20 }, (_, at) => patternBytes(100, at))];
+    const parts = [patternBytes(1024 * KiB), ...Array.from({ length: 20 }, (_, at) => patternBytes(100, at))];
     await must(world.files, publish('/w/log'));
     let draft = await draftOf(world, '/w/log');
     for (const part of parts) {
@@ -60,7 +60,7 @@ for (const how of ['stays open', 'is opened each time']) {
       draft.drop();
       draft = await draftOf(world, '/w/log');
     }
-    assert.is(stored.length, limits.mountWholeStoresMax);
+    assert.is(stored.length, limits.mountWholeStoresBytesMax / (1024 * KiB));
     assert.ok(Buffer.concat(parts).equals(await readAll(world.remote, '/w/log')));
   });
 }
@@ -83,6 +83,27 @@ test('a file is opened again without a question, until another client has change
   await remote.run([publish('/w/old', 'later'), publish('/w/new', 'ours')], { signal });
   await must(files, publish('/w/takes-a-lease'));
   assert.equal(await texts(), ['later', 'ours']);
+});
+
+test('small files that are opened in the order of their names are read together, others one by one', async () => {
+  const world = await newWorld();
+  const names = Array.from({ length: 3 * limits.mountSiblingsMax }, (_, at) => `/w/${1000 + at}`);
+  for (const name of names) await world.remote.run([publish(name, `text of ${name}`)], { signal });
+  await must(world.files, publish('/w/takes-a-lease'));
+  for await (const _ of world.files.list('/w', signal));
+  const opened = openedBy(world);
+  const mustRead = async (paths: readonly string[]) => {
+    for (const path of paths) assert.is(await textOf(world, path), `text of ${path}`);
+    return opened.splice(0).length;
+  };
+
+  assert.is(await mustRead(names.slice(-10)), 10);
+  assert.is(await mustRead(names.slice(0, 2 * limits.mountSiblingsMax)), 2 * (limits.mountSiblingOpensMin - 1));
+
+  await world.files.end();
+  await world.remote.run([publish('/w/1010', 'changed by another')], { signal });
+  await must(world.files, publish('/w/takes-another'));
+  assert.is(await textOf(world, '/w/1010'), 'changed by another');
 });
 
 test('new files get the class of the held directory, unless a directory between has its own', async () => {

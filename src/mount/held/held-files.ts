@@ -4,6 +4,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { concatBytes, emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
+import { baseName } from '../../base/fs-path.ts';
 import type { ContentId, Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, TreeLeases } from '../../client/held-tree.ts';
@@ -12,7 +13,7 @@ import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
 import type { WatchAnswer } from '../../protocol/watch-api.ts';
-import { isWithin, pathsOf } from './core/paths.ts';
+import { isWithin, parentOf, pathsOf } from './core/paths.ts';
 import { Versions } from './core/versions.ts';
 import { WholeStores } from './core/whole-stores.ts';
 import type { HeldContent } from './core/write-nodes.ts';
@@ -23,6 +24,7 @@ import { memoryFile, withInfo } from './memory-file.ts';
 import type { MountDraft } from './mount-draft.ts';
 import { OwnTrees } from './own-trees.ts';
 import { RecentFiles } from './recent-files.ts';
+import { SiblingReads } from './sibling-reads.ts';
 import type { User } from '../../model/permission.ts';
 
 /** What a mount needs of the cluster. */
@@ -33,7 +35,7 @@ export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' |
 }
 
 export interface HeldFilesDeps {
-  readonly remote: MountFiles;
+  readonly remote: MountFiles & Pick<RemoteFiles, 'readMany'>;
   readonly leases: TreeLeases;
   readonly contents: ContentStore;
   readonly clock: Clock;
@@ -61,6 +63,7 @@ export class HeldFiles implements MountFiles {
   readonly #lost = new Map<Ino, number>();
   readonly #wholeStores = new WholeStores();
   readonly #recent: RecentFiles;
+  readonly #siblings: SiblingReads;
   readonly #home: DraftHome;
   readonly #forever = new AbortController().signal;
   #emptyContent: ContentId | undefined;
@@ -68,6 +71,7 @@ export class HeldFiles implements MountFiles {
   constructor(deps: HeldFilesDeps) {
     this.#deps = deps;
     this.#recent = new RecentFiles(deps.clock);
+    this.#siblings = new SiblingReads({ remote: deps.remote, recent: this.#recent });
     this.#trees = new OwnTrees({
       ...deps,
       versions: this.#versions,
@@ -146,7 +150,7 @@ export class HeldFiles implements MountFiles {
   }
 
   async open(path: string, signal: AbortSignal): Promise<RemoteFile> {
-    for (;;) {
+    for (let hasReadAhead = false; ; ) {
       const tree = this.#trees.over(path);
       if (tree === undefined) return this.#deps.remote.open(path, signal);
       const node = await tree.look(path, signal);
@@ -155,6 +159,11 @@ export class HeldFiles implements MountFiles {
       if (node !== 'elsewhere' && node.info.kind === 'file' && bytes !== undefined) return memoryFile(node.info, bytes);
       const recent = node === 'elsewhere' ? undefined : this.#recent.find(path, node.info);
       if (recent !== undefined) return recent;
+      if (node !== 'elsewhere' && !hasReadAhead && path !== tree.path) {
+        hasReadAhead = true;
+        await this.#readSiblings(tree, path, signal);
+        continue;
+      }
       await (node === 'elsewhere' ? tree.settle(signal) : tree.settlePath(path, signal));
       const file = await this.#deps.remote.open(path, signal);
       if (node === 'elsewhere') return file;
@@ -213,6 +222,13 @@ export class HeldFiles implements MountFiles {
   /** Tells the trackers everything, and gives all leases back. */
   async end(): Promise<void> {
     await this.#trees.end();
+  }
+
+  async #readSiblings(tree: LeasedTree, file: string, signal: AbortSignal): Promise<void> {
+    const path = parentOf(file);
+    const directory = await tree.look(path, signal);
+    if (typeof directory === 'string') return;
+    await this.#siblings.opening(directory, { path, name: baseName(file), lost: tree.lost }, signal);
   }
 
   /** Other clients see the directory above, and the trackers tell its size and time as they were. */
@@ -298,7 +314,7 @@ export class HeldFiles implements MountFiles {
       if (outcome === 'over') continue;
       if (outcome === 'elsewhere') return outcome;
       if (!outcome.ok) throw toError(outcome);
-      this.#recent.keepWritten(contentId, bytes);
+      this.#recent.keepBytes(contentId, bytes);
       return { path, bytes: bytes.length, contentId, index: outcome.index, ...noReach };
     }
   }

@@ -231,6 +231,13 @@ export class LeasedTree {
     await this.#queue.settle(this.#changedOn(path), signal);
   }
 
+  /** The same, and until that node is the same. */
+  async settleNode(path: string, signal: AbortSignal): Promise<void> {
+    const spot = path === this.path ? undefined : this.#known.find(path);
+    const node = spot !== undefined && isSpot(spot) ? spot.node : undefined;
+    await this.#queue.settle(node === undefined ? this.#number : Math.max(node.changed, this.#changedOn(path)), signal);
+  }
+
   /** The trackers were asked to change this, not the tree. */
   doubt(path: string, what: 'node' | 'name'): void {
     if (isWithin(path, this.path)) this.#known.doubt(path, what);

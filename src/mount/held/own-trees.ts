@@ -86,7 +86,7 @@ export class OwnTrees {
         else if (paths.some((path) => isWithin(path, tree.path))) {
           // A file with journal records must not leave the tree.
           if (part === 'name') await tree.files.flush();
-          await this.#settle(tree);
+          await (part === 'nothing' ? this.#settlePaths(tree, paths) : this.#settle(tree));
         }
       }
       return await work();
@@ -133,6 +133,15 @@ export class OwnTrees {
       // What was lost is told where it matters.
       if (!tree.lost.aborted) throw error;
     });
+  }
+
+  /** Enough for whoever only reads there. */
+  async #settlePaths(tree: LeasedTree, paths: readonly string[]): Promise<void> {
+    for (const path of paths) {
+      await tree.settleNode(path, this.#forever).catch((error: unknown) => {
+        if (!tree.lost.aborted) throw error;
+      });
+    }
   }
 
   async #end(tree: LeasedTree): Promise<void> {

@@ -1,4 +1,4 @@
-// Files that programs wrote or opened a moment ago under a lease, so that opening them again asks no node. The caller
+// Files that programs wrote, opened or are about to open under a lease, so that opening them again asks no node. The caller
 // says which version it needs: nothing here can be out of date. Bounded; the entry that was unused longest goes first.
 
 import type { Clock } from '../../base/clock.ts';
@@ -9,7 +9,7 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
 
 type Entry = { readonly memoryBytes: number } & (
-  | { readonly kind: 'written'; readonly bytes: Uint8Array }
+  | { readonly kind: 'bytes'; readonly bytes: Uint8Array }
   | { readonly kind: 'opened'; readonly file: RemoteFile; readonly untilMs: number }
 );
 
@@ -18,7 +18,7 @@ const entryBytes = KiB;
 
 export class RecentFiles {
   readonly #clock: Clock;
-  /** Written bytes by content id, and opened files by path: they ask for further pages under it. */
+  /** Bytes by content id, and opened files by path: they ask for further pages under it. */
   readonly #entries = new Map<string, Entry>();
   #memoryBytes = 0;
 
@@ -28,10 +28,10 @@ export class RecentFiles {
 
   find(path: string, info: NodeInfo): RemoteFile | undefined {
     if (info.contentId === undefined) return undefined;
-    const written = this.#entries.get(info.contentId);
-    if (written?.kind === 'written') {
-      this.#keep(info.contentId, written);
-      return memoryFile(info, written.bytes);
+    const held = this.#entries.get(info.contentId);
+    if (held?.kind === 'bytes') {
+      this.#keep(info.contentId, held);
+      return memoryFile(info, held.bytes);
     }
     const opened = this.#entries.get(path);
     if (opened?.kind !== 'opened' || this.#clock.monotonicMs() >= opened.untilMs) return undefined;
@@ -44,8 +44,8 @@ export class RecentFiles {
   }
 
   /** The bytes must never change again. */
-  keepWritten(contentId: ContentId, bytes: Uint8Array): void {
-    this.#keep(contentId, { kind: 'written', bytes, memoryBytes: entryBytes + bytes.buffer.byteLength });
+  keepBytes(contentId: ContentId, bytes: Uint8Array): void {
+    this.#keep(contentId, { kind: 'bytes', bytes, memoryBytes: entryBytes + bytes.buffer.byteLength });
   }
 
   keepOpened(path: string, file: RemoteFile): void {

@@ -1,6 +1,7 @@
 // What few commands need, loaded by the first that does: threads that hash, the kernel's file systems, other programs.
 // `ls` does without them, and its user waits a tenth less.
 
+import { limits } from '../../base/limits.ts';
 import type { HashPool } from '../../platform/hash-pool.ts';
 import type { DiskAttributes, LocalMounts, ShellDeps } from '../../shell/shell-io.ts';
 import { hostname } from 'node:os';
@@ -8,7 +9,7 @@ import type { Logins } from '../../shell/logins.ts';
 
 export function lateHashPool(): HashPool {
   let loading: Promise<HashPool> | undefined;
-  const load = async (): Promise<HashPool> => (await import('../../platform/hash-pool.ts')).hashPool();
+  const load = async (): Promise<HashPool> => (await import('../../platform/hash-pool.ts')).hashPool({ unthreadedBytesMax: limits.hashUnthreadedBytesMax });
   return {
     name: async (bytes) => (await (loading ??= load())).name(bytes),
     nameOwned: async (bytes) => (await (loading ??= load())).nameOwned(bytes),

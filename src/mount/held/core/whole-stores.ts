@@ -6,22 +6,22 @@ import { limits } from '../../../base/limits.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 
 export class WholeStores {
-  /** By file, the one that was stored longest ago first. */
-  readonly #counts = new Map<Ino, number>();
+  /** Bytes by file, the one that was stored longest ago first. */
+  readonly #stored = new Map<Ino, number>();
 
   /** A version of this length was stored whole. */
   note(ino: Ino, bytes: number): void {
     if (bytes <= limits.mountHeldEditBytesMax) return;
-    const count = (this.#counts.get(ino) ?? 0) + 1;
-    this.#counts.delete(ino);
-    this.#counts.set(ino, count);
-    for (const oldest of this.#counts.keys()) {
-      if (this.#counts.size <= limits.mountWholeStoresKept) break;
-      this.#counts.delete(oldest);
+    const total = (this.#stored.get(ino) ?? 0) + bytes;
+    this.#stored.delete(ino);
+    this.#stored.set(ino, total);
+    for (const oldest of this.#stored.keys()) {
+      if (this.#stored.size <= limits.mountWholeStoresKept) break;
+      this.#stored.delete(oldest);
     }
   }
 
   allowsAnother({ ino, bytes }: Pick<NodeInfo, 'ino' | 'bytes'>): boolean {
-    return bytes <= limits.mountHeldEditBytesMax || (this.#counts.get(ino) ?? 0) < limits.mountWholeStoresMax;
+    return bytes <= limits.mountHeldEditBytesMax || (this.#stored.get(ino) ?? 0) < limits.mountWholeStoresBytesMax;
   }
 }

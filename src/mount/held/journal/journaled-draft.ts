@@ -102,12 +102,16 @@ export class JournaledDraft implements MountDraft {
 
   async publish(path: string, options: DraftPublishOptions): Promise<Receipt> {
     const { trees, versions } = this.#deps;
+    // The chunks travel while the changes before this one are committed.
+    const storing = this.#draft.store?.();
+    const settled = storing?.catch(() => undefined);
     const publishing = trees.claiming([path], 'node', async () => {
+      await storing;
       // Any publish supersedes the records of the file, also those of another draft.
       if (!this.hasRecords) await trees.over(path)?.files.flushOne(this.#ino);
       return this.#draft.publish(path, { ...options, ...(await this.#fence(path)) });
     });
-    const receipt = await this.#untilFailure(publishing);
+    const receipt = await this.#untilFailure(publishing.finally(() => settled));
     versions.heard(receipt.index);
     this.#tree?.files.remove(this.#ino);
     this.#tree = undefined;
