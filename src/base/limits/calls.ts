@@ -76,6 +76,10 @@ export const callLimits = {
   /** Room for the headers in the head of a frame; the rest of `headersBytesMax` is for the path. */
   frameHeadersBytesMax: 2 * KiB,
 
+  /** A tracker has V8 optimize early once it has served so many requests, or appended so often (docs/decisions/0284). */
+  busyRequests: 1024,
+  busyAppends: 256,
+
   // Pooled buffers (src/async/chunk-buffers.ts). What is returned beyond the bound is left to the garbage collector.
   pooledBytesMin: 128 * KiB,
   pooledFreeBytesMax: 32 * MiB,

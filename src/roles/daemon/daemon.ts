@@ -13,6 +13,7 @@ import type { ProcessOptions, RoleOptions } from '../../config/core/role-options
 import { errorFields, openLog, type Logger } from '../../observe/log.ts';
 import { LogMemory } from '../../observe/log-memory.ts';
 import { openMetrics } from '../../observe/metrics.ts';
+import { withOnBusy } from '../../observe/on-busy.ts';
 import { TimerDelays } from '../../observe/timer-delays.ts';
 import { httpSend } from '../../platform/http-send.ts';
 import { releaseMemoryWhenIdle } from '../../platform/memory/idle-memory.ts';
@@ -69,8 +70,10 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
   void releaseMemoryWhenIdle(clock, lifecycle.own('memory', new AbortController(), (each) => each.abort()).signal);
   const depsOf = async (at: number): Promise<RoleDeps> => {
     const logs = mustExist(memories[at], 'a memory for each role');
-    const id = mustExist(options.roles[at], 'one of the roles').options.id;
-    return { log: openLog({ node: id, level: options.logLevel }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics: withLastDay(await openMetrics(delays), clock), send, program };
+    const { role, options: { id } } = mustExist(options.roles[at], 'one of the roles');
+    const counted = withLastDay(await openMetrics(delays), clock);
+    const metrics = role === 'tracker' ? withOnBusy(counted, () => tuneCompiler('early')) : counted;
+    return { log: openLog({ node: id, level: options.logLevel }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program };
   };
   const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock })]);
   return finish(end, { lifecycle, log, clock, startMs });
@@ -110,7 +113,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
     void (async () => {
       for (const [at, each] of roles.entries()) if (await start(each, at) === 'failed') return;
       // Only now, so that code which runs once at the start is not optimized.
-      tuneCompiler(roles.every(({ role }) => role === 'seeder') ? 'as-usual' : 'early');
+      tuneCompiler(roles.every(({ role }) => role === 'seeder' || role === 'tracker') ? 'as-usual' : 'early');
       boundYoungGeneration();
     })();
   });

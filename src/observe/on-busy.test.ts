@@ -1,0 +1,24 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../base/limits.ts';
+import { noMetrics } from './metrics.ts';
+import { withOnBusy } from './on-busy.ts';
+
+for (const [name, count] of [
+  ['offshore_request_seconds', limits.busyRequests],
+  ['offshore_raft_append_seconds', limits.busyAppends],
+] as const) {
+  test(`a tracker becomes busy once, at observation ${count} of ${name}`, () => {
+    const busyAt: number[] = [];
+    let seen = 0;
+    const observe = () => {
+      seen += 1;
+    };
+    const metrics = withOnBusy({ ...noMetrics, observe } as never, () => busyAt.push(seen));
+    for (let i = 0; i < 2 * count; i += 1) metrics.observe(name, {} as never, 1);
+
+    assert.equal([busyAt, seen], [[count], 2 * count]);
+  });
+}
+
+test.run();
