@@ -173,7 +173,7 @@ export class DraftBody {
     for (const number of left) this.#storing.set(number, storing);
   }
 
-  /** Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. */
+  /** Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. The first may begin anywhere. */
   #isStreaming(last: number): boolean {
     if (!this.#full.has(last) || this.#full.size * this.#base.chunkBytes < limits.draftStreamBytesMin) return false;
     return [...this.#full].every((number, at) => at === 0 || this.#open.get(number)?.from === 0);

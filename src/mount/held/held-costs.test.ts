@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert';
 import { mkdir, must, newWorld, publish, type World } from '../../../test/mount-files/held-world.ts';
 import { patternBytes, readAll } from '../../../test/support/fake-client.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
+import { OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import type { SmallFile } from '../../client/held-tree.ts';
@@ -104,6 +105,30 @@ test('small files that are opened in the order of their names are read together,
   await world.remote.run([publish('/w/1010', 'changed by another')], { signal });
   await must(world.files, publish('/w/takes-another'));
   assert.is(await textOf(world, '/w/1010'), 'changed by another');
+});
+
+test('a large file is edited without waiting for other changes, unless its quota needs their space', async () => {
+  const world = await newWorld();
+  const { files, remote } = world;
+  const content = { kind: 'inline', bytes: patternBytes(200 * KiB) } as const;
+  await remote.run([{ ...publish('/w/large'), content } as never, publish('/w/old')], { signal });
+  const hasOld = () => remote.stat('/w/old', 'never', signal).then(Boolean, () => false);
+  const begin = remote.draft.bind(remote);
+  remote.draft = async (...args) => {
+    const draft = await begin(...args);
+    const { write } = draft;
+    draft.write = async (...part) => {
+      if (await hasOld()) throw new OffshoreError('quota-exceeded');
+      await write(...part);
+    };
+    return draft;
+  };
+  await must(files, { kind: 'remove', path: '/w/old', what: 'file' });
+
+  const draft = await draftOf(world, '/w/large');
+  assert.ok(await hasOld());
+  await draft.write('end', Buffer.from('more'));
+  assert.is(draft.bytes, 200 * KiB + 4);
 });
 
 test('new files get the class of the held directory, unless a directory between has its own', async () => {

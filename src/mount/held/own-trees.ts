@@ -104,6 +104,11 @@ export class OwnTrees {
     await Promise.all([...this.#trees].map((tree) => tree.files.flush().then(() => this.#settle(tree))));
   }
 
+  /** The same without the journaled writes of large files, so a caller may be in the middle of writing one. */
+  async settleGroups(): Promise<void> {
+    await Promise.all([...this.#trees].map((tree) => this.#settle(tree)));
+  }
+
   /** Until everything that was done here is durable. */
   async sync(): Promise<void> {
     await Promise.all([...this.#trees].map((tree) => this.#settle(tree, 'sync')));

@@ -65,7 +65,7 @@ export class JournaledDraft implements MountDraft {
 
   write(at: number | 'end', bytes: Uint8Array): Promise<void> {
     if (bytes.length > 0) this.#remember({ kind: 'write', offset: at === 'end' ? this.bytes : at, bytes });
-    return this.#untilFailure(this.#draft.write(at, bytes));
+    return this.#untilFailure(this.#writeWithinQuota(at, bytes));
   }
 
   resize(bytes: number): Promise<void> {
@@ -126,6 +126,17 @@ export class JournaledDraft implements MountDraft {
     if (this.#tree?.lost.aborted === true && this.#stepsSynced < this.#steps) this.#deps.lost();
     this.#tree?.files.abandon(this.#ino);
     this.#draft.drop();
+  }
+
+  /** The trackers judge the quota, and may not know yet of files that were removed here. */
+  async #writeWithinQuota(at: number | 'end', bytes: Uint8Array): Promise<void> {
+    try {
+      await this.#draft.write(at, bytes);
+    } catch (error) {
+      if (!isOffshoreError(error, 'quota-exceeded')) throw error;
+      await this.#deps.trees.settleGroups();
+      await this.#draft.write(at, bytes);
+    }
   }
 
   /** A replay changes the version, so a publish that expects this one cannot apply the records a second time. */
