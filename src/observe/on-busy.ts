@@ -7,14 +7,15 @@ import type { OpenMetrics } from './metrics.ts';
 export function withOnBusy(metrics: OpenMetrics, onBusy: () => void): OpenMetrics {
   let requests = 0;
   let appends = 0;
+  const isBusy = (): boolean => requests === limits.busyRequests || appends === limits.busyAppends;
   return {
     ...metrics,
     observe: (name, labels, value) => {
       metrics.observe(name, labels, value);
-      if (requests === limits.busyRequests || appends === limits.busyAppends) return;
+      if (isBusy()) return;
       if (name === 'offshore_request_seconds') requests += 1;
       else if (name === 'offshore_raft_append_seconds') appends += 1;
-      if (requests === limits.busyRequests || appends === limits.busyAppends) onBusy();
+      if (isBusy()) onBusy();
     },
   };
 }

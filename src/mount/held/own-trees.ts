@@ -86,7 +86,9 @@ export class OwnTrees {
         else if (paths.some((path) => isWithin(path, tree.path))) {
           // A file with journal records must not leave the tree.
           if (part === 'name') await tree.files.flush();
-          await (part === 'nothing' ? this.#settlePaths(tree, paths) : this.#settle(tree));
+          // A caller that only reads needs just these paths committed.
+          if (part !== 'nothing') await this.#settle(tree);
+          else for (const path of paths) await this.#settle(tree, tree.settleNode(path, this.#forever));
         }
       }
       return await work();
@@ -111,7 +113,7 @@ export class OwnTrees {
 
   /** Until everything that was done here is durable. */
   async sync(): Promise<void> {
-    await Promise.all([...this.#trees].map((tree) => this.#settle(tree, 'sync')));
+    await Promise.all([...this.#trees].map((tree) => this.#settle(tree, tree.sync(this.#forever))));
   }
 
   /** Resolves when the trackers have finished a change at, above or below one of the paths; undefined if there is none. */
@@ -133,20 +135,11 @@ export class OwnTrees {
     );
   }
 
-  async #settle(tree: LeasedTree, way: 'settle' | 'sync' = 'settle'): Promise<void> {
-    await tree[way](this.#forever).catch((error: unknown) => {
+  async #settle(tree: LeasedTree, settling = tree.settle(this.#forever)): Promise<void> {
+    await settling.catch((error: unknown) => {
       // What was lost is told where it matters.
       if (!tree.lost.aborted) throw error;
     });
-  }
-
-  /** Enough for whoever only reads there. */
-  async #settlePaths(tree: LeasedTree, paths: readonly string[]): Promise<void> {
-    for (const path of paths) {
-      await tree.settleNode(path, this.#forever).catch((error: unknown) => {
-        if (!tree.lost.aborted) throw error;
-      });
-    }
   }
 
   async #end(tree: LeasedTree): Promise<void> {
