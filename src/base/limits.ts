@@ -253,8 +253,9 @@ export const limits = {
   // hashing (a full queue refuses with `overloaded`)
   /** Up to this size a hash costs less than handing it to a thread (32 to 80 µs). */
   hashInlineBytesMax: 64 * KiB,
-  /** A command or a mount hashes so many bytes before it starts a thread. */
+  /** A command or a mount hashes so many bytes in so much time before it starts a thread. */
   hashUnthreadedBytesMax: 32 * MiB,
+  hashUnthreadedMs: 2 * second,
   hashThreadsMax: 4,
   hashQueueMax: 1024,
 

@@ -49,13 +49,13 @@ test('more hashes than threads wait their turn', async () => {
   await pool.close();
 });
 
-test('the first bytes need no thread, so closing does not interrupt them', async () => {
+test('the first bytes wait for no thread, nor do those that come while it starts, so closing does not interrupt them', async () => {
   const bytes = randomBytes(1_000_000);
   const pool = hashPool({ threads: 1, unthreadedBytesMax: 2 * bytes.length });
   const results = Promise.allSettled([pool.name(bytes), pool.name(bytes), pool.name(bytes)]);
   await pool.close();
 
-  assert.equal((await results).map((each) => each.status === 'fulfilled' && each.value), [hashInline(bytes).chunk, hashInline(bytes).chunk, false]);
+  assert.equal((await results).map((each) => each.status === 'fulfilled' && each.value), [hashInline(bytes).chunk, hashInline(bytes).chunk, hashInline(bytes).chunk]);
 });
 
 test('closing fails what is under way and what comes later', async () => {

@@ -55,7 +55,7 @@ parentPort.on('message', ({ wants, buffer, offset, length }) => {
 });
 `;
 
-/** `reservedCores` are left to the rest of the process. Each thread takes about 15 MiB; none starts for the first `unthreadedBytesMax`. */
+/** `reservedCores` are left to the rest of the process. Each thread takes about 15 MiB; none starts for up to `unthreadedBytesMax` in `limits.hashUnthreadedMs`. */
 export function hashPool(
   { threads, reservedCores = 0, unthreadedBytesMax = 0 }: { readonly threads?: number; readonly reservedCores?: number; readonly unthreadedBytesMax?: number } = {},
 ): HashPool {
@@ -81,11 +81,12 @@ class ThreadPool implements HashPool {
   readonly #threadsMax: number;
   readonly #threads = new Set<HashThread>();
   readonly #waiting: Job[] = [];
+  readonly #unthreadedBytesMax: number;
   #closed = false;
-  #unthreadedBytesLeft: number;
+  #unthreaded = { bytes: 0, untilMs: 0 };
 
   constructor(threads: number, unthreadedBytesMax: number) {
-    this.#unthreadedBytesLeft = unthreadedBytesMax;
+    this.#unthreadedBytesMax = unthreadedBytesMax;
     this.#threadsMax = threads;
     registerSpareMemory(this);
   }
@@ -118,11 +119,16 @@ class ThreadPool implements HashPool {
     return checksumsInline(bytes);
   }
 
-  /** Starting a thread takes as long as hashing tens of megabytes, so the first ones do without. */
+  /** Starting a thread takes as long as hashing tens of megabytes, so a light load does without, and so do the bytes that come while one starts. */
   #isQuickerHere({ length }: Uint8Array): boolean {
     if (length <= limits.hashInlineBytesMax) return true;
-    this.#unthreadedBytesLeft -= length;
-    return this.#unthreadedBytesLeft >= 0 && this.#threads.size === 0 && !this.#closed;
+    if (this.#unthreadedBytesMax === 0 || this.#closed) return false;
+    if (this.#threads.size > 0) return ![...this.#threads].some((thread) => thread.isOnline);
+    const nowMs = performance.now();
+    if (nowMs > this.#unthreaded.untilMs) this.#unthreaded = { bytes: 0, untilMs: nowMs + limits.hashUnthreadedMs };
+    this.#unthreaded.bytes += length;
+    if (this.#unthreaded.bytes > this.#unthreadedBytesMax) this.#maybeStart();
+    return true;
   }
 
   async #enqueue(bytes: Uint8Array, wants: Task['wants'], memory: Job['memory'] = 'kept'): Promise<Result> {
@@ -169,10 +175,12 @@ class HashThread {
   readonly #worker: Worker;
   #slot: SharedArrayBuffer | undefined;
   #job: Job | undefined;
+  isOnline = false;
 
   constructor(events: { readonly onIdle: () => void; readonly onEnd: () => void }) {
     this.#worker = new Worker(threadSource, { eval: true, workerData: limits.blockBytes });
     this.#worker.unref();
+    this.#worker.once('online', () => (this.isOnline = true));
     this.#worker.on('message', (hashed: Result) => {
       const job = mustExist(this.#job, 'a thread answers only while it has a job');
       this.#job = undefined;
