@@ -529,7 +529,9 @@ export const limits = {
   /** Of a download: two at each of three copies, so that no link is idle while the oldest chunk arrives. */
   chunksAheadDefault: 6,
   /** Up to so many changed chunks of one file travel each by itself, more of them in packs. */
-  chunksSentSingly: 8,
+  chunksSentSingly: 3,
+  /** Chunks that have up to so many bytes together go to as few coordinators as possible. */
+  sharedCoordinatorBytesMax: 2 * MiB,
   /** A mount sends up to so many bytes without a touch, and under a stamp that it read up to so long ago. */
   untouchedBytesMax: 256 * KiB,
   stampRecentMs: 1 * second,
@@ -755,6 +757,8 @@ export const limits = {
   mountThreadKnownMs: 100,
   /** Programs whose operation is remembered; the one that changed something longest ago is forgotten first. */
   mountRunsMax: 1000,
+  /** Files that one `fsync` of a checkpoint syncs ahead. */
+  mountSyncedTogetherMax: 256,
   /** After a first signal a waiting program is looked at this often: is it being killed? */
   mountSignalRestMs: 200,
   /** A mount that is told to end publishes what is open within this time. */

@@ -26,6 +26,7 @@ const place = fc.oneof(fc.nat(2 * pageBytes), fc.nat(2000), fc.constantFrom(0, 1
 const length = fc.oneof(fc.nat(200), fc.constantFrom(1, chunkBytes, 1025, 40 * chunkBytes));
 const step: fc.Arbitrary<() => Step> = fc.oneof(
   { weight: 4, arbitrary: fc.tuple(fc.oneof(place, fc.constant('end' as const)), length, fc.nat(250)).map(([at, bytes, seed]) => (): Step => ({ kind: 'write', at, bytes: patternBytes(bytes, seed + 1) })) },
+  { weight: 2, arbitrary: fc.tuple(place, length).map(([at, bytes]) => (): Step => ({ kind: 'write', at, bytes: new Uint8Array(bytes) })) },
   { weight: 1, arbitrary: place.map((to) => (): Step => ({ kind: 'resize', to })) },
   { weight: 1, arbitrary: fc.constant((): Step => ({ kind: 'publish' })) },
 );
@@ -52,6 +53,23 @@ test('a draft has the bytes that an array would have, before and after it is pub
     })());
     await world.files.close();
   }), runs(25));
+});
+
+test('zeros replace stored bytes, whether they cover a chunk or a part of it', async () => {
+  const world = fakeWorld({ chunkBytes: 2048 });
+  await world.drive((async () => {
+    const expected = patternBytes(4 * 2048);
+    await world.files.upload(fileOf(expected.slice()), '/f', { signal });
+    const draft = await draftOf(world.files, '/f');
+    for (const [at, bytes] of [[1000, new Uint8Array(4000)], [6144, new Uint8Array(2047)], [8191, Uint8Array.of(7)]] as const) {
+      await draft.write(at, bytes);
+      expected.set(bytes, at);
+    }
+    await draft.publish('/f', { signal });
+    draft.drop();
+    assert.ok(Buffer.from(await readAll(world.files, '/f')).equals(expected));
+  })());
+  await world.files.close();
 });
 
 test('a draft whose chunk was collected is refused at every publish, not only at the first', async () => {

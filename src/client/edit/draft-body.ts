@@ -1,10 +1,11 @@
 // The bytes of a draft: chunks that are being written are in memory, full ones are stored as the next are filled, all others are as the version
 // that it began with has them. One call at a time; it publishes nothing.
 
+import { isZero } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
 import type { Expect } from '../../model/operation.ts';
 import { slicesOfRange, type ByteSpan } from '../core/chunk-plan.ts';
-import { allShortcuts } from '../write/shortcuts.ts';
+import { allShortcuts, editShortcuts } from '../write/shortcuts.ts';
 import { EditedChunks, type NumberedChunk } from './edited-chunks.ts';
 import type { EditContext, FileBase } from './file-base.ts';
 import { RecentChunks } from './recent-chunks.ts';
@@ -19,6 +20,8 @@ interface OpenChunk {
   readonly buffer: Uint8Array;
   from: number;
   to: number;
+  /** Nothing but zeros was written, so the buffer has not been touched and takes no memory. */
+  isBlank: boolean;
 }
 
 export interface DraftBodyDeps {
@@ -116,7 +119,10 @@ export class DraftBody {
   }
 
   async chunks(): Promise<EditedChunks> {
-    return (this.#chunks ??= await EditedChunks.begin(this.path, this.#base, this.#deps.context, this.#deps.signal, allShortcuts));
+    const { context, signal } = this.#deps;
+    // Only edits in place cut a file finer.
+    const shortcuts = this.#base.chunkBytes < context.chunkBytes ? editShortcuts : allShortcuts;
+    return (this.#chunks ??= await EditedChunks.begin(this.path, this.#base, context, signal, shortcuts));
   }
 
   /** Is to take the place of another version, of which it has nothing. */
@@ -147,7 +153,8 @@ export class DraftBody {
       if (from > open.to) open.to = from;
     }
     open ??= this.#enter(number, undefined, from);
-    open.buffer.set(part, from);
+    open.isBlank &&= isZero(part);
+    if (!open.isBlank) open.buffer.set(part, from);
     open.from = Math.min(open.from, from);
     open.to = Math.max(open.to, from + part.length);
   }
@@ -157,7 +164,7 @@ export class DraftBody {
     for (const number of numbers) this.#full.delete(number);
     const left = numbers.filter((number) => !this.#storing.has(number));
     const chunks = await this.chunks();
-    const whole = await Promise.all(left.map(async (number): Promise<NumberedChunk> => ({ number, bytes: await this.#whole(number, this.#lengthOf(number)) })));
+    const whole = await Promise.all(left.map((number) => this.#toStore(number)));
     for (let travelling = this.#travelling; travelling.length >= limits.chunksInFlightDefault; travelling = this.#travelling) await Promise.race(travelling);
     const storing = chunks.putAll(whole, this.#deps.signal).then(() => {
       for (const { number, bytes } of whole) {
@@ -171,6 +178,12 @@ export class DraftBody {
       for (const number of left) this.#storing.delete(number);
     });
     for (const number of left) this.#storing.set(number, storing);
+  }
+
+  async #toStore(number: number): Promise<NumberedChunk> {
+    const open = this.#open.get(number);
+    const bytes = await this.#whole(number, this.#lengthOf(number));
+    return { number, bytes, isBlank: open?.isBlank === true && bytes.buffer === open.buffer.buffer };
   }
 
   /** Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. The first may begin anywhere. */
@@ -223,7 +236,7 @@ export class DraftBody {
   #enter(number: number, bytes: Uint8Array | undefined, from = 0): OpenChunk {
     const buffer = new Uint8Array(this.#base.chunkBytes);
     if (bytes !== undefined) buffer.set(bytes);
-    const open = { buffer, from, to: bytes === undefined ? from : bytes.length };
+    const open = { buffer, from, to: bytes === undefined ? from : bytes.length, isBlank: bytes === undefined };
     this.#open.set(number, open);
     this.#deps.memory.bytes += buffer.length;
     return open;

@@ -26,6 +26,8 @@ export interface ChunkPatch {
 export interface NumberedChunk {
   readonly number: number;
   readonly bytes: Uint8Array;
+  /** It is known to have only zeros. */
+  readonly isBlank?: boolean;
 }
 
 export class EditedChunks {
@@ -106,32 +108,30 @@ export class EditedChunks {
   }
 
   /** The same for several: one by one while they are few, which is quicker, and in packs when there are many. */
-  async putAll(chunks: readonly NumberedChunk[], signal: AbortSignal): Promise<void> {
+  async putAll(all: readonly NumberedChunk[], signal: AbortSignal): Promise<void> {
+    const chunks: NumberedChunk[] = [];
+    for (const each of all) {
+      if (each.isBlank === true || isZero(each.bytes))
+        this.#note(each.number, { kind: 'hole', bytes: each.bytes.length }, undefined, 0);
+      else chunks.push(each);
+    }
     if (chunks.length <= limits.chunksSentSingly) {
       const touches = skipsTouch(chunks, this.#shortcuts) ? undefined : this.#touches;
       await Promise.all(chunks.map((chunk) => this.#put(chunk, touches, signal)));
       return;
     }
     const named = await Promise.all(
-      chunks.map(async ({ number, bytes }) => ({
-        number,
-        bytes,
-        chunk: isZero(bytes) ? undefined : await this.#context.hasher.name(bytes),
-      })),
+      chunks.map(async ({ number, bytes }) => ({ number, bytes, chunk: await this.#context.hasher.name(bytes) })),
     );
-    const packed = new Map(
-      named.flatMap(({ chunk, bytes }) => (chunk === undefined ? [] : [[chunk, { chunk, bytes }] as const])),
-    );
+    const packed = new Map(named.map(({ chunk, bytes }) => [chunk, { chunk, bytes }]));
     const states = await makeDurable(packed, this.#grant, this.#context, signal, {
       shortcuts: this.#shortcuts,
       sent: this.#sent,
     });
     for (const { number, bytes, chunk } of named) {
-      const state = chunk === undefined ? undefined : mustExist(states.get(chunk), 'every chunk has a state');
-      if (state !== undefined && 'error' in state) throw state.error;
-      const entry: ManifestEntry =
-        chunk === undefined ? { kind: 'hole', bytes: bytes.length } : { kind: 'chunk', chunk, bytes: bytes.length };
-      this.#note(number, entry, state?.reach, state === undefined || state.shared ? 0 : bytes.length);
+      const state = mustExist(states.get(chunk), 'every chunk has a state');
+      if ('error' in state) throw state.error;
+      this.#note(number, { kind: 'chunk', chunk, bytes: bytes.length }, state.reach, state.shared ? 0 : bytes.length);
     }
   }
 

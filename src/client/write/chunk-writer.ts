@@ -129,7 +129,7 @@ export class ChunkWriter {
     chunks: readonly PackedChunk[], to: { readonly grant: WriteGrant; readonly layout: Layout }, results: Map<ChunkId, WriteResult>, signal: AbortSignal,
   ): Promise<OffshoreError | undefined> {
     const as = { grant: to.grant, layout: to.layout.version };
-    const packs = planPacks(chunks, (each) => mustExist(this.#coordinators(to.layout, each, to.grant)[0], 'a granted list has seeders'));
+    const packs = planPacks(chunks, this.#coordinatorChoice(chunks, to));
     let failure: OffshoreError | undefined;
     await forEachLimit(packs, limits.packsInFlight, async (pack, inner) => {
       try {
@@ -142,6 +142,19 @@ export class ChunkWriter {
       }
     }, signal);
     return failure;
+  }
+
+  /** A request costs the seeders more than a few chunks do, so those share a coordinator where their lists allow it. */
+  #coordinatorChoice(chunks: readonly PackedChunk[], { layout, grant }: { readonly grant: WriteGrant; readonly layout: Layout }): (chunk: PackedChunk) => SeederInfo {
+    const areFew = chunks.reduce((sum, { bytes }) => sum + bytes.length, 0) <= limits.sharedCoordinatorBytesMax;
+    const nowMs = this.#clock.monotonicMs();
+    const shared = new Set<SeederInfo>();
+    return (chunk) => {
+      const ranked = this.#coordinators(layout, chunk, grant);
+      const chosen = ranked.find((seeder) => shared.has(seeder)) ?? mustExist(ranked[0], 'a granted list has seeders');
+      if (areFew && chosen.state === 'up' && !failedLately(this.#seeders.healthOf(chosen.id), nowMs)) shared.add(chosen);
+      return chosen;
+    };
   }
 
   async #touchOne(seeder: SeederInfo, chunks: readonly ChunkId[], as: WriteAs & { readonly sentBy: Sender }, signal: AbortSignal): Promise<readonly boolean[]> {

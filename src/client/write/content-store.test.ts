@@ -142,6 +142,17 @@ test('with shortcuts a small file costs one request, and a large one is still as
   assert.equal(await requestsFor(limits.untouchedBytesMax + 1), [1, 3, 1]);
 });
 
+test('a few chunks go to one coordinator, and many are spread over all', async () => {
+  const world = fakeWorld({ chunkBytes: 512 * KiB });
+  const packsFor = async (count: number, bytes: number) => {
+    const before = world.cluster.count(pack);
+    await store(world, filesOf(Array.from({ length: count }, () => bytes)));
+    return world.cluster.count(pack) - before;
+  };
+  assert.is(await packsFor(12, 150 * KiB), 1);
+  assert.is(await packsFor(24, 151 * KiB), 3);
+});
+
 test('the content id of bytes is the one that they get when they are published', async () => {
   const world = fakeWorld({ chunkBytes: 256 * KiB });
   const zeros = [100, 9000].map((bytes) => ({ path: `/t/zeros-${bytes}`, bytes: new Uint8Array(bytes) }));

@@ -7,13 +7,15 @@ import type { StampAge } from '../wire/layout-cache.ts';
 export interface Shortcuts {
   readonly stamp: StampAge;
   /** `unless-small`: a few bytes are sent without asking whether the seeders have them. */
-  readonly touch: 'always' | 'unless-small';
+  readonly touch: 'always' | 'unless-small' | 'never';
 }
 
 export const noShortcuts: Shortcuts = { stamp: 'fresh', touch: 'always' };
 export const allShortcuts: Shortcuts = { stamp: 'recent', touch: 'unless-small' };
+/** For a file that is changed in place, such as a database: the seeders hardly ever have its new chunks. */
+export const editShortcuts: Shortcuts = { stamp: 'recent', touch: 'never' };
 
 export function skipsTouch(chunks: Iterable<{ readonly bytes: Uint8Array }>, { touch }: Shortcuts): boolean {
-  if (touch === 'always') return false;
+  if (touch !== 'unless-small') return touch === 'never';
   return [...chunks].reduce((sum, { bytes }) => sum + bytes.length, 0) <= limits.untouchedBytesMax;
 }
