@@ -21,6 +21,7 @@ import { MountContext, type MountDeps, type MountOptions } from './mount-context
 import { NameCalls } from './name-calls.ts';
 import { ReadBlocks } from './read-blocks.ts';
 import { Refused } from './refused.ts';
+import { SyncRuns } from './sync-runs.ts';
 import { mayChange, owns, permits } from '../model/permission.ts';
 import { wishedOfCluster } from './core/own-ids.ts';
 import type { WallMillis } from '../base/ids.ts';
@@ -36,6 +37,7 @@ export class ClusterMount {
   readonly #attributes: AttributeCalls;
   readonly #names: NameCalls;
   readonly #locks: LockCalls;
+  readonly #syncRuns: SyncRuns;
   readonly #ending = new AbortController();
   /** Requests that can be given up, by their id. */
   readonly #waits = new Map<number, { readonly thread: number; readonly stop: Canceller; readonly endsBy: 'any-signal' | 'death' }>();
@@ -49,6 +51,7 @@ export class ClusterMount {
     this.#attributes = new AttributeCalls(this.#context, this.#files);
     this.#names = new NameCalls(this.#context, this.#files, this.#attributes);
     this.#locks = new LockCalls(this.#context, this.#files);
+    this.#syncRuns = new SyncRuns({ files: () => this.#files.all, isLocked: ({ node }) => this.#locks.isLocked(node.id) });
   }
 
   /** Serves until the directory is not mounted any more. */
@@ -158,9 +161,9 @@ export class ClusterMount {
       case 'unknown': throw new Refused('ENOSYS');
       case 'space': return [spaceAnswer(await names.space(signal))];
       case 'read': return await files.read(call.handle, { start: call.offset, end: call.offset + call.bytes }, signal);
-      case 'write': await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
+      case 'write': this.#syncRuns.noteWrite(request.thread); await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
       case 'flush': await files.flush(call.handle, request.thread).finally(() => this.#locks.closed(request.node, call.owner)); return [];
-      case 'sync': await files.sync(call.handle); return [];
+      case 'sync': await this.#syncRuns.maybeSyncOthers(files.fileOf(call.handle), request.thread); await files.sync(call.handle); return [];
       case 'release': await this.#release(request.node, call.handle).finally(() => this.#locks.released(request.node, call.handle)); return [];
       case 'test-lock': return [lockAnswer(await this.#locks.test(request.node, call.lock, signal))];
       case 'set-lock': await this.#locks.set(request.node, call, signal); return [];

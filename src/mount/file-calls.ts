@@ -39,6 +39,10 @@ export class FileCalls {
     return this.#files.get(node);
   }
 
+  fileOf(handle: number): OpenFile {
+    return this.#handle(handle).file;
+  }
+
   get all(): Iterable<OpenFile> {
     return this.#files.values();
   }

@@ -97,6 +97,10 @@ export class LockCalls {
     this.#change(node, (locks) => locks.clearHandle(handle));
   }
 
+  isLocked(node: number): boolean {
+    return this.#fileOf(node)?.locks.mode !== undefined;
+  }
+
   /** A program that lost its lock gets EIO, once at least, until it unlocks or closes the file. */
   mustNotBeLost({ node, thread, call }: Pick<KernelRequest, 'node' | 'thread' | 'call'>): void {
     if (!writing.has(call.kind)) return;

@@ -36,6 +36,8 @@ export class OpenFile implements DraftOwner {
   #held: HeldChange = {};
   /** Who wrote last. */
   #writer: { readonly thread: number; readonly process: number } | undefined;
+  /** Since the last publish. */
+  #isResized = false;
   readers = 0;
   writers = 0;
   /** Writers that have not closed it yet; the others are having their bytes published. */
@@ -60,6 +62,11 @@ export class OpenFile implements DraftOwner {
 
   get isRemoved(): boolean {
     return this.node.info.links === 0 && this.#context.table.pathOf(this.node) === undefined;
+  }
+
+  /** True while a thread has unpublished writes in a file that it did not make or cut. */
+  isEditedBy(thread: number): boolean {
+    return this.#standing === 'written' && this.#writer?.thread === thread && this.node.info.bytes > 0 && !this.#isResized;
   }
 
   /** The process that wrote last. */
@@ -106,7 +113,7 @@ export class OpenFile implements DraftOwner {
   async write(at: number | 'end', data: Uint8Array, writer: number): Promise<number> {
     return this.#turn(async () => {
       if (this.#writer?.thread !== writer) this.#writer = { thread: writer, process: this.#context.deps.device.processOf(writer) };
-      const draft = await this.#writable({ kind: 'present' });
+      const draft = this.#draft ?? await this.#writable({ kind: 'present' });
       const start = at === 'end' ? draft.bytes : at;
       this.#note('written');
       await draft.write(at, data);
@@ -118,6 +125,7 @@ export class OpenFile implements DraftOwner {
     await this.#turn(async () => {
       const draft = await this.#writable(bytes === 0 ? { kind: 'nothing', version: this.node.info.version } : { kind: 'present' });
       this.#note('written');
+      this.#isResized = true;
       await draft.resize(bytes);
     });
   }
@@ -139,6 +147,7 @@ export class OpenFile implements DraftOwner {
       this.#dropDraft();
       await this.#writable({ kind: 'nothing', version: this.node.info.version });
       this.#note('emptied');
+      this.#isResized = true;
     });
   }
 
@@ -264,6 +273,7 @@ export class OpenFile implements DraftOwner {
     // Attributes that a program set meanwhile are still to be published.
     if (this.#held !== taken) return;
     this.#standing = 'published';
+    this.#isResized = false;
     this.#held = {};
   }
 
@@ -301,6 +311,7 @@ export class OpenFile implements DraftOwner {
     this.#standing = standing;
     this.#changedMs = this.#context.nowMs;
     this.#touchedMs = this.#changedMs;
+    if (this.#held.mtimeMs === undefined) return;
     const { mtimeMs: _, ...rest } = this.#held;
     this.#held = rest;
   }
@@ -309,6 +320,7 @@ export class OpenFile implements DraftOwner {
     this.#draft?.drop();
     this.#draft = undefined;
     this.#standing = 'published';
+    this.#isResized = false;
     this.#held = {};
   }
 

@@ -89,6 +89,10 @@ export class JournaledDraft implements MountDraft {
     if (trees.claimed([path]) !== undefined || tree.files.has(ino) !== this.hasRecords) return false;
     this.#tree = tree;
     this.#unsynced = undefined;
+    // The same `fsync` needs the other changes of the tree next, and reports their failure then.
+    tree.sync(signal).catch((error: unknown) => {
+      if (!isOffshoreError(error)) throw error;
+    });
     try {
       await tree.files.append({ path, ino, version: base.version }, fileRecord.encode({ mtimeMs, steps }), owner);
     } catch (error) {
