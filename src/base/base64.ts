@@ -15,7 +15,8 @@ function buildValues(): Uint8Array {
 }
 
 export function toBase64(bytes: Uint8Array): string {
-  const codes = new Array<number>(4 * Math.ceil(bytes.length / 3));
+  const length = 4 * Math.ceil(bytes.length / 3);
+  const codes = length > 1024 ? new Uint8Array(length) : new Array<number>(length);
   for (let i = 0, at = 0; i < bytes.length; i += 3, at += 4) {
     const left = bytes.length - i;
     const word = (byteAt(bytes, i) << 16) | (left > 1 ? byteAt(bytes, i + 1) << 8 : 0) | (left > 2 ? byteAt(bytes, i + 2) : 0);

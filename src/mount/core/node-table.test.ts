@@ -23,6 +23,13 @@ test('a directory that moves takes the paths below it along', () => {
   assert.equal(table.placeOf('/b/f')?.parent.children.get('f'), file);
 });
 
+test('a directory that is found under another name takes the paths below it along', () => {
+  const { table, file } = newTable();
+  assert.is(table.pathOf(file), '/a/f');
+  table.enter({ parent: table.root, name: 'b' }, infoOf(2, 'directory'));
+  assert.is(table.pathOf(file), '/b/f');
+});
+
 test('two names that are exchanged take what is below them along', () => {
   const { table, directory, file } = newTable();
   const other = table.enter({ parent: table.root, name: 'b' }, infoOf(4));

@@ -3,7 +3,6 @@
 // so that pages of two versions never meet.
 
 import { assert } from '../../base/assert.ts';
-import { joinPath } from '../../base/fs-path.ts';
 import type { ContentId, Ino } from '../../base/ids.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { rootId } from './protocol.ts';
@@ -19,6 +18,9 @@ export interface KernelNode {
   /** These two belong to `AttributeCache`. */
   hasCachedAttributes: boolean;
   invalidatedAt: number;
+  /** These two belong to `NodeTable.pathOf`. */
+  path: string | undefined;
+  pathEpoch: number;
   readonly places: Place[];
   readonly children: Map<string, KernelNode>;
 }
@@ -33,6 +35,8 @@ export class NodeTable {
   readonly #byId = new Map<number, KernelNode>();
   readonly #byIno = new Map<Ino, KernelNode>();
   #last = rootId;
+  /** Rises whenever a known node gains or loses a place, which ends all cached paths. */
+  #epoch = 1;
 
   constructor(root: NodeInfo) {
     this.root = newNode(rootId, root);
@@ -58,11 +62,12 @@ export class NodeTable {
     this.#byIno.set(info.ino, node);
     if (place.parent.children.get(place.name) !== node) {
       this.leave(place);
-      place.parent.children.set(place.name, node);
-      node.places.push(place);
+      addPlace(node, place);
+      if (known !== undefined) this.#epoch += 1;
     } else if (node.places.length > 1) {
       // What was found just now leads to it; another client may have taken its other names away.
       node.places.push(...node.places.splice(placeAmong(node, place), 1));
+      this.#epoch += 1;
     }
     return node;
   }
@@ -74,25 +79,20 @@ export class NodeTable {
     parent.children.delete(name);
     const at = placeAmong(node, { parent, name });
     if (at >= 0) node.places.splice(at, 1);
+    this.#epoch += 1;
     return node;
   }
 
   move(from: Place, to: Place): void {
     const node = this.leave(from);
     this.leave(to);
-    if (node === undefined) return;
-    to.parent.children.set(to.name, node);
-    node.places.push(to);
+    if (node !== undefined) addPlace(node, to);
   }
 
   /** Each of two names leads to the node of the other. */
   swap(left: Place, right: Place): void {
     const moved = [[this.leave(left), right], [this.leave(right), left]] as const;
-    for (const [node, place] of moved) {
-      if (node === undefined) continue;
-      place.parent.children.set(place.name, node);
-      node.places.push(place);
-    }
+    for (const [node, place] of moved) if (node !== undefined) addPlace(node, place);
   }
 
   /** From now on the inode is another node for the kernel. This one stays what it was for those who have it open. */
@@ -117,15 +117,11 @@ export class NodeTable {
 
   /** Undefined for what was removed, or whose directory was. */
   pathOf(node: KernelNode): string | undefined {
-    const names: string[] = [];
-    let at = node;
-    while (at !== this.root) {
-      const place = at.places.at(-1);
-      if (place === undefined) return undefined;
-      names.push(place.name);
-      at = place.parent;
+    if (node.pathEpoch !== this.#epoch) {
+      node.path = this.#walkUp(node);
+      node.pathEpoch = this.#epoch;
     }
-    return names.length === 0 ? '/' : names.reduceRight<string>((path, name) => joinPath(path, name), '/');
+    return node.path;
   }
 
   /** Where a path would be, if the kernel knows its directory. */
@@ -138,6 +134,18 @@ export class NodeTable {
   /** The last directory on the way to a path that the kernel knows. */
   nearest(path: string): KernelNode {
     return this.#follow(path).directory;
+  }
+
+  #walkUp(node: KernelNode): string | undefined {
+    const names: string[] = [];
+    let at = node;
+    while (at !== this.root) {
+      const place = at.places.at(-1);
+      if (place === undefined) return undefined;
+      names.push(place.name);
+      at = place.parent;
+    }
+    return `/${names.reverse().join('/')}`;
   }
 
   /** As far as directories are known; `left` are the names from there on, that of the path itself at least. */
@@ -154,10 +162,15 @@ export class NodeTable {
   }
 }
 
+function addPlace(node: KernelNode, place: Place): void {
+  place.parent.children.set(place.name, node);
+  node.places.push(place);
+}
+
 function placeAmong({ places }: KernelNode, { parent, name }: Place): number {
   return places.findIndex((each) => each.parent === parent && each.name === name);
 }
 
 function newNode(id: number, info: NodeInfo): KernelNode {
-  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, places: [], children: new Map() };
+  return { id, ino: info.ino, info, lookups: 0, cached: undefined, hasCachedAttributes: false, invalidatedAt: 0, path: undefined, pathEpoch: 0, places: [], children: new Map() };
 }

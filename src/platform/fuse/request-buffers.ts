@@ -8,7 +8,7 @@ import type { KernelMessage } from '../../mount/device.ts';
 /** The headers before the bytes of the largest write. */
 const headBytes = 4 * KiB;
 /** Messages up to this size are copied, so that their buffer can take the next one. */
-const copiedBytesMax = 16 * KiB;
+const copiedBytesMax = 2 * KiB;
 const buffersKept = 8;
 
 export class RequestBuffers {

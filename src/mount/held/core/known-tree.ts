@@ -200,10 +200,14 @@ export class KnownTree {
   }
 
   #namesTo(path: string): string[] {
-    return path
-      .slice(this.path.length)
-      .split('/')
-      .filter((name) => name !== '');
+    const names: string[] = [];
+    for (let start = this.path.length; start < path.length; ) {
+      const slash = path.indexOf('/', start);
+      const end = slash < 0 ? path.length : slash;
+      if (end > start) names.push(path.slice(start, end));
+      start = end + 1;
+    }
+    return names;
   }
 
   /** True when everything in it is gone. */

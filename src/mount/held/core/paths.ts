@@ -11,7 +11,7 @@ export function parentOf(path: string): string {
 
 /** Whether a path is the other one, or below it. */
 export function isWithin(path: string, top: string): boolean {
-  return path === top || top === '/' || path.startsWith(`${top}/`);
+  return top === '/' || (path.startsWith(top) && (path.length === top.length || path[top.length] === '/'));
 }
 
 /** The last directory on the way to both. */

@@ -8,7 +8,7 @@ export interface ByteSpan {
 export interface WrittenPart {
   readonly spans: readonly ByteSpan[];
   /** The shortest that it was made; nothing behind it is from the version before. */
-  readonly cutTo?: number;
+  readonly cutTo?: number | undefined;
   /** It was made at least so long. */
   readonly bytesMin: number;
   /** `end`: everything was written to the end, wherever that is. */
@@ -23,9 +23,11 @@ const spansMax = 256;
 export function afterWrite(before: WrittenPart, span: ByteSpan, at: number | 'end'): WrittenPart {
   const last = before.spans.at(-1);
   const isNext = last !== undefined && span.start >= last.start && span.start <= last.end;
-  const spans = isNext ? [...before.spans.slice(0, -1), joined([last, span])] : [...before.spans, span];
+  const spans = before.spans.slice(0, isNext ? -1 : undefined);
+  spans.push(isNext ? { start: last.start, end: Math.max(last.end, span.end) } : span);
   return {
-    ...before,
+    cutTo: before.cutTo,
+    bytesMin: before.bytesMin,
     spans: spans.length > spansMax ? [joined(spans)] : spans,
     at: at === 'end' && before.at !== 'places' ? 'end' : 'places',
   };
