@@ -66,6 +66,33 @@ for (const how of ['stays open', 'is opened each time']) {
   });
 }
 
+test('a new file is one operation, also if its directory was looked at before the next file was made', async () => {
+  const { files, remote, clock } = await newWorld();
+  const timeIn = async (where: Pick<typeof files, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
+  const counts: number[] = [];
+  const take = remote.trees.take.bind(remote.trees);
+  remote.trees.take = async (path, inner) => {
+    const lease = await take(path, inner);
+    assert.ok(lease);
+    const tell = lease.tell.bind(lease);
+    lease.tell = (operations, ...rest) => {
+      counts.push(operations.length);
+      return tell(operations, ...rest);
+    };
+    return lease;
+  };
+  let seen = 0;
+  for (const path of ['/w/a', '/w/b']) {
+    await must(files, publish(path));
+    seen = await timeIn(files);
+    await clock.advance(100);
+  }
+  await must(files, publish('/w/a', 'text'));
+  await files.settle();
+  assert.equal(counts, [2]);
+  assert.equal([await timeIn(files), await timeIn(remote)], [seen, seen]);
+});
+
 test('a file is opened again without a question, until another client has changed it', async () => {
   const world = await newWorld();
   const { files, remote } = world;

@@ -30,8 +30,10 @@ export class ChangeGroup {
   readonly #ties = new Map<KnownNode, number>();
   /** When the names of a directory changed last before this group. */
   readonly #times = new Map<KnownNode, WallMillis>();
-  /** Changes whose time a program saw as that of a directory: they are neither joined nor left out. */
+  /** Changes whose time a program saw as that of a directory: they are not left out. */
   readonly #pinned = new Set<GroupedChange>();
+  /** By directory: the pinned change that still gives it its time. Joining it with a later one would move that time. */
+  readonly #shown = new Map<KnownNode, GroupedChange | undefined>();
   readonly #spots: Pick<Spot, 'directory' | 'name'>[] = [];
   /** The command that all of it is a part of, for whoever takes that back. */
   #operationId: string | undefined;
@@ -70,13 +72,14 @@ export class ChangeGroup {
   add({ operation, node, what, spots, times }: Change, { number, version, wallMs, operationId }: Turn): void {
     this.#last = number;
     this.#spots.push(...spots);
+    for (const { directory } of spots) this.#shown.delete(directory);
     for (const [directory, mtimeMs] of times) if (!this.#times.has(directory)) this.#times.set(directory, mtimeMs);
     if (this.#changes.size === 0) this.#operationId = operationId;
     else if (this.#operationId !== operationId) this.#operationId = undefined;
     const own = this.#own.get(node);
     if (what === 'writes') {
       const last = own?.at(-1);
-      const joined = last === undefined || this.#pinned.has(last) ? undefined : join(last.operation, operation);
+      const joined = last === undefined || this.#isShown(last) ? undefined : join(last.operation, operation);
       if (last !== undefined && joined !== undefined) {
         this.#count(last.operation, -1);
         Object.assign(last, { operation: joined, wallMs, version });
@@ -129,12 +132,13 @@ export class ChangeGroup {
 
   /** A program is about to see the time of a directory. Gives it the time that the trackers will have, for good. */
   pinTime(directory: KnownNode): void {
-    if (!this.#times.has(directory)) return;
+    if (!this.#times.has(directory) || this.#shown.has(directory)) return;
     const own = [...this.#changes].filter(
       ({ node, directories }) => node === directory || directories.includes(directory),
     );
     const last = own.findLast(({ directories }) => directories.includes(directory));
     if (last !== undefined) this.#pinned.add(last);
+    this.#shown.set(directory, last);
     const mtimeMs = timesAfter(own, new Map()).get(directory) ?? this.#times.get(directory) ?? directory.info.mtimeMs;
     if (mtimeMs !== directory.info.mtimeMs) directory.info = { ...directory.info, mtimeMs };
   }
@@ -142,6 +146,10 @@ export class ChangeGroup {
   /** When the names of directories changed last, as the trackers will have it. */
   times(): ReadonlyMap<KnownNode, WallMillis> {
     return timesAfter(this.#changes, new Map(this.#times));
+  }
+
+  #isShown(change: GroupedChange): boolean {
+    return change.directories.some((directory) => this.#shown.get(directory) === change);
   }
 
   #leaveOut(node: KnownNode, own: readonly GroupedChange[]): void {
