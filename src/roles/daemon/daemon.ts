@@ -113,7 +113,7 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
     void (async () => {
       for (const [at, each] of roles.entries()) if (await start(each, at) === 'failed') return;
       // Only now, so that code which runs once at the start is not optimized.
-      tuneCompiler(roles.every(({ role }) => role === 'seeder' || role === 'tracker') ? 'as-usual' : 'early');
+      tuneCompiler(roles.every(({ role }) => role === 'seeder' || role === 'tracker') ? 'late' : 'early');
       boundYoungGeneration();
     })();
   });

@@ -37,7 +37,7 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       const cached = wish.kept === undefined ? {} : { cache: await openKept(wish.kept, directory) };
       onServe();
       expectBodies();
-      tuneCompiler('as-usual');
+      tuneCompiler('late');
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
       const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
         { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn });
