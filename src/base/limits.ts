@@ -754,7 +754,7 @@ export const limits = {
   /** A program that removed or moved nothing for this long begins a new operation with its next change. */
   mountRunPauseMs: 10 * second,
   /** How long a mount remembers which process the last thread belongs to. */
-  mountThreadKnownMs: 100,
+  mountThreadKnownMs: 500,
   /** Programs whose operation is remembered; the one that changed something longest ago is forgotten first. */
   mountRunsMax: 1000,
   /** Files that one `fsync` of a checkpoint syncs ahead. */

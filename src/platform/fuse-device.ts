@@ -1,7 +1,7 @@
 // A directory of this machine whose requests come to this process, over /dev/fuse. The mount ends with the process, however that ends, SIGKILL excepted:
 // a thread that waits in a read of the device would keep the process from ending.
 
-import { closeSync, openSync, readdirSync, readFileSync, write, writeSync, writevSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readSync, write, writeSync, writevSync } from 'node:fs';
 import { totalBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { KiB, limits } from '../base/limits.ts';
@@ -27,6 +27,8 @@ export interface FuseOptions {
 /** Smaller answers are joined and written as one piece, which is quicker than naming their parts. */
 const joinedBytesMax = 16 * KiB;
 const sigkillBit = 1 << 8;
+/** For the first lines of a thread's status. */
+const statusHead = Buffer.alloc(KiB);
 
 /** Throws what keeps this directory from being mounted, with the cure. */
 export async function mountFuse(directory: string, options: FuseOptions): Promise<FuseDevice> {
@@ -131,7 +133,12 @@ export class FuseDevice implements KernelDevice {
 
 function readProcessOf(thread: number): number {
   try {
-    return Number(/^Tgid:\s+(\d+)$/m.exec(readFileSync(`/proc/${thread}/status`, 'latin1'))?.[1] ?? 0);
+    const file = openSync(`/proc/${thread}/status`, 'r');
+    try {
+      return Number(/^Tgid:\s+(\d+)$/m.exec(statusHead.toString('latin1', 0, readSync(file, statusHead)))?.[1] ?? 0);
+    } finally {
+      closeSync(file);
+    }
   } catch {
     return 0;
   }

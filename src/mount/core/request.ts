@@ -1,6 +1,7 @@
 // Requests of the kernel, from bytes to data. The layout is that of include/uapi/linux/fuse.h in the byte order of the machine, which is little-endian
 // wherever this runs. Numbers of 64 bits are sizes, times and names that were given out here, so that a double holds them.
 
+import { assert } from '../../base/assert.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
 import { type FineTime, toFineTime } from './posix-facts.ts';
 import { changed, headerBytes, lockIsFlock, lockTypes, opcodes, openFlags, openKillsPrivileges, writeIsCached, writeKillsPrivileges } from './protocol.ts';
@@ -80,8 +81,8 @@ export interface KernelRequest {
 }
 
 export function parseRequest(message: Uint8Array): KernelRequest {
-  const head = new Fields(message);
-  const body = new Fields(message.subarray(headerBytes.request));
+  const head = new Fields(message, 0);
+  const body = new Fields(message, headerBytes.request);
   return { id: head.long(8), node: head.long(16), uid: head.int(24), gid: head.int(28), thread: head.int(32), call: parseCall(head.int(4), head.long(16), body) };
 }
 
@@ -177,18 +178,21 @@ function parseChange(body: Fields): AttributeWish {
   };
 }
 
-/** Fields by their place. */
+/** Fields by their place behind `start`. It makes no views: they would cost more than the rest of a small request. */
 class Fields {
   readonly #bytes: Uint8Array;
-  readonly #view: DataView;
+  readonly #start: number;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, start: number) {
     this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#start = start;
   }
 
-  int(at: number): number {
-    return this.#view.getUint32(at, true);
+  int(place: number): number {
+    const bytes = this.#bytes;
+    const at = this.#start + place;
+    assert(at + 4 <= bytes.length, 'a request has all of its fields');
+    return ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)) >>> 0;
   }
 
   long(at: number): number {
@@ -197,37 +201,37 @@ class Fields {
 
   /** All 64 bits, where a double would not hold them. */
   exact(at: number): bigint {
-    return this.#view.getBigUint64(at, true);
+    return BigInt(this.int(at)) | (BigInt(this.int(at + 4)) << 32n);
   }
 
   signedLong(at: number): number {
-    return this.int(at) + this.#view.getInt32(at + 4, true) * 2 ** 32;
+    return this.int(at) + (this.int(at + 4) | 0) * 2 ** 32;
   }
 
   bytes(at: number, length: number): Uint8Array {
-    return this.#bytes.subarray(at, at + length);
+    return this.#bytes.subarray(this.#start + at, this.#start + at + length);
   }
 
   /** So many texts, each with a zero behind it; undefined when one is not UTF-8. */
   texts(at: number, count: number): Texts | undefined {
     const texts: string[] = [];
-    let start = at;
+    let start = this.#start + at;
     for (let i = 0; i < count; i += 1) {
       const end = this.#bytes.indexOf(0, start);
-      const text = end < 0 ? undefined : decodeUtf8(this.#bytes.subarray(start, end));
+      const text = end < 0 ? undefined : decodeUtf8(this.#bytes, start, end - start);
       if (text === undefined) return undefined;
       texts.push(text);
       start = end + 1;
     }
-    return { texts, end: start };
+    return { texts, end: start - this.#start };
   }
 }
 
 /** The uid of the program behind a request; undefined for what the kernel asks on its own account, such as releasing a file or writing its pages. */
 export function callerOf(bytes: Uint8Array): number | undefined {
-  const head = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const [uid, thread] = [head.getUint32(24, true), head.getUint32(32, true)];
-  return uid === 0 && thread === 0 && kernelsOwn.has(head.getUint32(4, true)) ? undefined : uid;
+  const head = new Fields(bytes, 0);
+  const uid = head.int(24);
+  return uid === 0 && head.int(32) === 0 && kernelsOwn.has(head.int(4)) ? undefined : uid;
 }
 
 /** FORGET, READ, WRITE, RELEASE, INIT, RELEASEDIR, INTERRUPT, DESTROY, BATCH_FORGET. A program in another namespace of processes has no thread number either. */
