@@ -27,6 +27,11 @@ export function isOffshoreError(error: unknown, code?: ErrorCodeName): error is 
   return error instanceof OffshoreError && (code === undefined || error.code === code);
 }
 
+/** For `catch`, where a failure needs no handling. Anything else is a bug, and is thrown again. */
+export function ignoreOffshoreError(error: unknown): void {
+  if (!isOffshoreError(error)) throw error;
+}
+
 /** What a person should do next: whoever threw it may know better than the table does. */
 export function hintOf(error: unknown): string | undefined {
   if (!(error instanceof OffshoreError)) return undefined;

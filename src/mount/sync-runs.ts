@@ -1,7 +1,7 @@
 // A database's checkpoint writes many files and then syncs one after the other. Once a thread is seen to do that, its
 // other edited files are synced with the present one, so that all of them take one round trip (docs/decisions/0294).
 
-import { isOffshoreError } from '../base/errors.ts';
+import { ignoreOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import type { OpenFile } from './open-file.ts';
 
@@ -42,9 +42,5 @@ export class SyncRuns {
 }
 
 async function syncAll(files: readonly OpenFile[]): Promise<void> {
-  await Promise.all(files.map((file) => file.sync().catch(ignoreFailure)));
-}
-
-function ignoreFailure(error: unknown): void {
-  if (!isOffshoreError(error)) throw error;
+  await Promise.all(files.map((file) => file.sync().catch(ignoreOffshoreError)));
 }

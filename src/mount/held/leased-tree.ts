@@ -6,7 +6,7 @@ import { anySignal, onAbort } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
-import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
@@ -272,9 +272,7 @@ export class LeasedTree {
       }
     }
     // One that cannot be given back ends by itself.
-    const released = this.#lease.release().catch((error: unknown) => {
-      if (!isOffshoreError(error)) throw error;
-    });
+    const released = this.#lease.release().catch(ignoreOffshoreError);
     if (!this.#abandoned.signal.aborted) await released;
   }
 

@@ -1,7 +1,7 @@
 // A draft at the cluster, on a mount that takes leases. It remembers the writes since the last `fsync`, so that the
 // next one only has to append them to the journal. Once the lease is lost, a draft with records is never published.
 
-import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { DraftPublishOptions, DraftStart, FileDraft, Receipt } from '../../../client/remote-files.ts';
@@ -90,9 +90,7 @@ export class JournaledDraft implements MountDraft {
     this.#tree = tree;
     this.#unsynced = undefined;
     // The same `fsync` needs the other changes of the tree next, and reports their failure then.
-    tree.sync(signal).catch((error: unknown) => {
-      if (!isOffshoreError(error)) throw error;
-    });
+    tree.sync(signal).catch(ignoreOffshoreError);
     try {
       await tree.files.append({ path, ino, version: base.version }, fileRecord.encode({ mtimeMs, steps }), owner);
     } catch (error) {

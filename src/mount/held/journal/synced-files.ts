@@ -5,7 +5,7 @@ import { onAbort } from '../../../async/abort.ts';
 import { within } from '../../../async/deadline.ts';
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
-import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { HeldTree } from '../../../client/held-tree.ts';
@@ -42,7 +42,8 @@ export class SyncedFiles {
     onAbort(deps.lost, () => {
       for (const [ino, { owner }] of this.#files) {
         this.remove(ino);
-        owner.discardSynced().catch(ignoreFailure);
+        // The next `fsync` or `close` of the file reports a failure.
+        owner.discardSynced().catch(ignoreOffshoreError);
       }
     });
   }
@@ -128,9 +129,4 @@ export class SyncedFiles {
     file.brokenMs ??= nowMs;
     if (nowMs - file.brokenMs >= limits.requestTimeoutMs) this.forfeit(error);
   }
-}
-
-/** The next `fsync` or `close` of the file reports it. */
-function ignoreFailure(error: unknown): void {
-  if (!isOffshoreError(error)) throw error;
 }
