@@ -757,6 +757,8 @@ export const limits = {
   mountThreadKnownMs: 500,
   /** Programs whose operation is remembered; the one that changed something longest ago is forgotten first. */
   mountRunsMax: 1000,
+  /** Threads that are remembered to have synced a file last. */
+  mountSyncingThreadsMax: 1000,
   /** Files that one `fsync` of a checkpoint syncs ahead. */
   mountSyncedTogetherMax: 256,
   /** After a first signal a waiting program is looked at this often: is it being killed? */

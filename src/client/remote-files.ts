@@ -183,6 +183,8 @@ export interface FileDraft {
   read(range: { readonly start: number; readonly end: number }): Promise<Uint8Array>;
   /** Chunks that are full travel while others are written. Throws what went wrong with earlier ones, which are tried again by `publish`. */
   write(at: number | 'end', bytes: Uint8Array): Promise<void>;
+  /** A shortcut of `write` for bytes that only have to be copied. False: nothing was written. */
+  writeAtOnce?(at: number | 'end', bytes: Uint8Array): boolean;
   resize(bytes: number): Promise<void>;
   /** The first half of `publish`, for a caller that cannot publish yet: stores the chunks that were written. */
   store?(): Promise<void>;

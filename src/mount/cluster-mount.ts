@@ -10,12 +10,13 @@ import type { NodeInfo } from '../model/node-info.ts';
 import { AttributeCalls, isUsersAttribute } from './attribute-calls.ts';
 import { followChanges } from './change-follower.ts';
 import { answerHead, attributesAnswer, countAnswer, initAnswer, lockAnswer, openAnswer, programKindOf, refusal, specialFileOf, type Sight, sightAnswer, spaceAnswer } from './core/answer.ts';
-import { type Errno, errnoOfCode } from './core/errno.ts';
+import { errnoOfCode } from './core/errno.ts';
 import { type KernelNode, NodeTable } from './core/node-table.ts';
 import { allocateKeepsSize, version } from './core/protocol.ts';
 import { type AttributeWish, parseRequest, type KernelCall, type KernelRequest } from './core/request.ts';
 import type { KernelMessage } from './device.ts';
 import { FileCalls } from './file-calls.ts';
+import { ImmediateCalls } from './immediate-calls.ts';
 import { LockCalls } from './lock-calls.ts';
 import { MountContext, type MountDeps, type MountOptions } from './mount-context.ts';
 import { NameCalls } from './name-calls.ts';
@@ -38,6 +39,7 @@ export class ClusterMount {
   readonly #names: NameCalls;
   readonly #locks: LockCalls;
   readonly #syncRuns: SyncRuns;
+  readonly #immediate: ImmediateCalls;
   readonly #ending = new AbortController();
   /** Requests that can be given up, by their id. */
   readonly #waits = new Map<number, { readonly thread: number; readonly stop: Canceller; readonly endsBy: 'any-signal' | 'death' }>();
@@ -52,6 +54,7 @@ export class ClusterMount {
     this.#names = new NameCalls(this.#context, this.#files, this.#attributes);
     this.#locks = new LockCalls(this.#context, this.#files);
     this.#syncRuns = new SyncRuns({ files: () => this.#files.all, isLocked: ({ node }) => this.#locks.isLocked(node.id) });
+    this.#immediate = new ImmediateCalls({ context: this.#context, files: this.#files, names: this.#names, locks: this.#locks });
   }
 
   /** Serves until the directory is not mounted any more. */
@@ -72,32 +75,47 @@ export class ClusterMount {
 
   /** Until the directory is unmounted and every request has its answer. */
   async #serveAll(): Promise<void> {
-    await this.#context.deps.device.receive((message) => void this.#serve(message));
+    await this.#context.deps.device.receive((message) => this.#serve(message));
     if (this.#running > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
   }
 
-  async #serve(message: KernelMessage): Promise<void> {
+  #serve(message: KernelMessage): void {
     const request = parseRequest(message.bytes);
-    const { id, call } = request;
-    const { device, warn } = this.#context.deps;
+    try {
+      this.#locks.mustNotBeLost(request);
+      if (request.call.kind === 'write') this.#syncRuns.noteWrite(request.thread);
+      const answer = this.#immediate.maybeAnswer(request);
+      if (answer === undefined) return void this.#serveLater(request, message);
+      this.#context.deps.device.answer(typeof answer === 'string' ? [refusal(request.id, answer)] : [answerHead(request.id, answer), ...answer]);
+    } catch (error) {
+      this.#refuse(request, error);
+    }
+    message.release();
+  }
+
+  async #serveLater(request: KernelRequest, message: KernelMessage): Promise<void> {
+    const { id } = request;
     this.#running += 1;
     try {
-      const refused = this.#refusedAtOnce(request);
-      if (refused !== undefined) return device.answer([refusal(id, refused)]);
       const parts = await this.#call(request, this.#signalFor(request));
-      if (parts !== undefined) device.answer([answerHead(id, parts), ...parts]);
+      if (parts !== undefined) this.#context.deps.device.answer([answerHead(id, parts), ...parts]);
     } catch (error) {
-      device.answer([refusal(id, error instanceof Refused ? error.errno : isOffshoreError(error) ? errnoOfCode(error.code) : 'EIO')]);
-      // A bug ends the mount before it damages data.
-      if (error instanceof AssertionError) throw error;
-      if (!isOffshoreError(error) && !(error instanceof Refused)) warn(`${call.kind} failed: ${messageOf(error)}`);
-      else if (isOffshoreError(error) && errnoOfCode(error.code) === 'EIO') this.#explain(request, error);
+      this.#refuse(request, error);
     } finally {
       this.#waits.delete(id);
       message.release();
       this.#running -= 1;
       if (this.#running === 0) this.#onIdle?.();
     }
+  }
+
+  #refuse(request: KernelRequest, error: unknown): void {
+    const { device, warn } = this.#context.deps;
+    device.answer([refusal(request.id, error instanceof Refused ? error.errno : isOffshoreError(error) ? errnoOfCode(error.code) : 'EIO')]);
+    // A bug ends the mount before it damages data.
+    if (error instanceof AssertionError) throw error;
+    if (!isOffshoreError(error) && !(error instanceof Refused)) warn(`${request.call.kind} failed: ${messageOf(error)}`);
+    else if (isOffshoreError(error) && errnoOfCode(error.code) === 'EIO') this.#explain(request, error);
   }
 
   /** EIO tells a program nothing, so the mount's log has the cause. */
@@ -108,14 +126,6 @@ export class ClusterMount {
     this.#explainedMs = nowMs;
     const known = table.get(node);
     deps.warn(`a program got an I/O error (${call.kind}, ${(known && table.pathOf(known)) ?? 'a removed file'}): ${error.message}`);
-  }
-
-  /** A third of the requests for a new file are refused, and an exception costs more than the answer. */
-  #refusedAtOnce({ node, call }: KernelRequest): Errno | undefined {
-    // `ls` asks for labels and access lists, and for those of no other file once it hears this.
-    if (call.kind === 'get-extended' && !isUsersAttribute(call.name)) return 'EOPNOTSUPP';
-    if (call.kind === 'lookup' && this.#names.isKnownAbsent({ parent: this.#node(node), name: call.name })) return 'ENOENT';
-    return undefined;
   }
 
   /** Only calls that can be given up have their own. */
@@ -144,7 +154,6 @@ export class ClusterMount {
     const { call } = request;
     const names = this.#names;
     const files = this.#files;
-    this.#locks.mustNotBeLost(request);
     switch (call.kind) {
       case 'init':
         if (call.major !== version.major || call.minor < version.minorMin) throw new Refused('EIO');
@@ -161,7 +170,7 @@ export class ClusterMount {
       case 'unknown': throw new Refused('ENOSYS');
       case 'space': return [spaceAnswer(await names.space(signal))];
       case 'read': return await files.read(call.handle, { start: call.offset, end: call.offset + call.bytes }, signal);
-      case 'write': this.#syncRuns.noteWrite(request.thread); await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
+      case 'write': await files.write(call.handle, call, request.thread); return [countAnswer(call.data.length)];
       case 'flush': await files.flush(call.handle, request.thread).finally(() => this.#locks.closed(request.node, call.owner)); return [];
       case 'sync': await this.#syncRuns.maybeSyncOthers(files.fileOf(call.handle), request.thread); await files.sync(call.handle); return [];
       case 'release': await this.#release(request.node, call.handle).finally(() => this.#locks.released(request.node, call.handle)); return [];
@@ -172,9 +181,9 @@ export class ClusterMount {
         if ((call.mode & ~allocateKeepsSize) !== 0) throw new Refused('EOPNOTSUPP');
         if (call.mode === 0) await files.extend(call.handle, call.offset + call.bytes);
         return [];
-      case 'sync-directory': await this.#context.held?.sync(this.#node(request.node).ino); return [];
+      case 'sync-directory': await this.#context.held?.sync(this.#context.nodeOf(request.node).ino); return [];
       case 'release-directory': await names.closeDirectory(call.handle); return [];
-      default: return await this.#callNode(this.#node(request.node), call, this.#asUser(request), signal);
+      default: return await this.#callNode(this.#context.nodeOf(request.node), call, this.#asUser(request), signal);
     }
   }
 
@@ -192,8 +201,8 @@ export class ClusterMount {
         return [this.#sightAnswer(await names.makeFile(node, { ...call, ...(special === undefined ? {} : { special }) }, caller))];
       }
       case 'remove': await names.remove({ parent: node, name: call.name }, call.what, caller); return [];
-      case 'rename': await names.rename({ parent: node, name: call.name }, { parent: this.#node(call.newParent), name: call.newName }, call.flags, caller); return [];
-      case 'link': return [this.#sightAnswer(await names.link(this.#node(call.target), { parent: node, name: call.name }))];
+      case 'rename': await names.rename({ parent: node, name: call.name }, { parent: this.#context.nodeOf(call.newParent), name: call.newName }, call.flags, caller); return [];
+      case 'link': return [this.#sightAnswer(await names.link(this.#context.nodeOf(call.target), { parent: node, name: call.name }))];
       case 'open': return [await this.#open(node, call, signal)];
       case 'create': return this.#create(node, call, caller, signal);
       case 'open-directory': return [openAnswer({ handle: names.openDirectory(node), flags: 0 })];
@@ -225,13 +234,13 @@ export class ClusterMount {
   async #create(parent: KernelNode, call: Extract<KernelCall, { kind: 'create' }>, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
     try {
       const sight = await this.#names.makeFile(parent, call, caller);
-      return [this.#sightAnswer(sight), openAnswer(await this.#files.openNew(this.#node(sight.node), call.open, call.isWriteOnly ? 'direct' : 'cached'))];
+      return [this.#sightAnswer(sight), openAnswer(await this.#files.openNew(this.#context.nodeOf(sight.node), call.open, call.isWriteOnly ? 'direct' : 'cached'))];
     } catch (error) {
       if (!isOffshoreError(error, 'exists') || call.open.existing === 'refused') throw error;
       const sight = await this.#names.lookup(parent, call.name, signal);
       // Only files are opened here: the kernel looks again, and does what belongs to the others.
       if (programKindOf(sight.info) !== 'file') throw new Refused('ESTALE');
-      return [this.#sightAnswer(sight), await this.#open(this.#node(sight.node), call, signal)];
+      return [this.#sightAnswer(sight), await this.#open(this.#context.nodeOf(sight.node), call, signal)];
     }
   }
 
@@ -267,12 +276,6 @@ export class ClusterMount {
     const change = { ...(mode === undefined ? {} : { mode }), ...(uid === undefined ? {} : { uid }), ...(gid === undefined ? {} : { gid }), ...(typeof mtime === 'object' ? { mtimeMs: mtime.ms as WallMillis } : {}) };
     if (!mayChange(own.user, info, change, nowMs)) throw new Refused('EPERM');
     return wish;
-  }
-
-  #node(id: number): KernelNode {
-    const node = this.#context.table.get(id);
-    if (node === undefined) throw new OffshoreError('changed', { node: id });
-    return node;
   }
 }
 

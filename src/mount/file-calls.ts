@@ -22,6 +22,13 @@ interface Handle {
 /** `direct`: its writes bypass the kernel's pages. */
 type HandleIo = 'direct' | 'cached';
 
+type Write = Pick<Extract<KernelCall, { kind: 'write' }>, 'offset' | 'data' | 'origin' | 'privileges'>;
+
+interface Opened {
+  readonly handle: number;
+  readonly flags: number;
+}
+
 export class FileCalls {
   readonly #context: MountContext;
   readonly #blocks: ReadBlocks;
@@ -47,7 +54,7 @@ export class FileCalls {
     return this.#files.values();
   }
 
-  async open(node: KernelNode, wish: OpenWish, signal: AbortSignal): Promise<{ readonly handle: number; readonly flags: number }> {
+  async open(node: KernelNode, wish: OpenWish, signal: AbortSignal): Promise<Opened> {
     const { deps, table } = this.#context;
     // Without a name it can still be reached through /proc by those who have it open.
     if (table.pathOf(node) === undefined && this.#files.has(node)) {
@@ -71,17 +78,34 @@ export class FileCalls {
     if (!await this.#meetAtOpen(node, newest.node, signal)) throw new OffshoreError('changed', { path });
     return this.#entered(node, wish, async (file) => {
       await file.show(newest);
-      const isCached = !file.isAhead && node.cached !== undefined && node.cached === node.info.contentId;
-      if (!file.isAhead) node.cached = node.info.contentId;
-      return isCached || file.isAhead ? keepCache : 0;
+      return cacheFlagsOf(file);
     });
+  }
+
+  /** A shortcut of `open` for a file under a lease whose version the kernel knows. */
+  maybeOpenAtOnce(node: KernelNode, wish: OpenWish): Opened | undefined {
+    const { held, table } = this.#context;
+    const path = table.pathOf(node);
+    if (path === undefined || wish.content === 'dropped' || this.#files.get(node)?.isBusy === true) return undefined;
+    const newest = held?.maybeOpenAtOnce(path);
+    if (newest === undefined || !this.isCurrent(node, newest.node)) return undefined;
+    const handle = this.#enter(node, wish, 'cached');
+    const file = this.fileOf(handle);
+    file.showAtOnce(newest);
+    return { handle, flags: cacheFlagsOf(file) };
+  }
+
+  /** True if the node has this version already, so that `meet` would only take over the attributes. */
+  isCurrent(node: KernelNode, { ino, version, contentId }: NodeInfo): boolean {
+    const { info } = node;
+    return ino === node.ino && version === info.version && contentId === info.contentId && !this.#context.table.hasSuccessor(node);
   }
 
   /**
    * Of a file that was made just now, and is empty. `direct` suits a handle that cannot read: through its pages the kernel splits every unaligned
    * write in two requests, and sends a third one before the first write.
    */
-  async openNew(node: KernelNode, wish: OpenWish, io: HandleIo = 'cached'): Promise<{ readonly handle: number; readonly flags: number }> {
+  async openNew(node: KernelNode, wish: OpenWish, io: HandleIo = 'cached'): Promise<Opened> {
     return this.#entered(node, wish, async () => (io === 'direct' ? directIo : 0), io);
   }
 
@@ -121,14 +145,21 @@ export class FileCalls {
     return this.#handle(handle).file.read(range, signal);
   }
 
-  async write(handle: number, write: Pick<Extract<KernelCall, { kind: 'write' }>, 'offset' | 'data' | 'origin' | 'privileges'>, writer: number): Promise<void> {
+  async write(handle: number, write: Write, writer: number): Promise<void> {
     const { file, wish, io } = this.#handle(handle);
     if (write.privileges === 'killed') await file.killPrivileges();
-    const at = await file.write(wish.writes === 'appended' && write.origin === 'program' ? 'end' : write.offset, write.data, writer);
+    const at = await file.write(placeOf(write, wish), write.data, writer);
     // The kernel thought that the file was shorter or longer, and has its pages accordingly.
     if (at !== write.offset) void this.#context.forgetPages(file.node, 0);
     // Not behind other notices: one of those may wait for a lock that this write holds.
     if (io === 'direct' && file.hasPages) await this.#context.deps.device.notify(invalidateInode(file.node.id, write.offset));
+  }
+
+  /** A shortcut of `write` where the kernel needs no notice. False: nothing was written. */
+  writeAtOnce(handle: number, write: Write, writer: number): boolean {
+    const { file, wish, io } = this.#handle(handle);
+    if ((write.privileges === 'killed' && file.hasPrivileges) || (io === 'direct' && file.hasPages)) return false;
+    return file.writeAtOnce(placeOf(write, wish), write.offset, write.data, writer);
   }
 
   async resize(node: KernelNode, bytes: number): Promise<void> {
@@ -167,12 +198,20 @@ export class FileCalls {
         if (file.writing === 0) await file.endWriting();
       }
     } finally {
-      count(file, wish, -1);
-      if (file.readers + file.writers === 0) {
-        file.close();
-        this.#files.delete(file.node);
-      }
+      this.#leave(file, wish);
     }
+  }
+
+  /** A shortcut of `release` where nothing has to be published. False: the handle is still open. */
+  releaseAtOnce(handle: number): boolean {
+    const { file, wish } = this.#handle(handle);
+    const isLastWriter = wish.access === 'write' && file.writing === 1;
+    if (isLastWriter && (file.isAhead || file.isBusy)) return false;
+    this.#handles.delete(handle);
+    if (wish.access === 'write') file.writing -= 1;
+    if (isLastWriter) file.endDraft();
+    this.#leave(file, wish);
+    return true;
   }
 
   /** Publishes everything that is open; what cannot be is told. */
@@ -206,7 +245,17 @@ export class FileCalls {
     return true;
   }
 
-  async #entered(node: KernelNode, wish: OpenWish, enter: (file: OpenFile) => Promise<number>, io: HandleIo = 'cached'): Promise<{ readonly handle: number; readonly flags: number }> {
+  async #entered(node: KernelNode, wish: OpenWish, enter: (file: OpenFile) => Promise<number>, io: HandleIo = 'cached'): Promise<Opened> {
+    const handle = this.#enter(node, wish, io);
+    try {
+      return { handle, flags: await enter(this.fileOf(handle)) };
+    } catch (error) {
+      await this.release(handle).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  #enter(node: KernelNode, wish: OpenWish, io: HandleIo): number {
     const file = this.#files.get(node) ?? new OpenFile(node, this.#context, this.#blocks);
     this.#files.set(node, file);
     count(file, wish, 1);
@@ -214,12 +263,14 @@ export class FileCalls {
     const handle = (this.#last += 1);
     this.#handles.set(handle, { file, wish, io });
     file.hasPages ||= io === 'cached';
-    try {
-      return { handle, flags: await enter(file) };
-    } catch (error) {
-      await this.release(handle).catch(() => undefined);
-      throw error;
-    }
+    return handle;
+  }
+
+  #leave(file: OpenFile, wish: OpenWish): void {
+    count(file, wish, -1);
+    if (file.readers + file.writers > 0) return;
+    file.close();
+    this.#files.delete(file.node);
   }
 
   #handle(handle: number): Handle {
@@ -227,6 +278,18 @@ export class FileCalls {
     if (found === undefined) throw new OffshoreError('bad-request', { handle });
     return found;
   }
+}
+
+function placeOf({ origin, offset }: Write, { writes }: OpenWish): number | 'end' {
+  return writes === 'appended' && origin === 'program' ? 'end' : offset;
+}
+
+/** The kernel keeps its pages if they are of this version. From now on they are. */
+function cacheFlagsOf({ node, isAhead }: OpenFile): number {
+  if (isAhead) return keepCache;
+  const isCached = node.cached !== undefined && node.cached === node.info.contentId;
+  node.cached = node.info.contentId;
+  return isCached ? keepCache : 0;
 }
 
 function count(file: OpenFile, { access }: OpenWish, by: 1 | -1): void {

@@ -103,6 +103,13 @@ export class MountContext {
     return this.hearing === 'well' ? this.#options.cacheMs : 0;
   }
 
+  /** Throws `changed` for a number that the kernel has forgotten. */
+  nodeOf(id: number): KernelNode {
+    const node = this.table.get(id);
+    if (node === undefined) throw new OffshoreError('changed', { node: id });
+    return node;
+  }
+
   /** Throws `changed` for a node that has no name any more. */
   pathOf(node: KernelNode): string {
     const path = this.table.pathOf(node);

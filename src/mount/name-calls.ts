@@ -67,6 +67,17 @@ export class NameCalls {
     return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place)) === true;
   }
 
+  /** A shortcut of `attributes` for a file that is being written, or that a lease shows to be unchanged. */
+  maybeAttributesAtOnce(node: KernelNode): Pick<Sight, 'info' | 'attributesMs'> | undefined {
+    const open = this.#files.of(node);
+    if (open?.isAhead === true) return { info: open.info, attributesMs: 0 };
+    const path = this.#context.table.pathOf(node);
+    const info = path === undefined ? undefined : this.#context.held?.maybeStatAtOnce(path);
+    if (info === undefined || !this.#files.isCurrent(node, info)) return undefined;
+    node.info = info;
+    return { info, attributesMs: this.#context.attributesMs(node, this.#context.attributes.epoch) };
+  }
+
   async attributes(node: KernelNode, signal: AbortSignal): Promise<Pick<Sight, 'info' | 'attributesMs'>> {
     const path = this.#context.table.pathOf(node);
     const open = this.#files.of(node);
@@ -160,13 +171,18 @@ export class NameCalls {
   /** Its last writer is gone. A program that could not write the file that it made leaves none behind, unless another one wrote to it meanwhile. */
   async settleNew(node: KernelNode, written: 'well' | 'failed'): Promise<void> {
     const made = this.#new.get(node);
-    this.#new.delete(node);
+    this.keepNew(node);
     const [place] = node.places;
     const { version, contentId } = node.info;
     if (written === 'well' || made === undefined || contentId !== made || place === undefined) return;
     await this.#context.run({ kind: 'remove', path: this.#pathIn(place), what: 'file', expect: { kind: 'version', version, ino: node.ino } });
     this.#gone(this.#context.table.leave(place));
     await this.#context.forgetName(place);
+  }
+
+  /** From now on the file stays, also if a write fails. */
+  keepNew(node: KernelNode): void {
+    this.#new.delete(node);
   }
 
   readLink(node: KernelNode): Uint8Array {

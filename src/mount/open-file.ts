@@ -25,7 +25,8 @@ export class OpenFile implements DraftOwner {
   readonly node: KernelNode;
   readonly #context: MountContext;
   readonly #blocks: ReadBlocks;
-  readonly #turns = new Mutex({ waitersMax: limits.mountWaitersMax });
+  /** Most files never need one. */
+  #turns: Mutex | undefined;
   #shown: RemoteFile | undefined;
   #draft: MountDraft | undefined;
   #standing: Standing = 'published';
@@ -60,6 +61,11 @@ export class OpenFile implements DraftOwner {
     return this.#standing !== 'published';
   }
 
+  /** A call has its turn, so no shortcut may be taken. */
+  get isBusy(): boolean {
+    return this.#turns?.locked === true;
+  }
+
   get isRemoved(): boolean {
     return this.node.info.links === 0 && this.#context.table.pathOf(this.node) === undefined;
   }
@@ -85,14 +91,17 @@ export class OpenFile implements DraftOwner {
 
   /** Readers get this version from now on; what was written here stands before it. */
   async show(file: RemoteFile): Promise<void> {
-    await this.#turn(async () => {
-      // What was published here while the cluster was asked is newer than its answer.
-      if (this.isAhead || file.node.version < this.node.info.version) return;
-      // Whoever writes on begins with what is there now.
-      if (this.#draft !== undefined && file.node.contentId !== this.node.info.contentId) this.#dropDraft();
-      this.#shown = file;
-      this.node.info = file.node;
-    });
+    await this.#turn(async () => this.showAtOnce(file));
+  }
+
+  /** Not while it `isBusy`. */
+  showAtOnce(file: RemoteFile): void {
+    // What was published here while the cluster was asked is newer than its answer.
+    if (this.isAhead || file.node.version < this.node.info.version) return;
+    // Whoever writes on begins with what is there now.
+    if (this.#draft !== undefined && file.node.contentId !== this.node.info.contentId) this.#dropDraft();
+    this.#shown = file;
+    this.node.info = file.node;
   }
 
   /** Somebody else's version took the place of the one that is open for writing here. */
@@ -112,13 +121,27 @@ export class OpenFile implements DraftOwner {
   /** Answers where the bytes went. */
   async write(at: number | 'end', data: Uint8Array, writer: number): Promise<number> {
     return this.#turn(async () => {
-      if (this.#writer?.thread !== writer) this.#writer = { thread: writer, process: this.#context.deps.device.processOf(writer) };
+      this.#noteWriter(writer);
       const draft = this.#draft ?? await this.#writable({ kind: 'present' });
       const start = at === 'end' ? draft.bytes : at;
       this.#note('written');
       await draft.write(at, data);
       return start;
     });
+  }
+
+  /** A shortcut of `write` for bytes that go where the kernel expects them. False: nothing was written. */
+  writeAtOnce(at: number | 'end', offset: number, data: Uint8Array, writer: number): boolean {
+    if (this.isBusy) return false;
+    if (this.#draft === undefined) {
+      const path = this.#context.table.pathOf(this.node);
+      if (path !== undefined) this.#draft = this.#context.held?.maybeDraftAtOnce(path, this.node.ino);
+    }
+    const draft = this.#draft;
+    if ((at === 'end' && draft?.bytes !== offset) || draft?.writeAtOnce?.(at, data) !== true) return false;
+    this.#noteWriter(writer);
+    this.#note('written');
+    return true;
   }
 
   async resize(bytes: number): Promise<void> {
@@ -173,19 +196,26 @@ export class OpenFile implements DraftOwner {
 
   /** Set-id bits go when a program writes that may not keep them. The kernel leaves that to us, and believes the old mode until it is told. */
   async killPrivileges(): Promise<void> {
-    const { mode } = this.info;
-    const killed = withoutSetIds(mode);
-    if (killed === mode) return;
-    this.#held = { ...this.#held, mode: killed };
+    if (!this.hasPrivileges) return;
+    this.#held = { ...this.#held, mode: withoutSetIds(this.info.mode) };
     await this.#context.attributes.invalidate(this.node);
   }
 
+  get hasPrivileges(): boolean {
+    const mode = (this.isAhead ? this.#held.mode : undefined) ?? this.node.info.mode;
+    return withoutSetIds(mode) !== mode;
+  }
+
   /**
-   * A descriptor was closed. That publishes what the same program wrote: others close theirs because they were started by it and inherited them. Nor is a
+   * Closing a descriptor publishes what the same program wrote: others close theirs because they were started by it and inherited them. Nor is a
    * file published that was only emptied: shells close one descriptor before they write to another.
    */
+  isFlushedBy(caller: number): boolean {
+    return this.#standing === 'written' && this.#isWriter(caller);
+  }
+
   async flush(caller: number): Promise<void> {
-    if (this.#standing === 'written' && this.#isWriter(caller)) await this.publish();
+    if (this.isFlushedBy(caller)) await this.publish();
   }
 
   async publish(): Promise<void> {
@@ -225,17 +255,20 @@ export class OpenFile implements DraftOwner {
         await this.#publish();
         if (this.isAhead) await this.#publish();
       } finally {
-        if (this.#context.table.pathOf(this.node) !== undefined) {
-          const isLost = this.isAhead;
-          this.#dropDraft();
-          if (isLost) {
-            // The kernel has pages of what could not be stored.
-            this.node.cached = undefined;
-            void this.#context.forgetPages(this.node, 0);
-          }
-        }
+        this.endDraft();
       }
     });
+  }
+
+  /** All that `endWriting` does to a file that is neither ahead nor busy. */
+  endDraft(): void {
+    if (this.#context.table.pathOf(this.node) === undefined) return;
+    const isLost = this.isAhead;
+    this.#dropDraft();
+    if (!isLost) return;
+    // The kernel has pages of what could not be stored.
+    this.node.cached = undefined;
+    void this.#context.forgetPages(this.node, 0);
   }
 
   close(): void {
@@ -307,6 +340,10 @@ export class OpenFile implements DraftOwner {
     }));
   }
 
+  #noteWriter(thread: number): void {
+    if (this.#writer?.thread !== thread) this.#writer = { thread, process: this.#context.deps.device.processOf(thread) };
+  }
+
   #note(standing: 'emptied' | 'written'): void {
     this.#standing = standing;
     this.#changedMs = this.#context.nowMs;
@@ -325,6 +362,7 @@ export class OpenFile implements DraftOwner {
   }
 
   #turn<T>(work: () => Promise<T>): Promise<T> {
+    this.#turns ??= new Mutex({ waitersMax: limits.mountWaitersMax });
     return this.#turns.run(this.#context.forever, work);
   }
 }

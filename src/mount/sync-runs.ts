@@ -28,7 +28,7 @@ export class SyncRuns {
   async maybeSyncOthers(file: OpenFile, thread: number): Promise<void> {
     if (!file.isEditedBy(thread)) return;
     if (!this.#syncing.delete(thread)) {
-      if (this.#syncing.size >= limits.mountRunsMax) this.#syncing.clear();
+      if (this.#syncing.size >= limits.mountSyncingThreadsMax) this.#syncing.clear();
       this.#syncing.add(thread);
       return;
     }

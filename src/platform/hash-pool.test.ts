@@ -58,6 +58,23 @@ test('the first bytes wait for no thread, nor do those that come while it starts
   assert.equal((await results).map((each) => each.status === 'fulfilled' && each.value), [hashInline(bytes).chunk, hashInline(bytes).chunk, hashInline(bytes).chunk]);
 });
 
+test('under a heavy load a thread takes over', async () => {
+  const bytes = randomBytes(1_000_000);
+  const pool = hashPool({ threads: 1, unthreadedBytesMax: 1 });
+  const isHashedHere = async (): Promise<boolean> => {
+    let isDone = false;
+    const naming = pool.name(bytes).then(() => (isDone = true));
+    for (let turn = 0; turn < 10; turn += 1) await undefined;
+    const wasDone = isDone;
+    await naming;
+    return wasDone;
+  };
+  assert.ok(await isHashedHere());
+  while (await isHashedHere()) await new Promise((resolve) => setTimeout(resolve, 10));
+  assert.is(await pool.name(bytes), hashInline(bytes).chunk);
+  await pool.close();
+});
+
 test('closing fails what is under way and what comes later', async () => {
   const pool = hashPool({ threads: 1 });
   const bytes = new Uint8Array(4_000_000);

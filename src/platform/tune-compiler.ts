@@ -3,10 +3,13 @@
 
 import { setFlagsFromString } from 'node:v8';
 
-/** `early` suits a process that spends its time in JavaScript, and not in hashes and system calls. */
+let isEarly = false;
+
+/** `early` suits a process that spends its time in JavaScript, and not in hashes and system calls. It is for good. */
 export function tuneCompiler(optimizes: 'early' | 'late'): void {
   // Later versions have a quick compiler between the two tiers, and lack the second flag.
-  if (!process.versions.v8.startsWith('11.3.')) return;
+  if (isEarly || !process.versions.v8.startsWith('11.3.')) return;
+  isEarly = optimizes === 'early';
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
   setFlagsFromString(`--interrupt-budget=${optimizes === 'early' ? 2500 : 500_000}`);
   // Code that is optimized late at least skips the interpreter.

@@ -109,7 +109,7 @@ export class TrackerClient {
   /** A linearizable read from any tracker; `lead` prefers the leader, for what only it knows. */
   async read<Of extends Schema>(route: RouteName, query: Query, schema: Of, signal: AbortSignal, purpose: Purpose = 'read'): Promise<TypeOf<Of>> {
     const when = this.#at !== undefined && pastRoutes.includes(route) ? { at: this.#at } : {};
-    return this.#run({ purpose, route, query: { ...query, ...when }, body: [], schema, tried: new Set(), unsure: false }, signal);
+    return this.#run({ purpose: this.#prefersLeader ? 'lead' : purpose, route, query: { ...query, ...when }, body: [], schema, tried: new Set(), unsure: false }, signal);
   }
 
   /** A linearizable read with a body. It prefers the leader, which needs the fewest messages for it and has always applied the log. */
@@ -133,6 +133,11 @@ export class TrackerClient {
   /** A request to the leader that does no harm when it arrives twice, also from a client of the past. */
   ask<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal, holdMs?: number): Promise<TypeOf<Of>> {
     return this.#run({ purpose: 'lead', route, query: {}, body: [encodeJson(body)], schema, holdMs, tried: new Set(), unsure: false }, signal);
+  }
+
+  /** The holder of a lease commits large entries. A follower would have to apply them before it responds, and the leader has done so. */
+  get #prefersLeader(): boolean {
+    return headerNames.holder in this.#holder && this.#view.leader !== undefined;
   }
 
   async #run<Of extends Schema>(ask: Ask<Of>, signal: AbortSignal): Promise<TypeOf<Of>> {

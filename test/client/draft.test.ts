@@ -40,7 +40,7 @@ test('a draft has the bytes that an array would have, before and after it is pub
       const draft = await draftOf(world.files, '/f');
       for (const make of steps) {
         const doing = make();
-        if (doing.kind === 'write') await draft.write(doing.at, doing.bytes);
+        if (doing.kind === 'write' && draft.writeAtOnce?.(doing.at, doing.bytes) !== true) await draft.write(doing.at, doing.bytes);
         if (doing.kind === 'resize') await draft.resize(doing.to);
         if (doing.kind === 'publish') await draft.publish('/f', { signal });
         if (doing.kind !== 'publish') expected = await edited(expected, doing.kind === 'write' ? { kind: 'write', at: doing.at, source: fileOf(doing.bytes) } : doing);
@@ -53,6 +53,24 @@ test('a draft has the bytes that an array would have, before and after it is pub
     })());
     await world.files.close();
   }), runs(25));
+});
+
+test('bytes beside others in their chunk are written at once, and are kept when another client publishes first', async () => {
+  const world = fakeWorld({ chunkBytes: 2048 });
+  await world.drive((async () => {
+    const expected = patternBytes(5000);
+    await world.files.upload(fileOf(expected.slice()), '/f', { signal });
+    const [mine, theirs] = [await draftOf(world.files, '/f'), await draftOf(world.files, '/f')];
+    const atOnce = (at: number, length: number): boolean | undefined => mine.writeAtOnce?.(at, new Uint8Array(length).fill(7));
+    assert.is(atOnce(100, 10), false, 'no chunk is in memory');
+    await mine.write(100, new Uint8Array(10).fill(7));
+    assert.equal([atOnce(110, 10), atOnce(90, 10), atOnce(121, 10), atOnce(120, 1928)], [true, true, false, false]);
+    await theirs.write(300, Uint8Array.of(9));
+    for (const draft of [theirs, mine]) await draft.publish('/f', { signal });
+    expected.fill(7, 90, 120).fill(9, 300, 301);
+    assert.ok(Buffer.from(await readAll(world.files, '/f')).equals(expected));
+  })());
+  await world.files.close();
 });
 
 test('zeros replace stored bytes, whether they cover a chunk or a part of it', async () => {

@@ -52,7 +52,8 @@ export class DraftBody {
     this.#deps = deps;
     this.#bytes = base.bytes;
     this.#recent = new RecentChunks(Math.max(deps.context.chunkBytes, base.chunkBytes));
-    if (before !== undefined && before.base.chunkBytes === base.chunkBytes) this.#recent.takeOver(before.#recent, before.#open);
+    if (before !== undefined && before.base.chunkBytes === base.chunkBytes)
+      this.#recent.takeOver(before.#recent, before.#open);
   }
 
   get bytes(): number {
@@ -81,7 +82,7 @@ export class DraftBody {
   async write(at: number, bytes: Uint8Array): Promise<void> {
     this.#mustBeWell();
     const { chunkBytes } = this.#base;
-    for (let done = 0; done < bytes.length;) {
+    for (let done = 0; done < bytes.length; ) {
       const number = Math.floor((at + done) / chunkBytes);
       const from = (at + done) % chunkBytes;
       const part = bytes.subarray(done, done + chunkBytes - from);
@@ -91,8 +92,22 @@ export class DraftBody {
       if (from + part.length === chunkBytes) this.#full.add(number);
       if (this.#full.size >= this.#atOnce || this.#isStreaming(number)) await this.#store([...this.#full]);
     }
-    if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#atOnce) await this.#store(this.#waiting.slice(0, this.#atOnce));
+    if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#atOnce)
+      await this.#store(this.#waiting.slice(0, this.#atOnce));
     if (this.#deps.memory.bytes > limits.draftBytesMax) await this.settle();
+  }
+
+  /** Only into a chunk in memory, beside its written part and before its end: nothing has to be read or stored then. */
+  writeAtOnce(at: number, bytes: Uint8Array): boolean {
+    const { chunkBytes } = this.#base;
+    const number = Math.floor(at / chunkBytes);
+    const from = at % chunkBytes;
+    const open = this.#open.get(number);
+    if (open === undefined || from + bytes.length >= chunkBytes || leavesGap(open, from, bytes)) return false;
+    if (this.#storing.has(number) || this.#failure !== undefined) return false;
+    copyInto(open, from, bytes);
+    this.#bytes = Math.max(this.#bytes, at + bytes.length);
+    return true;
   }
 
   async resize(bytes: number): Promise<void> {
@@ -122,7 +137,8 @@ export class DraftBody {
     const { context, signal } = this.#deps;
     // Only edits in place cut a file finer.
     const shortcuts = this.#base.chunkBytes < context.chunkBytes ? editShortcuts : allShortcuts;
-    return (this.#chunks ??= await EditedChunks.begin(this.path, this.#base, context, signal, shortcuts));
+    this.#chunks ??= await EditedChunks.begin(this.path, this.#base, context, signal, shortcuts);
+    return this.#chunks;
   }
 
   /** Is to take the place of another version, of which it has nothing. */
@@ -146,17 +162,13 @@ export class DraftBody {
     await this.#storing.get(number);
     let open = this.#open.get(number);
     // What does not touch what is there leaves a gap between them, which has to be filled first.
-    if (open !== undefined && (from > open.to || from + part.length < open.from)) {
+    if (open !== undefined && leavesGap(open, from, part)) {
       const whole = await this.#whole(number, Math.max(this.#lengthOf(number), open.to));
       this.#close(number);
       open = this.#enter(number, whole);
       if (from > open.to) open.to = from;
     }
-    open ??= this.#enter(number, undefined, from);
-    open.isBlank &&= isZero(part);
-    if (!open.isBlank) open.buffer.set(part, from);
-    open.from = Math.min(open.from, from);
-    open.to = Math.max(open.to, from + part.length);
+    copyInto(open ?? this.#enter(number, undefined, from), from, part);
   }
 
   /** Begins to store some chunks; waits while as many as may are on their way. */
@@ -165,18 +177,29 @@ export class DraftBody {
     const left = numbers.filter((number) => !this.#storing.has(number));
     const chunks = await this.chunks();
     const whole = await Promise.all(left.map((number) => this.#toStore(number)));
-    for (let travelling = this.#travelling; travelling.length >= limits.chunksInFlightDefault; travelling = this.#travelling) await Promise.race(travelling);
-    const storing = chunks.putAll(whole, this.#deps.signal).then(() => {
-      for (const { number, bytes } of whole) {
-        this.#recent.keep(number, bytes);
-        this.#close(number);
-      }
-    }, (error: unknown) => {
-      // They stay in memory, so that another try may save them.
-      this.#failure ??= { error };
-    }).finally(() => {
-      for (const number of left) this.#storing.delete(number);
-    });
+    for (
+      let travelling = this.#travelling;
+      travelling.length >= limits.chunksInFlightDefault;
+      travelling = this.#travelling
+    )
+      await Promise.race(travelling);
+    const storing = chunks
+      .putAll(whole, this.#deps.signal)
+      .then(
+        () => {
+          for (const { number, bytes } of whole) {
+            this.#recent.keep(number, bytes);
+            this.#close(number);
+          }
+        },
+        (error: unknown) => {
+          // They stay in memory, so that another try may save them.
+          this.#failure ??= { error };
+        },
+      )
+      .finally(() => {
+        for (const number of left) this.#storing.delete(number);
+      });
     for (const number of left) this.#storing.set(number, storing);
   }
 
@@ -215,7 +238,8 @@ export class DraftBody {
     const open = this.#open.get(number);
     if (open !== undefined && open.from === 0 && open.to >= length) return open.buffer.subarray(0, length);
     const bytes = await this.#stored(number, length);
-    if (open !== undefined && open.from < length) bytes.set(open.buffer.subarray(open.from, Math.min(open.to, length)), open.from);
+    if (open !== undefined && open.from < length)
+      bytes.set(open.buffer.subarray(open.from, Math.min(open.to, length)), open.from);
     return bytes;
   }
 
@@ -260,4 +284,15 @@ export class DraftBody {
     this.#failure = undefined;
     if (failure !== undefined) throw failure.error;
   }
+}
+
+function leavesGap(open: OpenChunk, from: number, part: Uint8Array): boolean {
+  return from > open.to || from + part.length < open.from;
+}
+
+function copyInto(open: OpenChunk, from: number, part: Uint8Array): void {
+  open.isBlank &&= isZero(part);
+  if (!open.isBlank) open.buffer.set(part, from);
+  open.from = Math.min(open.from, from);
+  open.to = Math.max(open.to, from + part.length);
 }

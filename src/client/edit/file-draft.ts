@@ -45,8 +45,16 @@ export class ClusterDraft implements FileDraft {
   /** Bytes written since the last publish. */
   #writtenBytes = 0;
 
-  static async begin(path: string, { ino, from }: DraftStart, deps: DraftDeps, signal: AbortSignal): Promise<ClusterDraft> {
-    const base = from.kind === 'nothing' ? await emptyBase(path, { ino, version: from.version }, deps.context, signal) : await mustLead(path, ino, deps.context, signal);
+  static async begin(
+    path: string,
+    { ino, from }: DraftStart,
+    deps: DraftDeps,
+    signal: AbortSignal,
+  ): Promise<ClusterDraft> {
+    const base =
+      from.kind === 'nothing'
+        ? await emptyBase(path, { ino, version: from.version }, deps.context, signal)
+        : await mustLead(path, ino, deps.context, signal);
     const draft = new ClusterDraft(path, ino, base, deps);
     if (from.kind === 'nothing') draft.#done = { ...nothingDone, cutTo: 0, way: 'placed' };
     return draft;
@@ -82,9 +90,21 @@ export class ClusterDraft implements FileDraft {
     this.#writtenBytes += bytes.length;
     if (this.#writtenBytes > limits.uncheckedBytesMax) await this.#mustBeInQuota(start + bytes.length);
     await this.#makeRoom(start + bytes.length);
-    const way = at === 'end' && this.#done.way !== 'placed' ? 'appended' : 'placed';
-    this.#done = { ...this.#done, spans: withSpan(this.#done.spans, { start, end: start + bytes.length }), way };
+    this.#noteWrite(at, { start, end: start + bytes.length });
     await this.#body.write(start, bytes);
+  }
+
+  writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
+    const { base, path } = this.#body;
+    const start = at === 'end' ? this.#body.bytes : at;
+    const end = start + bytes.length;
+    const isUnchecked =
+      this.#writtenBytes + bytes.length > limits.uncheckedBytesMax && this.#check?.allows(end) === false;
+    if (bytes.length === 0 || isUnchecked || cutForLength(path, base, end, this.#deps.context) !== base) return false;
+    if (!this.#body.writeAtOnce(start, bytes)) return false;
+    this.#writtenBytes += bytes.length;
+    this.#noteWrite(at, { start, end });
+    return true;
   }
 
   async resize(bytes: number): Promise<void> {
@@ -92,15 +112,17 @@ export class ClusterDraft implements FileDraft {
     await this.#makeRoom(bytes);
     await this.#body.resize(bytes);
     const { spans, cutTo = Number.POSITIVE_INFINITY } = this.#done;
-    this.#done = bytes < before
-      ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, way: 'placed' }
-      : { ...this.#done, bytesMin: bytes, way: 'placed' };
+    this.#done =
+      bytes < before
+        ? { spans: spansBefore(spans, bytes), cutTo: Math.min(cutTo, bytes), bytesMin: bytes, way: 'placed' }
+        : { ...this.#done, bytesMin: bytes, way: 'placed' };
   }
 
   async store(): Promise<void> {
     const { base, bytes } = this.#body;
     // The cut is a matter of chance, so it is decided once for a change.
-    if (this.#cutFor !== this.#done) await this.#moveTo(cutForChange(base, { spans: this.#done.spans, fileBytes: bytes }, this.#deps.context), 0);
+    if (this.#cutFor !== this.#done)
+      await this.#moveTo(cutForChange(base, { spans: this.#done.spans, fileBytes: bytes }, this.#deps.context), 0);
     this.#cutFor = this.#done;
     if (bytes > limits.inlineBytesMax) await this.#body.settle();
   }
@@ -109,11 +131,16 @@ export class ClusterDraft implements FileDraft {
     const { context } = this.#deps;
     const publisher = new EditPublisher(path, { ...options, labels: 'may-fail' }, context);
     try {
-      const published = await untilPublished(path, async (conflicts) => {
-        if (conflicts > 0) await this.#catchUp(path, options.signal);
-        await this.store();
-        return this.#publish(publisher, this.#body);
-      }, context, options.signal);
+      const published = await untilPublished(
+        path,
+        async (conflicts) => {
+          if (conflicts > 0) await this.#catchUp(path, options.signal);
+          await this.store();
+          return this.#publish(publisher, this.#body);
+        },
+        context,
+        options.signal,
+      );
       return this.#follow(path, published);
     } finally {
       await publisher.close();
@@ -126,12 +153,19 @@ export class ClusterDraft implements FileDraft {
     void this.#body.abandon();
   }
 
+  #noteWrite(at: number | 'end', span: ByteSpan): void {
+    const way = at === 'end' && this.#done.way !== 'placed' ? 'appended' : 'placed';
+    this.#done = { ...this.#done, spans: withSpan(this.#done.spans, span), way };
+  }
+
   /** A program hears of its quota at the write that exceeds it. A leader that does not answer stops no write: the publish decides. */
   async #mustBeInQuota(bytes: number): Promise<void> {
     const check = this.#check;
     if (check === undefined || check.allows(bytes)) return;
     try {
-      await within(this.#ending.signal, limits.layoutPatienceMs, this.#deps.context.clock, (signal) => check.mustAllow(bytes, signal));
+      await within(this.#ending.signal, limits.layoutPatienceMs, this.#deps.context.clock, (signal) =>
+        check.mustAllow(bytes, signal),
+      );
     } catch (error) {
       if (!isOffshoreError(error) || error.code === 'quota-exceeded') throw error;
       this.#check = undefined;
@@ -139,7 +173,8 @@ export class ClusterDraft implements FileDraft {
   }
 
   async #publish(publisher: EditPublisher, body: DraftBody): Promise<PublishedEdit | 'overtaken'> {
-    if (body.bytes <= limits.inlineBytesMax) return publisher.publishInline(body.base, await body.read({ start: 0, end: body.bytes }));
+    if (body.bytes <= limits.inlineBytesMax)
+      return publisher.publishInline(body.base, await body.read({ start: 0, end: body.bytes }));
     return publisher.publishChunks(body.base, await body.chunks(), body.bytes);
   }
 
@@ -189,7 +224,8 @@ export class ClusterDraft implements FileDraft {
     const partBytes = this.#deps.context.chunkBytes;
     if (cutTo !== undefined && cutTo < next.bytes) await next.resize(cutTo);
     for (const { start, end } of spans) {
-      for (let at = start; at < end; at += partBytes) await next.write(at + shift, await this.#body.read({ start: at, end: Math.min(end, at + partBytes) }));
+      for (let at = start; at < end; at += partBytes)
+        await next.write(at + shift, await this.#body.read({ start: at, end: Math.min(end, at + partBytes) }));
     }
     if (next.bytes < bytesMin) await next.resize(bytesMin);
   }

@@ -78,15 +78,20 @@ export class HeldDraft implements MountDraft {
   }
 
   async write(at: number | 'end', bytes: Uint8Array): Promise<void> {
+    if (!this.writeAtOnce(at, bytes)) await (this.#cluster ?? (await this.#leave())).write(at, bytes);
+  }
+
+  writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
+    if (this.#cluster !== undefined) return this.#cluster.writeAtOnce?.(at, bytes) === true;
     const start = at === 'end' ? this.#length : at;
     const end = start + bytes.length;
-    const cluster = this.#cluster ?? (this.#fits(end) ? undefined : await this.#leave());
-    if (cluster !== undefined) return cluster.write(at, bytes);
-    if (bytes.length === 0) return;
+    if (!this.#fits(end)) return false;
+    if (bytes.length === 0) return true;
     this.#own(end);
     this.#buffer.set(bytes, start);
     this.#length = Math.max(this.#length, end);
     this.#written = afterWrite(this.#written, { start, end }, at);
+    return true;
   }
 
   async resize(bytes: number): Promise<void> {

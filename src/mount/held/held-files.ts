@@ -13,6 +13,7 @@ import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
 import type { WatchAnswer } from '../../protocol/watch-api.ts';
+import type { KnownNode } from './core/known-tree.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
 import { Versions } from './core/versions.ts';
 import { WholeStores } from './core/whole-stores.ts';
@@ -117,6 +118,26 @@ export class HeldFiles implements MountFiles {
     return this.#trees.over(path)?.isKnownAbsent(path) === true;
   }
 
+  /** A shortcut of `stat`: undefined says nothing. */
+  maybeStatAtOnce(path: string): NodeInfo | undefined {
+    const tree = this.#trees.over(path);
+    const node = tree?.maybeKnown(path);
+    return node === undefined ? undefined : tree?.show(node);
+  }
+
+  /** A shortcut of `open`. */
+  maybeOpenAtOnce(path: string): RemoteFile | undefined {
+    const node = this.#trees.over(path)?.maybeKnown(path);
+    return node === undefined ? undefined : this.#maybeOpenHere(path, node);
+  }
+
+  /** A shortcut of `draft`, for a change of the bytes that the file has. */
+  maybeDraftAtOnce(path: string, ino: Ino): MountDraft | undefined {
+    const tree = this.#trees.over(path);
+    const node = tree?.standing === 'held' ? tree.maybeKnown(path) : undefined;
+    return node?.ino === ino && node.info.kind === 'file' ? this.#maybeDraftHere(path, node) : undefined;
+  }
+
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
     for (;;) {
       const tree = this.#trees.over(path);
@@ -155,10 +176,8 @@ export class HeldFiles implements MountFiles {
       if (tree === undefined) return this.#deps.remote.open(path, signal);
       const node = await tree.look(path, signal);
       if (node === 'over') continue;
-      const bytes = node === 'elsewhere' ? undefined : node.info.bytes === 0 ? emptyBytes : node.bytes;
-      if (node !== 'elsewhere' && node.info.kind === 'file' && bytes !== undefined) return memoryFile(node.info, bytes);
-      const recent = node === 'elsewhere' ? undefined : this.#recent.find(path, node.info);
-      if (recent !== undefined) return recent;
+      const here = node === 'elsewhere' ? undefined : this.#maybeOpenHere(path, node);
+      if (here !== undefined) return here;
       if (node !== 'elsewhere' && !hasReadAhead && path !== tree.path) {
         hasReadAhead = true;
         await this.#readSiblings(tree, path, signal);
@@ -224,6 +243,23 @@ export class HeldFiles implements MountFiles {
     await this.#trees.end();
   }
 
+  #maybeOpenHere(path: string, node: KnownNode): RemoteFile | undefined {
+    const bytes = this.#maybeBytes(node);
+    return bytes === undefined ? this.#recent.maybeOpened(path, node.info) : memoryFile(node.info, bytes);
+  }
+
+  #maybeDraftHere(path: string, node: KnownNode): MountDraft | undefined {
+    const { ino, info } = node;
+    const bytes = this.#maybeBytes(node);
+    if (bytes === undefined || (bytes.length > 0 && !this.#wholeStores.allowsAnother(info))) return undefined;
+    return new HeldDraft({ ino, path, bytes, over: info.contentId }, this.#home);
+  }
+
+  #maybeBytes({ info, bytes }: KnownNode): Uint8Array | undefined {
+    if (info.kind !== 'file') return undefined;
+    return info.bytes === 0 ? emptyBytes : (bytes ?? this.#recent.maybeBytes(info));
+  }
+
   async #readSiblings(tree: LeasedTree, file: string, signal: AbortSignal): Promise<void> {
     const path = parentOf(file);
     const directory = await tree.look(path, signal);
@@ -271,13 +307,8 @@ export class HeldFiles implements MountFiles {
     if (typeof node === 'string') return node;
     if (node.ino !== ino || node.info.kind !== 'file') throw new OffshoreError('changed', { path });
     if (from.kind === 'nothing') return new HeldDraft({ ino, path, bytes: emptyBytes }, this.#home);
-    if (node.info.bytes === 0)
-      return new HeldDraft({ ino, path, bytes: emptyBytes, over: node.info.contentId }, this.#home);
-    const isInMemory = node.bytes !== undefined || this.#recent.hasBytes(node.info);
-    const isEditedHere = isInMemory
-      ? this.#wholeStores.allowsAnother(node.info)
-      : node.info.bytes <= limits.mountHeldEditBytesMax;
-    if (!isEditedHere) return 'elsewhere';
+    if (this.#maybeBytes(node) !== undefined) return this.#maybeDraftHere(path, node) ?? 'elsewhere';
+    if (node.info.bytes > limits.mountHeldEditBytesMax) return 'elsewhere';
     const file = await this.open(path, signal);
     const parts: Uint8Array[] = [];
     for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) parts.push(part);

@@ -146,10 +146,14 @@ export class LeasedTree {
 
   /** True when the path leads nowhere, and no question or wait is needed to know that. */
   isKnownAbsent(path: string): boolean {
-    if (path === this.path || this.#is('over') || this.#lease.isSilent) return false;
-    this.#use();
-    const found = this.#known.find(path);
-    return isSpot(found) && found.node === undefined;
+    const spot = this.#maybeKnownSpot(path);
+    return spot !== undefined && spot.node === undefined;
+  }
+
+  /** The node that `look` would find without a question or a wait. */
+  maybeKnown(path: string): KnownNode | undefined {
+    const node = this.#maybeKnownSpot(path)?.node;
+    return node === undefined || isShared(node) ? undefined : node;
   }
 
   /** Does it here, and tells the trackers later. `elsewhere`: they have to do it themselves. */
@@ -307,6 +311,13 @@ export class LeasedTree {
 
   get #nowMs(): WallMillis {
     return Math.floor(this.#deps.clock.wallMs()) as WallMillis;
+  }
+
+  #maybeKnownSpot(path: string): Spot | undefined {
+    if (path === this.path || this.#is('over') || this.#lease.isSilent) return undefined;
+    this.#use();
+    const found = this.#known.find(path);
+    return isSpot(found) ? found : undefined;
   }
 
   async #find(path: string, signal: AbortSignal): Promise<Spot | 'elsewhere' | 'over'> {

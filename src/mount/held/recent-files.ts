@@ -6,7 +6,7 @@ import type { ContentId } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { memoryFile, withInfo } from './memory-file.ts';
+import { withInfo } from './memory-file.ts';
 
 type Entry = { readonly memoryBytes: number } & (
   | { readonly kind: 'bytes'; readonly bytes: Uint8Array }
@@ -26,13 +26,15 @@ export class RecentFiles {
     this.#clock = clock;
   }
 
-  find(path: string, info: NodeInfo): RemoteFile | undefined {
-    if (info.contentId === undefined) return undefined;
-    const held = this.#entries.get(info.contentId);
-    if (held?.kind === 'bytes') {
-      this.#keep(info.contentId, held);
-      return memoryFile(info, held.bytes);
-    }
+  maybeBytes({ contentId }: NodeInfo): Uint8Array | undefined {
+    if (contentId === undefined) return undefined;
+    const held = this.#entries.get(contentId);
+    if (held?.kind !== 'bytes') return undefined;
+    this.#keep(contentId, held);
+    return held.bytes;
+  }
+
+  maybeOpened(path: string, info: NodeInfo): RemoteFile | undefined {
     const opened = this.#entries.get(path);
     if (opened?.kind !== 'opened' || this.#clock.monotonicMs() >= opened.untilMs) return undefined;
     const { ino, version } = opened.file.node;

@@ -111,6 +111,7 @@ function extendedAfter(
   changes: readonly ExtendedChange[],
   path: string,
 ): Pick<NodeInfo, 'extended'> | Refused {
+  if (before.length + changes.length === 0) return {};
   const next = new Map(before.map((each) => [each.name, each]));
   for (const { name, value } of changes) {
     if (value === undefined) next.delete(name);

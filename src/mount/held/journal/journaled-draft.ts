@@ -68,6 +68,13 @@ export class JournaledDraft implements MountDraft {
     return this.#untilFailure(this.#writeWithinQuota(at, bytes));
   }
 
+  writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {
+    const offset = at === 'end' ? this.bytes : at;
+    if (this.#draft.writeAtOnce?.(at, bytes) !== true) return false;
+    this.#remember({ kind: 'write', offset, bytes });
+    return true;
+  }
+
   resize(bytes: number): Promise<void> {
     this.#remember({ kind: 'resize', bytes });
     return this.#untilFailure(this.#draft.resize(bytes));

@@ -1,0 +1,86 @@
+// Answers the requests that need no wait, within the call that received them. Four of five requests of a database are
+// such, and the promises of the usual way cost more than their work. A shortcut never decides otherwise than the usual
+// way would: when in doubt it answers nothing.
+
+import { isUsersAttribute } from './attribute-calls.ts';
+import { attributesAnswer, countAnswer, openAnswer } from './core/answer.ts';
+import type { Errno } from './core/errno.ts';
+import type { KernelCall, KernelRequest } from './core/request.ts';
+import type { FileCalls } from './file-calls.ts';
+import type { LockCalls } from './lock-calls.ts';
+import type { MountContext } from './mount-context.ts';
+import type { NameCalls } from './name-calls.ts';
+
+export interface ImmediateCallsDeps {
+  readonly context: MountContext;
+  readonly files: FileCalls;
+  readonly names: NameCalls;
+  readonly locks: LockCalls;
+}
+
+type Answer = readonly Uint8Array[] | Errno;
+type Call<Kind extends KernelCall['kind']> = Extract<KernelCall, { kind: Kind }>;
+
+export class ImmediateCalls {
+  readonly #deps: ImmediateCallsDeps;
+
+  constructor(deps: ImmediateCallsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Undefined: the request must take the usual way. */
+  maybeAnswer({ node, thread, call }: KernelRequest): Answer | undefined {
+    const { context, files, names } = this.#deps;
+    switch (call.kind) {
+      // `ls` asks for labels and access lists, and for those of no other file once it hears this.
+      case 'get-extended':
+        return isUsersAttribute(call.name) ? undefined : 'EOPNOTSUPP';
+      case 'lookup':
+        return names.isKnownAbsent({ parent: context.nodeOf(node), name: call.name }) ? 'ENOENT' : undefined;
+      case 'get-attributes':
+        return this.#maybeAttributes(node);
+      case 'open':
+        return this.#maybeOpen(node, call);
+      case 'write':
+        return files.writeAtOnce(call.handle, call, thread) ? [countAnswer(call.data.length)] : undefined;
+      case 'flush':
+        return this.#maybeFlush(call, thread);
+      case 'release':
+        return this.#maybeRelease(call);
+      default:
+        return undefined;
+    }
+  }
+
+  #maybeAttributes(node: number): Answer | undefined {
+    const { context, names } = this.#deps;
+    const sight = names.maybeAttributesAtOnce(context.nodeOf(node));
+    return sight === undefined ? undefined : [attributesAnswer(context.shown(sight))];
+  }
+
+  #maybeOpen(node: number, { open, privileges }: Call<'open'>): Answer | undefined {
+    const { context, files } = this.#deps;
+    // The usual way checks whether the user of the mount's key may write.
+    if (privileges === 'killed' || (open.access === 'write' && context.own !== undefined)) return undefined;
+    const opened = files.maybeOpenAtOnce(context.nodeOf(node), open);
+    return opened === undefined ? undefined : [openAnswer(opened)];
+  }
+
+  #maybeFlush({ handle, owner }: Call<'flush'>, thread: number): Answer | undefined {
+    const { context, files, locks } = this.#deps;
+    const file = files.fileOf(handle);
+    if (file.isFlushedBy(thread)) return undefined;
+    locks.closed(file.node.id, owner);
+    context.held?.mustBeKept(file.node.ino);
+    return [];
+  }
+
+  #maybeRelease({ handle }: Call<'release'>): Answer | undefined {
+    const { files, names, locks } = this.#deps;
+    const file = files.fileOf(handle);
+    if (!files.releaseAtOnce(handle)) return undefined;
+    if (file.writers === 0) names.keepNew(file.node);
+    locks.released(file.node.id, handle);
+    return [];
+  }
+}
