@@ -60,9 +60,10 @@ async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Pr
 
 async function storePack(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<Response> {
   mustMayWrite(c);
-  const to = { request: parseWriteRequest(c, parseClass(c.req.query('class'))), shard: undefined };
-  const packed = parsePack(await readBody(c, limits.packBytesMax + limits.packChunksMax * 48, signal));
-  return answerJson(c, { stored: await writeFor(packed, to, c, deps, signal) });
+  const request = parseWriteRequest(c, parseClass(c.req.query('class')));
+  const body = await readBody(c, limits.packBytesMax + limits.packChunksMax * 48, signal, 'pooled');
+  const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(body) }, shard: undefined };
+  return answerJson(c, { stored: await writeFor(parsePack(body), to, c, deps, signal) });
 }
 
 interface WriteTo {
@@ -107,6 +108,7 @@ async function write(packed: readonly PackedChunk[], to: WriteTo, c: Context, de
   const { classCode: code, stamp } = request;
   if (relayOf(c) === 'none') {
     const stored = await storeRelayed(packed, to, deps, signal);
+    request.onBodiesUnused?.();
     const invitation = c.req.header(headerNames.relays);
     if (invitation !== undefined) deps.invited?.(invitation);
     return stored;
