@@ -816,6 +816,9 @@ export const limits = {
   mountLeasesMax: 16,
   /** A lease that no program needs for so long is given back. */
   mountLeaseIdleMs: 5 * second,
+  /** A mount without a lease takes one after so many lookups of one missing name, each at most so long after the last. */
+  mountMissesForLease: 8,
+  mountMissesApartMsMax: 50,
   /** Where another client had a lease, or looked, the mount tries again after this long, doubled each time up to the last. */
   mountLeaseRestMs: 10 * second,
   mountRecallRestMs: 1 * second,

@@ -6,7 +6,7 @@ import { ManualClock, settle } from '../../test/support/manual-clock.ts';
 import { mustExist } from '../base/assert.ts';
 import { randomInt, seededRng } from '../base/rng.ts';
 import { AttributeCalls } from './attribute-calls.ts';
-import { attributesAnswer, openAnswer } from './core/answer.ts';
+import { attributesAnswer, openAnswer, sightAnswer } from './core/answer.ts';
 import { NodeTable } from './core/node-table.ts';
 import type { KernelCall, OpenWish } from './core/request.ts';
 import { FileCalls } from './file-calls.ts';
@@ -52,13 +52,14 @@ async function mountedFile(mode = 0o644) {
   const folder = context.nodeOf((await names.lookup(table.root, 'w', signal)).node);
   const node = context.nodeOf((await names.makeFile(folder, { name: 'f', mode }, caller)).node);
   const atOnce = (call: KernelCall, thread = 1) =>
-    immediate.maybeAnswer({ ...caller, id: 1, node: node.id, thread, call });
+    immediate.maybeAnswer({ ...caller, id: 1, node: (call.kind === 'lookup' ? folder : node).id, thread, call });
   return {
     remote,
     clock,
     context,
     files,
     names,
+    folder,
     node,
     atOnce,
     lease: mustExist(remote.trees.held.get('/w'), 'it has a lease'),
@@ -71,7 +72,7 @@ function writeOf(handle: number, offset: number, data: Uint8Array, privileges: W
 
 /** Answers what the kernel saw, what the cluster has in the end, and which shortcuts were taken. */
 async function play(seed: number, withShortcuts: boolean) {
-  const { remote, clock, context, files, names, node, atOnce } = await mountedFile();
+  const { remote, clock, context, files, names, folder, node, atOnce } = await mountedFile();
   const rng = seededRng(seed);
   const pick = <T>(items: readonly T[]) => items[randomInt(rng, 0, Math.max(0, items.length - 1))] as T;
   const seen: string[] = [];
@@ -107,9 +108,16 @@ async function play(seed: number, withShortcuts: boolean) {
     const usual = async () => [attributesAnswer(await names.attributes(node, signal))];
     seen.push(hex(await ask({ kind: 'get-attributes' }, usual)));
   };
+  const lookup = async () => {
+    const usual = async () => [sightAnswer(await names.lookup(folder, 'f', signal))];
+    seen.push(hex(await ask({ kind: 'lookup', name: 'f' }, usual)));
+  };
   const wait = () => clock.advance(pick([1, 1500, 7000]));
   for (let step = 0; step < 80; step += 1) {
-    const action = handles.length === 0 ? open : pick([open, write, write, read, flush, close, close, stat, wait]);
+    const action =
+      handles.length === 0
+        ? pick([open, open, lookup, stat])
+        : pick([open, write, write, read, flush, close, close, stat, lookup, wait]);
     await action(pick(handles));
     await settle();
   }
@@ -125,7 +133,7 @@ test('the kernel and the cluster see the same with shortcuts as without', async 
     assert.equal([quick.seen, quick.stored], [usual.seen, usual.stored], `seed ${seed}`);
     for (const kind of quick.taken) taken.add(kind);
   }
-  assert.equal([...taken].sort(), ['flush', 'get-attributes', 'open', 'release', 'write']);
+  assert.equal([...taken].sort(), ['flush', 'get-attributes', 'lookup', 'open', 'release', 'write']);
 });
 
 test('nothing is answered from a lease while the trackers are silent, or after it is lost', async () => {

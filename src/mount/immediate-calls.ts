@@ -3,7 +3,7 @@
 // way would: when in doubt it answers nothing.
 
 import { isUsersAttribute } from './attribute-calls.ts';
-import { attributesAnswer, countAnswer, openAnswer } from './core/answer.ts';
+import { attributesAnswer, countAnswer, openAnswer, sightAnswer } from './core/answer.ts';
 import type { Errno } from './core/errno.ts';
 import type { KernelCall, KernelRequest } from './core/request.ts';
 import type { FileCalls } from './file-calls.ts';
@@ -30,13 +30,13 @@ export class ImmediateCalls {
 
   /** Undefined: the request must take the usual way. */
   maybeAnswer({ node, thread, call }: KernelRequest): Answer | undefined {
-    const { context, files, names } = this.#deps;
+    const { files } = this.#deps;
     switch (call.kind) {
       // `ls` asks for labels and access lists, and for those of no other file once it hears this.
       case 'get-extended':
         return isUsersAttribute(call.name) ? undefined : 'EOPNOTSUPP';
       case 'lookup':
-        return names.isKnownAbsent({ parent: context.nodeOf(node), name: call.name }) ? 'ENOENT' : undefined;
+        return this.#maybeLookup(node, call);
       case 'get-attributes':
         return this.#maybeAttributes(node);
       case 'open':
@@ -50,6 +50,14 @@ export class ImmediateCalls {
       default:
         return undefined;
     }
+  }
+
+  #maybeLookup(parent: number, { name }: Call<'lookup'>): Answer | undefined {
+    const { context, names } = this.#deps;
+    const place = { parent: context.nodeOf(parent), name };
+    if (names.isKnownAbsent(place)) return 'ENOENT';
+    const sight = names.maybeLookupAtOnce(place);
+    return sight === undefined ? undefined : [sightAnswer(context.shown(sight))];
   }
 
   #maybeAttributes(node: number): Answer | undefined {

@@ -67,6 +67,14 @@ export class NameCalls {
     return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place)) === true;
   }
 
+  /** A shortcut of `lookup` for a node that a lease shows to be unchanged. */
+  maybeLookupAtOnce(place: Place): Sight | undefined {
+    const node = place.parent.children.get(place.name);
+    if (node === undefined || this.#files.of(node) !== undefined) return undefined;
+    const info = this.#context.held?.maybeStatAtOnce(this.#pathIn(place));
+    return info !== undefined && this.#files.isCurrent(node, info) ? this.#seen(place, info, this.#context.attributes.epoch) : undefined;
+  }
+
   /** A shortcut of `attributes` for a file that is being written, or that a lease shows to be unchanged. */
   maybeAttributesAtOnce(node: KernelNode): Pick<Sight, 'info' | 'attributesMs'> | undefined {
     const open = this.#files.of(node);

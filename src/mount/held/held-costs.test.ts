@@ -202,4 +202,30 @@ test('the next directories are listed ahead once a program has listed two in a r
   assert.is(await listedAfter('/w/c'), 'list /w/a, list /w/c, list /w/d, list /w/b');
 });
 
+test('a missing name that is asked for again and again is soon answered under a lease', async () => {
+  const world = await newWorld();
+  const miss = (path: string) =>
+    world.files.stat(path, 'never', signal).then(
+      () => assert.unreachable(),
+      () => undefined,
+    );
+  for (let i = 0; i < 100; i += 1) await miss('/w/x');
+  assert.is(world.remote.asked.filter((each) => each === 'stat /w/x').length, limits.mountMissesForLease);
+});
+
+test('a program that polls slowly, or searches for several names, takes no lease', async () => {
+  const world = await newWorld();
+  const miss = (path: string) =>
+    world.files.stat(path, 'never', signal).then(
+      () => assert.unreachable(),
+      () => undefined,
+    );
+  for (let i = 0; i < 20; i += 1) await miss(`/w/${i % 2}`);
+  for (let i = 0; i < 20; i += 1) {
+    await miss('/w/x');
+    await world.clock.advance(limits.mountMissesApartMsMax + 1);
+  }
+  assert.is(world.remote.trees.held.size, 0);
+});
+
 test.run();

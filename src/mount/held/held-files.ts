@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../base/clock.ts';
 import { concatBytes, emptyBytes } from '../../base/bytes.ts';
-import { OffshoreError } from '../../base/errors.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName } from '../../base/fs-path.ts';
 import type { ContentId, Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -107,7 +107,10 @@ export class HeldFiles implements MountFiles {
       if (node === 'over') continue;
       if (tree !== undefined && node !== 'elsewhere') return tree.show(node);
       await tree?.settle(signal);
-      const info = await this.#deps.remote.stat(path, follow, signal);
+      const info = await this.#deps.remote.stat(path, follow, signal).catch(async (error: unknown) => {
+        if (isOffshoreError(error, 'not-found')) await this.#trees.noteMissing(path);
+        throw error;
+      });
       this.#versions.heard(info.version);
       return info;
     }

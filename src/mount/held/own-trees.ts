@@ -4,7 +4,7 @@
 import { onAbort } from '../../async/abort.ts';
 import { Mutex } from '../../async/mutex.ts';
 import type { CancelTimer, Clock } from '../../base/clock.ts';
-import { isOffshoreError, messageOf, type OffshoreError } from '../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, messageOf, type OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { HeldTree, TreeLeases } from '../../client/held-tree.ts';
@@ -12,6 +12,7 @@ import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GroupedChange } from './core/change-group.ts';
 import { LeaseRests } from './core/lease-rests.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
+import { RepeatedMisses } from './core/repeated-misses.ts';
 import { LeasedTree, type LeasedTreeDeps } from './leased-tree.ts';
 
 export interface OwnTreesDeps extends Omit<LeasedTreeDeps, 'refused' | 'lost' | 'claimed'> {
@@ -35,6 +36,7 @@ export class OwnTrees {
   readonly #deps: OwnTreesDeps;
   readonly #trees = new Set<LeasedTree>();
   readonly #rests = new LeaseRests();
+  readonly #misses = new RepeatedMisses();
   readonly #turns = new Mutex({ waitersMax: limits.mountWaitersMax });
   /** What the trackers are changing for this mount now. */
   readonly #claims = new Set<Claim>();
@@ -68,6 +70,12 @@ export class OwnTrees {
       if (directory === undefined || others.length > 0 || paths.includes('/')) return undefined;
       if (!(await this.#take(directory))) return undefined;
     }
+  }
+
+  /** The trackers did not find this path. Never widens a lease: the program may only be reading. */
+  async noteMissing(path: string): Promise<void> {
+    const isRepeated = this.#misses.note(path, this.#deps.clock.monotonicMs());
+    if (isRepeated && this.#trees.size === 0) await this.#take(parentOf(path)).catch(ignoreOffshoreError);
   }
 
   /** While the trackers do something themselves: they know of everything that was done here before, and nothing is changed here meanwhile. */

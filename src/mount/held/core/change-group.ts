@@ -28,6 +28,8 @@ export class ChangeGroup {
   readonly #own = new Map<KnownNode, GroupedChange[]>();
   /** Changes that need the node, or its path, beside its own. */
   readonly #ties = new Map<KnownNode, number>();
+  /** By directory: the changes of it and of its names, in order. Also those that were left out since. */
+  readonly #byDirectory = new Map<KnownNode, GroupedChange[]>();
   /** When the names of a directory changed last before this group. */
   readonly #times = new Map<KnownNode, WallMillis>();
   /** Changes whose time a program saw as that of a directory: they are not left out. */
@@ -96,6 +98,11 @@ export class ChangeGroup {
     this.#changes.add(change);
     this.#count(operation, 1);
     for (const directory of directories) this.#tie(directory, 1);
+    for (const directory of node.info.kind === 'directory' ? [...directories, node] : directories) {
+      const earlier = this.#byDirectory.get(directory);
+      if (earlier === undefined) this.#byDirectory.set(directory, [change]);
+      else earlier.push(change);
+    }
     // Who exchanges names needs both nodes.
     if (what === 'names')
       for (const each of new Set([node, ...spots.map((spot) => spot.node)])) if (each !== undefined) this.#tie(each, 1);
@@ -133,10 +140,10 @@ export class ChangeGroup {
   /** A program is about to see the time of a directory. Gives it the time that the trackers will have, for good. */
   pinTime(directory: KnownNode): void {
     if (!this.#times.has(directory) || this.#shown.has(directory)) return;
-    const own = [...this.#changes].filter(
-      ({ node, directories }) => node === directory || directories.includes(directory),
-    );
-    const last = own.findLast(({ directories }) => directories.includes(directory));
+    const all = this.#byDirectory.get(directory) ?? [];
+    const at = all.findLastIndex((each) => this.#changes.has(each) && each.directories.includes(directory));
+    const last = all[at];
+    const own = all.slice(Math.max(0, at)).filter((each) => this.#changes.has(each));
     if (last !== undefined) this.#pinned.add(last);
     this.#shown.set(directory, last);
     const mtimeMs = timesAfter(own, new Map()).get(directory) ?? this.#times.get(directory) ?? directory.info.mtimeMs;

@@ -64,6 +64,8 @@ export class KnownTree {
   readonly #byIno = new Map<Ino, KnownNode>();
   #names = 0;
   #state = 1;
+  /** Making a file looks for its path half a dozen times. */
+  #lastSplit: { readonly path: string; readonly names: readonly string[] } = { path: '', names: [] };
 
   /** `user`: of the mount's key; absent for root, and without a key. */
   constructor(path: string, top: NodeInfo, user?: User) {
@@ -91,15 +93,15 @@ export class KnownTree {
   /** What a path below the top leads to. */
   find(path: string): Spot | Refused | Unknown {
     const names = this.#namesTo(path);
-    const last = names.pop();
+    const last = names.at(-1);
     assert(last !== undefined, 'a place is below the top');
     let directory = this.top;
     let changed = 0;
-    let at = this.path;
-    for (const name of names) {
+    for (let depth = 0; depth < names.length - 1; depth += 1) {
+      const name = names[depth] as string;
       const entry = directory.entries.get(name);
       if (entry === undefined && directory.standing === 'part')
-        return { unknown: 'name', directory, path: at, name, changed };
+        return { unknown: 'name', directory, path: this.#pathTo(names, depth), name, changed };
       if (entry?.node === undefined) return refused('not-found', path);
       const { node } = entry;
       // Programs never come here by a link: the kernel follows those.
@@ -107,13 +109,13 @@ export class KnownTree {
       if (node.info.kind !== 'directory') return refused('not-a-directory', path);
       changed = Math.max(changed, entry.changed);
       directory = node;
-      at = at === '/' ? `/${name}` : `${at}/${name}`;
     }
     const entry = directory.entries.get(last);
     const isKnown = entry === undefined ? directory.standing === 'whole' : !isDoubtful(entry.node);
+    changed = Math.max(changed, entry?.changed ?? 0);
     if (!isKnown)
-      return { unknown: 'name', directory, path: at, name: last, changed: Math.max(changed, entry?.changed ?? 0) };
-    return { directory, name: last, node: entry?.node, changed: Math.max(changed, entry?.changed ?? 0) };
+      return { unknown: 'name', directory, path: this.#pathTo(names, names.length - 1), name: last, changed };
+    return { directory, name: last, node: entry?.node, changed };
   }
 
   /** The top, when no directory between it and the file has a storage class of its own; else the file's directory. */
@@ -199,7 +201,12 @@ export class KnownTree {
     }
   }
 
-  #namesTo(path: string): string[] {
+  #pathTo(names: readonly string[], depth: number): string {
+    return names.slice(0, depth).reduce((path, name) => (path === '/' ? `/${name}` : `${path}/${name}`), this.path);
+  }
+
+  #namesTo(path: string): readonly string[] {
+    if (path === this.#lastSplit.path) return this.#lastSplit.names;
     const names: string[] = [];
     for (let start = this.path.length; start < path.length; ) {
       const slash = path.indexOf('/', start);
@@ -207,6 +214,7 @@ export class KnownTree {
       if (end > start) names.push(path.slice(start, end));
       start = end + 1;
     }
+    this.#lastSplit = { path, names };
     return names;
   }
 
