@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { AskedRemote, mkdir } from '../../test/mount-files/held-world.ts';
 import { readAll } from '../../test/support/fake-client.ts';
+import { fakeDevice } from '../../test/support/fake-device.ts';
 import { ManualClock, settle } from '../../test/support/manual-clock.ts';
 import { mustExist } from '../base/assert.ts';
 import { randomInt, seededRng } from '../base/rng.ts';
@@ -31,16 +32,9 @@ async function mountedFile(mode = 0o644) {
   await remote.run([mkdir('/w')], { signal });
   const table = new NodeTable(await remote.stat('/', 'never', signal));
   const clock = new ManualClock({ wallMs: 1 });
-  const device = {
-    receive: async () => undefined,
-    answer: () => undefined,
-    notify: async () => undefined,
-    processOf: (thread: number) => thread,
-    isDying: () => false,
-  };
   const context = new MountContext({ cacheMs: 0 }, table, {
     remote,
-    device,
+    device: fakeDevice,
     clock,
     rng: seededRng(1),
     machineOf: () => '0123456789',

@@ -98,7 +98,7 @@ export class OpenFile implements DraftOwner {
   showAtOnce(file: RemoteFile): void {
     // What was published here while the cluster was asked is newer than its answer.
     if (this.isAhead || file.node.version < this.node.info.version) return;
-    // Whoever writes on begins with what is there now.
+    // The next write starts from the current version.
     if (this.#draft !== undefined && file.node.contentId !== this.node.info.contentId) this.#dropDraft();
     this.#shown = file;
     this.node.info = file.node;

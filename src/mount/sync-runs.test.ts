@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readAll } from '../../test/support/fake-client.ts';
+import { fakeDevice } from '../../test/support/fake-device.ts';
 import { ManualClock } from '../../test/support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../../test/support/memory-remote-files.ts';
 import { seededRng } from '../base/rng.ts';
@@ -12,18 +13,18 @@ import { ReadBlocks } from './read-blocks.ts';
 import { SyncRuns } from './sync-runs.ts';
 
 const { signal } = new AbortController();
-const device = {
-  receive: async () => undefined,
-  answer: () => undefined,
-  notify: async () => undefined,
-  processOf: (thread: number) => thread,
-  isDying: () => false,
-};
 
 async function newMount() {
   const remote = new MemoryRemoteFiles();
   const table = new NodeTable(await remote.stat('/', 'never', signal));
-  const deps = { remote, device, clock: new ManualClock(), rng: seededRng(1), machineOf: () => '', warn: () => {} };
+  const deps = {
+    remote,
+    device: fakeDevice,
+    clock: new ManualClock(),
+    rng: seededRng(1),
+    machineOf: () => '',
+    warn: () => {},
+  };
   const files = new FileCalls(new MountContext({ cacheMs: 0 }, table, deps), new ReadBlocks(signal));
   const runs = new SyncRuns({ files: () => files.all, isLocked: ({ node }) => table.pathOf(node) === '/locked' });
   const handles = new Map<string, number>();

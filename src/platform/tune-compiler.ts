@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 
 let isEarly = false;
 
-/** `early` suits a process that spends its time in JavaScript, and not in hashes and system calls. It is for good. */
+/** `early` suits a process that spends its time in JavaScript, and not in hashes and system calls. It is permanent. */
 export function tuneCompiler(optimizes: 'early' | 'late'): void {
   // Later versions have a quick compiler between the two tiers, and lack the second flag.
   if (isEarly || !process.versions.v8.startsWith('11.3.')) return;

@@ -2,6 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { refused } from '../../../test/contract/file-outcomes.ts';
 import { mkdir, must, newWorld, publish, type World } from '../../../test/mount-files/held-world.ts';
 import { patternBytes, readAll } from '../../../test/support/fake-client.ts';
 import { settle } from '../../../test/support/manual-clock.ts';
@@ -24,6 +25,10 @@ async function textOf({ files }: World, path: string): Promise<string> {
   let text = '';
   for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) text += Buffer.from(part);
   return text;
+}
+
+async function miss({ files }: World, path: string): Promise<void> {
+  await refused(files.stat(path, 'never', signal), 'not-found');
 }
 
 function storedBy({ remote }: World): readonly SmallFile[] {
@@ -204,25 +209,15 @@ test('the next directories are listed ahead once a program has listed two in a r
 
 test('a missing name that is asked for again and again is soon answered under a lease', async () => {
   const world = await newWorld();
-  const miss = (path: string) =>
-    world.files.stat(path, 'never', signal).then(
-      () => assert.unreachable(),
-      () => undefined,
-    );
-  for (let i = 0; i < 100; i += 1) await miss('/w/x');
+  for (let i = 0; i < 100; i += 1) await miss(world, '/w/x');
   assert.is(world.remote.asked.filter((each) => each === 'stat /w/x').length, limits.mountMissesForLease);
 });
 
 test('a program that polls slowly, or searches for several names, takes no lease', async () => {
   const world = await newWorld();
-  const miss = (path: string) =>
-    world.files.stat(path, 'never', signal).then(
-      () => assert.unreachable(),
-      () => undefined,
-    );
-  for (let i = 0; i < 20; i += 1) await miss(`/w/${i % 2}`);
+  for (let i = 0; i < 20; i += 1) await miss(world, `/w/${i % 2}`);
   for (let i = 0; i < 20; i += 1) {
-    await miss('/w/x');
+    await miss(world, '/w/x');
     await world.clock.advance(limits.mountMissesApartMsMax + 1);
   }
   assert.is(world.remote.trees.held.size, 0);

@@ -78,7 +78,8 @@ export class HeldDraft implements MountDraft {
   }
 
   async write(at: number | 'end', bytes: Uint8Array): Promise<void> {
-    if (!this.writeAtOnce(at, bytes)) await (this.#cluster ?? (await this.#leave())).write(at, bytes);
+    if (this.#cluster !== undefined) return this.#cluster.write(at, bytes);
+    if (!this.writeAtOnce(at, bytes)) await (await this.#leave()).write(at, bytes);
   }
 
   writeAtOnce(at: number | 'end', bytes: Uint8Array): boolean {

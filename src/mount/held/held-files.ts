@@ -138,7 +138,9 @@ export class HeldFiles implements MountFiles {
   maybeDraftAtOnce(path: string, ino: Ino): MountDraft | undefined {
     const tree = this.#trees.over(path);
     const node = tree?.standing === 'held' ? tree.maybeKnown(path) : undefined;
-    return node?.ino === ino && node.info.kind === 'file' ? this.#maybeDraftHere(path, node) : undefined;
+    if (node?.ino !== ino) return undefined;
+    const bytes = this.#maybeBytes(node);
+    return bytes === undefined ? undefined : this.#maybeDraftHere(path, node, bytes);
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
@@ -251,10 +253,8 @@ export class HeldFiles implements MountFiles {
     return bytes === undefined ? this.#recent.maybeOpened(path, node.info) : memoryFile(node.info, bytes);
   }
 
-  #maybeDraftHere(path: string, node: KnownNode): MountDraft | undefined {
-    const { ino, info } = node;
-    const bytes = this.#maybeBytes(node);
-    if (bytes === undefined || (bytes.length > 0 && !this.#wholeStores.allowsAnother(info))) return undefined;
+  #maybeDraftHere(path: string, { ino, info }: KnownNode, bytes: Uint8Array): MountDraft | undefined {
+    if (bytes.length > 0 && !this.#wholeStores.allowsAnother(info)) return undefined;
     return new HeldDraft({ ino, path, bytes, over: info.contentId }, this.#home);
   }
 
@@ -310,7 +310,8 @@ export class HeldFiles implements MountFiles {
     if (typeof node === 'string') return node;
     if (node.ino !== ino || node.info.kind !== 'file') throw new OffshoreError('changed', { path });
     if (from.kind === 'nothing') return new HeldDraft({ ino, path, bytes: emptyBytes }, this.#home);
-    if (this.#maybeBytes(node) !== undefined) return this.#maybeDraftHere(path, node) ?? 'elsewhere';
+    const bytes = this.#maybeBytes(node);
+    if (bytes !== undefined) return this.#maybeDraftHere(path, node, bytes) ?? 'elsewhere';
     if (node.info.bytes > limits.mountHeldEditBytesMax) return 'elsewhere';
     const file = await this.open(path, signal);
     const parts: Uint8Array[] = [];

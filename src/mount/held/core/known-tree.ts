@@ -3,6 +3,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
+import { joinPath } from '../../../base/fs-path.ts';
 import type { Ino } from '../../../base/ids.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Outcome } from '../../../model/operation.ts';
@@ -202,7 +203,7 @@ export class KnownTree {
   }
 
   #pathTo(names: readonly string[], depth: number): string {
-    return names.slice(0, depth).reduce((path, name) => (path === '/' ? `/${name}` : `${path}/${name}`), this.path);
+    return names.slice(0, depth).reduce((path, name) => joinPath(path, name), this.path);
   }
 
   #namesTo(path: string): readonly string[] {
