@@ -44,15 +44,26 @@ export function applyWrites(part: Uint8Array, start: number, writes: readonly Pa
 export function patchBetween({ before, after }: Readonly<Record<'before' | 'after', Uint8Array>>): PatchStep[] {
   if (before === after) return [];
   const steps: PatchStep[] = [{ kind: 'resize', bytes: after.length }];
-  const differs = (start: number): boolean => {
-    const end = Math.min(start + limits.journalBlockBytes, after.length);
-    for (let at = start; at < end; at += 1) if (after[at] !== (at < before.length ? before[at] : 0)) return true;
-    return false;
-  };
+  const [older, newer] = [viewOf(before), viewOf(after)];
   for (let at = 0; at < after.length; at += limits.journalBlockBytes) {
     const offset = at;
-    while (differs(at)) at += limits.journalBlockBytes;
+    while (differsInBlock(older, newer, at)) at += limits.journalBlockBytes;
     if (at > offset) steps.push({ kind: 'write', offset, bytes: after.subarray(offset, at) });
   }
   return steps;
+}
+
+/** Behind its end, `older` counts as zeros. */
+function differsInBlock(older: DataView, newer: DataView, start: number): boolean {
+  const olderBytes = older.byteLength;
+  const end = Math.min(start + limits.journalBlockBytes, newer.byteLength);
+  let at = start;
+  for (const sharedEnd = Math.min(end, olderBytes); at + 4 <= sharedEnd; at += 4)
+    if (older.getInt32(at, true) !== newer.getInt32(at, true)) return true;
+  for (; at < end; at += 1) if (newer.getUint8(at) !== (at < olderBytes ? older.getUint8(at) : 0)) return true;
+  return false;
+}
+
+function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, length);
 }

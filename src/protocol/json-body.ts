@@ -13,3 +13,15 @@ export function decodeJson(bytes: Uint8Array): unknown {
   // The quick decoder turns what is not UTF-8 into this character.
   return JSON.parse(text.includes('\ufffd') ? strictDecoder.decode(bytes) : text) as unknown;
 }
+
+/** `toBase64` for the bytes that operations carry, which can be many. */
+export function encodeJsonBytes(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
+}
+
+/** Undefined for anything that `encodeJsonBytes` would not have written. */
+export function decodeJsonBytes(text: string): Uint8Array | undefined {
+  const bytes = Buffer.from(text, 'base64');
+  // The platform's decoder skips what it does not know.
+  return bytes.toString('base64') === text ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) : undefined;
+}

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ChunkId } from '../../src/base/ids.ts';
+import { limits } from '../../src/base/limits.ts';
 import { flatten, patchBetween, type PatchStep } from '../../src/model/patch.ts';
 import { patchedEntries } from '../../src/roles/tracker/journal/patched-entries.ts';
 import type { FileBody } from '../../src/storage/meta/query-types.ts';
@@ -45,6 +46,20 @@ test('the patch between two versions turns one into the other', () => {
       assert.is(play(before, patchBetween({ before, after })), after.toString('hex'));
     }),
   );
+});
+
+test('a patch has only the block of a changed byte, wherever that is', () => {
+  const block = limits.journalBlockBytes;
+  // At an odd offset of a larger buffer.
+  const ones = () => new Uint8Array(3 * block).fill(1).subarray(1, 2 * block + 8);
+  for (let at = 0; at < ones().length; at += 1) {
+    const after = ones().fill(2, at, at + 1);
+    const offset = at - (at % block);
+    assert.equal(patchBetween({ before: ones(), after }), [
+      { kind: 'resize', bytes: after.length },
+      { kind: 'write', offset, bytes: after.subarray(offset, offset + block) },
+    ]);
+  }
 });
 
 test('a replay gives the same bytes for every form in which a file is stored', async () => {

@@ -1,7 +1,7 @@
 // Operations as the wire carries them: inline bytes become base64, everything else stands as it is.
 
-import { toBase64 } from '../../base/base64.ts';
 import type { Operation, SingleOperation } from '../../model/operation.ts';
+import { encodeJsonBytes } from '../../protocol/json-body.ts';
 import type { WireOperation, WireSingleOperation } from '../../protocol/operation-api.ts';
 
 export function toWireOperation(operation: Operation): WireOperation {
@@ -13,10 +13,10 @@ export function toWireOperation(operation: Operation): WireOperation {
 function toWireSingle(operation: SingleOperation): WireSingleOperation {
   if (operation.kind === 'journal') {
     const { record, ...target } = operation;
-    return { ...target, base64: toBase64(record) };
+    return { ...target, base64: encodeJsonBytes(record) };
   }
   if (operation.kind !== 'publish') return operation;
   const { content } = operation;
   if (content.kind !== 'inline') return { ...operation, content };
-  return { ...operation, content: { kind: 'inline', base64: toBase64(content.bytes) } };
+  return { ...operation, content: { kind: 'inline', base64: encodeJsonBytes(content.bytes) } };
 }

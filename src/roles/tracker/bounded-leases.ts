@@ -3,7 +3,7 @@
 // to give the lease back.
 
 import type { Ino } from '../../base/ids.ts';
-import { type Operation, type Outcome, singlesOf } from '../../model/operation.ts';
+import type { Operation, Outcome } from '../../model/operation.ts';
 import type { BatchCommand } from '../../storage/meta/core/command.ts';
 import type { Proposer } from './proposer.ts';
 import { metaMachine, readLocal, type TrackerRaft } from './tracker-raft.ts';
@@ -39,12 +39,17 @@ export async function recallBounded(
   { raft, proposer }: BoundedLeasesDeps,
   signal: AbortSignal,
 ): Promise<void> {
+  if (!operations.some(mayBringQuota)) return;
   const leases = metaMachine(raft).treeLeases();
   const held = leases.flatMap((lease) => (lease.holder === holder && lease.recalled === undefined ? [lease.top] : []));
-  const untold = operations.filter((each) => each.kind !== 'together' || each.done === undefined);
-  if (held.length === 0 || !singlesOf(untold).some(({ kind }) => bringing.has(kind))) return;
+  if (held.length === 0) return;
   const tops = await boundedOf(held, raft);
   if (tops.length > 0) await proposer.one({ kind: 'recall-leases', tops }, signal, 'frees');
+}
+
+function mayBringQuota(operation: Operation): boolean {
+  if (operation.kind !== 'together') return bringing.has(operation.kind);
+  return operation.done === undefined && operation.operations.some(mayBringQuota);
 }
 
 async function isFree(

@@ -2,11 +2,11 @@
 
 import type { Context, Hono } from 'hono';
 import { assert, mustExist } from '../../../base/assert.ts';
-import { fromBase64 } from '../../../base/base64.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 import { forLevel, isGrouped, type GroupedOperation, type Operation, type SingleOperation, singlesOf } from '../../../model/operation.ts';
 import { type BatchAnswer, type BatchRequest, batchRequest, closeSessionRequest, type SessionAnswer } from '../../../protocol/batch-api.ts';
+import { decodeJsonBytes } from '../../../protocol/json-body.ts';
 import type { WireOperation, WireSingleOperation } from '../../../protocol/operation-api.ts';
 import { empty } from '../../../protocol/schema/values.ts';
 import { type BatchesAnswer, batchesRequest } from '../../../protocol/shared-api.ts';
@@ -174,7 +174,7 @@ function toSingle(operation: WireSingleOperation): SingleOperation {
 }
 
 function mustDecode(base64: string, field: string): Uint8Array {
-  const bytes = fromBase64(base64);
+  const bytes = decodeJsonBytes(base64);
   if (bytes === undefined) throw new OffshoreError('bad-request', { field, problem: 'is not base64' });
   return bytes;
 }

@@ -29,7 +29,8 @@ export function actorOfBatch(context: Context, batch: BatchCommand): Actor | und
   const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
   if (session !== undefined && session.user !== (batch.by === undefined ? batch.user : sessionOwner(batch.by)))
     throw refusal('permission-denied', { reason: 'the session belongs to another key' });
-  if (actor === undefined) return undefined;
+  // A journal record is no change, so its operation id is not kept.
+  if (actor === undefined || batch.operations.every(({ kind }) => kind === 'journal')) return actor;
   const last = draft.get(operationTable, batch.operation)?.last;
   const user = last === undefined ? undefined : draft.get(changeTable, last)?.user;
   if (user !== undefined && user !== batch.user)

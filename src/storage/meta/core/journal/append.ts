@@ -19,7 +19,8 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
   // Without a session, a request that is sent again would be appended twice.
   if (batch.session === undefined) throw refusal('bad-request', { reason: 'a journal requires a session' });
   if (batch.by !== undefined && batch.by.kind !== 'key') throw refusal('permission-denied');
-  const lease = leasesOf(draft).find((each) => each.top === top && each.holder === holder && each.granted === granted);
+  const leases = leasesOf(draft);
+  const lease = leases.find((each) => each.top === top && each.holder === holder && each.granted === granted);
   if (lease === undefined || lease.user !== batch.user) throw refusal('lease-lost');
   const file = operation.file === undefined ? groupStream : mustBeInTree(context, operation.file, top);
   if (record.length === 0) {
@@ -27,7 +28,7 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
     return { ok: true, index };
   }
   // Of nested leases at most one may have records, so that a replay is alone in its tree.
-  if (lease.recalled !== undefined || nestedWith(draft, top).length > 1)
+  if (lease.recalled !== undefined || (leases.length > 1 && nestedWith(draft, top).length > 1))
     throw refusal('busy', { reason: 'the lease is ending' });
   const before = streamsOf(draft, top);
   const { records = 0, bytes = 0 } = before.find((each) => each.file === file) ?? {};
