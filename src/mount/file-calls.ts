@@ -184,6 +184,7 @@ export class FileCalls {
   async sync(handle: number): Promise<void> {
     const { file } = this.#handle(handle);
     this.#context.held?.mustBeKept(file.node.ino);
+    if (file.isAhead) this.#context.deps.onSync?.();
     await file.sync();
     await this.#context.held?.sync(file.node.ino);
   }

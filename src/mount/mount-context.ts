@@ -45,6 +45,8 @@ export interface MountDeps {
   readonly machineOf: (uid: number) => string;
   /** One line for whoever looks after this mount. */
   readonly warn: (text: string) => void;
+  /** Called for each `fsync` of a file with unpublished writes. */
+  readonly onSync?: () => void;
 }
 
 type Done = Extract<Outcome, { ok: true }>;

@@ -4,17 +4,19 @@ import { limits } from '../base/limits.ts';
 import { noMetrics } from './metrics.ts';
 import { withOnBusy } from './on-busy.ts';
 
-for (const [name, count] of [
-  ['offshore_request_seconds', limits.busyRequests],
-  ['offshore_raft_append_seconds', limits.busyAppends],
+for (const [name, gapMs, count] of [
+  ['offshore_request_seconds', 1, limits.busyRequests],
+  ['offshore_raft_append_seconds', 25, limits.busySyncs],
+  ['offshore_raft_append_seconds', 10, limits.busyBurstSyncs],
 ] as const) {
-  test(`a tracker becomes busy once, at observation ${count} of ${name}`, () => {
+  test(`a tracker becomes busy once, at observation ${count} of ${name} every ${gapMs} ms`, () => {
     const busyAt: number[] = [];
     let seen = 0;
     const observe = () => {
       seen += 1;
     };
-    const metrics = withOnBusy({ ...noMetrics, observe } as never, () => busyAt.push(seen));
+    const clock = { monotonicMs: () => seen * gapMs };
+    const metrics = withOnBusy({ ...noMetrics, observe } as never, clock, () => busyAt.push(seen));
     for (let i = 0; i < 2 * count; i += 1) metrics.observe(name, {} as never, 1);
 
     assert.equal([busyAt, seen], [[count], 2 * count]);

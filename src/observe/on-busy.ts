@@ -1,21 +1,35 @@
-// Notices when a tracker has served many requests or appended many times to its log.
+// Notices when a tracker or a mount has become busy (docs/decisions/0284).
 
+import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import type { OpenMetrics } from './metrics.ts';
 
-/** Calls `onBusy` once. */
-export function withOnBusy(metrics: OpenMetrics, onBusy: () => void): OpenMetrics {
+/** Returns a function that counts a synced write. It calls `onBusy` once: after many, or after a burst of fewer. */
+export function countSyncs(clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void): () => void {
+  const timesMs: number[] = [];
+  let isBusy = false;
+  return () => {
+    if (isBusy) return;
+    const nowMs = clock.monotonicMs();
+    timesMs.push(nowMs);
+    const burstBeganMs = timesMs.at(-limits.busyBurstSyncs) ?? Number.NEGATIVE_INFINITY;
+    isBusy = timesMs.length === limits.busySyncs || nowMs - burstBeganMs <= limits.busyBurstMs;
+    if (isBusy) onBusy();
+  };
+}
+
+/** Calls `onBusy` when a tracker has served many requests, and when it has synced its log often. */
+export function withOnBusy(metrics: OpenMetrics, clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void): OpenMetrics {
   let requests = 0;
-  let appends = 0;
-  const isBusy = (): boolean => requests === limits.busyRequests || appends === limits.busyAppends;
+  const countAppend = countSyncs(clock, onBusy);
   return {
     ...metrics,
     observe: (name, labels, value) => {
       metrics.observe(name, labels, value);
-      if (isBusy()) return;
-      if (name === 'offshore_request_seconds') requests += 1;
-      else if (name === 'offshore_raft_append_seconds') appends += 1;
-      if (isBusy()) onBusy();
+      if (name === 'offshore_raft_append_seconds') countAppend();
+      if (name !== 'offshore_request_seconds') return;
+      requests += 1;
+      if (requests === limits.busyRequests) onBusy();
     },
   };
 }

@@ -76,9 +76,12 @@ export const callLimits = {
   /** Room for the headers in the head of a frame; the rest of `headersBytesMax` is for the path. */
   frameHeadersBytesMax: 2 * KiB,
 
-  /** A tracker has V8 optimize early once it has served so many requests, or appended so often (docs/decisions/0284). */
+  /** A tracker has V8 optimize early once it has served so many requests (docs/decisions/0284). */
   busyRequests: 1024,
-  busyAppends: 256,
+  /** So do a tracker and a mount after so many synced writes, or after a burst of fewer within a time. */
+  busySyncs: 256,
+  busyBurstSyncs: 48,
+  busyBurstMs: 750,
 
   // Pooled buffers (src/async/chunk-buffers.ts). What is returned beyond the bound is left to the garbage collector.
   pooledBytesMin: 128 * KiB,

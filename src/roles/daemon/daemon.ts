@@ -72,7 +72,7 @@ export async function runDaemon(options: ProcessOptions): Promise<number> {
     const logs = mustExist(memories[at], 'a memory for each role');
     const { role, options: { id } } = mustExist(options.roles[at], 'one of the roles');
     const counted = withLastDay(await openMetrics(delays), clock);
-    const metrics = role === 'tracker' ? withOnBusy(counted, () => tuneCompiler('early')) : counted;
+    const metrics = role === 'tracker' ? withOnBusy(counted, clock, () => tuneCompiler('early')) : counted;
     return { log: openLog({ node: id, level: options.logLevel }, { sink: logs.remembering(stderr), clock }), logs, clock, rng: nodeRng(), metrics, send, program };
   };
   const end = await Promise.race([ended, startRoles(options.roles, { depsOf, lifecycle, clock })]);
