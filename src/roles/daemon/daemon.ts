@@ -24,7 +24,7 @@ import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { onStopSignals } from '../../platform/process-signals.ts';
 import { boundYoungGeneration } from '../../platform/memory/young-generation.ts';
-import { tuneCompiler } from '../../platform/tune-compiler.ts';
+import { tuneCompiler, type Tuning } from '../../platform/tune-compiler.ts';
 import { learnHostNames } from '../http/host-names.ts';
 import { program } from '../program.ts';
 import type { RoleDeps, RunningRole } from '../role.ts';
@@ -113,10 +113,15 @@ function startRoles(roles: readonly RoleOptions[], { depsOf, lifecycle, clock }:
     void (async () => {
       for (const [at, each] of roles.entries()) if (await start(each, at) === 'failed') return;
       // Only now, so that code which runs once at the start is not optimized.
-      tuneCompiler(roles.every(({ role }) => role === 'seeder' || role === 'tracker') ? 'late' : 'early');
+      tuneCompiler(tuningOf(roles.map(({ role }) => role)));
       boundYoungGeneration();
     })();
   });
+}
+
+function tuningOf(roles: readonly string[]): Tuning {
+  if (roles.some((role) => role !== 'seeder' && role !== 'tracker')) return 'early';
+  return roles.includes('tracker') ? 'late-for-now' : 'late';
 }
 
 /** Only the code of the roles asked for is loaded. */

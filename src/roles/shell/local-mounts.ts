@@ -13,6 +13,7 @@ import { openDiskCache } from '../../platform/disk-block-cache.ts';
 import { expectBodies } from '../../platform/expect-bodies.ts';
 import { type FuseDevice, mountFuse } from '../../platform/fuse-device.ts';
 import { machineTag } from '../../platform/machine-tag.ts';
+import { collectGarbage } from '../../platform/memory/garbage.ts';
 import { mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
@@ -38,7 +39,9 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       const cached = wish.kept === undefined ? {} : { cache: await openKept(wish.kept, directory) };
       onServe();
       expectBodies();
-      tuneCompiler('late');
+      // V8 applies that from its next full collection, which would otherwise stall the first programs.
+      collectGarbage('all');
+      tuneCompiler('late-for-now');
       const onSync = countSyncs(nodeClock, () => tuneCompiler('early'));
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
       const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
