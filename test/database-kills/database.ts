@@ -6,6 +6,7 @@ import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
+import { messageOf } from '../../src/base/errors.ts';
 import type { Mounts } from '../mount-steps/mounts.ts';
 
 export const engines = [
@@ -23,6 +24,7 @@ export interface DatabaseDeps {
 
 /** A mount commits once a second: some die before the first time, others after several. */
 const loadMsMax = 2500;
+const mountTriesMax = 5;
 
 export class Database {
   readonly engine: (typeof engines)[number];
@@ -40,10 +42,10 @@ export class Database {
 
   /** Recovers and checks the database, commits for a while, and kills the mount. Throws what is wrong. */
   async live(): Promise<void> {
-    const { mounts, trackers, folder } = this.#deps;
+    const { mounts, folder } = this.#deps;
     const [directory, KIT] = [`${folder}/mnt-${this.#number}`, `${folder}/kit-${this.#number}`];
     await mkdir(KIT, { recursive: true });
-    const mount = await mounts.start({ trackers, directory, options: ['allow_other'] });
+    const mount = await this.#mount(directory);
     const script = `set -euo pipefail; shopt -s inherit_errexit; . "$0"; ${this.#exists ? '' : 'create;'} found=$(recover); echo "$found"; FIRST=$((found + 1)) load`;
     // The end of this namespace ends every process of the machine.
     const machine = spawn(
@@ -72,5 +74,18 @@ export class Database {
     }
     if (killing === undefined) throw new Error(`it did not recover and commit: ${stderr}`);
     this.#exists = true;
+  }
+
+  /** A mount rightly refuses to start while all trackers are cut off, which lasts longer on a busy machine. */
+  async #mount(directory: string): ReturnType<Mounts['start']> {
+    const { mounts, trackers } = this.#deps;
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return await mounts.start({ trackers, directory, options: ['allow_other'] });
+      } catch (error) {
+        if (tries === mountTriesMax || !messageOf(error).includes('No tracker answers')) throw error;
+        console.log(`db-${this.#number}: no tracker answered the new mount, so it starts again`);
+      }
+    }
   }
 }
