@@ -13,6 +13,7 @@ import { buildConsole } from './scripts/build/console.mjs';
 import { copyFfiAddon, ffiPackage } from './scripts/build/ffi-addon.mjs';
 import { copyAddons, levelAddon } from './scripts/build/level-addon.mjs';
 import { licenceText, partOf } from './scripts/build/licences.mjs';
+import { plainMembers } from './scripts/build/plain-members.mjs';
 import { withQuickSpreads } from './scripts/build/quick-spreads.mjs';
 import { compiledWat } from './scripts/compiled-wat.mjs';
 import { root } from './scripts/source-files.mjs';
@@ -33,13 +34,14 @@ export async function build(outDir = join(root, 'dist'), plugins = []) {
     // CommonJS: clipanion's ESM bundle fails on require("tty").
     format: 'cjs',
     minifyWhitespace: true,
+    minifySyntax: true,
     // The launcher reads it as one byte a character, which is also how V8 keeps it.
     charset: 'ascii',
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
     define: { OFFSHORE_VERSION: JSON.stringify(version()), OFFSHORE_REVISION: JSON.stringify(revision()), OFFSHORE_CONSOLE: JSON.stringify(JSON.stringify(page.files)), OFFSHORE_ATTRIBUTES_ADDONS: JSON.stringify(addons.attributes), OFFSHORE_FFI_ADDONS: JSON.stringify(addons.ffi) },
-    plugins: [levelAddon(addons.level), compiledWat, ...plugins],
+    plugins: [levelAddon(addons.level), compiledWat, ...plugins, plainMembers],
   });
   writeFileSync(temporary, await withQuickSpreads(readFileSync(temporary, 'latin1')), 'latin1');
   const others = [[addons.attributes, attributesPackage], [addons.ffi, ffiPackage]].flatMap(([names, folder]) => (Object.keys(names).length === 0 ? [] : [partOf(folder)]));

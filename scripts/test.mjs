@@ -11,6 +11,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import * as esbuild from 'esbuild';
 import { build } from '../build.mjs';
+import { plainMembers } from './build/plain-members.mjs';
 import { compiledWat } from './compiled-wat.mjs';
 import { filesBelow, root } from './source-files.mjs';
 import { tellingTests } from './telling-tests.mjs';
@@ -76,7 +77,7 @@ async function bundleTests(files) {
   process.once('exit', () => rmSync(join(root, outDir), { recursive: true, force: true }));
   const options = {
     absWorkingDir: root, bundle: true, splitting: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', keepNames: true,
-    outdir: outDir, outbase: root, outExtension: { '.js': '.mjs' }, sourcemap: 'inline', logLevel: 'silent', plugins: [tellingTests, compiledWat],
+    outdir: outDir, outbase: root, outExtension: { '.js': '.mjs' }, sourcemap: 'inline', logLevel: 'silent', plugins: [tellingTests, compiledWat, plainMembers],
   };
   const together = await esbuild.build({ ...options, entryPoints: files }).catch(() => undefined);
   if (together !== undefined) return { built: files, broken: [] };
