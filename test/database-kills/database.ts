@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
 import { messageOf } from '../../src/base/errors.ts';
 import type { Mounts } from '../mount-steps/mounts.ts';
+import { hadOutageSince } from './faults.ts';
 
 export const engines = [
   { name: 'SQLite, rollback journal', script: 'sqlite', MODE: 'delete', ROW_BYTES: '10' },
@@ -24,7 +25,6 @@ export interface DatabaseDeps {
 
 /** A mount commits once a second: some die before the first time, others after several. */
 const loadMsMax = 2500;
-const mountTriesMax = 5;
 
 export class Database {
   readonly engine: (typeof engines)[number];
@@ -79,11 +79,12 @@ export class Database {
   /** A mount rightly refuses to start while all trackers are cut off, which lasts longer on a busy machine. */
   async #mount(directory: string): ReturnType<Mounts['start']> {
     const { mounts, trackers } = this.#deps;
-    for (let tries = 1; ; tries += 1) {
+    for (;;) {
+      const startMs = performance.now();
       try {
         return await mounts.start({ trackers, directory, options: ['allow_other'] });
       } catch (error) {
-        if (tries === mountTriesMax || !messageOf(error).includes('No tracker answers')) throw error;
+        if (!hadOutageSince(startMs) || !messageOf(error).includes('No tracker answers')) throw error;
         console.log(`db-${this.#number}: no tracker answered the new mount, so it starts again`);
       }
     }

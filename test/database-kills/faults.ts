@@ -6,6 +6,12 @@ import type { LiveCluster } from '../cluster/live-cluster.ts';
 
 const trackers = ['tracker-1', 'tracker-2', 'tracker-3'];
 const ip = (words: string) => execFileSync('ip', words.split(' '));
+let outageEndMs = Number.NEGATIVE_INFINITY;
+
+/** Whether all trackers were cut off at any moment since this time of `performance.now()`. */
+export function hadOutageSince(ms: number): boolean {
+  return outageEndMs >= ms;
+}
 
 /** Makes room for rules before the one that delivers local packets. */
 export function prepareNetwork(): void {
@@ -29,7 +35,11 @@ export async function strikeUntil(cluster: LiveCluster, over: AbortSignal): Prom
       await wait(3000);
       process.kill(pid, 'SIGCONT');
     },
-    'all cut off': () => cutOff(trackers),
+    'all cut off': async () => {
+      outageEndMs = Number.POSITIVE_INFINITY;
+      await cutOff(trackers);
+      outageEndMs = performance.now();
+    },
   });
   const struck: Record<string, number> = {};
   for (let turn = 0; await wait(25_000, true, { signal: over }).catch(() => false); turn += 1) {
