@@ -668,6 +668,8 @@ export const limits = {
   editConflictsMax: 64,
   /** An edit checks the storage class of a manifest that is older than this. It must stay far below `collect-grace`. */
   editClassTrustedMs: 2 * second,
+  /** A draft that began to store chunks longer ago waits for its commit, so that its program hears if they were collected. */
+  handOverAgeMsMax: 30 * second,
   /** Chunks that one draft holds in memory before the first of them is stored, and bytes of all drafts of a client: beyond them each write is stored before the next. */
   draftChunksOpenMax: 8,
   /** Full chunks that were written in one piece are stored once they have so many bytes together. */
@@ -706,6 +708,8 @@ export const limits = {
   mountReceivers: 2,
   /** Names and attributes are believed by the kernel so long; changes of others end that sooner, as far as they are heard of. */
   mountCacheMsDefault: 30 * second,
+  /** The same for a file with unpublished writes. */
+  mountWrittenAttributesMs: 20,
   /** Bytes of files that are held in memory; what was unused longest goes. */
   mountBlocksBytesMax: 128 * MiB,
   /** A program that reads on for the first time gets so many blocks of 64 KiB ahead; then so many times the largest chunk. */
@@ -776,6 +780,8 @@ export const limits = {
   /** Changes, and bytes of files, that the trackers do not know yet; then programs wait. */
   mountUntoldMax: 4096,
   mountUntoldBytesMax: 64 * MiB,
+  /** The same for versions of large files, whose chunks are stored already. */
+  mountUntoldLargeMax: 32,
   /** Within that time, what programs remove or move is told by itself so many times at most; further changes go together, and cannot be taken back as one. */
   mountCommandTurnsMax: 8,
   /** Once a program has removed so many nodes, a directory that it empties and removes is one change. */

@@ -59,11 +59,14 @@ export interface HeldTree {
   release(): Promise<void>;
 }
 
-export interface SmallFile {
+export interface FilePlace {
   /** Where it will be, by no symbolic link: its directory says in which class it is stored, or the nearest one that the trackers know. */
   readonly path: string;
   /** A directory above it that gives files the same class. Files that name the same one cost one question. */
   readonly classDirectory?: string;
+}
+
+export interface SmallFile extends FilePlace {
   /** At most one chunk (4 MiB). The array must never change. */
   readonly bytes: Uint8Array;
 }

@@ -48,6 +48,7 @@ import { ClusterJobs, type JobAdmin } from './admin/job-admin.ts';
 import { ClusterLevel } from './wire/cluster-level.ts';
 import { LayoutCache } from './wire/layout-cache.ts';
 import { ClusterLocks, type Locks } from './locks.ts';
+import { ClusterManifests } from './edit/known-manifests.ts';
 import type { ContentStore } from './held-tree.ts';
 import { ClusterContents } from './write/content-store.ts';
 import { HeldFileClass } from './write/held-file-class.ts';
@@ -60,7 +61,7 @@ import { pagesAhead } from './read/pages-ahead.ts';
 import { randomId } from '../base/random-id.ts';
 import { readMany } from './read/read-many.ts';
 import type {
-  ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TreeFile, TreeOutcome, UploadOptions, UploadSource, UploadTarget,
+  ChunkPlace, DraftStart, FileDraft, FileEdit, FileSource, KnownManifests, ListedFile, NodePing, Receipt, RemoteFile, RemoteFiles, TreeFile, TreeOutcome, UploadOptions, UploadSource, UploadTarget,
 } from './remote-files.ts';
 import { SeederClient } from './wire/seeder-client.ts';
 import { ClusterSeeders, type SeederAdmin } from './admin/seeder-admin.ts';
@@ -98,6 +99,7 @@ class OffshoreClient implements ServingFiles {
   readonly locks: Locks;
   readonly trees: ClusterTrees;
   readonly contents: ContentStore;
+  readonly manifests: KnownManifests;
   readonly shares: Shares;
   readonly access: AccessAdmin;
   readonly history: FileHistory;
@@ -178,7 +180,9 @@ class OffshoreClient implements ServingFiles {
     };
     this.bodies = new SharedBodies(uploads, deps.recentBodies);
     this.#uploads = shares === undefined ? uploads : { ...uploads, bodies: this.bodies };
-    const contents = new ClusterContents({ context: this.#uploads, classes: new HeldFileClass({ trackers: this.#trackers, clock }) });
+    const heldClasses = new HeldFileClass({ trackers: this.#trackers, clock });
+    const contents = new ClusterContents({ context: this.#uploads, classes: heldClasses });
+    this.manifests = new ClusterManifests({ context: this.#uploads, downloads: this.#downloads, classes: heldClasses });
     this.contents = { storeSmall: (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts)), idOf: (bytes) => contents.idOf(bytes) };
   }
 

@@ -8,6 +8,7 @@ import type { ManifestEntry } from '../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange, Expect, ExtendedChange, Follow, Operation, Outcome, FileContent } from '../model/operation.ts';
 import type { Retentions } from '../model/retention.ts';
+import type { KnownManifest, StoredContent, StoredVersion } from '../model/stored-version.ts';
 import type { QuotaUse } from '../model/tree-quota.ts';
 import type { FindQuestion, FoundNode } from '../protocol/find-api.ts';
 import type { ClusterStatus } from '../protocol/status-api.ts';
@@ -18,7 +19,7 @@ import type { FileHistory } from './history/file-history.ts';
 import type { HealthChecks } from './health/health-checks.ts';
 import type { CollectionAdmin } from './admin/collection-admin.ts';
 import type { JobAdmin } from './admin/job-admin.ts';
-import type { ContentStore, TreeLeases } from './held-tree.ts';
+import type { ContentStore, FilePlace, TreeLeases } from './held-tree.ts';
 import type { Locks } from './locks.ts';
 import type { NodeSurvey } from './admin/node-survey.ts';
 import type { SeederAdmin } from './admin/seeder-admin.ts';
@@ -163,11 +164,29 @@ export interface RemoteFile {
   complete(here: FileSource, write: (offset: number, bytes: Uint8Array) => Promise<void>, options: TransferOptions): Promise<number>;
 }
 
+/** For the holder of a lease, whose newest versions the trackers do not know yet. */
+export interface KnownManifests {
+  /** With the class that a new file gets there. */
+  ofEmpty(place: FilePlace, signal: AbortSignal): Promise<KnownManifest>;
+  open(path: string, node: NodeInfo, manifest: KnownManifest): RemoteFile;
+  /** After `reupload`: the same chunks under a new stamp. */
+  renew(path: string, content: StoredContent, signal: AbortSignal): Promise<StoredContent>;
+}
+
 /** Where a draft begins: with the bytes that the file has, or with none. The path must lead to this file then, and when it is published. */
 export interface DraftStart {
   readonly ino: Ino;
-  readonly from: { readonly kind: 'present' } | { readonly kind: 'nothing'; readonly version: LogIndex };
+  readonly from:
+    | { readonly kind: 'present' }
+    | { readonly kind: 'nothing'; readonly version: LogIndex }
+    /** The caller knows the present version, so the trackers are not asked. */
+    | { readonly kind: 'known'; readonly version: LogIndex; readonly manifest: KnownManifest };
+  /** The caller knows that no quota applies, so writes do not ask for one. */
+  readonly hasNoQuota?: boolean;
 }
+
+/** Takes over a version that replaces the one expected, and returns its number. Undefined declines it. */
+export type QueueVersion = (stored: StoredVersion, expect: Expect) => Promise<LogIndex | undefined>;
 
 /** Extended attributes that do not fit are left out: they do not decide about the file. */
 export type DraftPublishOptions = Pick<UploadOptions, 'signal' | 'attributes' | 'extended' | 'expect'>;
@@ -193,6 +212,10 @@ export interface FileDraft {
    * theirs. `changed` when the path does not lead to the file any more.
    */
   publish(path: string, options: DraftPublishOptions): Promise<Receipt>;
+  /** Like `publish`, for a caller that commits the version itself later. Undefined: nothing has changed, and `publish` must do it. */
+  handOver?(path: string, queue: QueueVersion, signal: AbortSignal): Promise<Receipt | undefined>;
+  /** The number that the trackers gave its base, if the caller gave it another. Needed before `publish`. */
+  renumber?(version: LogIndex): void;
   /** Ends it; what was not published is lost. */
   drop(): void;
 }
@@ -276,6 +299,7 @@ export interface RemoteFiles {
   /** Trees that this client changes alone, and tells the trackers of later. */
   readonly trees: TreeLeases;
   readonly contents: ContentStore;
+  readonly manifests?: KnownManifests;
   /** Links for people without this program. */
   readonly shares: Shares;
   /** Users, keys, invitations and the secret. */

@@ -2,51 +2,15 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { OffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
-import { KiB, limits } from '../../src/base/limits.ts';
+import { limits } from '../../src/base/limits.ts';
 import type { HeldTree } from '../../src/client/held-tree.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
 import { openClient } from '../sim/client.ts';
-import { SimMount } from '../sim/mounts/sim-mount.ts';
-import { Script } from '../sim/script.ts';
-import { fileOf, patternBytes, readAll } from '../support/fake-client.ts';
+import { patternBytes } from '../support/fake-client.ts';
+import { chunkBytes, codeOf, mounted } from './mounted.ts';
 
 const { signal } = new AbortController();
-const chunkBytes = 2 * KiB;
-// Simulated seeders have small segments.
-Object.assign(limits, { mountHeldFileBytesMax: chunkBytes, mountHeldEditBytesMax: chunkBytes });
-
-/** `/d/large` has the returned `content`. */
-async function mounted(largeBytes = 3 * chunkBytes, directory = 'd') {
-  const script = await Script.begin({ seeders: 2 });
-  const content = Buffer.from(patternBytes(largeBytes, 1));
-  const path = `/${directory}`;
-  await script.play(script.client().run([{ kind: 'make-directory', path, mode: 0o755, parents: 'make' }], { signal }));
-  await script.play(script.client().upload(fileOf(content), `${path}/large`, { signal }));
-  await script.pass(2 * limits.heartbeatMs);
-  const machine = openClient('mount', { timeoutMs: 10_000, chunkBytes }, script.world);
-  const mount = await script.play(SimMount.enter(directory, machine));
-  return {
-    script,
-    mount,
-    content,
-    files: machine.files,
-    play: <T>(work: () => Promise<T>) => script.play(work()),
-    kill: () => machine.process.die(),
-    read: async (name: string) => Buffer.from(await script.play(readAll(script.client(), `${path}/${name}`))),
-    cutOff: (prefix: string) =>
-      script.world.requests.holdBack(
-        (from, message) => from === 'mount' && message.method !== 'GET' && message.path.startsWith(prefix),
-      ),
-  };
-}
-
-const codeOf = (work: Promise<unknown>) =>
-  work.then(
-    () => 'ok',
-    (error: OffshoreError) => error.code,
-  );
 
 test('fsync stores no chunk, and another client finds what a dead mount has synced', async () => {
   const { mount, content, play, kill, read, cutOff } = await mounted(300 * chunkBytes);

@@ -2,6 +2,7 @@
 // that it began with has them. One call at a time; it publishes nothing.
 
 import { isZero } from '../../base/bytes.ts';
+import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Expect } from '../../model/operation.ts';
 import { slicesOfRange, type ByteSpan } from '../core/chunk-plan.ts';
@@ -86,11 +87,12 @@ export class DraftBody {
       const number = Math.floor((at + done) / chunkBytes);
       const from = (at + done) % chunkBytes;
       const part = bytes.subarray(done, done + chunkBytes - from);
+      if (this.#isStreaming(number)) await this.#store([...this.#full]);
       await this.#put(number, from, part);
       done += part.length;
       this.#bytes = Math.max(this.#bytes, at + done);
       if (from + part.length === chunkBytes) this.#full.add(number);
-      if (this.#full.size >= this.#atOnce || this.#isStreaming(number)) await this.#store([...this.#full]);
+      if (this.#full.size >= this.#atOnce) await this.#store([...this.#full]);
     }
     if (this.#open.size - this.#storing.size > limits.draftChunksOpenMax * this.#atOnce)
       await this.#store(this.#waiting.slice(0, this.#atOnce));
@@ -144,6 +146,10 @@ export class DraftBody {
   /** Is to take the place of another version, of which it has nothing. */
   moveOver(expect: Expect): void {
     this.#base = this.#base.over(expect);
+  }
+
+  renumber(version: LogIndex): void {
+    this.#base = this.#base.renumbered(version);
   }
 
   /** Frees the chunks that it has stored. */
@@ -209,9 +215,13 @@ export class DraftBody {
     return { number, bytes, isBlank: open?.isBlank === true && bytes.buffer === open.buffer.buffer };
   }
 
-  /** Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. The first may begin anywhere. */
-  #isStreaming(last: number): boolean {
-    if (!this.#full.has(last) || this.#full.size * this.#base.chunkBytes < limits.draftStreamBytesMin) return false;
+  /**
+   * Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. The first may begin anywhere.
+   * They leave when the next one begins: a log often writes its last page again, and would have to wait for that chunk.
+   */
+  #isStreaming(next: number): boolean {
+    const isBehindFull = this.#full.has(next - 1) && !this.#open.has(next);
+    if (!isBehindFull || this.#full.size * this.#base.chunkBytes < limits.draftStreamBytesMin) return false;
     return [...this.#full].every((number, at) => at === 0 || this.#open.get(number)?.from === 0);
   }
 

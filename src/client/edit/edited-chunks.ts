@@ -8,13 +8,14 @@ import type { ManifestEntry } from '../../model/manifest.ts';
 import { chunkCount } from '../core/chunk-plan.ts';
 import { type Reach, weakest } from '../core/reach.ts';
 import type { EditContext, FileBase } from './file-base.ts';
+import { renewChunks } from './renew-chunks.ts';
 import type { WriteGrant } from '../wire/layout-cache.ts';
 import { abandonChunks } from '../write/abandon.ts';
 import type { NamedChunk } from '../write/chunk-writer.ts';
 import { noShortcuts, type Shortcuts, skipsTouch } from '../write/shortcuts.ts';
 import { makeDurable } from '../write/small-contents.ts';
 import { TouchQueue } from '../write/touch-queue.ts';
-import { sendChunk, storeChunk } from '../write/store-chunk.ts';
+import { storeChunk } from '../write/store-chunk.ts';
 
 /** New bytes within one chunk. */
 export interface ChunkPatch {
@@ -43,6 +44,8 @@ export class EditedChunks {
   #grant: WriteGrant;
   /** What had to travel. */
   bytesSent = 0;
+  /** On the wall clock. Its first stamp is not younger. */
+  readonly beganMs: number;
 
   private constructor(path: string, base: FileBase, grant: WriteGrant, context: EditContext, shortcuts: Shortcuts) {
     this.#shortcuts = shortcuts;
@@ -50,6 +53,7 @@ export class EditedChunks {
     this.#base = base;
     this.#grant = grant;
     this.#context = context;
+    this.beganMs = context.clock.wallMs();
     this.#touches = new TouchQueue({ writer: context.writer, grant: () => this.#grant });
   }
 
@@ -192,28 +196,11 @@ export class EditedChunks {
     return Math.max(1, Math.floor(this.#context.chunkBytes / this.#base.chunkBytes));
   }
 
-  /** The trackers want the chunks under a newer stamp. What too few hold by now is read from those who have it, and sent again. */
+  /** The trackers want the chunks under a newer stamp. */
   async renew(signal: AbortSignal): Promise<void> {
-    const { layouts, writer, reader } = this.#context;
-    const grant = await layouts.grant(this.#base.storageClass, signal);
-    for (const stored of inBatches(this.#stored, limits.touchChunksMax)) {
-      const held = await writer.touch(stored, grant, signal);
-      await forEachLimit(
-        stored,
-        limits.chunksInFlightDefault,
-        async (entry, inner) => {
-          if (writer.judge(entry, held.get(entry.chunk) ?? new Set(), grant).enough) return;
-          const bytes = await reader.read(
-            { path: this.#path, storageClass: this.#base.storageClass, chunk: entry.chunk, bytes: entry.bytes },
-            inner,
-          );
-          await sendChunk({ chunk: entry.chunk, bytes }, grant, this.#context, inner);
-        },
-        signal,
-      );
-    }
-    // Only now: after a failure, the next publish must not claim the new stamp for a chunk that may be deleted.
-    this.#grant = grant;
+    const file = { path: this.#path, storageClass: this.#base.storageClass };
+    // Only after success: the next publish must not claim the new stamp for a chunk that may be deleted.
+    this.#grant = await renewChunks(file, this.#stored, this.#context, signal);
   }
 
   /** Frees the chunks that were sent; none of them may be read or published afterwards. */

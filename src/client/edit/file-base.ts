@@ -5,7 +5,7 @@ import { mapLimit } from '../../async/for-each-limit.ts';
 import { assert } from '../../base/assert.ts';
 import { emptyBytes } from '../../base/bytes.ts';
 import { fromBase64 } from '../../base/base64.ts';
-import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
@@ -16,6 +16,7 @@ import type { ChunkedContent } from '../read/manifest-pages.ts';
 import { type ManifestAnswer, manifestAnswer, nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { ChunkReader } from '../read/chunk-reader.ts';
 import { type ByteSpan, isRegularPage } from '../core/chunk-plan.ts';
+import type { KnownManifest } from '../../model/stored-version.ts';
 import { OtherCut } from './other-cut.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
@@ -111,6 +112,11 @@ export async function emptyBase(path: string, version: { readonly version: LogIn
   return new FileBase({ expect: { kind: 'version', ...version }, bytes: 0, chunkBytes: context.chunkBytes, storageClass, body: { kind: 'inline', bytes: emptyBytes } }, path, context);
 }
 
+/** Of a version whose manifest the caller has. */
+export function knownBase(path: string, version: { readonly version: LogIndex; readonly ino: Ino }, { entries, ...facts }: KnownManifest, context: EditContext): FileBase {
+  return new FileBase({ ...facts, expect: { kind: 'version', ...version }, body: { kind: 'chunked', entries } }, path, context);
+}
+
 export class FileBase {
   /** What must hold when the new version is published. */
   readonly expect: Expect;
@@ -170,6 +176,12 @@ export class FileBase {
     return new FileBase({ ...this.#facts, expect }, this.#path, this.#context);
   }
 
+  /** The same version under another number. */
+  renumbered(version: LogIndex): FileBase {
+    assert(this.expect.kind === 'version', 'only a version has a number');
+    return new FileBase({ ...this.#facts, expect: { ...this.expect, version } }, this.#path, this.#context);
+  }
+
   /** How much of a chunk there is; 0 behind the end. */
   lengthOf(number: number): number {
     return Math.max(0, Math.min(this.chunkBytes, this.bytes - number * this.chunkBytes));
@@ -220,10 +232,23 @@ export class FileBase {
 
   /** A conversion keeps the version, but the chunks of the old class are collected, so they must not be named again. */
   async wasConverted(path: string, signal: AbortSignal): Promise<boolean> {
-    const { clock } = this.#context;
-    if (this.#body.kind === 'inline' || this.bytes === 0 || clock.wallMs() - this.#facts.knownMs < limits.editClassTrustedMs) return false;
+    if (this.#isClassTrusted(this.#context.clock.wallMs())) return false;
     const node = await this.#nodeAt(path, signal);
     return (node?.storageClass ?? this.storageClass) !== this.storageClass;
+  }
+
+  /**
+   * Whether its chunks were in use when a stamp was read at `stampMs`, so that the trackers refuse them if they went since.
+   * They may know the file under another path, so false says nothing.
+   */
+  async wasLiveAt(stampMs: number, path: string, signal: AbortSignal): Promise<boolean> {
+    if (this.#isClassTrusted(stampMs)) return true;
+    const node = await this.#nodeAt(path, signal).catch(ignoreOffshoreError);
+    return this.expect.kind === 'version' && node?.ino === this.expect.ino && node?.storageClass === this.storageClass;
+  }
+
+  #isClassTrusted(atMs: number): boolean {
+    return this.#body.kind === 'inline' || this.bytes === 0 || atMs - this.#facts.knownMs < limits.editClassTrustedMs;
   }
 
   #nodeAt(path: string, signal: AbortSignal): Promise<ManifestAnswer['node'] | undefined> {

@@ -3,15 +3,16 @@
 
 import { within } from '../../async/deadline.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
-import type { Ino } from '../../base/ids.ts';
+import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ByteSpan } from '../core/chunk-plan.ts';
 import { spansBefore, withSpan } from '../core/written-spans.ts';
 import { DraftBody, type DraftBodyDeps, type DraftMemory } from './draft-body.ts';
 import { EditPublisher, type PublishedEdit } from './edit-publisher.ts';
-import { emptyBase, type EditContext, type FileBase, openBase } from './file-base.ts';
+import { emptyBase, type EditContext, type FileBase, knownBase, openBase } from './file-base.ts';
 import { cutForChange, cutForLength } from './finer-cut.ts';
-import type { DraftPublishOptions, DraftStart, FileDraft, Receipt } from '../remote-files.ts';
+import type { DraftPublishOptions, DraftStart, FileDraft, QueueVersion, Receipt } from '../remote-files.ts';
+import { fitsOnePage, handOver } from './hand-over.ts';
 import { untilPublished } from '../write/until-published.ts';
 import { UploadCheck } from '../write/upload-check.ts';
 
@@ -47,15 +48,13 @@ export class ClusterDraft implements FileDraft {
 
   static async begin(
     path: string,
-    { ino, from }: DraftStart,
+    { ino, from, hasNoQuota = false }: DraftStart,
     deps: DraftDeps,
     signal: AbortSignal,
   ): Promise<ClusterDraft> {
-    const base =
-      from.kind === 'nothing'
-        ? await emptyBase(path, { ino, version: from.version }, deps.context, signal)
-        : await mustLead(path, ino, deps.context, signal);
+    const base = await baseOf(path, { ino, from }, deps.context, signal);
     const draft = new ClusterDraft(path, ino, base, deps);
+    if (hasNoQuota) draft.#check = undefined;
     if (from.kind === 'nothing') draft.#done = { ...nothingDone, cutTo: 0, way: 'placed' };
     return draft;
   }
@@ -147,6 +146,19 @@ export class ClusterDraft implements FileDraft {
     }
   }
 
+  async handOver(path: string, queue: QueueVersion, signal: AbortSignal): Promise<Receipt | undefined> {
+    if (!fitsOnePage(this.#body)) return undefined;
+    await this.store();
+    // Storing may have cut it finer.
+    if (!fitsOnePage(this.#body)) return undefined;
+    const published = await handOver({ path, ino: this.#ino, body: this.#body }, queue, this.#deps.context, signal);
+    return published === undefined ? undefined : this.#follow(path, published);
+  }
+
+  renumber(version: LogIndex): void {
+    this.#body.renumber(version);
+  }
+
   drop(): void {
     this.#ending.abort(new OffshoreError('aborted', { reason: 'draft dropped' }));
     this.#body.drop();
@@ -233,6 +245,19 @@ export class ClusterDraft implements FileDraft {
   get #bodyDeps(): DraftBodyDeps {
     return { ...this.#deps, signal: this.#ending.signal };
   }
+}
+
+async function baseOf(
+  path: string,
+  { ino, from }: DraftStart,
+  context: EditContext,
+  signal: AbortSignal,
+): Promise<FileBase> {
+  if (from.kind === 'present') return mustLead(path, ino, context, signal);
+  const version = { ino, version: from.version };
+  return from.kind === 'known'
+    ? knownBase(path, version, from.manifest, context)
+    : emptyBase(path, version, context, signal);
 }
 
 /** Throws `changed` when the path leads somewhere else. */

@@ -85,6 +85,8 @@ export class ManifestPages {
 
   /** Throws `changed` when the version is not there any more. Answers where a small file is that shares a chunk by now. */
   async check(signal: AbortSignal): Promise<BundledContent | undefined> {
+    // The holder of a lease numbers its uncommitted versions itself.
+    if (!Number.isInteger(this.#node.version)) return undefined;
     const { node, content } = await this.#read(
       { path: this.#path, follow: this.#follow, version: this.#node.version, page: 0, pages: 1, bundled: 'too' },
       signal,

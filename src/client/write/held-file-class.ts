@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import { defaultClass, formatStorageClass } from '../../model/storage-class.ts';
 import { nodeAnswer } from '../../protocol/namespace-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { SmallFile } from '../held-tree.ts';
+import type { FilePlace } from '../held-tree.ts';
 import { parentOf } from './new-file-class.ts';
 
 interface Believed {
@@ -28,7 +28,7 @@ export class HeldFileClass {
     this.#clock = deps.clock;
   }
 
-  async of({ path, classDirectory = parentOf(path) }: SmallFile, signal: AbortSignal): Promise<string> {
+  async of({ path, classDirectory = parentOf(path) }: FilePlace, signal: AbortSignal): Promise<string> {
     return (await this.#inside(classDirectory, signal)).storageClass;
   }
 

@@ -8,6 +8,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, HeldTree } from '../../client/held-tree.ts';
+import type { KnownManifests } from '../../client/remote-files.ts';
 import { allShortcuts, noShortcuts, type Shortcuts } from '../../client/write/shortcuts.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { FileContent, OperationId } from '../../model/operation.ts';
@@ -19,6 +20,7 @@ import { GroupJournal } from './journal/group-journal.ts';
 export interface QueueDeps {
   readonly lease: HeldTree;
   readonly contents: ContentStore;
+  readonly manifests: KnownManifests | undefined;
   readonly clock: Clock;
   /** The directory that decides about the storage class of a file. */
   readonly classDirectoryOf: (path: string) => string;
@@ -95,7 +97,7 @@ export class ChangeQueue {
       changes.size >= limits.togetherOperationsMax ||
       contentBytes >= limits.mountGroupBytesMax ||
       entryBytes >= limits.mountGroupEntryBytesMax;
-    if (isFull) this.#close();
+    if (isFull || this.#isDue) this.#close();
     else this.#cancel ??= this.#deps.clock.schedule(limits.mountTellMsMax, () => this.#close());
   }
 
@@ -113,11 +115,15 @@ export class ChangeQueue {
   get isFull(): boolean {
     let changes = this.#open.changes.size;
     let bytes = this.#open.contentBytes;
+    let large = this.#open.largeFiles;
     for (const { group } of this.#closed) {
       changes += group.changes.size;
       bytes += group.contentBytes;
+      large += group.largeFiles;
     }
-    return changes >= limits.mountUntoldMax || bytes >= limits.mountUntoldBytesMax;
+    return (
+      changes >= limits.mountUntoldMax || bytes >= limits.mountUntoldBytesMax || large >= limits.mountUntoldLargeMax
+    );
   }
 
   /** Until the trackers know everything up to a change. Throws what went wrong meanwhile; it is tried again all the same. */
@@ -127,9 +133,13 @@ export class ChangeQueue {
     await this.#wait(() => this.#told >= upTo, signal);
   }
 
+  isDurable(upTo: number): boolean {
+    return this.#told >= upTo || this.#journal.synced >= upTo;
+  }
+
   /** Until everything up to a change is durable: in the journal if possible, or else committed. */
   async sync(upTo: number, signal: AbortSignal): Promise<void> {
-    while (this.#told < upTo && this.#journal.synced < upTo) {
+    while (!this.isDurable(upTo)) {
       // The journal has one stream for groups, and that belongs to the next one.
       const last = this.#closed.at(-1)?.group.last;
       if (last !== undefined) {
@@ -147,6 +157,11 @@ export class ChangeQueue {
       await this.#wait(() => isOver, signal);
       if (journal.synced >= upTo) return;
     }
+  }
+
+  /** A group with a large file waits only for the groups before it. So the journal, which has no form for one, never sees it. */
+  get #isDue(): boolean {
+    return this.#open.largeFiles > 0 && this.#closed.length === 0;
   }
 
   /** What belongs to a command is told by itself, so that it can be taken back; unless commands take turns so often that each change would be an entry of its own. */
@@ -206,6 +221,7 @@ export class ChangeQueue {
         this.#closed.shift();
         this.#told = next.group.last;
         reached(next.group);
+        if (this.#isDue) this.#close();
         this.#wake();
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
@@ -246,12 +262,27 @@ export class ChangeQueue {
         if (error.code === 'reupload' && uploads < limits.mountReuploadsMax) {
           uploads += 1;
           closed.stored.clear();
+          await this.#renew(closed);
         } else {
           await this.#leaveOut(closed, part, error);
         }
       }
     }
     await closed.journal.clear();
+  }
+
+  /** The bytes of large files are not in memory. One whose chunks cannot be read keeps its stamp, and is refused in the end. */
+  async #renew({ left, stored }: ClosedGroup): Promise<void> {
+    const { manifests, ended } = this.#deps;
+    for (const change of left) {
+      const { operation } = change;
+      if (manifests === undefined || operation.kind !== 'publish' || operation.content.kind !== 'chunked') continue;
+      try {
+        stored.set(change, await manifests.renew(operation.path, operation.content, ended));
+      } catch (error) {
+        if (!isOffshoreError(error, 'chunk-unreachable') && !isOffshoreError(error, 'chunk-corrupt')) throw error;
+      }
+    }
   }
 
   /** One change that the trackers do not take must not hold up all others. Which one it is they say, or halves of the group do. */

@@ -6,7 +6,7 @@ import { limits } from '../../base/limits.ts';
 import type { DraftPublishOptions, DraftStart, Receipt } from '../../client/remote-files.ts';
 import { afterResize, afterWrite, nothingWritten, type WrittenPart } from './core/written-part.ts';
 import type { HeldContent } from './core/write-nodes.ts';
-import type { MountDraft, SyncRequest } from './mount-draft.ts';
+import type { MountDraft, MountPublishOptions, SyncRequest } from './mount-draft.ts';
 
 export interface DraftHome {
   /** Bytes that all drafts hold. */
@@ -105,14 +105,14 @@ export class HeldDraft implements MountDraft {
     this.#length = bytes;
   }
 
-  async publish(path: string, options: DraftPublishOptions & Pick<HeldContent, 'doneMs'>): Promise<Receipt> {
+  async publish(path: string, options: MountPublishOptions): Promise<Receipt> {
     if (this.#cluster !== undefined) return this.#publishThere(this.#cluster, path, options);
     this.#path = path;
     const bytes = this.#buffer.subarray(0, this.#length);
     this.#free();
     const contentId = await this.#home.contentOf(bytes);
     const { doneMs, ...plain } = options;
-    const content = { bytes, contentId, ino: this.#ino, over: this.#over, doneMs };
+    const content = { body: bytes, contentId, ino: this.#ino, over: this.#over, doneMs };
     const receipt = await this.#home.publish(path, content, plain);
     if (receipt === 'elsewhere') return this.#publishThere(await this.#leave(), path, options);
     this.#over = contentId;

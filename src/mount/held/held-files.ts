@@ -2,13 +2,12 @@
 // changed here, and the trackers are told soon afterwards. Everything else passes on as it is.
 
 import type { Clock } from '../../base/clock.ts';
-import { concatBytes, emptyBytes } from '../../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName } from '../../base/fs-path.ts';
-import type { ContentId, Ino, LogIndex } from '../../base/ids.ts';
+import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ContentStore, TreeLeases } from '../../client/held-tree.ts';
-import type { DraftPublishOptions, DraftStart, Receipt, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
+import type { DraftStart, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
@@ -17,10 +16,8 @@ import type { KnownNode } from './core/known-tree.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
 import { Versions } from './core/versions.ts';
 import { WholeStores } from './core/whole-stores.ts';
-import type { HeldContent } from './core/write-nodes.ts';
-import { type DraftHome, HeldDraft } from './held-draft.ts';
-import { JournaledDraft } from './journal/journaled-draft.ts';
-import { type LeasedTree, type ToldChange, toError } from './leased-tree.ts';
+import { HeldDrafts } from './held-drafts.ts';
+import type { LeasedTree, ToldChange } from './leased-tree.ts';
 import { memoryFile, withInfo } from './memory-file.ts';
 import type { MountDraft } from './mount-draft.ts';
 import { OwnTrees } from './own-trees.ts';
@@ -36,7 +33,7 @@ export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' |
 }
 
 export interface HeldFilesDeps {
-  readonly remote: MountFiles & Pick<RemoteFiles, 'readMany'>;
+  readonly remote: MountFiles & Pick<RemoteFiles, 'readMany' | 'manifests'>;
   readonly leases: TreeLeases;
   readonly contents: ContentStore;
   readonly clock: Clock;
@@ -51,9 +48,6 @@ export interface HeldFilesDeps {
   readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
 }
 
-/** Copies and losses are for commands that tell them. */
-const noReach = { copies: 0, lossesSurvived: 0, bytesShared: 0 } as const;
-
 export class HeldFiles implements MountFiles {
   readonly #deps: HeldFilesDeps;
   readonly #trees: OwnTrees;
@@ -62,30 +56,31 @@ export class HeldFiles implements MountFiles {
   readonly #own = new Set<LogIndex>();
   /** Nodes of which changes were lost, until a program that relies on them was told. */
   readonly #lost = new Map<Ino, number>();
-  readonly #wholeStores = new WholeStores();
   readonly #recent: RecentFiles;
   readonly #siblings: SiblingReads;
-  readonly #home: DraftHome;
-  readonly #forever = new AbortController().signal;
-  #emptyContent: ContentId | undefined;
+  readonly #drafts: HeldDrafts;
 
   constructor(deps: HeldFilesDeps) {
     this.#deps = deps;
     this.#recent = new RecentFiles(deps.clock);
     this.#siblings = new SiblingReads({ remote: deps.remote, recent: this.#recent });
+    const wholeStores = new WholeStores();
     this.#trees = new OwnTrees({
       ...deps,
       versions: this.#versions,
-      wholeStores: this.#wholeStores,
+      wholeStores,
       told: (changes, index) => this.#told(changes, index),
       lost: (paths, inos) => this.#lose(paths, inos),
     });
-    this.#home = {
-      memory: { bytes: 0 },
-      contentOf: (bytes) => deps.contents.idOf(bytes),
-      publish: (path, content, options) => this.#publish(path, content, options),
-      begin: (ino, over, lastPath) => this.#begin(ino, over, lastPath),
-    };
+    this.#drafts = new HeldDrafts({
+      ...deps,
+      trees: this.#trees,
+      versions: this.#versions,
+      wholeStores,
+      recent: this.#recent,
+      files: this,
+      lost: (ino) => this.#lose([], new Set([ino])),
+    });
   }
 
   get status(): MountFiles['status'] {
@@ -136,11 +131,7 @@ export class HeldFiles implements MountFiles {
 
   /** A shortcut of `draft`, for a change of the bytes that the file has. */
   maybeDraftAtOnce(path: string, ino: Ino): MountDraft | undefined {
-    const tree = this.#trees.over(path);
-    const node = tree?.standing === 'held' ? tree.maybeKnown(path) : undefined;
-    if (node?.ino !== ino) return undefined;
-    const bytes = this.#maybeBytes(node);
-    return bytes === undefined ? undefined : this.#maybeDraftHere(path, node, bytes);
+    return this.#drafts.maybeStartAtOnce(path, ino);
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
@@ -167,7 +158,7 @@ export class HeldFiles implements MountFiles {
     if (tree === undefined) return this.#pass(operations, options);
     const outcomes: Outcome[] = [];
     for (const operation of operations) {
-      const outcome = await tree.change(operation, options, await this.#contentIn(operation));
+      const outcome = await tree.change(operation, options, await this.#drafts.contentIn(operation));
       if (outcome === 'over') return [...outcomes, ...(await this.run(operations.slice(outcomes.length), options))];
       if (outcome === 'elsewhere') outcomes.push(...(await this.#pass([operation], options)));
       else outcomes.push(outcome);
@@ -192,7 +183,7 @@ export class HeldFiles implements MountFiles {
       const file = await this.#deps.remote.open(path, signal);
       if (node === 'elsewhere') return file;
       // It was changed while the trackers were asked.
-      if (node.bytes !== undefined) continue;
+      if (node.body !== undefined) continue;
       if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) {
         this.#recent.keepOpened(path, file);
         return withInfo(file, node.info);
@@ -202,13 +193,8 @@ export class HeldFiles implements MountFiles {
     }
   }
 
-  async draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft> {
-    for (;;) {
-      const tree = await this.#trees.toChange([path]);
-      const draft = tree === undefined ? 'elsewhere' : await this.#heldDraft(tree, path, start, signal);
-      if (draft === 'over') continue;
-      return draft === 'elsewhere' ? this.#clusterDraft(path, start, signal) : draft;
-    }
+  draft(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft> {
+    return this.#drafts.start(path, start, signal);
   }
 
   /** What others changed. */
@@ -227,6 +213,12 @@ export class HeldFiles implements MountFiles {
   /** Until the trackers know everything that was done here. */
   settle(): Promise<void> {
     return this.#trees.settle();
+  }
+
+  /** True if `sync` would not wait. */
+  get isDurable(): boolean {
+    for (const tree of this.#trees.all) if (!tree.isDurable) return false;
+    return true;
   }
 
   /** Until everything that was done here is durable. Throws if changes of the node were lost. */
@@ -249,18 +241,11 @@ export class HeldFiles implements MountFiles {
   }
 
   #maybeOpenHere(path: string, node: KnownNode): RemoteFile | undefined {
-    const bytes = this.#maybeBytes(node);
-    return bytes === undefined ? this.#recent.maybeOpened(path, node.info) : memoryFile(node.info, bytes);
-  }
-
-  #maybeDraftHere(path: string, { ino, info }: KnownNode, bytes: Uint8Array): MountDraft | undefined {
-    if (bytes.length > 0 && !this.#wholeStores.allowsAnother(info)) return undefined;
-    return new HeldDraft({ ino, path, bytes, over: info.contentId }, this.#home);
-  }
-
-  #maybeBytes({ info, bytes }: KnownNode): Uint8Array | undefined {
-    if (info.kind !== 'file') return undefined;
-    return info.bytes === 0 ? emptyBytes : (bytes ?? this.#recent.maybeBytes(info));
+    const bytes = this.#recent.maybeBytesOf(node);
+    if (bytes !== undefined) return memoryFile(node.info, bytes);
+    const manifest = this.#recent.maybeManifestOf(node);
+    if (manifest === undefined) return this.#recent.maybeOpened(path, node.info);
+    return this.#deps.remote.manifests?.open(path, node.info, manifest);
   }
 
   async #readSiblings(tree: LeasedTree, file: string, signal: AbortSignal): Promise<void> {
@@ -289,100 +274,6 @@ export class HeldFiles implements MountFiles {
       for (const outcome of outcomes) if (outcome.ok) this.#versions.heard(outcome.index);
       return outcomes;
     });
-  }
-
-  async #contentIn(operation: Operation): Promise<HeldContent | undefined> {
-    if (operation.kind !== 'publish' || operation.content.kind !== 'inline') return undefined;
-    const { bytes } = operation.content;
-    if (bytes.length > 0) return { bytes, contentId: await this.#deps.contents.idOf(bytes) };
-    // Every file begins so.
-    this.#emptyContent ??= await this.#deps.contents.idOf(bytes);
-    return { bytes, contentId: this.#emptyContent };
-  }
-
-  async #heldDraft(
-    tree: LeasedTree,
-    path: string,
-    { ino, from }: DraftStart,
-    signal: AbortSignal,
-  ): Promise<MountDraft | 'elsewhere' | 'over'> {
-    const node = await tree.look(path, signal);
-    if (typeof node === 'string') return node;
-    if (node.ino !== ino || node.info.kind !== 'file') throw new OffshoreError('changed', { path });
-    if (from.kind === 'nothing') return new HeldDraft({ ino, path, bytes: emptyBytes }, this.#home);
-    const bytes = this.#maybeBytes(node);
-    if (bytes !== undefined) return this.#maybeDraftHere(path, node, bytes) ?? 'elsewhere';
-    if (node.info.bytes > limits.mountHeldEditBytesMax) return 'elsewhere';
-    const file = await this.open(path, signal);
-    const parts: Uint8Array[] = [];
-    for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) parts.push(part);
-    return new HeldDraft({ ino, path, bytes: concatBytes(parts), over: file.node.contentId }, this.#home);
-  }
-
-  async #publish(
-    path: string,
-    content: HeldContent,
-    { attributes = {}, extended }: DraftPublishOptions,
-  ): Promise<Receipt | 'elsewhere'> {
-    const { bytes, contentId, ino, over } = content;
-    const isEdit = ino !== undefined && over !== undefined && over !== this.#emptyContent;
-    if (isEdit && !this.#wholeStores.allowsAnother({ ino, bytes: bytes.length })) return 'elsewhere';
-    const operation = {
-      kind: 'publish',
-      path,
-      content: { kind: 'inline', bytes },
-      attributes,
-      parents: 'must-exist',
-    } as const;
-    const labels = await extended;
-    for (;;) {
-      const tree = await this.#trees.toChange([path]);
-      if (tree === undefined || (ino !== undefined && tree.files.has(ino))) return 'elsewhere';
-      let outcome = await tree.change(
-        labels === undefined ? operation : { ...operation, extended: labels },
-        { signal: this.#forever },
-        content,
-      );
-      // They do not decide about the file.
-      if (typeof outcome !== 'string' && !outcome.ok && outcome.code === 'attributes-full')
-        outcome = await tree.change(operation, { signal: this.#forever }, content);
-      if (outcome === 'over') continue;
-      if (outcome === 'elsewhere') return outcome;
-      if (!outcome.ok) throw toError(outcome);
-      this.#recent.keepBytes(contentId, bytes);
-      return { path, bytes: bytes.length, contentId, index: outcome.index, ...noReach };
-    }
-  }
-
-  async #begin(ino: Ino, over: ContentId | undefined, lastPath: string): ReturnType<DraftHome['begin']> {
-    const path = this.#deps.pathOf(ino);
-    const info = path === undefined ? undefined : await this.stat(path, 'never', this.#forever);
-    if (path === undefined || info === undefined || over === undefined) {
-      const version = info?.version ?? (0 as LogIndex);
-      return {
-        draft: await this.#clusterDraft(path ?? lastPath, { ino, from: { kind: 'nothing', version } }, this.#forever),
-        has: 'nothing',
-      };
-    }
-    const draft = await this.#clusterDraft(path, { ino, from: { kind: 'present' } }, this.#forever);
-    return { draft, has: info.contentId === over ? 'same' : 'other' };
-  }
-
-  async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<MountDraft> {
-    const draft = await this.#trees.claiming([path], 'nothing', () => {
-      const start = from.kind === 'present' ? from : { ...from, version: this.#versions.realOf(from.version) };
-      return this.#deps.remote.draft(path, { ino, from: start }, signal);
-    });
-    return new JournaledDraft(
-      draft,
-      { ino, from },
-      {
-        trees: this.#trees,
-        versions: this.#versions,
-        signal: this.#forever,
-        lost: () => this.#lose([], new Set([ino])),
-      },
-    );
   }
 
   #told(changes: readonly ToldChange[], index: LogIndex): void {

@@ -17,7 +17,7 @@ import { ChangeQueue } from './change-queue.ts';
 import type { ChangeGroup, GroupedChange } from './core/change-group.ts';
 import { isSpot, type Turn } from './core/judge.ts';
 import { entriesOf, hasShared, isWhole } from './core/known-listing.ts';
-import { isShared, type KnownNode, KnownTree, type Refused, type Spot, type Unknown } from './core/known-tree.ts';
+import { isShared, type KnownNode, KnownTree, type Spot, toError, type Unknown } from './core/known-tree.ts';
 import { isWithin } from './core/paths.ts';
 import { perform } from './core/perform.ts';
 import type { Versions } from './core/versions.ts';
@@ -28,7 +28,7 @@ import { SyncedFiles } from './journal/synced-files.ts';
 import { TreeLookups } from './tree-lookups.ts';
 
 export interface LeasedTreeDeps {
-  readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
+  readonly remote: Pick<RemoteFiles, 'stat' | 'list' | 'manifests'>;
   readonly contents: ContentStore;
   readonly clock: Clock;
   readonly versions: Versions;
@@ -84,7 +84,8 @@ export class LeasedTree {
       lease,
       contents: deps.contents,
       clock: deps.clock,
-      classDirectoryOf: (file) => this.#known.classDirectoryOf(file),
+      manifests: deps.remote.manifests,
+      classDirectoryOf: (file) => this.classDirectoryOf(file),
       ended: this.#lost,
       abandoned: this.#abandoned.signal,
       told: (changes, index) => this.#told(changes, index),
@@ -129,6 +130,10 @@ export class LeasedTree {
 
   show(node: KnownNode): NodeInfo {
     return this.#queue.show(node);
+  }
+
+  classDirectoryOf(path: string): string {
+    return this.#known.classDirectoryOf(path);
   }
 
   /** The node that a path leads to. `elsewhere`: only the trackers can say it. */
@@ -187,7 +192,8 @@ export class LeasedTree {
           this.#number = turn.number;
           this.#queue.add(performed.change, turn);
         }
-        this.#makeRoom();
+        // What was told can be asked for again.
+        if (this.#known.names > limits.mountKnownNamesMax) this.#known.forgetTold(this.#queue.told);
         return performed.outcome;
       }
       const isKnown = asked < limits.mountQuestionsMax && (await this.#while(() => this.#learn(performed, signal)));
@@ -214,6 +220,10 @@ export class LeasedTree {
     await this.#queue.settle(this.#number, signal);
   }
 
+  get isDurable(): boolean {
+    return this.#queue.isDurable(this.#number);
+  }
+
   /** Until everything that was done here is durable. */
   sync(signal: AbortSignal): Promise<void> {
     return this.#queue.sync(this.#number, signal);
@@ -222,8 +232,7 @@ export class LeasedTree {
   /** Commits the changes of a node and its path. Undefined if this lease does not cover the node. */
   async committed(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
     // After the deadline of a recall the lease stays silent, and its files must still be published.
-    const spot = this.#is('over') ? undefined : this.#known.find(path);
-    const known = spot !== undefined && isSpot(spot) ? spot.node : undefined;
+    const known = this.#is('over') ? undefined : this.#nodeAt(path);
     const node = known !== undefined && this.#lease.isSilent ? known : await this.look(path, signal);
     if (typeof node === 'string') return undefined;
     await this.#queue.settle(Math.max(node.changed, this.#changedOn(path)), signal);
@@ -237,8 +246,7 @@ export class LeasedTree {
 
   /** The same, and until that node is the same. */
   async settleNode(path: string, signal: AbortSignal): Promise<void> {
-    const spot = path === this.path ? undefined : this.#known.find(path);
-    const node = spot !== undefined && isSpot(spot) ? spot.node : undefined;
+    const node = this.#nodeAt(path);
     await this.#queue.settle(node === undefined ? this.#number : Math.max(node.changed, this.#changedOn(path)), signal);
   }
 
@@ -336,6 +344,11 @@ export class LeasedTree {
     }
   }
 
+  #nodeAt(path: string): KnownNode | undefined {
+    const spot = path === this.path ? undefined : this.#known.find(path);
+    return spot !== undefined && isSpot(spot) ? spot.node : undefined;
+  }
+
   #changedOn(path: string): number {
     const spot = path === this.path ? undefined : this.#known.find(path);
     return spot !== undefined && 'changed' in spot ? spot.changed : 0;
@@ -381,15 +394,6 @@ export class LeasedTree {
 
   #reach({ changes, spots, last }: ChangeGroup): void {
     for (const { directory, name } of spots) this.#known.settle(directory, name, last);
-    for (const { node } of changes) if (node.changed <= last) node.bytes = undefined;
+    for (const { node } of changes) if (node.changed <= last) node.body = undefined;
   }
-
-  /** What was told can be asked for again. */
-  #makeRoom(): void {
-    if (this.#known.names > limits.mountKnownNamesMax) this.#known.forgetTold(this.#queue.told);
-  }
-}
-
-export function toError({ code, details }: Refused): OffshoreError {
-  return new OffshoreError(code, details);
 }

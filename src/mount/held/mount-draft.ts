@@ -3,9 +3,13 @@
 import type { WallMillis } from '../../base/ids.ts';
 import type { DraftPublishOptions, FileDraft, Receipt } from '../../client/remote-files.ts';
 
+export interface MountPublishOptions extends DraftPublishOptions {
+  /** When the program made the change. Under a lease the times of the file follow it. */
+  readonly doneMs?: WallMillis | undefined;
+}
+
 export interface MountDraft extends FileDraft {
-  /** `doneMs`: when the program made the change. Under a lease the times of the file follow it. */
-  publish(path: string, options: DraftPublishOptions & { readonly doneMs?: WallMillis }): Promise<Receipt>;
+  publish(path: string, options: MountPublishOptions): Promise<Receipt>;
   /** Makes the writes durable in the journal. False: the caller must publish instead. */
   journal?(request: SyncRequest): Promise<boolean>;
   /** Some of its writes are only in the journal. Dropping it now costs the mount its lease. */

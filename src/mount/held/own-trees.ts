@@ -8,7 +8,6 @@ import { ignoreOffshoreError, isOffshoreError, messageOf, type OffshoreError } f
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { HeldTree, TreeLeases } from '../../client/held-tree.ts';
-import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GroupedChange } from './core/change-group.ts';
 import { LeaseRests } from './core/lease-rests.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
@@ -16,7 +15,6 @@ import { RepeatedMisses } from './core/repeated-misses.ts';
 import { LeasedTree, type LeasedTreeDeps } from './leased-tree.ts';
 
 export interface OwnTreesDeps extends Omit<LeasedTreeDeps, 'refused' | 'lost' | 'claimed'> {
-  readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
   readonly leases: TreeLeases;
   readonly clock: Clock;
   readonly warn: (text: string) => void;

@@ -1,24 +1,29 @@
 // Files that programs wrote, opened or are about to open under a lease, so that opening them again asks no node. The caller
 // says which version it needs: nothing here can be out of date. Bounded; the entry that was unused longest goes first.
 
+import { emptyBytes } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { ContentId } from '../../base/ids.ts';
+import type { ContentId, Ino } from '../../base/ids.ts';
 import { KiB, limits } from '../../base/limits.ts';
 import type { RemoteFile } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
+import type { KnownManifest, StoredVersion } from '../../model/stored-version.ts';
+import type { KnownNode } from './core/known-tree.ts';
 import { withInfo } from './memory-file.ts';
 
 type Entry = { readonly memoryBytes: number } & (
   | { readonly kind: 'bytes'; readonly bytes: Uint8Array }
+  | { readonly kind: 'manifest'; readonly manifest: KnownManifest; readonly untilMs: number }
   | { readonly kind: 'opened'; readonly file: RemoteFile; readonly untilMs: number }
 );
 
 /** Memory of an entry beside the bytes of its file, about. */
 const entryBytes = KiB;
+const manifestEntryBytes = 128;
 
 export class RecentFiles {
   readonly #clock: Clock;
-  /** Bytes by content id, and opened files by path: they ask for further pages under it. */
+  /** Bytes by content id. Manifests also by inode, as each file has its class. Opened files by path: they ask for further pages under it. */
   readonly #entries = new Map<string, Entry>();
   #memoryBytes = 0;
 
@@ -26,12 +31,23 @@ export class RecentFiles {
     this.#clock = clock;
   }
 
-  maybeBytes({ contentId }: NodeInfo): Uint8Array | undefined {
+  /** Also those that are not committed yet, which the node has. */
+  maybeBytesOf({ info: { kind, bytes, contentId }, body }: KnownNode): Uint8Array | undefined {
+    if (kind !== 'file') return undefined;
+    if (bytes === 0) return emptyBytes;
+    if (body instanceof Uint8Array) return body;
     if (contentId === undefined) return undefined;
     const held = this.#entries.get(contentId);
     if (held?.kind !== 'bytes') return undefined;
     this.#keep(contentId, held);
     return held.bytes;
+  }
+
+  /** Likewise. */
+  maybeManifestOf({ ino, info, body }: KnownNode): KnownManifest | undefined {
+    if (body !== undefined && !(body instanceof Uint8Array)) return body.manifest;
+    const kept = this.#entries.get(`${ino}/${info.contentId}`);
+    return kept?.kind === 'manifest' && this.#clock.monotonicMs() < kept.untilMs ? kept.manifest : undefined;
   }
 
   maybeOpened(path: string, info: NodeInfo): RemoteFile | undefined {
@@ -48,6 +64,12 @@ export class RecentFiles {
   /** The bytes must never change again. */
   keepBytes(contentId: ContentId, bytes: Uint8Array): void {
     this.#keep(contentId, { kind: 'bytes', bytes, memoryBytes: entryBytes + bytes.buffer.byteLength });
+  }
+
+  keepManifest(ino: Ino, { content, manifest }: StoredVersion): void {
+    const memoryBytes = entryBytes + manifest.entries.length * manifestEntryBytes;
+    const untilMs = this.#clock.monotonicMs() + limits.mountManifestMs;
+    this.#keep(`${ino}/${content.contentId}`, { kind: 'manifest', manifest, untilMs, memoryBytes });
   }
 
   keepOpened(path: string, file: RemoteFile): void {

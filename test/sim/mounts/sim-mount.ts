@@ -24,8 +24,11 @@ const device = {
 
 export interface SimFile {
   readonly ino: number;
+  read(start: number, end: number): Promise<Buffer>;
   write(offset: number, data: Uint8Array): Promise<void>;
   truncate(bytes: number): Promise<void>;
+  /** Closes a duplicate of the descriptor. */
+  flush(): Promise<void>;
   fsync(): Promise<void>;
   close(): Promise<void>;
 }
@@ -63,8 +66,10 @@ export class SimMount {
     const { handle } = await files.open(node, { access: 'write', writes, content: 'kept', existing: 'taken' }, signal);
     return {
       ino: node.ino,
+      read: async (start, end) => Buffer.concat(await files.read(handle, { start, end }, signal)),
       write: (offset, data) => files.write(handle, { offset, data, origin: 'program', privileges: 'kept' }, 1),
       truncate: (bytes) => files.resize(node, bytes),
+      flush: () => files.flush(handle, 1),
       fsync: () => files.sync(handle),
       close: () => files.flush(handle, 1).finally(() => files.release(handle)),
     };

@@ -21,6 +21,7 @@ export interface GroupedChange {
 
 /** What an operation takes beside its texts. */
 const operationBytes = 100;
+const manifestEntryBytes = 40;
 
 export class ChangeGroup {
   readonly #changes = new Set<GroupedChange>();
@@ -41,6 +42,7 @@ export class ChangeGroup {
   #operationId: string | undefined;
   #contentBytes = 0;
   #entryBytes = 0;
+  #largeFiles = 0;
   #last = 0;
 
   get changes(): ReadonlySet<GroupedChange> {
@@ -61,6 +63,11 @@ export class ChangeGroup {
     return this.#contentBytes;
   }
 
+  /** Versions whose chunks are stored already. */
+  get largeFiles(): number {
+    return this.#largeFiles;
+  }
+
   /** What it takes in the log, about. */
   get entryBytes(): number {
     return this.#entryBytes;
@@ -79,6 +86,11 @@ export class ChangeGroup {
     if (this.#changes.size === 0) this.#operationId = operationId;
     else if (this.#operationId !== operationId) this.#operationId = undefined;
     const own = this.#own.get(node);
+    // Such a version is never left out: its chunks would count against the user until they are collected.
+    if (isStored(operation)) {
+      this.#largeFiles += 1;
+      this.#tie(node, 1);
+    }
     if (what === 'writes') {
       const last = own?.at(-1);
       const joined = last === undefined || this.#isShown(last) ? undefined : join(last.operation, operation);
@@ -226,6 +238,7 @@ function join(first: GroupedOperation, next: GroupedOperation): GroupedOperation
         ]),
       };
     case 'publish': {
+      if (isStored(first)) return undefined;
       const changes = joinExtended(extended, next.extended ?? []);
       return {
         ...first,
@@ -243,8 +256,17 @@ function joinExtended(first: readonly ExtendedChange[], next: readonly ExtendedC
   return [...first.filter(({ name }) => next.every((each) => each.name !== name)), ...next];
 }
 
+function isStored(operation: GroupedOperation): boolean {
+  return operation.kind === 'publish' && operation.content.kind === 'chunked';
+}
+
 function lengthOf(content: FileContent): number {
   return content.kind === 'inline' ? content.bytes.length : 0;
+}
+
+function carriedBytesOf(content: FileContent): number {
+  if (content.kind === 'chunked') return Math.ceil(content.bytes / content.chunkBytes) * manifestEntryBytes;
+  return Math.min(lengthOf(content), limits.inlineBytesMax);
 }
 
 function entryBytesOf(operation: GroupedOperation): number {
@@ -261,8 +283,7 @@ function entryBytesOf(operation: GroupedOperation): number {
         (sum, { name, value = '' }) => sum + name.length + value.length,
         0,
       );
-      const inline = Math.min(lengthOf(operation.content), limits.inlineBytesMax);
-      return 2 * operationBytes + 3 * operation.path.length + extended + inline;
+      return 2 * operationBytes + 3 * operation.path.length + extended + carriedBytesOf(operation.content);
     }
     default:
       return operationBytes + ('path' in operation ? 3 * operation.path.length : 0);

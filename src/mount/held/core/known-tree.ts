@@ -3,12 +3,17 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
+import { OffshoreError } from '../../../base/errors.ts';
 import { joinPath } from '../../../base/fs-path.ts';
 import type { Ino } from '../../../base/ids.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Outcome } from '../../../model/operation.ts';
+import type { StoredVersion } from '../../../model/stored-version.ts';
 import { parentOf } from './paths.ts';
 import type { User } from '../../../model/permission.ts';
+
+/** A small file is in memory. The chunks of a large one are stored. */
+export type HeldBody = Uint8Array | StoredVersion;
 
 export interface KnownNode {
   readonly ino: Ino;
@@ -16,7 +21,7 @@ export interface KnownNode {
   /** Names here that lead to it. */
   names: number;
   /** Of a file that the trackers have not been told of. */
-  bytes: Uint8Array | undefined;
+  body: HeldBody | undefined;
   /** The last change of it. */
   changed: number;
   /** Of a directory: the last change of its time. */
@@ -266,12 +271,16 @@ export function refused(code: ErrorCodeName, path: string): Refused {
   return { ok: false, code, details: { path } };
 }
 
+export function toError({ code, details }: Refused): OffshoreError {
+  return new OffshoreError(code, details);
+}
+
 function newNode(info: NodeInfo, standing: KnownNode['standing']): KnownNode {
   return {
     ino: info.ino,
     info,
     names: 0,
-    bytes: undefined,
+    body: undefined,
     changed: 0,
     timed: 0,
     entries: new Map(),

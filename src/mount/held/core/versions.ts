@@ -11,6 +11,8 @@ export class Versions {
   #last = 0;
   /** What became of those that were told. */
   readonly #told = new Map<LogIndex, LogIndex>();
+  /** Versions that open drafts build on, by draft. They are not forgotten. */
+  readonly #bases = new Map<object, LogIndex>();
 
   heard(index: LogIndex): void {
     this.#last = Math.max(this.#last, Math.floor(index));
@@ -25,15 +27,27 @@ export class Versions {
 
   told(version: LogIndex, index: LogIndex): void {
     this.#told.set(version, index);
-    for (const oldest of this.#told.keys()) {
-      if (this.#told.size <= limits.mountUntoldMax) break;
-      this.#told.delete(oldest);
+    if (this.#told.size <= 2 * limits.mountUntoldMax + this.#bases.size) return;
+    const bases = new Set(this.#bases.values());
+    for (const oldest of [...this.#told.keys()].slice(0, -limits.mountUntoldMax)) {
+      if (!bases.has(oldest)) this.#told.delete(oldest);
     }
+  }
+
+  /** Undefined: the draft has ended, or has no base. */
+  noteBase(draft: object, version: LogIndex | undefined): void {
+    if (version === undefined) this.#bases.delete(draft);
+    else this.#bases.set(draft, version);
   }
 
   /** The version that the trackers know. One that was forgotten, or lost, is none of theirs. */
   realOf(version: LogIndex): LogIndex {
-    return Number.isInteger(version) ? version : (this.#told.get(version) ?? (Math.floor(version) as LogIndex));
+    return this.maybeRealOf(version) ?? (Math.floor(version) as LogIndex);
+  }
+
+  /** Undefined if it is not committed yet, or was forgotten or lost. */
+  maybeRealOf(version: LogIndex): LogIndex | undefined {
+    return Number.isInteger(version) ? version : this.#told.get(version);
   }
 
   /** An operation as it is sent to them. */

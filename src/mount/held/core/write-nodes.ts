@@ -1,11 +1,11 @@
 // Bytes and attributes of nodes, judged and changed in the known tree as the trackers would.
 
-import type { ContentId, Ino, WallMillis } from '../../../base/ids.ts';
+import type { ContentId, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { encodeUtf8 } from '../../../base/utf8.ts';
 import type { ExtendedAttribute } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
-import type { ExtendedChange, GroupedOperation } from '../../../model/operation.ts';
+import type { ExtendedChange, FileContent, GroupedOperation } from '../../../model/operation.ts';
 import {
   elsewhere,
   isSpot,
@@ -17,12 +17,12 @@ import {
   unexpected,
   written,
 } from './judge.ts';
-import { isShared, type KnownTree, type Refused, refused } from './known-tree.ts';
+import { type HeldBody, isShared, type KnownTree, type Refused, refused } from './known-tree.ts';
 import { makeNode, ownerIn } from './make-nodes.ts';
 
 /** Bytes that a program wrote. */
 export interface HeldContent {
-  readonly bytes: Uint8Array;
+  readonly body: HeldBody;
   readonly contentId: ContentId;
   /** The path must lead to this file. */
   readonly ino?: Ino | undefined;
@@ -36,7 +36,7 @@ const newMode = 0o644;
 
 export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, content: HeldContent): Performed {
   const { path, expect, parents, attributes, extended = [] } = operation;
-  const { bytes, contentId, ino, over } = content;
+  const { contentId, ino, over } = content;
   const spot = placeOf(tree, path);
   if (!isSpot(spot)) return spot;
   const { node } = spot;
@@ -48,18 +48,19 @@ export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, c
   if (refusal !== undefined) return refusal;
   const after = extendedAfter(node?.info.extended, extended, path);
   if ('ok' in after) return after;
+  const body = withOlderStamp(content.body, node?.body);
   // The time is said here: a later change of the same group may take the place of this one, and has another.
   const facts = { mtimeMs: turn.wallMs, ...attributes };
   const told: GroupedOperation = {
     kind: 'publish',
     path,
-    content: { kind: 'inline', bytes },
+    content: contentOf(body),
     attributes: facts,
     parents,
     ...(extended.length === 0 ? {} : { extended }),
     ...(node === undefined ? { expect: { kind: 'absent' } as const } : {}),
   };
-  const known = { ...facts, ...after, bytes: bytes.length, contentId };
+  const known = { ...facts, ...after, bytes: body instanceof Uint8Array ? body.length : body.content.bytes, contentId };
   const done =
     node === undefined
       ? makeNode(
@@ -74,8 +75,19 @@ export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, c
     const { storageClass: _class, extended: _before, ...info } = node.info;
     node.info = { ...info, ...known, ctimeMs: turn.wallMs, version: turn.version };
   }
-  if (done.change !== undefined) done.change.node.bytes = bytes;
+  if (done.change !== undefined) done.change.node.body = body;
   return { ...done, outcome: { ...done.outcome, contentId } };
+}
+
+export function contentOf(body: HeldBody): FileContent {
+  return body instanceof Uint8Array ? { kind: 'inline', bytes: body } : body.content;
+}
+
+/** A version may share chunks with an uncommitted one, and only the older stamp vouches for those. */
+function withOlderStamp(body: HeldBody, before: HeldBody | undefined): HeldBody {
+  if (body instanceof Uint8Array || before === undefined || before instanceof Uint8Array) return body;
+  const stamp = Math.min(body.content.stamp, before.content.stamp) as LogIndex;
+  return { ...body, content: { ...body.content, stamp } };
 }
 
 export function setAttributes(tree: KnownTree, { path, change, expect }: Of<'set-attributes'>, turn: Turn): Performed {

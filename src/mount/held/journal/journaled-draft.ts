@@ -2,29 +2,39 @@
 // next one only has to append them to the journal. Once the lease is lost, a draft with records is never published.
 
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
-import type { Ino } from '../../../base/ids.ts';
+import type { Ino, LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import type { DraftPublishOptions, DraftStart, FileDraft, Receipt } from '../../../client/remote-files.ts';
+import type {
+  DraftPublishOptions,
+  DraftStart,
+  FileDraft,
+  QueueVersion,
+  Receipt,
+} from '../../../client/remote-files.ts';
 import type { PatchStep } from '../../../model/patch.ts';
 import { journalFileBytesMax } from '../../../model/tree-lease.ts';
 import { fileRecord } from '../../../protocol/journal-record.ts';
 import { isInBuckets } from '../core/paths.ts';
 import type { Versions } from '../core/versions.ts';
 import type { ByteSpan } from '../core/written-part.ts';
+import type { DraftHome } from '../held-draft.ts';
 import type { LeasedTree } from '../leased-tree.ts';
-import type { MountDraft, SyncRequest } from '../mount-draft.ts';
+import type { MountDraft, MountPublishOptions, SyncRequest } from '../mount-draft.ts';
 import type { OwnTrees } from '../own-trees.ts';
 
 export interface JournaledDraftDeps {
   readonly trees: OwnTrees;
   readonly versions: Versions;
   readonly signal: AbortSignal;
+  /** Makes a version a change of the leased tree, if there is one. */
+  readonly publishHere: DraftHome['publish'];
   /** Writes that were not synced are lost with the lease. */
   readonly lost: () => void;
 }
 
 /** More than a step takes in a record beside its bytes. */
 const stepBytes = 32;
+const noVersion = 0 as LogIndex;
 
 export class JournaledDraft implements MountDraft {
   readonly #draft: FileDraft;
@@ -43,7 +53,7 @@ export class JournaledDraft implements MountDraft {
     this.#draft = draft;
     this.#ino = ino;
     this.#deps = deps;
-    this.#base = draft.base;
+    this.#noteBase();
     if (from.kind === 'nothing') this.#remember({ kind: 'resize', bytes: 0 });
   }
 
@@ -81,9 +91,11 @@ export class JournaledDraft implements MountDraft {
   }
 
   async journal({ path, mtimeMs, owner }: SyncRequest): Promise<boolean> {
-    const { trees, signal } = this.#deps;
+    const { trees, versions, signal } = this.#deps;
     const [base, steps, ino] = [this.#base, this.#unsynced?.steps, this.#ino];
     if (steps?.length === 0) return this.hasRecords;
+    // The other changes of the tree are committed while the chunks travel. The same `fsync` reports their failure later.
+    if (steps === undefined) trees.over(path)?.settle(signal).catch(ignoreOffshoreError);
     if (steps === undefined || base === undefined || isInBuckets(path)) return false;
     if (this.bytes > journalFileBytesMax(base.chunkBytes)) return false;
     const tree = this.#tree ?? (await trees.toChange([path]));
@@ -92,14 +104,15 @@ export class JournaledDraft implements MountDraft {
       if (!isOffshoreError(error, 'not-found')) throw error;
     });
     // Nothing may be awaited between these checks and the append.
-    if (node?.ino !== ino || node.links > 1 || node.version !== base.version || tree.standing !== 'held') return false;
+    const version = versions.maybeRealOf(base.version);
+    if (node?.ino !== ino || node.links > 1 || node.version !== version || tree.standing !== 'held') return false;
     if (trees.claimed([path]) !== undefined || tree.files.has(ino) !== this.hasRecords) return false;
     this.#tree = tree;
     this.#unsynced = undefined;
     // The same `fsync` needs the other changes of the tree next, and reports their failure then.
     tree.sync(signal).catch(ignoreOffshoreError);
     try {
-      await tree.files.append({ path, ino, version: base.version }, fileRecord.encode({ mtimeMs, steps }), owner);
+      await tree.files.append({ path, ino, version }, fileRecord.encode({ mtimeMs, steps }), owner);
     } catch (error) {
       if (!isOffshoreError(error) || error.code === 'timeout') throw error;
       return false;
@@ -109,22 +122,13 @@ export class JournaledDraft implements MountDraft {
     return true;
   }
 
-  async publish(path: string, options: DraftPublishOptions): Promise<Receipt> {
-    const { trees, versions } = this.#deps;
-    // The chunks travel while the changes before this one are committed.
-    const storing = this.#draft.store?.();
-    const settled = storing?.catch(() => undefined);
-    const publishing = trees.claiming([path], 'node', async () => {
-      await storing;
-      // Any publish supersedes the records of the file, also those of another draft.
-      if (!this.hasRecords) await trees.over(path)?.files.flushOne(this.#ino);
-      return this.#draft.publish(path, { ...options, ...(await this.#fence(path)) });
-    });
-    const receipt = await this.#untilFailure(publishing.finally(() => settled));
-    versions.heard(receipt.index);
+  async publish(path: string, options: MountPublishOptions): Promise<Receipt> {
+    const publishing = async (): Promise<Receipt> =>
+      (await this.#maybePublishHere(path, options)) ?? this.#publishAtTrackers(path, options);
+    const receipt = await this.#untilFailure(publishing());
     this.#tree?.files.remove(this.#ino);
     this.#tree = undefined;
-    this.#base = this.#draft.base;
+    this.#noteBase();
     this.#unsynced = { steps: [], bytes: 0 };
     this.#steps = 0;
     this.#stepsSynced = 0;
@@ -134,7 +138,44 @@ export class JournaledDraft implements MountDraft {
   drop(): void {
     if (this.#tree?.lost.aborted === true && this.#stepsSynced < this.#steps) this.#deps.lost();
     this.#tree?.files.abandon(this.#ino);
+    this.#deps.versions.noteBase(this, undefined);
     this.#draft.drop();
+  }
+
+  #noteBase(): void {
+    this.#base = this.#draft.base;
+    this.#deps.versions.noteBase(this, this.#base?.version);
+  }
+
+  /** Waits only until the chunks are durable. The version is committed in its order, like that of a small file. */
+  async #maybePublishHere(path: string, { doneMs, ...options }: MountPublishOptions): Promise<Receipt | undefined> {
+    const { trees, publishHere } = this.#deps;
+    if (this.hasRecords || isInBuckets(path) || trees.over(path)?.standing !== 'held') return undefined;
+    const queue: QueueVersion = async (body, expect) => {
+      const content = { body, contentId: body.content.contentId, ino: this.#ino, doneMs };
+      const receipt = await publishHere(path, content, { ...options, expect });
+      return receipt === 'elsewhere' ? undefined : receipt.index;
+    };
+    return this.#draft.handOver?.(path, queue, options.signal);
+  }
+
+  async #publishAtTrackers(path: string, options: DraftPublishOptions): Promise<Receipt> {
+    const { trees, versions } = this.#deps;
+    // The chunks travel while the changes before this one are committed.
+    const storing = this.#draft.store?.();
+    const settled = storing?.catch(() => undefined);
+    const publishing = trees.claiming([path], 'node', async () => {
+      await storing;
+      // Any publish supersedes the records of the file, also those of another draft.
+      if (!this.hasRecords) await trees.over(path)?.files.flushOne(this.#ino);
+      // A base that was lost must match no version, because its chunks may have been collected.
+      const { base } = this.#draft;
+      if (base !== undefined) this.#draft.renumber?.(versions.maybeRealOf(base.version) ?? noVersion);
+      return this.#draft.publish(path, { ...options, ...(await this.#fence(path)) });
+    });
+    const receipt = await publishing.finally(() => settled);
+    versions.heard(receipt.index);
+    return receipt;
   }
 
   /** The trackers judge the quota, and may not know yet of files that were removed here. */

@@ -1,0 +1,46 @@
+// Ends an edit without the trackers: the holder of a lease takes the stored version, and commits it with its other
+// changes (docs/decisions/0174).
+
+import type { Ino } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import { contentIdOf } from '../../model/manifest.ts';
+import type { StoredContent } from '../../model/stored-version.ts';
+import { chunkCount } from '../core/chunk-plan.ts';
+import type { QueueVersion } from '../remote-files.ts';
+import type { DraftBody } from './draft-body.ts';
+import type { PublishedEdit } from './edit-publisher.ts';
+import type { EditContext } from './file-base.ts';
+
+/** Further pages would have to be staged at the trackers first. */
+export function fitsOnePage({ bytes, base }: DraftBody): boolean {
+  return bytes > limits.inlineBytesMax && chunkCount(bytes, base.chunkBytes) <= limits.pageEntriesMax;
+}
+
+/** The body must have stored what was written. Undefined: the version was not taken. */
+export async function handOver(
+  { path, ino, body }: { readonly path: string; readonly ino: Ino; readonly body: DraftBody },
+  queue: QueueVersion,
+  context: EditContext,
+  signal: AbortSignal,
+): Promise<PublishedEdit | undefined> {
+  const { base, bytes } = body;
+  const { chunkBytes, storageClass } = base;
+  const chunks = await body.chunks();
+  const entries = await chunks.entries(bytes, signal);
+  if (context.clock.wallMs() - chunks.beganMs > limits.handOverAgeMsMax) return undefined;
+  if (!(await base.wasLiveAt(chunks.beganMs, path, signal))) return undefined;
+  const contentId = contentIdOf({ bytes, chunkBytes, entries }, context.sha256);
+  const facts = { bytes, chunkBytes, storageClass };
+  const { stamp } = chunks.grant;
+  const content: StoredContent = { kind: 'chunked', ...facts, contentId, pages: [{ kind: 'carried', entries }], stamp };
+  const version = await queue(
+    { content, manifest: { ...facts, entries, knownMs: context.clock.wallMs() } },
+    base.expect,
+  );
+  if (version === undefined) return undefined;
+  const reach = chunks.reach ?? context.trackerReach();
+  return {
+    receipt: { path, bytes, contentId, index: version, ...reach, bytesShared: Math.max(0, bytes - chunks.bytesSent) },
+    base: base.after({ version, ino }, bytes, { kind: 'chunked', entries }),
+  };
+}

@@ -1,0 +1,181 @@
+// Starts the drafts of a mount that takes leases: in memory for small files, at the cluster for others. What they publish
+// becomes a change of the leased tree where that is possible.
+
+import { concatBytes, emptyBytes } from '../../base/bytes.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import type { ContentId, Ino, LogIndex } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { ContentStore } from '../../client/held-tree.ts';
+import type { DraftPublishOptions, DraftStart, Receipt, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
+import type { NodeInfo } from '../../model/node-info.ts';
+import type { Operation } from '../../model/operation.ts';
+import { type KnownNode, toError } from './core/known-tree.ts';
+import type { Versions } from './core/versions.ts';
+import type { WholeStores } from './core/whole-stores.ts';
+import { contentOf, type HeldContent } from './core/write-nodes.ts';
+import { type DraftHome, HeldDraft } from './held-draft.ts';
+import { JournaledDraft } from './journal/journaled-draft.ts';
+import type { LeasedTree } from './leased-tree.ts';
+import type { MountDraft } from './mount-draft.ts';
+import type { OwnTrees } from './own-trees.ts';
+import type { RecentFiles } from './recent-files.ts';
+
+export interface HeldDraftsDeps {
+  readonly remote: Pick<RemoteFiles, 'draft' | 'manifests'>;
+  /** The files as programs on this mount see them. */
+  readonly files: {
+    open(path: string, signal: AbortSignal): Promise<RemoteFile>;
+    stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo>;
+  };
+  readonly contents: ContentStore;
+  readonly trees: OwnTrees;
+  readonly versions: Versions;
+  readonly wholeStores: WholeStores;
+  readonly recent: RecentFiles;
+  readonly pathOf: (ino: Ino) => string | undefined;
+  /** Writes to the file were lost with a lease. */
+  readonly lost: (ino: Ino) => void;
+}
+
+/** Copies and losses are for commands that tell them. */
+const noReach = { copies: 0, lossesSurvived: 0, bytesShared: 0 } as const;
+
+export class HeldDrafts {
+  readonly #deps: HeldDraftsDeps;
+  readonly #home: DraftHome;
+  readonly #forever = new AbortController().signal;
+  #emptyContent: ContentId | undefined;
+
+  constructor(deps: HeldDraftsDeps) {
+    this.#deps = deps;
+    this.#home = {
+      memory: { bytes: 0 },
+      contentOf: (bytes) => deps.contents.idOf(bytes),
+      publish: (path, content, options) => this.#publish(path, content, options),
+      begin: (ino, over, lastPath) => this.#begin(ino, over, lastPath),
+    };
+  }
+
+  async start(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft> {
+    for (;;) {
+      const tree = await this.#deps.trees.toChange([path]);
+      const draft = tree === undefined ? 'elsewhere' : await this.#heldDraft(tree, path, start, signal);
+      if (draft === 'over') continue;
+      return draft === 'elsewhere' ? this.#clusterDraft(path, start, signal) : draft;
+    }
+  }
+
+  /** A shortcut of `start`, for a change of the bytes that the file has. */
+  maybeStartAtOnce(path: string, ino: Ino): MountDraft | undefined {
+    const tree = this.#deps.trees.over(path);
+    const node = tree?.standing === 'held' ? tree.maybeKnown(path) : undefined;
+    if (node?.ino !== ino) return undefined;
+    const bytes = this.#deps.recent.maybeBytesOf(node);
+    return bytes === undefined ? undefined : this.#maybeDraftHere(path, node, bytes);
+  }
+
+  /** The bytes that an operation publishes. */
+  async contentIn(operation: Operation): Promise<HeldContent | undefined> {
+    if (operation.kind !== 'publish' || operation.content.kind !== 'inline') return undefined;
+    const { bytes } = operation.content;
+    if (bytes.length > 0) return { body: bytes, contentId: await this.#deps.contents.idOf(bytes) };
+    // Every file begins so.
+    this.#emptyContent ??= await this.#deps.contents.idOf(bytes);
+    return { body: bytes, contentId: this.#emptyContent };
+  }
+
+  async #heldDraft(
+    tree: LeasedTree,
+    path: string,
+    { ino, from }: DraftStart,
+    signal: AbortSignal,
+  ): Promise<MountDraft | 'elsewhere' | 'over'> {
+    const node = await tree.look(path, signal);
+    if (typeof node === 'string') return node;
+    if (node.ino !== ino || node.info.kind !== 'file') throw new OffshoreError('changed', { path });
+    if (from.kind === 'nothing') return new HeldDraft({ ino, path, bytes: emptyBytes }, this.#home);
+    const bytes = this.#deps.recent.maybeBytesOf(node);
+    if (bytes !== undefined) return this.#maybeDraftHere(path, node, bytes) ?? 'elsewhere';
+    if (node.info.bytes > limits.mountHeldEditBytesMax) return 'elsewhere';
+    const file = await this.#deps.files.open(path, signal);
+    const parts: Uint8Array[] = [];
+    for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) parts.push(part);
+    return new HeldDraft({ ino, path, bytes: concatBytes(parts), over: file.node.contentId }, this.#home);
+  }
+
+  async #publish(
+    path: string,
+    content: HeldContent,
+    { attributes = {}, extended, expect }: DraftPublishOptions,
+  ): Promise<Receipt | 'elsewhere'> {
+    const { body, contentId, ino, over } = content;
+    const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
+    const isEdit = ino !== undefined && over !== undefined && over !== this.#emptyContent;
+    if (isEdit && !this.#deps.wholeStores.allowsAnother({ ino, bytes })) return 'elsewhere';
+    const plain = { kind: 'publish', path, content: contentOf(body), attributes, parents: 'must-exist' } as const;
+    const operation = expect === undefined ? plain : { ...plain, expect };
+    const labels = await extended;
+    for (;;) {
+      const tree = await this.#deps.trees.toChange([path]);
+      if (tree === undefined || (ino !== undefined && tree.files.has(ino))) return 'elsewhere';
+      let outcome = await tree.change(
+        labels === undefined ? operation : { ...operation, extended: labels },
+        { signal: this.#forever },
+        content,
+      );
+      // They do not decide about the file.
+      if (typeof outcome !== 'string' && !outcome.ok && outcome.code === 'attributes-full')
+        outcome = await tree.change(operation, { signal: this.#forever }, content);
+      if (outcome === 'over') continue;
+      if (outcome === 'elsewhere') return outcome;
+      if (!outcome.ok && outcome.code === 'precondition-failed') return 'elsewhere';
+      if (!outcome.ok) throw toError(outcome);
+      if (body instanceof Uint8Array) this.#deps.recent.keepBytes(contentId, body);
+      else if (ino !== undefined) this.#deps.recent.keepManifest(ino, body);
+      return { path, bytes, contentId, index: outcome.index, ...noReach };
+    }
+  }
+
+  async #begin(ino: Ino, over: ContentId | undefined, lastPath: string): ReturnType<DraftHome['begin']> {
+    const path = this.#deps.pathOf(ino);
+    const info = path === undefined ? undefined : await this.#deps.files.stat(path, 'never', this.#forever);
+    if (path === undefined || info === undefined || over === undefined) {
+      const version = info?.version ?? (0 as LogIndex);
+      return {
+        draft: await this.#clusterDraft(path ?? lastPath, { ino, from: { kind: 'nothing', version } }, this.#forever),
+        has: 'nothing',
+      };
+    }
+    const draft = await this.#clusterDraft(path, { ino, from: { kind: 'present' } }, this.#forever);
+    return { draft, has: info.contentId === over ? 'same' : 'other' };
+  }
+
+  async #clusterDraft(path: string, { ino, from }: DraftStart, signal: AbortSignal): Promise<MountDraft> {
+    const { remote, trees, versions, lost } = this.#deps;
+    const begin = (start: DraftStart['from']): Promise<MountDraft> =>
+      remote.draft(path, { ino, from: start, hasNoQuota: trees.over(path) !== undefined }, signal);
+    const beginAtTrackers = (): Promise<MountDraft> =>
+      begin(from.kind === 'present' ? from : { ...from, version: versions.realOf(from.version) });
+    const known = from.kind === 'present' ? await this.#maybeKnownStart(path, ino, signal) : undefined;
+    const draft = await (known === undefined ? trees.claiming([path], 'nothing', beginAtTrackers) : begin(known));
+    const deps = { trees, versions, signal: this.#forever, publishHere: this.#home.publish, lost: () => lost(ino) };
+    return new JournaledDraft(draft, { ino, from }, deps);
+  }
+
+  /** Where the mount knows the whole version, a draft need not wait until the trackers know it too. */
+  async #maybeKnownStart(path: string, ino: Ino, signal: AbortSignal): Promise<DraftStart['from'] | undefined> {
+    const tree = this.#deps.trees.over(path);
+    const node = tree?.maybeKnown(path);
+    if (tree === undefined || node?.ino !== ino) return undefined;
+    const { version, bytes } = node.info;
+    const place = { path, classDirectory: tree.classDirectoryOf(path) };
+    const manifest =
+      bytes === 0 ? await this.#deps.remote.manifests?.ofEmpty(place, signal) : this.#deps.recent.maybeManifestOf(node);
+    return manifest === undefined ? undefined : { kind: 'known', version, manifest };
+  }
+
+  #maybeDraftHere(path: string, { ino, info }: KnownNode, bytes: Uint8Array): MountDraft | undefined {
+    if (bytes.length > 0 && !this.#deps.wholeStores.allowsAnother(info)) return undefined;
+    return new HeldDraft({ ino, path, bytes, over: info.contentId }, this.#home);
+  }
+}

@@ -1,0 +1,180 @@
+// Under a lease, `close` of a large file waits for its chunks only, and the version is committed in its order.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../src/base/limits.ts';
+import { patternBytes } from '../support/fake-client.ts';
+import { chunkBytes, codeOf, mounted } from './mounted.ts';
+
+const { signal } = new AbortController();
+const text = (words: string) => Buffer.from(words);
+
+/** The mount has its lease and an open `large`, and none of its commits arrives. */
+async function withoutCommits(seeders = 2) {
+  const world = await mounted(3 * chunkBytes, 'd', seeders);
+  const file = await world.play(() => world.mount.open('large'));
+  await world.play(() => file.write(0, world.content.subarray(0, 1)));
+  const write = (offset: number, words: string, to = file) => {
+    world.content.write(words, offset);
+    return to.write(offset, text(words));
+  };
+  /** Lets less time pass than the lease lasts. */
+  const outcomeOf = (work: Promise<unknown>) =>
+    Promise.race([codeOf(work), world.script.pass(500).then(() => 'waits')]);
+  return { ...world, file, write, outcomeOf, commits: world.cutOff('/v1/batch') };
+}
+
+test('large files are closed, renamed, opened, read and edited again before any of it is committed', async () => {
+  const { mount, file, content, write, outcomeOf, commits, read } = await withoutCommits();
+  const fresh = Buffer.from(patternBytes(5 * chunkBytes, 2));
+  const work = async () => {
+    await write(5, 'first').then(file.close);
+    const made = await mount.create('temporary');
+    await made.write(0, fresh).then(made.close);
+    await mount.rename('temporary', 'new');
+    assert.ok((await (await mount.open('new')).read(0, fresh.length)).equals(fresh));
+    const again = await mount.open('large');
+    await write(chunkBytes + 5, 'second', again).then(again.close);
+  };
+  assert.is(await outcomeOf(work()), 'ok');
+  assert.ok(commits.count() > 0);
+  commits.release();
+  assert.ok((await read('large')).equals(content));
+  assert.ok((await read('new')).equals(fresh));
+});
+
+test('each closed version is committed, also of a file that is removed right away', async () => {
+  const { script, mount, file, write, play, commits } = await withoutCommits();
+  await play(async () => {
+    for (const words of ['one', 'two', 'three']) await write(0, words).then(file.flush);
+    const brief = await mount.create('brief');
+    await brief.write(0, patternBytes(3 * chunkBytes, 2)).then(brief.close);
+    await mount.remove('brief');
+  });
+  commits.release();
+  await script.pass(2 * limits.mountTellMsMax);
+  const changes: string[] = [];
+  const readLog = async () => {
+    for await (const { what, paths } of script.client().history.log({ each: 'change' }, signal))
+      changes.unshift(`${what} ${paths}`);
+  };
+  await play(readLog);
+  const first = changes.indexOf('publish /d/large');
+  assert.equal(changes.slice(first + 1), [...Array(3).fill('publish /d/large'), 'publish /d/brief', 'remove /d/brief']);
+});
+
+test('after a crash no version is there without the changes before it', async () => {
+  const { script, mount, content, play, kill, read } = await mounted();
+  const isSmall = ({ body = [] }: { body?: readonly Uint8Array[] }) => Buffer.concat(body).includes('x'.repeat(1500));
+  script.world.requests.holdBack((from, message) => from === 'mount' && isSmall(message));
+  await play(async () => {
+    const [small, large] = [await mount.create('small'), await mount.open('large')];
+    await small.write(0, text('x'.repeat(1500))).then(small.close);
+    await large.write(0, text('later')).then(large.close);
+  });
+  await script.pass(500);
+  kill();
+  assert.ok((await read('large')).equals(content));
+});
+
+test('close fails if the chunks cannot be stored', async () => {
+  const { script, mount, play, cutOff } = await mounted();
+  const file = await play(() => mount.open('large'));
+  cutOff('/v1/chunks');
+  const closing = codeOf(file.write(0, text('lost')).then(file.close));
+  await script.pass(600_000);
+  assert.is.not(await closing, 'ok');
+});
+
+test('fsync waits for the commit, and later records are replayed over that version', async () => {
+  const { script, file, content, write, outcomeOf, commits, play, kill, read } = await withoutCommits();
+  await play(() => write(0, 'closed').then(file.flush));
+  const syncing = file.fsync();
+  assert.is(await outcomeOf(syncing), 'waits');
+  commits.release();
+  await script.play(syncing);
+  const chunks = script.world.requests.holdBack((from, { path }) => from === 'mount' && path.startsWith('/v1/chunks'));
+  await play(() => write(chunkBytes, 'synced').then(file.fsync));
+  kill();
+  assert.is(chunks.count(), 0);
+  assert.ok((await read('large')).equals(content));
+});
+
+test('a read of an uncommitted version says that its seeders are down', async () => {
+  const { script, mount, file, write, play } = await withoutCommits();
+  await play(() => write(0, 'closed').then(file.close));
+  const again = await play(() => mount.open('large'));
+  script.world.requests.holdBack((from, { path }) => from === 'mount' && path.startsWith('/v1/chunks'));
+  const reading = codeOf(again.read(0, 10));
+  await script.pass(600_000);
+  assert.is(await reading, 'chunk-unreachable');
+});
+
+test('programs wait once too many versions are uncommitted', async () => {
+  const { file, write, outcomeOf, commits, play, content, read } = await withoutCommits();
+  for (let at = 0; at < limits.mountUntoldLargeMax; at += 1) await play(() => write(at, 'x').then(file.flush));
+  const closing = write(100, 'last').then(file.close);
+  assert.is(await outcomeOf(closing), 'waits');
+  commits.release();
+  await play(() => closing);
+  assert.ok((await read('large')).equals(content));
+});
+
+test('the chunks of uncommitted versions follow a new layout', async () => {
+  const { script, file, content, write, commits, play, read } = await withoutCommits(4);
+  await play(() => write(0, 'first').then(file.flush));
+  await script.moveTo(1, 3);
+  await script.pass(limits.stampRecentMs);
+  await play(() => write(chunkBytes, 'second').then(file.close));
+  commits.release();
+  assert.ok((await read('large')).equals(content));
+  await script.becomeWhole();
+});
+
+test('a version whose chunks were collected is refused with those that build on it, and the tree goes on', async () => {
+  const { script, mount, file, content, commits, play, read } = await withoutCommits();
+  await play(() => file.write(0, text('collected')).then(file.flush));
+  const { collection } = script.client();
+  await play(() => collection.hurry('chunks', signal));
+  await script.pass(3000);
+  // The next stamp is then younger than the collection.
+  await play(() => script.put('/elsewhere', 1));
+  await play(() => file.write(chunkBytes, patternBytes(chunkBytes, 2)).then(file.flush));
+  await play(() => mount.create('after'));
+  commits.release();
+  await script.pass(120_000);
+  assert.ok((await read('large')).equals(content));
+  assert.is((await read('after')).length, 0);
+  assert.is(await play(() => codeOf(file.fsync())), 'local-io');
+});
+
+test('an open file that was converted meanwhile does not name the chunks of its old class', async () => {
+  const { script, mount, content, play, read } = await mounted(100 * chunkBytes);
+  const { jobs, collection } = script.client();
+  const file = await play(() => mount.open('large'));
+  content.set(patternBytes(chunkBytes - 1, 2));
+  await play(() => file.write(0, content.subarray(0, chunkBytes - 1)));
+  const job = await play(() => jobs.start({ kind: 'convert', path: '/d', storageClass: 'copies=1' }, signal));
+  await play(() => jobs.follow(job.id, { signal }));
+  await play(() => collection.hurry('chunks', signal));
+  await script.pass(60_000);
+  await play(() => mount.create('takes-a-lease'));
+  content.fill(7, chunkBytes - 1, chunkBytes);
+  await play(() => file.write(chunkBytes - 1, Uint8Array.of(7)).then(file.close));
+  assert.ok((await read('large')).equals(content));
+});
+
+test('a version that is lost with the lease is reported, and no later publish builds on it', async () => {
+  const { script, file, content, write, commits, play, read, cutOff } = await withoutCommits();
+  await play(() => file.write(0, text('lost')).then(file.flush));
+  const everything = cutOff('/');
+  assert.ok((await read('large')).equals(content));
+  commits.release();
+  everything.release();
+  await script.pass(60_000);
+  assert.is(await play(() => codeOf(file.fsync())), 'local-io');
+  await play(() => write(chunkBytes, 'later').then(file.close));
+  assert.ok((await read('large')).equals(content));
+});
+
+test.run();
