@@ -115,11 +115,14 @@ export function afterPrefix(prefix: Uint8Array): Uint8Array | undefined {
 /** True when every byte is zero. The first byte that is not decides, so that ordinary data costs nothing. */
 export function isZero(bytes: Uint8Array): boolean {
   const head = Math.min(bytes.length, (8 - (bytes.byteOffset % 8)) % 8);
-  const words = Math.floor((bytes.length - head) / 8);
+  const blocks = Math.floor((bytes.length - head) / 16);
   for (let i = 0; i < head; i += 1) if (bytes[i] !== 0) return false;
+  for (let i = head + blocks * 16; i < bytes.length; i += 1) if (bytes[i] !== 0) return false;
   // A view must begin at a multiple of its element size, which a short array may not reach.
-  const view = words === 0 ? [] : new Uint32Array(bytes.buffer, bytes.byteOffset + head, words * 2);
-  for (let i = 0; i < view.length; i += 1) if (view[i] !== 0) return false;
-  for (let i = head + words * 8; i < bytes.length; i += 1) if (bytes[i] !== 0) return false;
+  if (blocks === 0) return true;
+  const words = new Int32Array(bytes.buffer, bytes.byteOffset + head, blocks * 4);
+  for (let i = 0; i < words.length; i += 4) {
+    if (((words[i] as number) | (words[i + 1] as number) | (words[i + 2] as number) | (words[i + 3] as number)) !== 0) return false;
+  }
   return true;
 }

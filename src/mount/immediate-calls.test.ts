@@ -96,6 +96,7 @@ async function play(seed: number, withShortcuts: boolean) {
   const read = async ({ handle }: Handle) => seen.push(hex(await files.read(handle, { start: 0, end: 4096 }, signal)));
   const flush = ({ handle }: Handle) =>
     ask({ kind: 'flush', handle, owner: 1n }, (thread) => files.flush(handle, thread));
+  const sync = ({ handle }: Handle) => ask({ kind: 'sync', handle }, () => files.sync(handle));
   const release = ({ handle }: Handle) => ask({ kind: 'release', handle }, () => files.release(handle));
   const close = (each: Handle) => release(handles.splice(handles.indexOf(each), 1)[0] as Handle);
   const stat = async () => {
@@ -111,7 +112,7 @@ async function play(seed: number, withShortcuts: boolean) {
     const action =
       handles.length === 0
         ? pick([open, open, lookup, stat])
-        : pick([open, write, write, read, flush, close, close, stat, lookup, wait]);
+        : pick([open, write, write, read, flush, sync, close, close, stat, lookup, wait]);
     await action(pick(handles));
     await settle();
   }
@@ -127,7 +128,7 @@ test('the kernel and the cluster see the same with shortcuts as without', async 
     assert.equal([quick.seen, quick.stored], [usual.seen, usual.stored], `seed ${seed}`);
     for (const kind of quick.taken) taken.add(kind);
   }
-  assert.equal([...taken].sort(), ['flush', 'get-attributes', 'lookup', 'open', 'release', 'write']);
+  assert.equal([...taken].sort(), ['flush', 'get-attributes', 'lookup', 'open', 'release', 'sync', 'write']);
 });
 
 test('nothing is answered from a lease while the trackers are silent, or after it is lost', async () => {
@@ -151,6 +152,22 @@ test('a write that must clear the set-id bits takes the usual way', async () => 
   await files.write(handle, write, 1);
   assert.is(files.fileOf(handle).info.mode, 0o755);
   assert.ok(atOnce(write));
+});
+
+test('fsync takes the usual way until every change of the mount is durable', async () => {
+  const { files, names, folder, node, atOnce } = await mountedFile();
+  const { handle } = await files.open(node, toWrite, signal);
+  const isAnswered = () => atOnce({ kind: 'sync', handle }) !== undefined;
+  const changes = [
+    () => files.write(handle, writeOf(handle, 0, Uint8Array.of(1)), 1),
+    () => names.makeFile(folder, { name: 'other', mode: 0o644 }, caller),
+  ];
+  for (const change of changes) {
+    await change();
+    assert.not.ok(isAnswered());
+    await files.sync(handle);
+    assert.ok(isAnswered());
+  }
 });
 
 test('no shortcut overtakes a publish', async () => {

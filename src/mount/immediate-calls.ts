@@ -45,6 +45,8 @@ export class ImmediateCalls {
         return files.writeAtOnce(call.handle, call, thread) ? [countAnswer(call.data.length)] : undefined;
       case 'flush':
         return this.#maybeFlush(call, thread);
+      case 'sync':
+        return this.#maybeSync(call);
       case 'release':
         return this.#maybeRelease(call);
       default:
@@ -79,6 +81,14 @@ export class ImmediateCalls {
     const file = files.fileOf(handle);
     if (file.isFlushedBy(thread)) return undefined;
     locks.closed(file.node.id, owner);
+    context.held?.mustBeKept(file.node.ino);
+    return [];
+  }
+
+  #maybeSync({ handle }: Call<'sync'>): Answer | undefined {
+    const { context, files } = this.#deps;
+    const file = files.fileOf(handle);
+    if (file.isAhead || file.isBusy || context.held?.isDurable === false) return undefined;
     context.held?.mustBeKept(file.node.ino);
     return [];
   }

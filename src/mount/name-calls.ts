@@ -20,6 +20,7 @@ import { setGidBit } from './core/set-ids.ts';
 import { DirectoryListing } from './directory-listing.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
+import type { OpenFile } from './open-file.ts';
 import { Refused } from './refused.ts';
 
 /** Who asks. */
@@ -78,7 +79,7 @@ export class NameCalls {
   /** A shortcut of `attributes` for a file that is being written, or that a lease shows to be unchanged. */
   maybeAttributesAtOnce(node: KernelNode): Pick<Sight, 'info' | 'attributesMs'> | undefined {
     const open = this.#files.of(node);
-    if (open?.isAhead === true) return { info: open.info, attributesMs: 0 };
+    if (open?.isAhead === true) return this.#attributesOfWritten(open);
     const path = this.#context.table.pathOf(node);
     const info = path === undefined ? undefined : this.#context.held?.maybeStatAtOnce(path);
     if (info === undefined || !this.#files.isCurrent(node, info)) return undefined;
@@ -91,7 +92,8 @@ export class NameCalls {
     const open = this.#files.of(node);
     // Programs may stand in a directory that was removed.
     if (path === undefined && node.info.links === 0 && open === undefined) return { info: node.info, attributesMs: 0 };
-    if (open?.isAhead === true || (open !== undefined && path === undefined)) return { info: open.info, attributesMs: 0 };
+    if (open !== undefined && path === undefined) return { info: open.info, attributesMs: 0 };
+    if (open?.isAhead === true) return this.#attributesOfWritten(open);
     const { epoch } = this.#context.attributes;
     const info = await this.#remote.stat(this.#context.pathOf(node), 'never', signal);
     if (await this.#files.meet(node, info, signal)) return { info: this.#attributes.infoOf(node), attributesMs: this.#context.attributesMs(node, epoch) };
@@ -247,6 +249,12 @@ export class NameCalls {
 
   get #remote(): MountContext['deps']['remote'] {
     return this.#context.deps.remote;
+  }
+
+  /** Cached for a moment only, since the publish may change the times. A database asks for the length again and again. */
+  #attributesOfWritten({ node, info }: OpenFile): Pick<Sight, 'info' | 'attributesMs'> {
+    const { attributes } = this.#context;
+    return { info, attributesMs: Math.min(limits.mountWrittenAttributesMs, this.#context.attributesMs(node, attributes.epoch)) };
   }
 
   #listing(handle: number): DirectoryListing {

@@ -178,6 +178,8 @@ function parseChange(body: Fields): AttributeWish {
   };
 }
 
+const eightBytes = new DataView(new ArrayBuffer(8));
+
 /** Fields by their place behind `start`. It makes no views: they would cost more than the rest of a small request. */
 class Fields {
   readonly #bytes: Uint8Array;
@@ -201,7 +203,9 @@ class Fields {
 
   /** All 64 bits, where a double would not hold them. */
   exact(at: number): bigint {
-    return BigInt(this.int(at)) | (BigInt(this.int(at + 4)) << 32n);
+    eightBytes.setUint32(0, this.int(at), true);
+    eightBytes.setUint32(4, this.int(at + 4), true);
+    return eightBytes.getBigUint64(0, true);
   }
 
   signedLong(at: number): number {
