@@ -42,7 +42,7 @@ const words = [
 ];
 const operators = [';', '&&', '||', '|', '>', '>>', '<', '\n', ' ', '&', '#', '"', '\'', '\\', '$', '{', '}', '> offshore:/o', '\x01', '\0', '\x1b[31m', '\ud800', 'offshore:'];
 // Lines with these may touch the local disk: no slash is left in them, so that they cannot name anything outside.
-const local = /put|upload|get|download|sync|diff|cmp|lls|ll|list-local|lcd|source|local:|file:|\.|[<>]/;
+const local = /tee|put|upload|get|download|sync|diff|cmp|lls|ll|list-local|lcd|source|local:|file:|\.|[<>]/;
 // Lines with these may wait for the clock: they are interrupted, which must work too.
 const slow = /sleep|ping|status|cluster|tail|time|watch|top|repair|balance|logs|events|trace/;
 
