@@ -83,6 +83,10 @@ export class ClusterMount {
     const request = parseRequest(message.bytes);
     try {
       this.#locks.mustNotBeLost(request);
+      if (request.call.kind === 'forget') {
+        for (const { node, lookups } of request.call.nodes) this.#context.table.forget(node, lookups);
+        return message.release();
+      }
       if (request.call.kind === 'write') this.#syncRuns.noteWrite(request.thread);
       const answer = this.#immediate.maybeAnswer(request);
       if (answer === undefined) return void this.#serveLater(request, message);
@@ -159,9 +163,7 @@ export class ClusterMount {
         if (call.major !== version.major || call.minor < version.minorMin) throw new Refused('EIO');
         this.#context.kernelMinor = call.minor;
         return [initAnswer(call, { writeBytesMax: limits.mountRequestBytesMax, backgroundMax: limits.mountBackgroundMax, locks: this.#context.locks })];
-      case 'forget':
-        for (const { node, lookups } of call.nodes) this.#context.table.forget(node, lookups);
-        return undefined;
+      case 'forget': return undefined; // `#serve` takes it first.
       case 'interrupt':
         await this.#giveUpIfKilled(call.request);
         return undefined;
@@ -183,7 +185,7 @@ export class ClusterMount {
         return [];
       case 'sync-directory': await this.#context.held?.sync(this.#context.nodeOf(request.node).ino); return [];
       case 'release-directory': await names.closeDirectory(call.handle); return [];
-      default: return await this.#callNode(this.#context.nodeOf(request.node), call, this.#asUser(request), signal);
+      default: return await this.#callNode(this.#context.nodeOf(request.node), call, this.#context.asUser(request), signal);
     }
   }
 
@@ -258,11 +260,6 @@ export class ClusterMount {
 
   #attributesAnswer(sight: Pick<Sight, 'info' | 'attributesMs'>): Uint8Array {
     return attributesAnswer(this.#context.shown(sight));
-  }
-
-  #asUser(request: KernelRequest): KernelRequest {
-    const user = this.#context.own?.user;
-    return user === undefined ? request : { ...request, uid: user.uid, gid: user.gid };
   }
 
   /** The kernel lets the root of this machine do anything, and changes of an open file reach the trackers only later. */

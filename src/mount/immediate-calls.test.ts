@@ -46,7 +46,7 @@ async function mountedFile(mode = 0o644) {
   const folder = context.nodeOf((await names.lookup(table.root, 'w', signal)).node);
   const node = context.nodeOf((await names.makeFile(folder, { name: 'f', mode }, caller)).node);
   const atOnce = (call: KernelCall, thread = 1) =>
-    immediate.maybeAnswer({ ...caller, id: 1, node: (call.kind === 'lookup' ? folder : node).id, thread, call });
+    immediate.maybeAnswer({ ...caller, id: 1, node: ('name' in call ? folder : node).id, thread, call });
   return {
     remote,
     clock,
@@ -143,6 +143,42 @@ test('nothing is answered from a lease while the trackers are silent, or after i
   lease.lose();
   assert.equal(answered(), [false, false]);
 });
+
+const removeFile: KernelCall = { kind: 'remove', name: 'f', what: 'file' };
+
+test('a removal from memory reaches the cluster, and the node loses its path', async () => {
+  const { remote, context, node, atOnce } = await mountedFile();
+  await context.held?.settle();
+  assert.is(context.table.pathOf(node), '/w/f');
+  assert.equal(atOnce(removeFile), []);
+  assert.equal([context.table.pathOf(node), node.info.links], [undefined, 0]);
+  await context.held?.end();
+  assert.is(await remote.stat('/w/f', 'never', signal).catch((error) => error.code), 'not-found');
+});
+
+test('a removal from memory is refused as the cluster would refuse it', async () => {
+  const { context, node, atOnce } = await mountedFile();
+  assert.throws(
+    () => atOnce({ ...removeFile, what: 'empty-directory' }),
+    (error: { code: string }) => error.code === 'not-a-directory',
+  );
+  assert.is(context.table.pathOf(node), '/w/f');
+});
+
+type Mounted = Awaited<ReturnType<typeof mountedFile>>;
+const obstacles: Record<string, (mounted: Mounted) => unknown> = {
+  'the file is open': ({ files, node }) => files.open(node, toWrite, signal),
+  'the file has a second name': ({ names, node, folder }) => names.link(node, { parent: folder, name: 'g' }),
+  'the trackers are silent': ({ lease }) => lease.silence(),
+  'the lease is lost': ({ lease }) => lease.lose(),
+};
+for (const [name, arrange] of Object.entries(obstacles)) {
+  test(`a removal takes the usual way when ${name}`, async () => {
+    const mounted = await mountedFile();
+    await arrange(mounted);
+    assert.is(mounted.atOnce(removeFile), undefined);
+  });
+}
 
 test('a write that must clear the set-id bits takes the usual way', async () => {
   const { files, node, atOnce } = await mountedFile(0o4755);

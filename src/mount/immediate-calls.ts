@@ -29,8 +29,9 @@ export class ImmediateCalls {
   }
 
   /** Undefined: the request must take the usual way. */
-  maybeAnswer({ node, thread, call }: KernelRequest): Answer | undefined {
-    const { files } = this.#deps;
+  maybeAnswer(request: KernelRequest): Answer | undefined {
+    const { node, thread, call } = request;
+    const { context, files, names } = this.#deps;
     switch (call.kind) {
       // `ls` asks for labels and access lists, and for those of no other file once it hears this.
       case 'get-extended':
@@ -41,6 +42,10 @@ export class ImmediateCalls {
         return this.#maybeAttributes(node);
       case 'open':
         return this.#maybeOpen(node, call);
+      case 'remove': {
+        const place = { parent: context.nodeOf(node), name: call.name };
+        return names.removeAtOnce(place, call.what, context.asUser(request)) ? [] : undefined;
+      }
       case 'write':
         return files.writeAtOnce(call.handle, call, thread) ? [countAnswer(call.data.length)] : undefined;
       case 'flush':

@@ -11,8 +11,9 @@ import type { Operation, Outcome } from '../model/operation.ts';
 import { AttributeCache } from './attribute-cache.ts';
 import { invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
+import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
-import { HeldFiles, type MountFiles } from './held/held-files.ts';
+import { HeldFiles, type MountFiles, type Removal } from './held/held-files.ts';
 import type { ToldChange } from './held/leased-tree.ts';
 import { ProgramRuns } from './program-runs.ts';
 import { type MountUser, shownToKernel } from './core/own-ids.ts';
@@ -47,6 +48,8 @@ export interface MountDeps {
   readonly warn: (text: string) => void;
   /** Called for each `fsync` of a file with unpublished writes. */
   readonly onSync?: () => void;
+  /** Called for each removal that is answered from memory. */
+  readonly onRemove?: () => void;
 }
 
 type Done = Extract<Outcome, { ok: true }>;
@@ -101,6 +104,12 @@ export class MountContext {
     return this.own === undefined ? seen : { ...seen, info: shownToKernel(seen.info, this.own) };
   }
 
+  /** With the ids of the mount's key. */
+  asUser(request: KernelRequest): KernelRequest {
+    const user = this.own?.user;
+    return user === undefined ? request : { ...request, uid: user.uid, gid: user.gid };
+  }
+
   get cacheMs(): number {
     return this.hearing === 'well' ? this.#options.cacheMs : 0;
   }
@@ -130,6 +139,15 @@ export class MountContext {
    */
   async runFor(caller: { readonly thread: number; readonly uid: number }, first: Operation, ...others: readonly Operation[]): Promise<Done> {
     return mustBeDone((await this.#outcomes([first, ...others], { needed: 1, operationId: this.#runs.operationOf(caller) }))[0]);
+  }
+
+  /** A shortcut of `runFor`. False: nothing was changed. */
+  removeAtOnce(caller: { readonly thread: number; readonly uid: number }, removal: Removal): boolean {
+    const outcome = this.held?.maybeRemoveAtOnce(removal, this.#runs.operationOf(caller));
+    if (outcome === undefined) return false;
+    if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);
+    this.deps.onRemove?.();
+    return true;
   }
 
   async #outcomes(operations: readonly Operation[], { needed = operations.length, ...options }: { readonly needed?: number; readonly operationId?: string }): Promise<readonly Outcome[]> {

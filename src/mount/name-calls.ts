@@ -18,6 +18,7 @@ import { type SpecialFile, storedFacts, withFacts } from './core/posix-facts.ts'
 import { renameFlags, version } from './core/protocol.ts';
 import { setGidBit } from './core/set-ids.ts';
 import { DirectoryListing } from './directory-listing.ts';
+import type { Entries } from './held/held-files.ts';
 import type { FileCalls } from './file-calls.ts';
 import type { MountContext } from './mount-context.ts';
 import type { OpenFile } from './open-file.ts';
@@ -142,6 +143,15 @@ export class NameCalls {
     this.#gone(this.#context.table.leave(place));
   }
 
+  /** A shortcut of `remove`, for a node that is closed and has one name. False: nothing was changed. */
+  removeAtOnce(place: Place, what: 'file' | 'empty-directory', caller: Caller): boolean {
+    const node = place.parent.children.get(place.name);
+    if (node === undefined || node.info.links > 1 || this.#files.of(node) !== undefined) return false;
+    if (!this.#context.removeAtOnce(caller, { kind: 'remove', path: this.#pathIn(place), what })) return false;
+    this.#gone(this.#context.table.leave(place));
+    return true;
+  }
+
   async rename(from: Place, to: Place, flags: number, caller: Caller): Promise<void> {
     if (flags === renameFlags.exchange) return this.#exchange(from, to, caller);
     if ((flags & ~renameFlags.never) !== 0) throw new Refused('EINVAL');
@@ -201,7 +211,7 @@ export class NameCalls {
 
   openDirectory(node: KernelNode): number {
     const handle = (this.#last += 1);
-    this.#listings.set(handle, new DirectoryListing(() => this.#remote.list(this.#context.pathOf(node), this.#context.forever), this.#context.attributes.epoch));
+    this.#listings.set(handle, new DirectoryListing(() => this.#entriesOf(node), this.#context.attributes.epoch));
     return handle;
   }
 
@@ -220,17 +230,13 @@ export class NameCalls {
     for (const [i, dot] of dots.entries()) if (i >= offset) add(listed({ ...dot, kind: 'directory', next: i + 1 }, unseen));
     let next = Math.max(0, offset - dots.length);
     const listing = this.#listing(handle);
-    for await (const { name, node: info } of listing.from(next)) {
+    await listing.visitFrom(next, ({ name, node: info }) => {
       next += 1;
       const entry = { name, ino: info.ino, kind: programKindOf(info), next: next + dots.length };
       // Room first: what the kernel is shown it has to forget one day.
-      if (entries === 'names' || !this.#canShow(info)) {
-        if (!add(listed(entry, unseen))) break;
-      } else {
-        if (listedBytes(name) > room) break;
-        add(listed(entry, this.#context.shown(this.#seen({ parent: node, name }, info, listing.epoch))));
-      }
-    }
+      if (entries === 'names' || !this.#canShow(info)) return add(listed(entry, unseen));
+      return listedBytes(name) <= room && add(listed(entry, this.#context.shown(this.#seen({ parent: node, name }, info, listing.epoch))));
+    });
     return concatBytes(parts);
   }
 
@@ -255,6 +261,12 @@ export class NameCalls {
   #attributesOfWritten({ node, info }: OpenFile): Pick<Sight, 'info' | 'attributesMs'> {
     const { attributes } = this.#context;
     return { info, attributesMs: Math.min(limits.mountWrittenAttributesMs, this.#context.attributesMs(node, attributes.epoch)) };
+  }
+
+  async #entriesOf(node: KernelNode): Promise<Entries> {
+    const { held, forever } = this.#context;
+    const path = this.#context.pathOf(node);
+    return held === undefined ? this.#remote.list(path, forever) : await held.entries(path, forever);
   }
 
   #listing(handle: number): DirectoryListing {

@@ -18,18 +18,25 @@ export function countSyncs(clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void
   };
 }
 
+/** Returns a function that counts an event. It calls `onBusy` once, at the given count. */
+export function countUpTo(busyCount: number, onBusy: () => void): () => void {
+  let count = 0;
+  return () => {
+    count += 1;
+    if (count === busyCount) onBusy();
+  };
+}
+
 /** Calls `onBusy` when a tracker has served many requests, and when it has synced its log often. */
 export function withOnBusy(metrics: OpenMetrics, clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void): OpenMetrics {
-  let requests = 0;
+  const countRequest = countUpTo(limits.busyRequests, onBusy);
   const countAppend = countSyncs(clock, onBusy);
   return {
     ...metrics,
     observe: (name, labels, value) => {
       metrics.observe(name, labels, value);
       if (name === 'offshore_raft_append_seconds') countAppend();
-      if (name !== 'offshore_request_seconds') return;
-      requests += 1;
-      if (requests === limits.busyRequests) onBusy();
+      if (name === 'offshore_request_seconds') countRequest();
     },
   };
 }

@@ -82,6 +82,8 @@ export const callLimits = {
   busySyncs: 256,
   busyBurstSyncs: 48,
   busyBurstMs: 750,
+  /** A mount is also busy after this many removals. */
+  busyRemovals: 512,
 
   // Pooled buffers (src/async/chunk-buffers.ts). What is returned beyond the bound is left to the garbage collector.
   pooledBytesMin: 128 * KiB,

@@ -35,7 +35,7 @@ export class NodeTable {
   readonly #byId = new Map<number, KernelNode>();
   readonly #byIno = new Map<Ino, KernelNode>();
   #last = rootId;
-  /** Rises whenever a known node gains or loses a place, which ends all cached paths. */
+  /** Rises whenever a known node gains a place or a directory loses one, which ends all cached paths. */
   #epoch = 1;
 
   constructor(root: NodeInfo) {
@@ -79,7 +79,9 @@ export class NodeTable {
     parent.children.delete(name);
     const at = placeAmong(node, { parent, name });
     if (at >= 0) node.places.splice(at, 1);
-    this.#epoch += 1;
+    // No other path leads through a file.
+    if (node.info.kind === 'directory') this.#epoch += 1;
+    else node.pathEpoch = 0;
     return node;
   }
 

@@ -32,6 +32,9 @@ export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' |
   list(path: string, signal: AbortSignal): AsyncIterable<DirectoryEntry>;
 }
 
+export type Entries = Iterable<DirectoryEntry> | AsyncIterable<DirectoryEntry>;
+export type Removal = Extract<Operation, { kind: 'remove' }>;
+
 export interface HeldFilesDeps {
   readonly remote: MountFiles & Pick<RemoteFiles, 'readMany' | 'manifests'>;
   readonly leases: TreeLeases;
@@ -134,18 +137,25 @@ export class HeldFiles implements MountFiles {
     return this.#drafts.maybeStartAtOnce(path, ino);
   }
 
+  /** A shortcut of `run`. Undefined: nothing was changed. */
+  maybeRemoveAtOnce(removal: Removal, operationId: string | undefined): Outcome | undefined {
+    const tree = this.#trees.over(removal.path);
+    return tree?.path === removal.path ? undefined : tree?.maybeChangeAtOnce(removal, operationId);
+  }
+
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
+    yield* await this.entries(path, signal);
+  }
+
+  /** As `list`, but entries that are in memory cost no promise each. */
+  async entries(path: string, signal: AbortSignal): Promise<Entries> {
     for (;;) {
       const tree = this.#trees.over(path);
       const entries = tree === undefined ? 'elsewhere' : await tree.entries(path, signal);
       if (entries === 'over') continue;
-      if (entries !== 'elsewhere') return yield* entries;
+      if (entries !== 'elsewhere') return entries;
       await tree?.settle(signal);
-      for await (const { name, node } of this.#deps.remote.list(path, signal)) {
-        this.#versions.heard(node.version);
-        yield { name, node: this.#topOf(node.ino) ?? node };
-      }
-      return;
+      return this.#listRemote(path, signal);
     }
   }
 
@@ -238,6 +248,13 @@ export class HeldFiles implements MountFiles {
   /** Tells the trackers everything, and gives all leases back. */
   async end(): Promise<void> {
     await this.#trees.end();
+  }
+
+  async *#listRemote(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
+    for await (const { name, node } of this.#deps.remote.list(path, signal)) {
+      this.#versions.heard(node.version);
+      yield { name, node: this.#topOf(node.ino) ?? node };
+    }
   }
 
   #maybeOpenHere(path: string, node: KnownNode): RemoteFile | undefined {

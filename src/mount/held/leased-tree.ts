@@ -179,26 +179,18 @@ export class LeasedTree {
         await this.#while(() => this.#heard(signal));
         continue;
       }
-      this.#use();
-      const turn = this.#turn(operationId, content?.doneMs);
-      const performed = perform(this.#known, this.#deps.versions.known(operation), turn, content);
+      const performed = this.#perform(operation, operationId, content);
       if ('ok' in performed) return performed;
-      if ('outcome' in performed) {
-        if (performed.change !== undefined) {
-          if (performed.change.what === 'makes') {
-            this.#lastIno = performed.change.node.ino;
-            this.#inos = this.#inos.slice(1);
-          }
-          this.#number = turn.number;
-          this.#queue.add(performed.change, turn);
-        }
-        // What was told can be asked for again.
-        if (this.#known.names > limits.mountKnownNamesMax) this.#known.forgetTold(this.#queue.told);
-        return performed.outcome;
-      }
       const isKnown = asked < limits.mountQuestionsMax && (await this.#while(() => this.#learn(performed, signal)));
       if (!isKnown) return this.#is('over') ? 'over' : 'elsewhere';
     }
+  }
+
+  /** The outcome that `change` would have without a question or a wait. Undefined: nothing was changed. */
+  maybeChangeAtOnce(operation: Operation, operationId: string | undefined): Outcome | undefined {
+    if (!this.#is('held') || this.#deps.claimed(operation) !== undefined || this.#queue.isFull) return undefined;
+    const performed = this.#lease.isSilent ? undefined : this.#perform(operation, operationId);
+    return performed && 'ok' in performed ? performed : undefined;
   }
 
   /** Names of a directory, each as it is when it is asked for. `elsewhere`: they are too many to know. */
@@ -311,6 +303,22 @@ export class LeasedTree {
     this.#usedMs = this.#deps.clock.monotonicMs();
   }
 
+  #perform(operation: Operation, operationId: string | undefined, content?: HeldContent): Outcome | Unknown {
+    this.#use();
+    const turn = this.#turn(operationId, content?.doneMs);
+    const performed = perform(this.#known, this.#deps.versions.known(operation), turn, content);
+    if (!('outcome' in performed)) return performed;
+    if (performed.change?.what === 'makes')
+      [this.#lastIno, this.#inos] = [performed.change.node.ino, this.#inos.slice(1)];
+    if (performed.change !== undefined) {
+      this.#number = turn.number;
+      this.#queue.add(performed.change, turn);
+    }
+    // What was told can be asked for again.
+    if (this.#known.names > limits.mountKnownNamesMax) this.#known.forgetTold(this.#queue.told);
+    return performed.outcome;
+  }
+
   #turn(operationId: string | undefined, doneMs = this.#nowMs): Turn {
     // The trackers let nothing happen before the lease was given.
     const wallMs = Math.max(this.#beganMs, doneMs) as WallMillis;
@@ -363,16 +371,8 @@ export class LeasedTree {
       if (drawn > (this.#inos.at(-1) ?? this.#lastIno)) this.#inos = [...this.#inos, drawn];
       return true;
     }
-    const { directory, path, name, changed } = unknown;
-    await this.#queue.settle(changed, signal);
-    const { children = 0 } = directory.info;
-    const isAll =
-      unknown.unknown === 'names' ||
-      (children <= limits.mountNamesAskedMax * (directory.asked + 1) && directory.standing === 'part');
-    if (isAll && children <= limits.mountListedMax) await this.#lookups.all(directory, path, signal);
-    else if (unknown.unknown === 'names') return false;
-    else await this.#lookups.one(directory, { path, name }, signal);
-    return true;
+    await this.#queue.settle(unknown.changed, signal);
+    return await this.#lookups.learn(unknown, signal);
   }
 
   #told(changes: readonly GroupedChange[], index: LogIndex): void {

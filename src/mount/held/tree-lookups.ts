@@ -7,10 +7,12 @@ import { limits } from '../../base/limits.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { DirectoryEntry } from '../../model/node-info.ts';
 import { isSpot } from './core/judge.ts';
-import type { KnownNode, KnownTree } from './core/known-tree.ts';
+import type { KnownNode, KnownTree, Unknown } from './core/known-tree.ts';
 import { parentOf } from './core/paths.ts';
 import type { Versions } from './core/versions.ts';
 import { WalkAhead } from './core/walk-ahead.ts';
+
+type UnknownName = Extract<Unknown, { directory: KnownNode }>;
 
 export interface TreeLookupsDeps {
   readonly remote: Pick<RemoteFiles, 'stat' | 'list'>;
@@ -35,11 +37,20 @@ export class TreeLookups {
     for (const name of this.#walk.visit(directory)) this.#prefetch(joinPath(parentOf(path), name));
   }
 
-  async one(
-    directory: KnownNode,
-    { path, name }: { readonly path: string; readonly name: string },
-    signal: AbortSignal,
-  ): Promise<void> {
+  /** Requests one name, or the whole directory where that is cheaper. False: it has too many names to know. */
+  async learn(unknown: UnknownName, signal: AbortSignal): Promise<boolean> {
+    const { directory, path } = unknown;
+    const { children = 0 } = directory.info;
+    const isAll =
+      unknown.unknown === 'names' ||
+      (children <= limits.mountNamesAskedMax * (directory.asked + 1) && directory.standing === 'part');
+    if (isAll && children <= limits.mountListedMax) await this.#all(directory, path, signal);
+    else if (unknown.unknown === 'names') return false;
+    else await this.#one(unknown, signal);
+    return true;
+  }
+
+  async #one({ directory, path, name }: UnknownName, signal: AbortSignal): Promise<void> {
     const { state } = this.#deps.known;
     const info = await this.#deps.remote.stat(joinPath(path, name), 'never', signal).catch((error: unknown) => {
       if (isOffshoreError(error, 'not-found')) return undefined;
@@ -59,11 +70,11 @@ export class TreeLookups {
     const isCommitted = Math.max(spot.changed, node.changed) <= this.#deps.committed();
     if (!isCommitted || this.#listing.has(node) || (node.info.children ?? 0) > limits.listPageDefault) return;
     // A program that needs the listing requests it again.
-    this.all(node, path, this.#deps.lost).catch(() => undefined);
+    this.#all(node, path, this.#deps.lost).catch(() => undefined);
   }
 
   /** Everybody who needs the directory waits for the same answer. */
-  async all(directory: KnownNode, path: string, signal: AbortSignal): Promise<void> {
+  async #all(directory: KnownNode, path: string, signal: AbortSignal): Promise<void> {
     const listing =
       this.#listing.get(directory) ??
       this.#list(directory, path).finally(() => {

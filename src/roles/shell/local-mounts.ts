@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import { onAbort } from '../../async/abort.ts';
 import type { BlockCache } from '../../client/read/block-cache.ts';
 import { ClusterMount } from '../../mount/cluster-mount.ts';
-import { countSyncs } from '../../observe/on-busy.ts';
+import { countSyncs, countUpTo } from '../../observe/on-busy.ts';
 import { openDiskCache } from '../../platform/disk-block-cache.ts';
 import { expectBodies } from '../../platform/expect-bodies.ts';
 import { type FuseDevice, mountFuse } from '../../platform/fuse-device.ts';
@@ -42,10 +42,11 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       // V8 applies that from its next full collection, which would otherwise stall the first programs.
       collectGarbage('all');
       tuneCompiler('late-for-now');
-      const onSync = countSyncs(nodeClock, () => tuneCompiler('early'));
+      const onBusy = (): void => tuneCompiler('early');
+      const counters = { onSync: countSyncs(nodeClock, onBusy), onRemove: countUpTo(limits.busyRemovals, onBusy) };
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
       const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
-        { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn, onSync });
+        { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn, ...counters });
       const off = onAbort(signal, () => void end(mount, device).catch(warnOf(warn)));
       mounted();
       try {

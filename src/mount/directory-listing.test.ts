@@ -1,0 +1,36 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { DirectoryEntry } from '../model/node-info.ts';
+import { DirectoryListing } from './directory-listing.ts';
+
+const entries = [...'abcdefgh'].map((name) => ({ name }) as DirectoryEntry);
+const sources = {
+  memory: () => entries,
+  trackers: async function* () {
+    yield* entries;
+  },
+};
+
+for (const [name, source] of Object.entries(sources)) {
+  test(`a listing from ${name} continues, skips and goes back`, async () => {
+    let starts = 0;
+    const listing = new DirectoryListing(async () => {
+      starts += 1;
+      return source();
+    }, 1);
+    const take = async (from: number, count: number) => {
+      let names = '';
+      await listing.visitFrom(from, (entry) => {
+        names += entry.name;
+        return names.length < count;
+      });
+      return names;
+    };
+    assert.equal([await take(0, 3), await take(1, 3), await take(6, 9), await take(20, 1)], ['abc', 'bcd', 'gh', '']);
+    assert.is(starts, 1);
+    assert.equal([await take(2, 2), await take(0, 1)], ['cd', 'a']);
+    assert.is(starts, 3);
+  });
+}
+
+test.run();
