@@ -13,7 +13,8 @@ import { invalidateInode, invalidateName } from './core/answer.ts';
 import type { KernelNode, NodeTable, Place } from './core/node-table.ts';
 import type { KernelRequest } from './core/request.ts';
 import type { KernelDevice } from './device.ts';
-import { HeldFiles, type MountFiles, type Removal } from './held/held-files.ts';
+import type { Of } from './held/core/judge.ts';
+import { HeldFiles, type MountFiles } from './held/held-files.ts';
 import type { ToldChange } from './held/leased-tree.ts';
 import { ProgramRuns } from './program-runs.ts';
 import { type MountUser, shownToKernel } from './core/own-ids.ts';
@@ -142,7 +143,7 @@ export class MountContext {
   }
 
   /** A shortcut of `runFor`. False: nothing was changed. */
-  removeAtOnce(caller: { readonly thread: number; readonly uid: number }, removal: Removal): boolean {
+  removeAtOnce(caller: { readonly thread: number; readonly uid: number }, removal: Of<'remove'>): boolean {
     const outcome = this.held?.maybeRemoveAtOnce(removal, this.#runs.operationOf(caller));
     if (outcome === undefined) return false;
     if (!outcome.ok) throw new OffshoreError(outcome.code, outcome.details);

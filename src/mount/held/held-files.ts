@@ -12,6 +12,7 @@ import type { WatchOptions } from '../../client/watch.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
 import type { WatchAnswer } from '../../protocol/watch-api.ts';
+import type { Of } from './core/judge.ts';
 import type { KnownNode } from './core/known-tree.ts';
 import { isWithin, parentOf, pathsOf } from './core/paths.ts';
 import { Versions } from './core/versions.ts';
@@ -33,7 +34,6 @@ export interface MountFiles extends Pick<RemoteFiles, 'run' | 'open' | 'watch' |
 }
 
 export type Entries = Iterable<DirectoryEntry> | AsyncIterable<DirectoryEntry>;
-export type Removal = Extract<Operation, { kind: 'remove' }>;
 
 export interface HeldFilesDeps {
   readonly remote: MountFiles & Pick<RemoteFiles, 'readMany' | 'manifests'>;
@@ -138,7 +138,7 @@ export class HeldFiles implements MountFiles {
   }
 
   /** A shortcut of `run`. Undefined: nothing was changed. */
-  maybeRemoveAtOnce(removal: Removal, operationId: string | undefined): Outcome | undefined {
+  maybeRemoveAtOnce(removal: Of<'remove'>, operationId: string | undefined): Outcome | undefined {
     const tree = this.#trees.over(removal.path);
     return tree?.path === removal.path ? undefined : tree?.maybeChangeAtOnce(removal, operationId);
   }
