@@ -23,4 +23,15 @@ for (const [name, gapMs, count] of [
   });
 }
 
+test('a tracker is busy as soon as the entries of many clients share a sync', () => {
+  let calls = 0;
+  const metrics = withOnBusy(noMetrics as never, { monotonicMs: () => 0 }, () => (calls += 1));
+  const callsAfter = (entries: number) => {
+    metrics.observe('offshore_raft_append_entries', {}, entries);
+    return calls;
+  };
+
+  assert.equal([callsAfter(limits.busyGroupEntries - 1), callsAfter(limits.busyGroupEntries)], [0, 1]);
+});
+
 test.run();

@@ -27,7 +27,7 @@ export function countUpTo(busyCount: number, onBusy: () => void): () => void {
   };
 }
 
-/** Calls `onBusy` when a tracker has served many requests, and when it has synced its log often. */
+/** Calls `onBusy`, maybe often, when a tracker has served many requests, or syncs its log often or for many clients at once. */
 export function withOnBusy(metrics: OpenMetrics, clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void): OpenMetrics {
   const countRequest = countUpTo(limits.busyRequests, onBusy);
   const countAppend = countSyncs(clock, onBusy);
@@ -36,6 +36,7 @@ export function withOnBusy(metrics: OpenMetrics, clock: Pick<Clock, 'monotonicMs
     observe: (name, labels, value) => {
       metrics.observe(name, labels, value);
       if (name === 'offshore_raft_append_seconds') countAppend();
+      if (name === 'offshore_raft_append_entries' && value >= limits.busyGroupEntries) onBusy();
       if (name === 'offshore_request_seconds') countRequest();
     },
   };

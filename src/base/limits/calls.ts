@@ -78,6 +78,8 @@ export const callLimits = {
 
   /** A tracker has V8 optimize early once it has served so many requests (docs/decisions/0284). */
   busyRequests: 1024,
+  /** Or once it has synced so many entries at a time. */
+  busyGroupEntries: 8,
   /** So do a tracker and a mount after so many synced writes, or after a burst of fewer within a time. */
   busySyncs: 256,
   busyBurstSyncs: 48,
