@@ -257,6 +257,13 @@ export const limits = {
   hashUnthreadedBytesMax: 32 * MiB,
   hashUnthreadedMs: 2 * second,
   hashThreadsMax: 4,
+  /** Bodies from this size on get midstates and a fingerprint. */
+  largeHashBytesMin: 256 * KiB,
+  /** Seven states of SHA-256. */
+  midstatesBytes: 224,
+  /** Chunks whose midstates a node keeps, and whose fingerprints a gateway or an S3 role keeps; the oldest are evicted. */
+  midstatesKeptMax: 512,
+  fingerprintsKeptMax: 32_768,
   hashQueueMax: 1024,
 
   // processes

@@ -153,7 +153,7 @@ class OffshoreClient implements ServingFiles {
     this.#checking = { trackers: this.#trackers, layouts: this.#layouts, identity, send, clock };
     this.#timeoutMs = timeoutMs;
     this.checks = new ClusterChecks(this.#checking);
-    this.#seeders = new SeederClient(patience, { identity, send, clock });
+    this.#seeders = new SeederClient(patience, { identity, send, clock, hasher: deps.hasher });
     this.#doubts = new Doubts({ identity, send, clock });
     const shares = calls === 'shared' ? { trackers: this.#trackers, seeders: this.#seeders, clock } : undefined;
     this.#reads = shares && new SharedReads(shares);

@@ -23,6 +23,26 @@ export function loadBundledAddon(file: { readonly folder: string; readonly name:
   }
 }
 
+/** Names of the addon beside the bundle, by system. There is none for systems without glibc. */
+declare const OFFSHORE_FFI_ADDONS: Readonly<Record<string, string>>;
+
+type Foreign = (...values: readonly unknown[]) => unknown;
+
+/** What is used of koffi. The library `null` is Node.js itself. */
+export interface Ffi {
+  load(library: string | null): { func(declaration: string): Foreign & { readonly async: Foreign } };
+  address(bytes: Uint8Array): bigint;
+}
+
+let ffi: Ffi | undefined;
+
+/** Undefined on a system that the program has no such addon for. */
+export function loadFfi(): Ffi | undefined {
+  const name = OFFSHORE_FFI_ADDONS[systemName()];
+  if (name !== undefined) ffi ??= loadBundledAddon({ folder: __dirname, name }) as Ffi;
+  return ffi;
+}
+
 /** Called in place of `classic-level/binding.js`. `names` has the addon's file for each system that there is one for. */
 export function loadLevelAddon({ folder, names }: { readonly folder: string; readonly names: Readonly<Record<string, string>> }): unknown {
   const name = names[systemName()];

@@ -16,7 +16,7 @@ import { limits } from '../base/limits.ts';
 import type { ChunkHasher, HashedChunk } from '../erasure/chunk-hasher.ts';
 import { expectBodies } from './expect-bodies.ts';
 
-export interface HashPool extends Required<ChunkHasher> {
+export interface HashPool extends Required<Omit<ChunkHasher, 'midstatesOf'>>, Pick<ChunkHasher, 'midstatesOf'> {
   /** Hashes that are under way fail as `aborted`. */
   close(): Promise<void>;
 }
@@ -55,11 +55,13 @@ parentPort.on('message', ({ wants, buffer, offset, length }) => {
 });
 `;
 
-/** `reservedCores` are left to the rest of the process. Each thread takes about 15 MiB; none starts for up to `unthreadedBytesMax` in `limits.hashUnthreadedMs`. */
-export function hashPool(
-  { threads, reservedCores = 0, unthreadedBytesMax = 0 }: { readonly threads?: number; readonly reservedCores?: number; readonly unthreadedBytesMax?: number } = {},
-): HashPool {
-  return new ThreadPool(threads ?? Math.min(limits.hashThreadsMax, Math.max(1, availableParallelism() - reservedCores)), unthreadedBytesMax);
+/** Each thread takes about 15 MiB; none starts for up to `unthreadedBytesMax` in `limits.hashUnthreadedMs`. */
+export function hashPool({ threads = hashThreads(0), unthreadedBytesMax = 0 }: { readonly threads?: number; readonly unthreadedBytesMax?: number } = {}): HashPool {
+  return new ThreadPool(threads, unthreadedBytesMax);
+}
+
+export function hashThreads(reservedCores: number): number {
+  return Math.min(limits.hashThreadsMax, Math.max(1, availableParallelism() - reservedCores));
 }
 
 /** The same result on the calling thread; for small bodies and for tests. */

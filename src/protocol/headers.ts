@@ -19,6 +19,8 @@ export const headerNames = {
   relays: 'offshore-relays',
   /** CRC-32 of each 64 KiB block of a body, 8 hex digits each, joined. */
   crcs: 'offshore-crcs',
+  /** With a chunk: its midstates. With the upgrade to relay frames, `accepted` (docs/formats.md, "Midstates"). */
+  midstates: 'offshore-midstates',
   /** Number of the shard that a seeder has of a chunk. */
   shard: 'offshore-shard',
   /** 32 hex digits that a client draws when it takes its first lease on a tree; on its requests to trackers from then on, so that its own leases are not in its way. */

@@ -16,6 +16,7 @@ import {
   encodeRelayHead,
   type RelayHead,
   relayHeadBytes,
+  relayHeadLength,
 } from './relay-frame.ts';
 
 const heads: fc.Arbitrary<RelayHead> = fc
@@ -60,6 +61,18 @@ test('a head is read as it was written', () => {
       assert.equal(decodeRelayHead(bytes), head);
     }),
     runs(200),
+  );
+});
+
+test('midstates follow the head, which says so in its first bytes', () => {
+  const states = fc.uint8Array({ minLength: limits.midstatesBytes, maxLength: limits.midstatesBytes });
+  fc.assert(
+    fc.property(heads, states, (head, midstates) => {
+      const bytes = encodeRelayHead({ ...head, midstates });
+      assert.equal([relayHeadLength(bytes.subarray(0, 6)), bytes.subarray(relayHeadBytes)], [bytes.length, midstates]);
+      assert.equal(decodeRelayHead(bytes), { ...head, midstates });
+    }),
+    runs(50),
   );
 });
 

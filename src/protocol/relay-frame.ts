@@ -3,7 +3,7 @@
 
 import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
 import { crc32c } from '../base/crc32c.ts';
-import { fromHex, toHex } from '../base/bytes.ts';
+import { emptyBytes, fromHex, toHex } from '../base/bytes.ts';
 import type { ChunkId, LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { ChunkKey } from '../model/chunk.ts';
@@ -23,21 +23,30 @@ export interface RelayHead {
   readonly reach?: 'everywhere';
   /** CRC-32 of each 64 KiB block of the body. */
   readonly blockCrcs: Uint32Array;
+  /** Only for a seeder that said it accepts them. */
+  readonly midstates?: Uint8Array | undefined;
 }
 
 const magic = 0x4f53_5246;
 const version = 1;
 const storeKind = 1;
+const withMidstatesKind = 2;
+const kindAt = 5;
 const signatureBytes = 64;
 const blocksMax = limits.chunkBytesMax / limits.blockBytes;
 const checkedBytes = 68 + signatureBytes + 4 * blocksMax;
 export const relayHeadBytes: number = checkedBytes + 4;
 
+/** The length of the head that begins so, as far as these bytes tell. */
+export function relayHeadLength(start: Uint8Array): number {
+  return relayHeadBytes + (start[kindAt] === withMidstatesKind ? limits.midstatesBytes : 0);
+}
+
 export function encodeRelayHead(head: RelayHead): Uint8Array {
   const writer = new ByteWriter(relayHeadBytes)
     .u32(magic)
     .u8(version)
-    .u8(storeKind)
+    .u8(head.midstates === undefined ? storeKind : withMidstatesKind)
     .u8(head.reach === undefined ? 0 : 1)
     .u8(head.key.shard)
     .u16(head.key.classCode)
@@ -50,13 +59,17 @@ export function encodeRelayHead(head: RelayHead): Uint8Array {
     .raw(new Uint8Array(signatureBytes));
   for (let block = 0; block < blocksMax; block += 1) writer.u32(head.blockCrcs[block] ?? 0);
   const checked = writer.finish();
-  return new ByteWriter(relayHeadBytes).raw(checked).u32(crc32c(checked)).finish();
+  return new ByteWriter(relayHeadBytes)
+    .raw(checked)
+    .u32(crc32c(checked))
+    .raw(head.midstates ?? emptyBytes)
+    .finish();
 }
 
 /** Throws DecodeError for anything but a whole head of this version. */
 export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   const reader = new ByteReader(bytes);
-  if (reader.u32() !== magic || reader.u8() !== version || reader.u8() !== storeKind)
+  if (reader.u32() !== magic || reader.u8() !== version || ![storeKind, withMidstatesKind].includes(reader.u8()))
     throw new DecodeError('it is no relay frame of version 1');
   if (new ByteReader(bytes.subarray(checkedBytes)).u32() !== crc32c(bytes.subarray(0, checkedBytes)))
     throw new DecodeError('the checksum of its head is wrong');
@@ -77,7 +90,17 @@ export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   reader.raw(signatureBytes);
   const blockCrcs = Uint32Array.from({ length: Math.ceil(bodyBytes / limits.blockBytes) }, () => reader.u32());
   const key = { classCode, chunk, shard };
-  return { request, key, bodyBytes, known, stamp, blockCrcs, ...(reach === 1 ? { reach: 'everywhere' } : {}) };
+  const midstates = Uint8Array.from(bytes.subarray(relayHeadBytes, relayHeadLength(bytes)));
+  return {
+    request,
+    key,
+    bodyBytes,
+    known,
+    stamp,
+    blockCrcs,
+    ...(reach === 1 ? { reach: 'everywhere' } : {}),
+    ...(midstates.length > 0 ? { midstates } : {}),
+  };
 }
 
 /** `body`: the problem, for a status of 400 or above. */

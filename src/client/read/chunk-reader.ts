@@ -143,7 +143,7 @@ export class ChunkReader {
     return this.#tried(copy, chunk, tries, signal, async () => {
       const { seeders, hasher } = this.#deps;
       const bytes = await seeders.get(copy, chunk, signal);
-      const named = await hasher.nameOwned?.(bytes) ?? { chunk: await hasher.name(bytes), bytes };
+      const named = await hasher.nameOwned?.(bytes, chunk.chunk) ?? { chunk: await hasher.name(bytes), bytes };
       if (named.chunk === chunk.chunk) return named.bytes;
       seeders.blame(copy);
       throw new OffshoreError('chunk-corrupt', { chunk: chunk.chunk, node: copy.name });

@@ -8,12 +8,14 @@ import { DecodeError } from '../../base/codec.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { ChunkId, LogIndex, SeederId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
+import type { ChunkHasher } from '../../erasure/chunk-hasher.ts';
 import { openShard, type Shard } from '../../erasure/shard-seal.ts';
 import type { ChunkPart } from '../../model/chunk-parts.ts';
 import type { SeederInfo } from '../../model/layout.ts';
 import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
+import { midstatesHeader } from '../../protocol/midstates.ts';
 import { type PageLine, pagesProtocol } from '../../protocol/page-frame.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
@@ -62,6 +64,7 @@ export class SeederClient {
   readonly #identity: ClusterIdentity;
   readonly #send: Send;
   readonly #clock: Clock;
+  readonly #hasher: ChunkHasher;
   readonly #health = new Map<SeederId, SeederHealth>();
   /** Whole chunks that are being read. */
   readonly #reading = new Map<SeederId, number>();
@@ -73,12 +76,13 @@ export class SeederClient {
   readonly #smallWrites = new Latency();
 
   /** How long callers wait for a chunk to be read or written, whoever does it in the end. */
-  constructor(patience: { readonly readMs: number; readonly writeMs: number }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock }) {
+  constructor(patience: { readonly readMs: number; readonly writeMs: number }, deps: { readonly identity: ClusterIdentity; readonly send: Send; readonly clock: Clock; readonly hasher: ChunkHasher }) {
     this.readHedges = new HedgeBudget({ lateMsMin: limits.hedgeReadMsLate, patienceMs: patience.readMs });
     this.writeHedges = new HedgeBudget({ lateMsMin: limits.hedgeWriteMsLate, patienceMs: patience.writeMs });
     this.#identity = deps.identity;
     this.#send = deps.send;
     this.#clock = deps.clock;
+    this.#hasher = deps.hasher;
   }
 
   readonly healthOf: HealthOf = (seeder) => this.#health.get(seeder);
@@ -115,7 +119,8 @@ export class SeederClient {
 
   async put(seeder: SeederInfo, chunk: PackedChunk, as: WriteAs, signal: AbortSignal, pace: Pace = 'usual'): Promise<StoredChunk> {
     const path = pathTo('putChunk', { class: as.grant.storageClass, chunk: chunk.chunk });
-    const message = { method: 'PUT', path, headers: this.#writeHeaders(as, bytesType), body: [chunk.bytes] } as const;
+    const headers = { ...this.#writeHeaders(as, bytesType), ...midstatesHeader(this.#hasher.midstatesOf?.(chunk.chunk)) };
+    const message = { method: 'PUT', path, headers, body: [chunk.bytes] } as const;
     const answer = await this.#exchange({ seeder, ms: limits.requestTimeoutMs, message, latency: pace === 'small' ? this.#smallWrites : this.#writes }, signal);
     return mustParse(answer, storedChunk, seeder.name);
   }

@@ -7,16 +7,9 @@ import { sleep } from '../../async/sleep.ts';
 import { releaseSpareMemory } from '../../async/spare-memory.ts';
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
-import { loadBundledAddon, systemName } from '../bundled-file.ts';
+import { loadFfi } from '../bundled-file.ts';
 import { collectGarbage } from './garbage.ts';
 import { IdlePeriods, readCpuTimes } from './idle-periods.ts';
-
-/** Names of the addon beside the bundle, by system. There is none for systems without glibc. */
-declare const OFFSHORE_FFI_ADDONS: Readonly<Record<string, string>>;
-
-interface Ffi {
-  load(library: string): { func(declaration: string): (...values: readonly number[]) => number };
-}
 
 /** Runs until `signal`. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
@@ -69,11 +62,9 @@ async function shrinkHeap(clock: Clock, signal: AbortSignal): Promise<void> {
 }
 
 /** `malloc_trim(3)`. Where it cannot be loaded, the process only keeps more memory. */
-function loadTrim(): ((padBytes: number) => number) | undefined {
-  const name = OFFSHORE_FFI_ADDONS[systemName()];
-  if (name === undefined) return undefined;
+function loadTrim(): ((padBytes: number) => unknown) | undefined {
   try {
-    return (loadBundledAddon({ folder: __dirname, name }) as Ffi).load('libc.so.6').func('int malloc_trim(size_t)');
+    return loadFfi()?.load('libc.so.6').func('int malloc_trim(size_t)');
   } catch {
     return undefined;
   }

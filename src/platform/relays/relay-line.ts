@@ -17,7 +17,10 @@ interface Pending {
   readonly reject: (error: OffshoreError) => void;
 }
 
-export interface RelayLineEvents {
+export interface RelayLineOptions {
+  readonly clock: Clock;
+  /** A seeder of an earlier release does not. */
+  readonly acceptsMidstates: boolean;
   /** The seeder is ready for frames. */
   readonly onReady: () => void;
   /** Called once. */
@@ -29,13 +32,15 @@ export class RelayLine {
   readonly #to: string;
   readonly #socket: Socket;
   readonly #clock: Clock;
+  readonly #acceptsMidstates: boolean;
   readonly #onReady: () => void;
   readonly #pending = new Map<number, Pending>();
   /** The beginning of an answer that is not whole. */
   #rest: Uint8Array = emptyBytes;
   #requests = 0;
 
-  constructor(to: string, socket: Socket, { clock, onReady, onClose }: RelayLineEvents & { readonly clock: Clock }) {
+  constructor(to: string, socket: Socket, { clock, acceptsMidstates, onReady, onClose }: RelayLineOptions) {
+    this.#acceptsMidstates = acceptsMidstates;
     this.#to = to;
     this.#socket = socket;
     this.#clock = clock;
@@ -60,6 +65,7 @@ export class RelayLine {
     if (this.#socket.destroyed) throw new OffshoreError('unreachable', { node: this.#to });
     this.#requests = (this.#requests % 0xffff_ffff) + 1;
     const request = this.#requests;
+    const midstates = this.#acceptsMidstates ? frame.midstates : undefined;
     const cancel = this.#clock.schedule(limits.requestTimeoutMs, () => this.#fail('timeout'));
     let off = (): void => undefined;
     try {
@@ -67,7 +73,7 @@ export class RelayLine {
         this.#pending.set(request, { resolve, reject });
         off = onAbort(signal, () => reject(toAbortError(signal)));
         this.#socket.cork();
-        this.#socket.write(encodeRelayHead({ ...frame, request, bodyBytes: totalBytes(body) }));
+        this.#socket.write(encodeRelayHead({ ...frame, midstates, request, bodyBytes: totalBytes(body) }));
         for (const part of body) this.#socket.write(part);
         this.#socket.uncork();
       });

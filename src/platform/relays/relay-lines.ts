@@ -64,6 +64,7 @@ export class RelayLines {
     this.#invitations.delete(url);
     const line: RelayLine = new RelayLine(url, socket, {
       clock: this.#clock,
+      acceptsMidstates: request.headers[headerNames.midstates] === 'accepted',
       onReady: () => {
         const before = this.#lines.get(url);
         this.#lines.set(url, line);

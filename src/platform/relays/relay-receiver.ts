@@ -13,7 +13,7 @@ import {
   encodeRelayAnswer,
   type RelayAnswer,
   type RelayHead,
-  relayHeadBytes,
+  relayHeadLength,
   relayProtocol,
 } from '../../protocol/relay-frame.ts';
 import { routes } from '../../protocol/routes.ts';
@@ -75,6 +75,7 @@ export class RelayReceiver {
       'connection: Upgrade',
       `upgrade: ${relayProtocol}`,
       `${headerNames.relays}: ${token}`,
+      `${headerNames.midstates}: accepted`,
       ...(ticket === undefined ? [] : [`${headerNames.ticket}: ${ticket}`]),
     ];
     this.#socket.write(`${lines.join('\r\n')}${greetingEnd}`);
@@ -102,7 +103,7 @@ export class RelayReceiver {
       case 'greeting':
         return this.#small.subarray(state.at);
       case 'head':
-        return this.#small.subarray(state.at, relayHeadBytes);
+        return this.#small.subarray(state.at, relayHeadLength(this.#small.subarray(0, state.at)));
       case 'waiting':
         return this.#small.subarray(0, Math.min(this.#small.length, state.head.bodyBytes));
       case 'body':
@@ -139,10 +140,11 @@ export class RelayReceiver {
 
   #takeHead(state: Extract<State, { kind: 'head' }>, length: number): boolean {
     state.at += length;
-    if (state.at < relayHeadBytes) return true;
+    const bytes = this.#small.subarray(0, state.at);
+    if (state.at < relayHeadLength(bytes)) return true;
     let head: RelayHead;
     try {
-      head = decodeRelayHead(this.#small.subarray(0, relayHeadBytes));
+      head = decodeRelayHead(bytes);
     } catch (error) {
       if (error instanceof DecodeError) return this.#refuse(messageOf(error));
       throw error;

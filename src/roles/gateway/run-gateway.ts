@@ -5,7 +5,8 @@ import { createServingClient } from '../../client/offshore-client.ts';
 import { RecentBodies } from '../../client/shared/recent-bodies.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { GatewayOptions } from '../../config/core/role-options.ts';
-import { hashPool } from '../../platform/hash-pool.ts';
+import { fingerprintHasher } from '../../platform/hashing/fingerprint-hasher.ts';
+import { nodeHasher } from '../../platform/hashing/node-hasher.ts';
 import { httpSend } from '../../platform/http-send.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
@@ -37,7 +38,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const lifecycle = new Lifecycle({ clock });
   const identity = openIdentity(options, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
-  const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', fingerprintHasher(nodeHasher()), (each) => each.close());
   const cluster = new ClusterIdentity();
   const serving = { clock, rng, hasher, sha256: sha256Of, log, recentBodies: new RecentBodies({ clock }) };
   const clientOn = (send: Send): RemoteFiles => createServingClient({ trackers }, { ...serving, send, identity: cluster });

@@ -5,7 +5,8 @@ import type { IncomingMessage } from 'node:http';
 import { OffshoreError } from '../../base/errors.ts';
 import type { S3Options } from '../../config/core/role-options.ts';
 import { healthy, unhealthy } from '../../observe/health.ts';
-import { hashPool } from '../../platform/hash-pool.ts';
+import { fingerprintHasher } from '../../platform/hashing/fingerprint-hasher.ts';
+import { nodeHasher } from '../../platform/hashing/node-hasher.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { routes } from '../../protocol/routes.ts';
 import { splitAt } from '../../s3/core/request.ts';
@@ -31,7 +32,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   }
   const lifecycle = new Lifecycle({ clock });
   const access = lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
-  const hasher = lifecycle.own('hash pool', hashPool(), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', fingerprintHasher(nodeHasher()), (each) => each.close());
   const cluster = lifecycle.own('clients', new ClusterForS3(options, { ...deps, access, hasher }), (each) =>
     each.close(),
   );

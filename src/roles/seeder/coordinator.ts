@@ -13,6 +13,7 @@ import type { ChunkKey } from '../../model/chunk.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
 import { formatStorageClass, fromClassCode, minDurable, type ClassCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames } from '../../protocol/headers.ts';
+import { midstatesHeader } from '../../protocol/midstates.ts';
 import { fromProblemAnswer } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { encodePack, type StoredChunk } from '../../protocol/seeder-api.ts';
@@ -288,9 +289,10 @@ export class Coordinator {
   async #sendOne(target: SeederInfo, body: ChunkToStore, request: WriteRequest): Promise<Answer> {
     const { known, stamp, reach } = request;
     const { key, blockCrcs, parts } = body;
+    const midstates = this.#hasher.midstatesOf?.(key.chunk);
     try {
       const line = this.#relays?.to(target.url);
-      if (line !== undefined) return await line.send({ key, known, stamp, blockCrcs, ...(reach === undefined ? {} : { reach }) }, parts, this.#stopping);
+      if (line !== undefined) return await line.send({ key, known, stamp, blockCrcs, midstates, ...(reach === undefined ? {} : { reach }) }, parts, this.#stopping);
     } catch (error) {
       if (!isOffshoreError(error, 'unreachable')) throw error;
     }
@@ -301,7 +303,8 @@ export class Coordinator {
     const storageClass = fromClassCode(request.classCode);
     const params = { class: formatStorageClass(storageClass), chunk: key.chunk };
     const query = storageClass.kind === 'copies' ? {} : { shard: key.shard };
-    return { to: target.url, method: 'PUT', path: pathTo('putChunk', params, query), body: parts, headers: this.#headers(target, request) };
+    const headers = { ...this.#headers(target, request), ...midstatesHeader(this.#hasher.midstatesOf?.(key.chunk)) };
+    return { to: target.url, method: 'PUT', path: pathTo('putChunk', params, query), body: parts, headers };
   }
 
   #packed(target: SeederInfo, group: readonly Relay[], request: WriteRequest): Message {

@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os';
 import type { SeederOptions } from '../../config/core/role-options.ts';
-import { hashPool } from '../../platform/hash-pool.ts';
+import { nodeHasher } from '../../platform/hashing/node-hasher.ts';
 import { startHttpServer } from '../../platform/http-server.ts';
 import { Lifecycle } from '../../platform/lifecycle.ts';
 import { drawIncarnation, sha256Of } from '../../platform/node-crypto.ts';
@@ -24,7 +24,7 @@ export async function runSeeder(options: SeederOptions, deps: RoleDeps): Promise
   const { clock, log } = deps;
   const lifecycle = new Lifecycle({ clock });
   const files = nodeFileIo();
-  const hasher = lifecycle.own('hash pool', hashPool({ reservedCores: 1 }), (each) => each.close());
+  const hasher = lifecycle.own('hash pool', nodeHasher({ reservedCores: 1 }), (each) => each.close());
   const identity = NodeIdentity.open({ folder: options.data, role: 'seeder', name: options.id, invitation: options.invitation }, deps);
   const access = identity && lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
   const dialer = access?.dialer;

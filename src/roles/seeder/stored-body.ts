@@ -39,14 +39,14 @@ export interface ProvedBody {
 }
 
 /** Hashes a body and compares it with what its key says: the chunk with its name, a shard with its seal. Throws `chunk-mismatch`. */
-export async function mustBeBody(bytes: Uint8Array, key: ChunkKey, hasher: ChunkHasher): Promise<ProvedBody> {
+export async function mustBeBody(bytes: Uint8Array, key: ChunkKey, hasher: ChunkHasher, midstates?: Uint8Array): Promise<ProvedBody> {
   const code = fromClassCode(key.classCode);
   const shard = code.kind === 'ec' ? openShard(bytes, code) : undefined;
   if (shard?.shard === key.shard) {
     const { chunk: sha256, blockCrcs } = await hasher.hash(shard.data);
     if (sha256 === shard.sha256) return { blockCrcs: withSeal(blockCrcs, shard.data.length, bytes.subarray(shard.data.length)), provedBy: 'seal' };
   }
-  const { chunk, blockCrcs } = await hasher.hash(bytes);
+  const { chunk, blockCrcs } = await hasher.hash(bytes, midstates);
   if (chunk !== key.chunk) throw new OffshoreError('chunk-mismatch', { expected: key.chunk, actual: chunk, ...(shard === undefined ? {} : { shard: shard.shard }) });
   return { blockCrcs, provedBy: 'name' };
 }

@@ -89,7 +89,7 @@ export const chunkBugs: readonly PlantedBug[] = [
   {
     id: 'relays-are-believed', what: 'A seeder stores what is relayed to it without comparing it with the name of the chunk.',
     file: 'src/roles/seeder/api/chunks.ts',
-    find: 'await mustBeBody(bytes, key, deps.hasher);',
+    find: 'await mustBeBody(bytes, key, deps.hasher, midstates);',
     replace: "{ ...(await deps.hasher.hash(bytes)), provedBy: 'name' as string };",
     detectors: ['src/roles/seeder/api/planted-bytes.test.ts'],
   },

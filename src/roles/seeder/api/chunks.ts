@@ -14,6 +14,7 @@ import { parseChunkId, type ChunkKey } from '../../../model/chunk.ts';
 import { listsOf } from '../../../model/layout.ts';
 import { classCode, fromClassCode, neededOf, parseStorageClass, slotsOf, type ClassCode } from '../../../model/storage-class.ts';
 import { bytesType, formatCrcs, headerNames } from '../../../protocol/headers.ts';
+import { parseMidstates } from '../../../protocol/midstates.ts';
 import { decodePack, encodePack, type PackedChunk, readChunksRequest, type StoredChunk, type TouchAnswer, touchRequest } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkToStore } from '../../../storage/chunks/chunk-store.ts';
 import { sameCrcs } from '../../../storage/chunks/chunk-tasks.ts';
@@ -33,9 +34,10 @@ export interface ChunkApiDeps {
   readonly invited?: (text: string) => void;
 }
 
-/** `blockCrcs`: what the sender says they are. */
-export interface RelayedBody extends PackedChunk {
+/** `blockCrcs`, `midstates`: what the sender says they are. */
+export interface SentBody extends PackedChunk {
   readonly blockCrcs?: Uint32Array;
+  readonly midstates?: Uint8Array | undefined;
 }
 
 export function mountChunkApi(app: Hono, deps: ChunkApiDeps): void {
@@ -54,7 +56,8 @@ async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Pr
   const bytes = await readBody(c, limits.chunkBytesMax, signal, 'pooled');
   const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(bytes) }, shard };
   if (bytes.length === 0) throw new OffshoreError('bad-request', { field: 'body', problem: 'a chunk has at least one byte' });
-  const [stored] = await writeFor([{ chunk: name.chunk, bytes }], to, c, deps, signal);
+  const midstates = parseMidstates(c.req.header(headerNames.midstates));
+  const [stored] = await writeFor([{ chunk: name.chunk, bytes, midstates }], to, c, deps, signal);
   return answerJson(c, stored, 201);
 }
 
@@ -86,7 +89,7 @@ export function senderOf(c: Context): Sender {
 }
 
 /** Charges the chunks of a client to its user. */
-async function writeFor(packed: readonly PackedChunk[], to: WriteTo, c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
+async function writeFor(packed: readonly SentBody[], to: WriteTo, c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
   const { classCode: code, known } = to.request;
   const sender = senderOf(c);
   if (relayOf(c) === 'none' && sender === undefined) return write(packed, to, c, deps, signal);
@@ -103,7 +106,7 @@ async function writeFor(packed: readonly PackedChunk[], to: WriteTo, c: Context,
 }
 
 /** A client sends whole chunks, to be compared with their names, cut and relayed. */
-async function write(packed: readonly PackedChunk[], to: WriteTo, c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
+async function write(packed: readonly SentBody[], to: WriteTo, c: Context, deps: ChunkApiDeps, signal: AbortSignal): Promise<readonly StoredChunk[]> {
   const { request } = to;
   const { classCode: code, stamp } = request;
   if (relayOf(c) === 'none') {
@@ -113,21 +116,21 @@ async function write(packed: readonly PackedChunk[], to: WriteTo, c: Context, de
     if (invitation !== undefined) deps.invited?.(invitation);
     return stored;
   }
-  const whole = await Promise.all(packed.map(async ({ chunk, bytes }): Promise<ChunkToStore> =>
-    ({ key: { classCode: code, chunk, shard: 0 }, parts: [bytes], blockCrcs: await mustBeChunk(bytes, chunk, deps.hasher), stamp })));
+  const whole = await Promise.all(packed.map(async (sent): Promise<ChunkToStore> =>
+    ({ key: { classCode: code, chunk: sent.chunk, shard: 0 }, parts: [sent.bytes], blockCrcs: await mustBeChunk(sent, deps.hasher), stamp })));
   return deps.station().coordinator.storeAndRelay(whole, request, signal);
 }
 
 /** A coordinator sends each seeder its own part, which the layout tells as well as the request. Reads the bodies until it settles, and not later. */
 export async function storeRelayed(
-  relayed: readonly RelayedBody[], { request, shard }: WriteTo, deps: { readonly station: () => Pick<Station, 'store' | 'coordinator'>; readonly hasher: ChunkHasher }, signal: AbortSignal,
+  relayed: readonly SentBody[], { request, shard }: WriteTo, deps: { readonly station: () => Pick<Station, 'store' | 'coordinator'>; readonly hasher: ChunkHasher }, signal: AbortSignal,
 ): Promise<readonly StoredChunk[]> {
   const { coordinator } = deps.station();
   const { classCode: code, stamp, known } = request;
-  const parts = await Promise.all(relayed.map(async ({ chunk, bytes, blockCrcs: sentCrcs }): Promise<ChunkToStore> => {
+  const parts = await Promise.all(relayed.map(async ({ chunk, bytes, blockCrcs: sentCrcs, midstates }): Promise<ChunkToStore> => {
     const key: ChunkKey = { classCode: code, chunk, shard: await coordinator.shardHere({ classCode: code, chunk }, known, signal) };
     if (shard !== undefined && shard !== key.shard) throw new OffshoreError('layout-changed', { chunk, shard: key.shard });
-    const { blockCrcs, provedBy } = await mustBeBody(bytes, key, deps.hasher);
+    const { blockCrcs, provedBy } = await mustBeBody(bytes, key, deps.hasher, midstates);
     // A seal does not cover itself.
     if (sentCrcs !== undefined && !sameCrcs(sentCrcs, blockCrcs)) throw new OffshoreError('chunk-mismatch', { chunk, shard: key.shard, problem: 'checksums' });
     // The chunk itself also proves what its shard is.
@@ -144,8 +147,8 @@ function relayOf(c: Context): 'all' | 'none' {
   return relay;
 }
 
-async function mustBeChunk(bytes: Uint8Array, chunk: ChunkId, hasher: ChunkHasher): Promise<Uint32Array> {
-  const hashed = await hasher.hash(bytes);
+async function mustBeChunk({ chunk, bytes, midstates }: SentBody, hasher: ChunkHasher): Promise<Uint32Array> {
+  const hashed = await hasher.hash(bytes, midstates);
   if (hashed.chunk !== chunk) throw new OffshoreError('chunk-mismatch', { expected: chunk, actual: hashed.chunk });
   return hashed.blockCrcs;
 }

@@ -98,7 +98,7 @@ export class RelayIntake {
   }
 
   async #tryToStore(
-    { key, known, stamp, reach, blockCrcs }: RelayHead,
+    { key, known, stamp, reach, blockCrcs, midstates }: RelayHead,
     body: Uint8Array,
   ): Promise<Omit<RelayAnswer, 'request'>> {
     const { log } = this.#deps;
@@ -106,7 +106,7 @@ export class RelayIntake {
       const station = this.#deps.station();
       if (!station.isOpen()) throw new OffshoreError('starting');
       const request = { classCode: key.classCode, known, stamp, ...(reach === undefined ? {} : { reach }) };
-      const relayed = [{ chunk: key.chunk, bytes: body, blockCrcs }];
+      const relayed = [{ chunk: key.chunk, bytes: body, blockCrcs, midstates }];
       await station.pace.serve(() =>
         storeRelayed(relayed, { request, shard: key.shard }, this.#deps, this.#stopping.signal),
       );

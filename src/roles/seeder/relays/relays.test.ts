@@ -43,6 +43,8 @@ interface Fault {
 class Wire {
   fault: Fault | undefined;
   connections = 0;
+  /** The seeder that dials seems to be of an earlier release. */
+  hidesMidstates = false;
   #server: Server | undefined;
   readonly #sockets = new Set<Socket>();
 
@@ -56,7 +58,10 @@ class Wire {
         socket.on('error', () => undefined);
         socket.on('close', () => [near, far].forEach((each) => void each.destroy()));
       }
-      near.pipe(far);
+      near.on('data', (bytes: Buffer) => {
+        const hidden = bytes.toString('latin1').replace('offshore-midstates: accepted\r\n', '');
+        far.write(this.hidesMidstates ? Buffer.from(hidden, 'latin1') : bytes);
+      });
       far.on('data', (bytes: Buffer) => {
         const { fault } = this;
         const at = fault === undefined ? Infinity : fault.after - passed;
@@ -189,6 +194,29 @@ test('after a first relay by HTTP chunks come in frames, and are stored as they 
     assert.is(byHttp(), before);
     assert.is(freed(), bodies.length);
   }));
+
+test('midstates reach the seeder by HTTP and in frames, but no frame brings them to one that does not accept them', async () => {
+  const midstates = Uint8Array.from({ length: limits.midstatesBytes }, (_, i) => i);
+  const received: (Uint8Array | undefined)[] = [];
+  const { hash } = plainHasher;
+  plainHasher.midstatesOf = () => midstates;
+  plainHasher.hash = (bytes, sent) => {
+    received.push(sent && Uint8Array.from(sent));
+    return hash(bytes);
+  };
+  await onStage(async ({ two, wire, lines, store, byHttp, dialAgain }) => {
+    await store(bodyOf(2));
+    wire.hidesMidstates = true;
+    lines.to('http://s2')?.close();
+    await until('the connection has ended', () => lines.to('http://s2') === undefined);
+    await dialAgain();
+    await store(bodyOf(3));
+
+    assert.equal([received, byHttp()], [[midstates, midstates, midstates, undefined], 2]);
+    for (const body of [bodyOf(2), bodyOf(3)])
+      assert.equal(new Uint8Array(await two.store.read(keyOf(body))), body.bytes);
+  }).finally(() => Object.assign(plainHasher, { hash, midstatesOf: undefined }));
+});
 
 test('a frame is answered only when its chunk is durable', () =>
   onStage(async ({ two, store }) => {

@@ -1,0 +1,46 @@
+// Recognizes a chunk that this process has hashed before by a keyed fingerprint, which costs a fraction of SHA-256.
+// Neither the key nor a fingerprint leaves the process, so a seeder cannot make other bytes fit (docs/decisions/0295).
+
+import { createCipheriv, randomBytes } from 'node:crypto';
+import type { ChunkId } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { HashPool } from '../hash-pool.ts';
+import { RecentChunks } from './recent-chunks.ts';
+
+export function fingerprintHasher(pool: HashPool): HashPool {
+  const [key, nonce] = [randomBytes(32), randomBytes(12)];
+  const known = new RecentChunks<string>(limits.fingerprintsKeptMax);
+
+  /** Poly1305. One nonce serves for all, because no tag is revealed. */
+  function fingerprintOf(bytes: Uint8Array): string {
+    const cipher = createCipheriv('chacha20-poly1305', key, nonce, { authTagLength: 16 });
+    cipher.setAAD(bytes, { plaintextLength: 0 }).final();
+    return cipher.getAuthTag().toString('latin1');
+  }
+
+  function remember(chunk: ChunkId, bytes: Uint8Array): void {
+    if (bytes.length >= limits.largeHashBytesMin) known.set(chunk, fingerprintOf(bytes));
+  }
+
+  return {
+    name: async (bytes) => {
+      const chunk = await pool.name(bytes);
+      remember(chunk, bytes);
+      return chunk;
+    },
+    nameOwned: async (bytes, expected) => {
+      const fingerprint = expected && known.get(expected);
+      if (expected !== undefined && fingerprint !== undefined && fingerprint === fingerprintOf(bytes)) {
+        known.set(expected, fingerprint);
+        return { chunk: expected, bytes };
+      }
+      const named = await pool.nameOwned(bytes);
+      remember(named.chunk, named.bytes);
+      return named;
+    },
+    hash: (bytes, midstates) => pool.hash(bytes, midstates),
+    checksums: (bytes) => pool.checksums(bytes),
+    midstatesOf: (chunk) => pool.midstatesOf?.(chunk),
+    close: () => pool.close(),
+  };
+}

@@ -1,0 +1,83 @@
+// Hashing in lanes gives the SHA-256 of the bytes, whatever midstates come with them.
+
+import { createHash, randomBytes } from 'node:crypto';
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../base/limits.ts';
+import { hashInline, hashPool } from '../hash-pool.ts';
+import { laneHasher } from './lane-hasher.ts';
+import { Sha256Lanes } from './sha256-lanes.ts';
+
+const hasLanes =
+  process.platform === 'linux' && process.arch === 'x64' && !process.config.variables.node_shared_openssl;
+const testLanes = hasLanes ? test : test.skip;
+const open = () => new Sha256Lanes(createRequire(resolve('package.json'))('koffi'));
+const sha256 = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex');
+
+function flipped(bytes: Uint8Array, at: number): Uint8Array {
+  const copy = Uint8Array.from(bytes);
+  copy[at] = (copy[at] as number) ^ 1;
+  return copy;
+}
+
+testLanes('both ways give the SHA-256, at any length and alignment', async () => {
+  const lanes = open();
+  for (const length of [512, 513, 567, 568, 576, 1023, 1024, 300_001, limits.chunkBytesMax - 1, limits.chunkBytesMax]) {
+    const bytes = randomBytes(length + 3).subarray(3);
+    const { chunk, midstates } = await lanes.hash(bytes);
+
+    assert.equal([chunk, await lanes.hashFrom(bytes, midstates)], [sha256(bytes), sha256(bytes)], `${length} bytes`);
+  }
+});
+
+testLanes('a changed byte in any segment, or in any midstate, never gives the name of the chunk', async () => {
+  const lanes = open();
+  const bytes = randomBytes(8 * 128 + 40);
+  const { midstates } = await lanes.hash(bytes);
+
+  for (let at = 0; at < bytes.length; at += 1) {
+    const wrong = flipped(bytes, at);
+    assert.is(await lanes.hashFrom(wrong, midstates), at < 7 * 128 ? undefined : sha256(wrong), `byte ${at}`);
+  }
+  for (let at = 0; at < midstates.length; at += 1)
+    assert.is(await lanes.hashFrom(bytes, flipped(midstates, at)), undefined, `midstate byte ${at}`);
+  assert.is(await lanes.hashFrom(bytes, midstates.subarray(1)), undefined);
+});
+
+testLanes('a receiver hashes sequentially only without the right midstates, and passes the right ones on', async () => {
+  const lanes = open();
+  const hash = lanes.hash.bind(lanes);
+  let sequential = 0;
+  lanes.hash = (bytes) => {
+    sequential += 1;
+    return hash(bytes);
+  };
+  const bytes = randomBytes(1_000_001);
+  const sender = laneHasher(hashPool(), open(), 1);
+  const right = sender.midstatesOf(await sender.name(bytes)) as Uint8Array;
+
+  for (const [sent, expected] of [
+    [right, 0],
+    [flipped(right, 100), 1],
+    [undefined, 1],
+  ] as const) {
+    const receiver = laneHasher(hashPool(), lanes, 1);
+    sequential = 0;
+    const hashed = await receiver.hash(bytes, sent);
+
+    assert.equal([hashed, sequential, receiver.midstatesOf(hashed.chunk)], [hashInline(bytes), expected, right]);
+  }
+});
+
+testLanes('hashes that wait fail as aborted when the hasher is closed', async () => {
+  const hasher = laneHasher(hashPool(), open(), 1);
+  const bytes = randomBytes(limits.largeHashBytesMin);
+  const results = Promise.all([1, 2].map(() => hasher.name(bytes).catch(({ code }) => code)));
+  await hasher.close();
+
+  assert.equal(await results, [sha256(bytes), 'aborted']);
+});
+
+test.run();

@@ -1,0 +1,95 @@
+// SHA-256 of one body in eight vector lanes. A hash is sequential, but with its state at seven points, its midstates, the
+// eight segments can be hashed side by side and each end compared with the next start (docs/decisions/0295).
+
+import { promisify } from 'node:util';
+import { equalBytes, toHex } from '../../base/bytes.ts';
+import type { ChunkId } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import type { Ffi } from '../bundled-file.ts';
+
+const lanes = 8;
+const stateWords = 8;
+const blockBytes = 64;
+/** OpenSSL's `SHA256_CTX`: the state, the count of bits in two words, a partial block, and two lengths. */
+const contextWords = 28;
+
+type Call = (...values: readonly unknown[]) => unknown;
+
+/** Calls the OpenSSL inside Node.js, on libuv's threads. The bytes must not change until a call settles. */
+export class Sha256Lanes {
+  readonly #addressOf: Ffi['address'];
+  readonly #init: Call;
+  readonly #update: Call;
+  readonly #final: Call;
+  readonly #updateInThread: Call;
+  readonly #lanesInThread: Call;
+
+  /** Throws where Node.js does not export these functions. */
+  constructor(ffi: Ffi) {
+    const node = ffi.load(null);
+    const update = node.func('int SHA256_Update(void *, const void *, size_t)');
+    this.#addressOf = ffi.address;
+    this.#init = node.func('int SHA256_Init(void *)');
+    this.#update = update;
+    this.#final = node.func('int SHA256_Final(void *, void *)');
+    this.#updateInThread = promisify(update.async);
+    this.#lanesInThread = promisify(node.func('void sha256_multi_block(void *, const void *, int)').async);
+  }
+
+  /** Sequential, and as slow as any SHA-256. */
+  async hash(bytes: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly midstates: Uint8Array }> {
+    const segment = segmentBytes(bytes);
+    const context = this.#newContext();
+    const states = new Uint32Array((lanes - 1) * stateWords);
+    for (let lane = 0; lane < lanes; lane += 1) {
+      if (lane > 0) states.set(context.subarray(0, stateWords), (lane - 1) * stateWords);
+      await this.#updateInThread(context, bytes.subarray(lane * segment), segment);
+    }
+    return { chunk: this.#finish(context, bytes), midstates: new Uint8Array(states.buffer) };
+  }
+
+  /** The same hash in a third of the time. Undefined unless every midstate is right, so they need no trust. */
+  async hashFrom(bytes: Uint8Array, midstates: Uint8Array): Promise<ChunkId | undefined> {
+    const segment = segmentBytes(bytes);
+    if (midstates.length !== limits.midstatesBytes || segment === 0) return undefined;
+    const context = this.#newContext();
+    const starts = new Uint32Array(lanes * stateWords);
+    starts.set(context.subarray(0, stateWords));
+    new Uint8Array(starts.buffer).set(midstates, 4 * stateWords);
+    // For each lane, the address of its segment and the number of its blocks.
+    const inputs = new BigUint64Array(2 * lanes);
+    const address = this.#addressOf(bytes);
+    for (let lane = 0; lane < lanes; lane += 1)
+      inputs.set([address + BigInt(lane * segment), BigInt(segment / blockBytes)], 2 * lane);
+    const states = transpose(starts);
+    await this.#lanesInThread(states, inputs, lanes / 4);
+    const ends = transpose(states);
+    if (!equalBytes(new Uint8Array(ends.buffer, 0, midstates.length), midstates)) return undefined;
+    context.set([...ends.subarray(-stateWords), 8 * lanes * segment]);
+    return this.#finish(context, bytes);
+  }
+
+  #newContext(): Uint32Array {
+    const context = new Uint32Array(contextWords);
+    this.#init(context);
+    return context;
+  }
+
+  /** Adds what follows the last segment. */
+  #finish(context: Uint32Array, bytes: Uint8Array): ChunkId {
+    const rest = bytes.subarray(lanes * segmentBytes(bytes));
+    const digest = new Uint8Array(4 * stateWords);
+    this.#update(context, rest, rest.length);
+    this.#final(digest, context);
+    return toHex(digest) as ChunkId;
+  }
+}
+
+function segmentBytes({ length }: Uint8Array): number {
+  return Math.floor(length / (lanes * blockBytes)) * blockBytes;
+}
+
+/** OpenSSL keeps the first words of all lanes together, then the second ones. */
+function transpose(words: Uint32Array): Uint32Array {
+  return words.map((_, at) => words[(at % lanes) * stateWords + Math.floor(at / lanes)] ?? 0);
+}
