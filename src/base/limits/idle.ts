@@ -13,6 +13,9 @@ export const idleLimits = {
   heartbeatHoldGraceShare: 1 / 16,
   /** A new leader calls so many seeders at once. */
   seederWakesMax: 32,
+  /** A seeder that has had no news for so long checks for some only this often, instead of every second. */
+  idleSeederAfterMs: 30 * second,
+  idleSeederCheckMs: 5 * second,
   /** In quiet mode a seeder's duties look again after so long although nothing changed. */
   quietSafetyMs: 5 * minute,
   /** Quarantined chunks are checked for their age this many times within `quarantine`. */

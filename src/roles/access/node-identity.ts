@@ -61,6 +61,7 @@ export class NodeIdentity {
   readonly #log: Logger;
   readonly #privateKey: KeyObject;
   #certificate: NumberedCertificate;
+  #isLegacy: boolean | undefined;
   #context: SecureContext | undefined;
   #serverOptions: ReturnType<ServerTls['options']> | undefined;
 
@@ -137,7 +138,8 @@ export class NodeIdentity {
 
   /** An older release issued the certificate; it works between nodes, and is to be reissued for strict clients. */
   get hasLegacyCertificate(): boolean {
-    return !hasKeyIds(this.#certificate.pem);
+    this.#isLegacy ??= !hasKeyIds(this.#certificate.pem);
+    return this.#isLegacy;
   }
 
   /** The certificates that follow the node's own in its chain, in base64. */
@@ -157,6 +159,7 @@ export class NodeIdentity {
 
   certify(certificate: NumberedCertificate): void {
     this.#certificate = certificate;
+    this.#isLegacy = undefined;
     this.#context = undefined;
     this.#serverOptions = undefined;
     this.#save();

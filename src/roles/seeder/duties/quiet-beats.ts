@@ -1,5 +1,5 @@
 // A seeder's heartbeats in quiet mode. While it has nothing new to report it lets the leader hold the response, and it
-// gives up that wait within a second when something changes here.
+// gives up that wait when something changes here. The checks for that are most of an idle seeder's work.
 
 import { notNeeded, onAbort } from '../../../async/abort.ts';
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
@@ -10,7 +10,7 @@ import type { Heartbeat } from './heartbeat.ts';
 export interface QuietBeatsDeps {
   readonly heartbeat: Pick<Heartbeat, 'round' | 'news' | 'isQuiet'>;
   readonly clock: Clock;
-  /** Called once a second during a held heartbeat. */
+  /** Called at each check during a held heartbeat. */
   readonly onCheck: () => void;
 }
 
@@ -18,6 +18,10 @@ export class QuietBeats {
   readonly #deps: QuietBeatsDeps;
   /** Of the last heartbeat. */
   #sent: { readonly news: string; readonly atMs: number } | undefined;
+  /** Of the last heartbeat that was not held. */
+  #busyMs = 0;
+  /** During a held heartbeat with rare checks. */
+  #checkIn: ((ms: number) => void) | undefined;
 
   constructor(deps: QuietBeatsDeps) {
     this.#deps = deps;
@@ -29,15 +33,26 @@ export class QuietBeats {
     const before = this.#sent;
     const sent = { news: heartbeat.news(), atMs: clock.monotonicMs() };
     this.#sent = sent;
-    if (!heartbeat.isQuiet || before?.news !== sent.news) return heartbeat.round(signal);
+    if (!heartbeat.isQuiet || before?.news !== sent.news) {
+      this.#busyMs = sent.atMs;
+      return heartbeat.round(signal);
+    }
     const held = new AbortController();
     const off = onAbort(signal, () => held.abort(signal.reason));
+    const periodMs =
+      sent.atMs - this.#busyMs < limits.idleSeederAfterMs ? limits.heartbeatMs : limits.idleSeederCheckMs;
+    let cancel: CancelTimer | undefined;
+    const checkIn = (ms: number): void => {
+      cancel?.();
+      cancel = clock.schedule(ms, check);
+    };
     const check = (): void => {
-      cancel = clock.schedule(limits.heartbeatMs, check);
+      checkIn(periodMs);
       onCheck();
       if (this.#sent !== sent || heartbeat.news() !== sent.news) held.abort(notNeeded);
     };
-    let cancel: CancelTimer = clock.schedule(limits.heartbeatMs, check);
+    if (periodMs > limits.heartbeatMs) this.#checkIn = checkIn;
+    checkIn(periodMs);
     try {
       const beats = Math.max(1, Math.round((sent.atMs - before.atMs) / limits.heartbeatMs));
       return await heartbeat.round(held.signal, { beats });
@@ -45,13 +60,15 @@ export class QuietBeats {
       if (held.signal.aborted && !signal.aborted) return undefined;
       throw error;
     } finally {
-      cancel();
+      this.#checkIn = undefined;
+      cancel?.();
       off();
     }
   }
 
-  /** Ends a held heartbeat at the next check, by when it has reached the leader. The next one is not held. */
+  /** Ends a held heartbeat at the next check, within a second, by when it has reached the leader. The next one is not held. */
   interrupt(): void {
+    if (this.#sent !== undefined) this.#checkIn?.(limits.heartbeatMs);
     this.#sent = undefined;
   }
 }
