@@ -15,7 +15,7 @@ export interface ChunkHasher {
   name(bytes: Uint8Array): Promise<ChunkId>;
   /** Spares a copy where the caller has the only view of a buffer. That view may be detached; the returned one replaces it. `expected` only saves time. */
   nameOwned?(bytes: Uint8Array, expected?: ChunkId): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }>;
-  /** The checksums too, for whoever stores the chunk; a third more work. `midstates` only save time, and may be wrong. */
+  /** The checksums too, for a caller that stores the chunk; a third more work. `midstates` only save time, and may be wrong. */
   hash(bytes: Uint8Array, midstates?: Uint8Array): Promise<HashedChunk>;
   /** Of a chunk that was just hashed here. With them, its receiver can hash it in parallel (docs/decisions/0295). */
   midstatesOf?(chunk: ChunkId): Uint8Array | undefined;

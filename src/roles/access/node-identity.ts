@@ -5,6 +5,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import type { SecureContext } from 'node:tls';
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
+import { withLastResult } from '../../base/last-result.ts';
 import { type NodeRole, type Trust, isFront } from '../../model/access.ts';
 import { type Invitation, invitationString } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
@@ -61,7 +62,7 @@ export class NodeIdentity {
   readonly #log: Logger;
   readonly #privateKey: KeyObject;
   #certificate: NumberedCertificate;
-  #isLegacy: boolean | undefined;
+  readonly #hasKeyIds = withLastResult(hasKeyIds);
   #context: SecureContext | undefined;
   #serverOptions: ReturnType<ServerTls['options']> | undefined;
 
@@ -138,8 +139,7 @@ export class NodeIdentity {
 
   /** An older release issued the certificate; it works between nodes, and is to be reissued for strict clients. */
   get hasLegacyCertificate(): boolean {
-    this.#isLegacy ??= !hasKeyIds(this.#certificate.pem);
-    return this.#isLegacy;
+    return !this.#hasKeyIds(this.#certificate.pem);
   }
 
   /** The certificates that follow the node's own in its chain, in base64. */
@@ -159,7 +159,6 @@ export class NodeIdentity {
 
   certify(certificate: NumberedCertificate): void {
     this.#certificate = certificate;
-    this.#isLegacy = undefined;
     this.#context = undefined;
     this.#serverOptions = undefined;
     this.#save();
