@@ -1,7 +1,9 @@
+import { setImmediate } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mustExist } from '../base/assert.ts';
 import { limits, MiB } from '../base/limits.ts';
+import { collectGarbage } from '../platform/memory/garbage.ts';
 import { ChunkBuffers } from './chunk-buffers.ts';
 
 const take = (pool: ChunkBuffers, length: number) => mustExist(pool.take(length), 'this length is pooled');
@@ -34,13 +36,20 @@ test('a write returns only the array that was handed over, and no part of it', (
   assert.ok(take(pool, MiB).buffer === given.buffer);
 });
 
-test('free memory is bounded', () => {
+test('buffers beyond the bound are lent again until they are collected', async () => {
   const pool = new ChunkBuffers();
-  const takeMany = () => Array.from({ length: (2 * limits.pooledFreeBytesMax) / MiB }, () => take(pool, MiB));
-  const before = takeMany();
-  for (const bytes of before) pool.giveBack(bytes);
-  const reused = takeMany().filter(({ buffer }) => before.some((each) => each.buffer === buffer));
-  assert.is(reused.length * MiB, limits.pooledFreeBytesMax);
+  const count = (2 * limits.pooledFreeBytesMax) / MiB;
+  /** Returns how many buffers had been used before. */
+  const useMany = () => {
+    const taken = Array.from({ length: count }, () => take(pool, MiB));
+    const reused = taken.filter((bytes) => bytes[0] === 1).length;
+    for (const bytes of taken) pool.giveBack(bytes.fill(1, 0, 1));
+    return reused;
+  };
+  assert.equal([useMany(), useMany()], [0, count]);
+  await setImmediate();
+  collectGarbage('all');
+  assert.is(useMany() * MiB, limits.pooledFreeBytesMax);
 });
 
 test.run();

@@ -9,6 +9,8 @@ export class ChunkBuffers {
   /** By length, which is a power of two, and a little more for aligned ones. */
   readonly #free = new Map<number, ArrayBufferLike[]>();
   #freeBytes = 0;
+  /** Those beyond the bound. They take memory until they are collected, so they serve until then. */
+  readonly #surplus = new Map<number, WeakRef<ArrayBufferLike>[]>();
   readonly #lent = new WeakSet<ArrayBufferLike>();
   readonly #handedOver = new WeakSet<Uint8Array>();
   /** With `NODE_DEBUG=offshore-buffers`, as in the tests, a node overwrites what is returned, so that a late reader fails. */
@@ -31,12 +33,15 @@ export class ChunkBuffers {
 
   /** Nothing reads or writes any part of this buffer any more. Memory that is not from here is ignored. */
   giveBack({ buffer }: Uint8Array): void {
-    if (!this.#lent.delete(buffer) || this.#freeBytes + buffer.byteLength > limits.pooledFreeBytesMax) return;
+    if (!this.#lent.delete(buffer)) return;
     this.onReturn?.(new Uint8Array(buffer));
-    const free = this.#free.get(buffer.byteLength) ?? [];
-    free.push(buffer);
-    this.#free.set(buffer.byteLength, free);
-    this.#freeBytes += buffer.byteLength;
+    const size = buffer.byteLength;
+    if (this.#freeBytes + size > limits.pooledFreeBytesMax) {
+      push(this.#surplus, size, new WeakRef(buffer));
+    } else {
+      push(this.#free, size, buffer);
+      this.#freeBytes += size;
+    }
   }
 
   isLent({ buffer }: Uint8Array): boolean {
@@ -61,12 +66,15 @@ export class ChunkBuffers {
 
   releaseMemory(): void {
     this.#free.clear();
+    this.#surplus.clear();
     this.#freeBytes = 0;
   }
 
   #reuse(size: number): ArrayBufferLike | undefined {
-    const used = this.#free.get(size)?.pop();
+    let used = this.#free.get(size)?.pop();
     if (used !== undefined) this.#freeBytes -= size;
+    const surplus = this.#surplus.get(size) ?? [];
+    while (used === undefined && surplus.length > 0) used = surplus.pop()?.deref();
     return used;
   }
 
@@ -74,6 +82,12 @@ export class ChunkBuffers {
     this.#lent.add(buffer);
     return new Uint8Array(buffer, 0, length);
   }
+}
+
+function push<Item>(lists: Map<number, Item[]>, size: number, item: Item): void {
+  const list = lists.get(size) ?? [];
+  list.push(item);
+  lists.set(size, list);
 }
 
 function powerOfTwoFor(length: number): number {

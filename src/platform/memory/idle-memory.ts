@@ -37,7 +37,11 @@ function releaseGarbageUnderLoad(clock: Clock): void {
     leanBytes = Math.min(leanBytes, process.memoryUsage.rss());
     if (process.memoryUsage.rss() < leanBytes + limits.busyGrowthBytes) return;
     const { heapUsed, arrayBuffers } = process.memoryUsage();
-    if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) collectGarbage('all');
+    if (arrayBuffers >= limits.busyBufferBytesMin && heapUsed <= limits.busyHeapBytesMax) {
+      collectGarbage('all');
+      // V8 frees buffers on another thread, and the second collection waits for that.
+      collectGarbage('young');
+    }
     leanBytes = returnFreePages();
   }).observe({ type: 'gc' });
 }
