@@ -3,17 +3,11 @@
 
 import { mustExist } from '../base/assert.ts';
 import { KiB } from '../base/limits.ts';
+import { instantiate } from '../base/wasm.ts';
 import type { Row } from './core/code-matrix.ts';
 import { type Combine, combinePlain } from './core/combine-plain.ts';
 import { multiply } from './core/field.ts';
 import { wasm } from './multiply-add.wat';
-
-/** What is used of the global, which the types of Node leave out. */
-declare const WebAssembly: undefined | {
-  readonly validate: (bytes: Uint8Array) => boolean;
-  readonly Module: new (bytes: Uint8Array) => object;
-  readonly Instance: new (module: object) => { readonly exports: unknown };
-};
 
 /** As multiply-add.wat exports them. */
 interface Kernel {
@@ -37,8 +31,8 @@ export const combine: Combine = (rows, sources, targets) => {
 
 /** Undefined where the processor, or an option of the process, does not allow it. */
 export function combineBySimd(): Combine | undefined {
-  if (typeof WebAssembly === 'undefined' || !WebAssembly.validate(wasm)) return undefined;
-  const kernel = new WebAssembly.Instance(new WebAssembly.Module(wasm)).exports as Kernel;
+  const kernel = instantiate<Kernel>(wasm);
+  if (kernel === undefined) return undefined;
   const memory = new Uint8Array(kernel.memory.buffer);
   for (let factor = 0; factor < 256; factor += 1) {
     for (let half = 0; half < 16; half += 1) {

@@ -6,7 +6,6 @@
 import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
-import { crc32 } from 'node:zlib';
 import { chunkBuffers } from '../async/chunk-buffers.ts';
 import { registerSpareMemory } from '../async/spare-memory.ts';
 import { mustExist } from '../base/assert.ts';
@@ -15,6 +14,7 @@ import type { ChunkId } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { ChunkHasher, HashedChunk } from '../erasure/chunk-hasher.ts';
 import { expectBodies } from './expect-bodies.ts';
+import { blockCrc } from './hashing/block-crc.ts';
 
 export interface HashPool extends Required<Omit<ChunkHasher, 'midstatesOf'>>, Pick<ChunkHasher, 'midstatesOf'> {
   /** Hashes that are under way fail as `aborted`. */
@@ -71,7 +71,7 @@ export function hashInline(bytes: Uint8Array): HashedChunk {
 
 function checksumsInline(bytes: Uint8Array): Uint32Array {
   const blockCrcs = new Uint32Array(Math.ceil(bytes.length / limits.blockBytes));
-  for (let i = 0; i < blockCrcs.length; i += 1) blockCrcs[i] = crc32(bytes.subarray(i * limits.blockBytes, (i + 1) * limits.blockBytes));
+  for (let i = 0; i < blockCrcs.length; i += 1) blockCrcs[i] = blockCrc(bytes.subarray(i * limits.blockBytes, (i + 1) * limits.blockBytes));
   return blockCrcs;
 }
 

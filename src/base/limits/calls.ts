@@ -116,4 +116,6 @@ export const callLimits = {
   deferredIndexRowsMax: 64,
   /** Long reads that a seeder remembers. One that is repeated goes through the page cache, and stays there. */
   directReadsRemembered: 1024,
+  /** After a part of a body this large, more of it has probably arrived, and is read straight into the body. */
+  readAheadPartBytesMin: 32 * KiB,
 } as const;

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { patternBytes } from '../../../test/support/fake-client.ts';
@@ -132,6 +133,42 @@ test('a frame may arrive byte by byte', () =>
     assert.match(String(await response), /PUT \/p.*body$/);
     socket.destroy();
   }));
+
+test('a large body ends where the next frame begins, also when both arrive at once', () => {
+  const bodies = [3_000_001, 40_000, 70_000, 500_000].map((length) => Buffer.from(patternBytes(length, length)));
+  const received: Uint8Array[] = [];
+  const handle = async (framed: FramedRequest) => {
+    // Meanwhile the socket buffers what it can.
+    await setTimeout(20);
+    received.push(await framed.readBody());
+    await framed.respond({ status: 200, headers: {}, body: [] });
+  };
+  return withServer(handle, async ({ server }) => {
+    const socket = await upgraded(server);
+    const frames = bodies.flatMap((body) => encodeRequest({ method: 'PUT', path: '/p', headers: {}, body: [body] }));
+    socket.write(Buffer.concat(frames));
+    for await (const _ of socket) if (received.length === bodies.length) break;
+    assert.equal(
+      received.map((body, at) => bodies[at]?.equals(body)),
+      [true, true, true, true],
+    );
+  });
+});
+
+test('a peer that resets the connection within a large body aborts its handler', async () => {
+  let read: Promise<unknown> | undefined;
+  await withServer(
+    (framed) => (read = framed.readBody().catch(({ code }) => code)),
+    async ({ server }) => {
+      const socket = await upgraded(server);
+      const frame = encodeRequest({ method: 'PUT', path: '/p', headers: {}, body: [new Uint8Array(1_000_000)] });
+      await new Promise((sent) => socket.write(Buffer.concat(frame).subarray(0, -1), sent));
+      while (read === undefined) await setTimeout(5);
+      socket.resetAndDestroy();
+      assert.is(await read, 'aborted');
+    },
+  );
+});
 
 test('a malformed frame closes its connection, and reaches no handler', async () => {
   const heads = ['', '{}', '["GET"]', '["BREW","/",{}]', '["GET","x",{}]', '["GET","/a b",{}]', '["GET","/",{"a":1}]'];

@@ -9,6 +9,7 @@ import { limits } from '../../base/limits.ts';
 import { encodeResponse, framePrefixBytes, parseRequestHead, type RequestHead } from '../../protocol/call-frame.ts';
 import type { Answer } from '../../protocol/send.ts';
 import { countSocketBuffer } from '../memory/garbage.ts';
+import { readArrived } from './read-arrived.ts';
 import { writeParts } from './write-parts.ts';
 
 export interface FramedRequest extends RequestHead {
@@ -94,6 +95,8 @@ export class FramedConnection {
       if (body !== undefined) this.#received.copy(body.bytes, body.bytes.length - current.missing, 0, taken);
       current.missing -= taken;
       this.#received = taken === this.#received.length ? nothing : this.#received.subarray(taken);
+      if (body !== undefined && current.missing > 0 && taken >= limits.readAheadPartBytesMin)
+        current.missing -= readArrived(this.#socket, body.bytes.subarray(-current.missing));
       if (current.missing === 0) current.body = undefined;
       if (current.missing === 0) body?.done(body.bytes);
     }

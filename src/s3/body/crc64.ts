@@ -1,18 +1,14 @@
 // CRC-64/NVME, the checksum that aws-cli sends by default. It runs in WebAssembly, which has numbers of 64 bits.
 
+import { mustExist } from '../../base/assert.ts';
 import { KiB } from '../../base/limits.ts';
+import { instantiate } from '../../base/wasm.ts';
 import { wasm } from './crc64.wat';
 
 interface Kernel {
   readonly memory: { readonly buffer: ArrayBuffer };
   update(crc: bigint, at: number, end: number): bigint;
 }
-
-/** What is used of the global, which the types of Node leave out. */
-declare const WebAssembly: {
-  readonly Module: new (bytes: Uint8Array) => object;
-  readonly Instance: new (module: object) => { readonly exports: unknown };
-};
 
 /** Reflected. */
 export const crc64Polynomial = 0x9a6c9329ac4bc9b5n;
@@ -35,7 +31,7 @@ export function crc64(bytes: Uint8Array, seed = 0n): bigint {
 }
 
 function start(): Kernel {
-  const made = new WebAssembly.Instance(new WebAssembly.Module(wasm)).exports as Kernel;
+  const made = mustExist(instantiate<Kernel>(wasm), 'CRC-64 needs WebAssembly');
   const tables = new DataView(made.memory.buffer);
   for (let byte = 0; byte < 256; byte += 1) {
     let crc = BigInt(byte);

@@ -1,0 +1,20 @@
+// Reads from an accepted socket straight into a buffer. Node offers that only for sockets that it dials; for the others
+// it allocates a buffer and emits an event for every 64 KiB (docs/decisions/0296).
+
+import { readSync } from 'node:fs';
+import type { Socket } from 'node:net';
+
+/**
+ * Takes what the kernel has received, without waiting, and returns the number of bytes. Errors and the end of the stream
+ * are left to the socket's events. Takes nothing with TLS, on Windows, or while the socket holds earlier bytes.
+ */
+export function readArrived(socket: Socket, into: Uint8Array): number {
+  const fd = (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
+  if (fd < 0 || 'encrypted' in socket || socket.readableLength > 0) return 0;
+  try {
+    return readSync(fd, into);
+  } catch {
+    // Mostly EAGAIN. After a reset, the socket's own next read finds the end of the stream.
+    return 0;
+  }
+}
