@@ -22,13 +22,14 @@ function flipped(bytes: Uint8Array, at: number): Uint8Array {
   return copy;
 }
 
-testLanes('both ways give the SHA-256, at any length and alignment', async () => {
+testLanes('all three ways give the SHA-256, at any length and alignment', async () => {
   const lanes = open();
   for (const length of [512, 513, 567, 568, 576, 1023, 1024, 300_001, limits.chunkBytesMax - 1, limits.chunkBytesMax]) {
     const bytes = randomBytes(length + 3).subarray(3);
     const { chunk, midstates } = await lanes.hash(bytes);
 
-    assert.equal([chunk, await lanes.hashFrom(bytes, midstates)], [sha256(bytes), sha256(bytes)], `${length} bytes`);
+    for (const name of [chunk, await lanes.name(bytes), await lanes.hashFrom(bytes, midstates)])
+      assert.is(name, sha256(bytes), `${length} bytes`);
   }
 });
 
@@ -68,6 +69,19 @@ testLanes('a receiver hashes sequentially only without the right midstates, and 
     const hashed = await receiver.hash(bytes, sent);
 
     assert.equal([hashed, sequential, receiver.midstatesOf(hashed.chunk)], [hashInline(bytes), expected, right]);
+  }
+});
+
+testLanes('a body of any size is hashed without a worker thread', async () => {
+  // A closed pool refuses whatever needs a thread.
+  const pool = hashPool();
+  await pool.close();
+  const hasher = laneHasher(pool, open(), 1);
+
+  for (const length of [limits.hashInlineBytesMax, limits.hashInlineBytesMax + 1, limits.largeHashBytesMin]) {
+    const bytes = randomBytes(length);
+    assert.equal(await hasher.hash(bytes), hashInline(bytes));
+    assert.is((await hasher.nameOwned(bytes)).chunk, sha256(bytes));
   }
 });
 

@@ -10,7 +10,7 @@ import type { HashPool } from '../hash-pool.ts';
 import { RecentChunks } from './recent-chunks.ts';
 import type { Sha256Lanes } from './sha256-lanes.ts';
 
-/** `pool` takes the small bodies. */
+/** `pool` takes the bodies that are too small for another thread. */
 export function laneHasher(
   pool: HashPool,
   lanes: Sha256Lanes,
@@ -19,9 +19,10 @@ export function laneHasher(
   const turns = new Semaphore({ permits: threads, waitersMax: limits.hashQueueMax });
   const closing = new AbortController();
   const known = new RecentChunks<Uint8Array>(limits.midstatesKeptMax);
-  const isSmall = (bytes: Uint8Array): boolean => bytes.length < limits.largeHashBytesMin;
+  const isSmall = (bytes: Uint8Array): boolean => bytes.length <= limits.hashInlineBytesMax;
 
   async function compute(bytes: Uint8Array, midstates?: Uint8Array): Promise<ChunkId> {
+    if (bytes.length < limits.largeHashBytesMin) return lanes.name(bytes);
     const chunk = midstates && (await lanes.hashFrom(bytes, midstates));
     const hashed = midstates && chunk ? { chunk, midstates } : await lanes.hash(bytes);
     known.set(hashed.chunk, hashed.midstates);

@@ -36,6 +36,13 @@ export class Sha256Lanes {
     this.#lanesInThread = promisify(node.func('void sha256_multi_block(void *, const void *, int)').async);
   }
 
+  /** Sequential, without midstates: one call instead of eight. */
+  async name(bytes: Uint8Array): Promise<ChunkId> {
+    const context = this.#newContext();
+    await this.#updateInThread(context, bytes, lanes * segmentBytes(bytes));
+    return this.#finish(context, bytes);
+  }
+
   /** Sequential, and as slow as any SHA-256. */
   async hash(bytes: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly midstates: Uint8Array }> {
     const segment = segmentBytes(bytes);
