@@ -68,6 +68,20 @@ export const inventoryRules: ChunkStoreRules = {
     assert.equal((await store.wanted(undefined, 10)).map(({ chunk }) => chunk), [otherAbsent.key.chunk]);
   },
 
+  'empty listings reach every chunk that is held or wanted, in either order': async ({ store }) => {
+    const chunks = Array.from({ length: 12 }, (_, i) => makeChunk(i + 1, 100));
+    const held = chunks.slice(0, 6);
+    await store.put(held.map((chunk) => toStore(chunk, 1)));
+    const partitions = Array.from({ length: 64 }, (_, partition) => partition);
+    for (const [round, order] of [partitions, partitions.toReversed()].entries()) {
+      await store.follow(feedPage(5 * round, 5 * round + 5, chunks.map((chunk) => [chunk, 'live'] as const)));
+      assert.is((await store.wanted(undefined, 20)).length, 6);
+      await store.relist(order.map((partition) => ({ classCode: copies3, partition, of: 64, index: at(10), chunks: [] })));
+      assert.equal(held.map(({ key }) => store.lookup(key)?.liveness), held.map(() => 'fresh'));
+      assert.equal(await store.wanted(undefined, 20), []);
+    }
+  },
+
   'a single slice can be listed: its neighbours of the same partition stay as they are': async ({ store }) => {
     const chunks = Array.from({ length: 20 }, (_, i) => makeChunk(i + 1, 100));
     const [first, second] = chunks as [TestChunk, TestChunk];

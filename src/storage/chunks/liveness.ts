@@ -3,12 +3,13 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { slicesOf, type ChunkKey } from '../../model/chunk.ts';
+import { sliceOf, slicesOf, type ChunkKey } from '../../model/chunk.ts';
 import type { FeedEvent, FeedPage } from '../../model/feed.ts';
 import { fromClassCode, slotsOf, type ClassCode } from '../../model/storage-class.ts';
 import type { ChunkIndex, HeldChunk } from './chunk-index.ts';
 import type { ShardOf, WholeListing } from './chunk-store.ts';
 import { slicesRange } from './core/index-codec.ts';
+import type { SliceRun } from './core/inventory.ts';
 import { restamped, type Mark } from './core/mark.ts';
 import type { IndexChange } from './index-change.ts';
 
@@ -50,8 +51,32 @@ function applyMark(change: IndexChange, key: ChunkKey, mark: Mark): void {
 
 /** In batches, each consistent in itself: interrupted, it is simply done again, because the caller's cursor has not moved. One flush for all: it costs more than a small listing. */
 export async function applyListings(index: ChunkIndex, listings: readonly WholeListing[], shardOf: ShardOf): Promise<void> {
-  for (const listing of listings) await applyListing(index, listing, shardOf);
-  await index.flush();
+  let unused: SliceRun | undefined;
+  let hasApplied = false;
+  for (const listing of listings) {
+    // A new class is a thousand empty partitions, and one read finds all that have no rows either.
+    if (listing.chunks.length === 0) {
+      const run = { classCode: listing.classCode, ...slicesOf(listing.partition, listing.of) };
+      if (unused === undefined || !covers(unused, run)) unused = await unusedFrom(index, run);
+      if (covers(unused, run)) continue;
+    }
+    await applyListing(index, listing, shardOf);
+    hasApplied = true;
+  }
+  if (hasApplied) await index.flush();
+}
+
+function covers(outer: SliceRun, inner: SliceRun): boolean {
+  return outer.classCode === inner.classCode && outer.first <= inner.first && inner.end <= outer.end;
+}
+
+/** The slices from `first` up to the next chunk that is held or wanted. */
+async function unusedFrom(index: ChunkIndex, { classCode, first }: SliceRun): Promise<SliceRun> {
+  const rest = { classCode, first, end: limits.slices };
+  const held = await index.heldPage(slicesRange('chunk', rest), undefined, 1);
+  const wanted = await index.wantedPage(slicesRange('wanted', rest), undefined, 1);
+  const next = [...held.map(({ key }) => key), ...wanted].map(({ chunk }) => sliceOf(chunk));
+  return { ...rest, end: Math.min(rest.end, ...next) };
 }
 
 async function applyListing(index: ChunkIndex, listing: WholeListing, shardOf: ShardOf): Promise<void> {

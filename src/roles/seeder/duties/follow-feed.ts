@@ -11,7 +11,7 @@ import { forEachLimit } from '../../../async/for-each-limit.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { PartitionRef } from '../../../protocol/heartbeat-api.ts';
-import type { ChunkStore, WholeListing } from '../../../storage/chunks/chunk-store.ts';
+import type { ChunkStore } from '../../../storage/chunks/chunk-store.ts';
 import { type LayoutView, shardIn } from '../layout-view.ts';
 import { type LedgerRow, partitionKey, type PartitionLedger } from '../partition-ledger.ts';
 import type { Trackers } from '../trackers.ts';
@@ -227,19 +227,8 @@ export class FeedFollower {
   }
 
   async #take(complete: readonly Listed[]): Promise<readonly LedgerRow[]> {
-    const telling: WholeListing[] = [];
-    for (const { own, index, chunks } of complete) {
-      const { classCode, partition, of } = own;
-      // A new class is a thousand empty partitions: applying them would cost a flush for nothing.
-      if (chunks.length > 0 || !(await this.#knowsNothingOf(own))) telling.push({ classCode, partition, of, index, chunks });
-    }
-    if (telling.length > 0) await this.#store.relist(telling);
+    await this.#store.relist(complete.map(({ own: { classCode, partition, of }, index, chunks }) => ({ classCode, partition, of, index, chunks })));
     return complete.map(({ own: { classCode, partition, of, since }, completeAt }) => ({ classCode, partition, of, since, completeAt }));
-  }
-
-  /** Nothing of it is held or wanted: an empty list changes nothing. */
-  async #knowsNothingOf(own: OwnPartition): Promise<boolean> {
-    return (await this.#store.held(own, undefined, 1)).length === 0 && (await this.#store.wanted(undefined, 1, own)).length === 0;
   }
 
   /** Up to `goal`; the length of a page says nothing, because events of other seeders' partitions were taken out of it. */
