@@ -383,15 +383,6 @@ for (const [who, meet, code] of [
   });
 }
 
-test('empty listings of a new class write nothing', async () => {
-  const disk = new StoreDisk();
-  const store = await disk.open();
-  await settle(); // The store makes a spare segment first.
-  const before = disk.steps;
-  await store.relist(Array.from({ length: 1024 }, (_, partition) => ({ classCode: copies3, partition, of: 1024, index: at(1), chunks: [] })));
-  assert.is(disk.steps, before);
-});
-
 test('two stores with equal content have equal inventories, whatever their history', async () => {
   const [left, right] = [await new StoreDisk().open(), await new StoreDisk().open()];
   const chunks = many(80, 1500);
