@@ -227,6 +227,7 @@ export class FeedFollower {
   }
 
   async #take(complete: readonly Listed[]): Promise<readonly LedgerRow[]> {
+    if (complete.length === 0) return [];
     await this.#store.relist(complete.map(({ own: { classCode, partition, of }, index, chunks }) => ({ classCode, partition, of, index, chunks })));
     return complete.map(({ own: { classCode, partition, of, since }, completeAt }) => ({ classCode, partition, of, since, completeAt }));
   }
