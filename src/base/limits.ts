@@ -601,7 +601,7 @@ export const limits = {
   /** Files from this size on have a journal while they are uploaded; how long one stays that nobody goes on with, and how much of one is read. */
   journalledBytesMin: 64 * MiB,
   journalAgeMsMax: 14 * day,
-  journalBytesMax: 256 * MiB,
+  uploadJournalBytesMax: 256 * MiB,
   /** How long a client waits between two requests for the same change of the trackers, and for a new tracker that stands still. */
   changePollMs: 200,
   catchUpStillMsMax: 1 * minute,

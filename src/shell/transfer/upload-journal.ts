@@ -50,7 +50,7 @@ export class UploadJournal implements ChunkMemory {
   }
 
   async #read(): Promise<readonly string[]> {
-    const text = await quietly(async () => ((await fs.stat(this.#path)).size > limits.journalBytesMax ? '' : fs.readFile(this.#path, 'latin1')));
+    const text = await quietly(async () => ((await fs.stat(this.#path)).size > limits.uploadJournalBytesMax ? '' : fs.readFile(this.#path, 'latin1')));
     return text?.split('\n') ?? [];
   }
 
