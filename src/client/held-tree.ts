@@ -48,15 +48,20 @@ export interface HeldTree {
   ): Promise<LogIndex>;
   /** False below format level 5. */
   readonly hasJournal: boolean;
-  /**
-   * Makes a record durable (`protocol/journal-record.ts`); an empty one clears the stream. The leader replays it when the lease ends, unless it is superseded:
-   * a record of `file` by the next publish of the file, any other by the next `tell`. If this throws, the record may have been appended all the same.
-   */
-  journal(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void>;
+  /** Another stream of the journal, for the next group or for one file. Nothing is sent yet. */
+  journalStream(): JournalStream;
   /** Leaves the journal to the leader once `before` has settled. The lease is silent from now on, and then lost. */
   forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void>;
   /** Gives it back, after everything was told. */
   release(): Promise<void>;
+}
+
+/** The leader replays its records when the lease ends, unless they are superseded: those of a file by its next publish, any others by the next `tell`. The stream must not be used after that. */
+export interface JournalStream {
+  /** Makes a record durable (`protocol/journal-record.ts`), one call at a time. If this throws, the record may have been appended all the same, and no other one may follow. */
+  append(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void>;
+  /** Removes the records of a group. */
+  clear(signal: AbortSignal): Promise<void>;
 }
 
 export interface FilePlace {

@@ -104,6 +104,8 @@ export interface JournalOperation {
   readonly top: Ino;
   readonly granted: LogIndex;
   readonly file?: JournaledFile;
+  /** The holder asks to send the stream's later records to witnesses. If it may, the outcome has a `version`. */
+  readonly witnessed?: true;
   readonly record: Uint8Array;
 }
 

@@ -23,6 +23,15 @@ export interface JournaledFile {
   readonly version: LogIndex;
 }
 
+/** A stream whose records after the first go to witnesses instead of the log. */
+export interface WitnessedStream {
+  readonly top: Ino;
+  /** Zero for the stream of the holder's next group. */
+  readonly file: Ino;
+  /** The entry with its first record. */
+  readonly opened: LogIndex;
+}
+
 /** The longest file with chunks of this size that can have a stream. */
 export function journalFileBytesMax(chunkBytes: number): number {
   return limits.journalFilePagesMax * limits.pageEntriesMax * chunkBytes;

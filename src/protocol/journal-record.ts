@@ -57,7 +57,7 @@ const change = struct<JournaledChange>({ operation, done, steps });
 export const fileRecord = codecOf(struct<FileRecord>({ mtimeMs: count(), steps }));
 export const groupRecord = codecOf(listOf(struct<GroupRecord[number]>({ id: count(), change: maybe(change) })));
 
-function codecOf<Value>(shape: Shape<Value>): RecordCodec<Value> {
+export function codecOf<Value>(shape: Shape<Value>): RecordCodec<Value> {
   return {
     encode: (record) => {
       const writer = new ByteWriter();

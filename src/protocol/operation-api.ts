@@ -142,6 +142,7 @@ const singles: KindsOf<WireSingleOperation> = {
     top: ino,
     granted: logIndex,
     file: v.exactOptional(objectOf<JournaledFile>({ path, ino, version: logIndex })),
+    witnessed: v.exactOptional(v.literal(true)),
     base64: v.pipe(v.string(), v.maxLength(4 * Math.ceil(limits.journalRecordBytesMax / 3))),
   },
   'take-back': { change: changeName, conflicts: v.picklist(['refuse', 'overrule']) },

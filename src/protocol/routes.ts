@@ -68,6 +68,8 @@ export const routes = {
   editLocks: { roles: tracker, who: users, method: 'GET', pattern: '/v1/edit-locks', about: 'The locks of WebDAV above, on and below `path`.' },
   consoleFolders: { roles: tracker, who: users, method: 'POST', pattern: '/v1/console-folders', about: 'Makes the folders for the uploads and thumbnails of the console, unless they are there; leader only.' },
   lease: { roles: tracker, who: users, method: 'GET', pattern: '/v1/lease', about: 'Whether the client that the header `offshore-holder` names still has its lease on the tree at the inode `top`: `held`, `recalled` or `gone`. Waits a while for anything but `held`.' },
+  witness: { roles: tracker, who: users, method: 'POST', pattern: '/v1/journals/witness', about: 'Stores one record of a witnessed stream on this tracker alone, for the client that the header `offshore-holder` names.' },
+  witnessed: { roles: tracker, who: trackers, method: 'POST', pattern: '/v1/journals/witnessed', about: 'The records that this tracker has of a stream that the leader has closed.' },
   discardJournals: { roles: tracker, who: root, method: 'POST', pattern: '/v1/journals/discard', about: 'Discards the journals of mounts that are waiting for their replay; leader only.' },
   layout: { roles: tracker, who: ['user', 'link', 's3-user', 'seeder'], method: 'GET', pattern: '/v1/layout', about: 'Layout and the stamp for writes; `known=N` answers without lists when nothing changed since version N. With `class` it also does what the next one does, for clients of 0.1.0: they name their protocol, which no web page can.' },
   openClass: { roles: tracker, who: files, method: 'POST', pattern: '/v1/layout', about: 'Gives a storage class its first lists, if it has none: `class`; leader only.' },

@@ -9,7 +9,7 @@ import type { LogIndex } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 import type { Rng } from '../base/rng.ts';
 import { randomInt } from '../base/rng.ts';
-import { headerNames, jsonType } from '../protocol/headers.ts';
+import { bytesType, headerNames, jsonType } from '../protocol/headers.ts';
 import { encodeJson } from '../protocol/json-body.ts';
 import { pathTo, type RouteName, routes } from '../protocol/routes.ts';
 import type { Answer, Headers, Message, Send } from '../protocol/send.ts';
@@ -44,6 +44,7 @@ interface Ask<Of extends Schema = Schema> {
 }
 
 const jsonHeaders: Headers = { [headerNames.contentType]: jsonType };
+const bytesHeaders: Headers = { [headerNames.contentType]: bytesType };
 
 const backoff: Backoff = { baseMs: 20, capMs: 250 };
 
@@ -133,6 +134,14 @@ export class TrackerClient {
   /** A request to the leader that does no harm when it arrives twice, also from a client of the past. */
   ask<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal, holdMs?: number): Promise<TypeOf<Of>> {
     return this.#run({ purpose: 'lead', route, query: {}, body: [encodeJson(body)], schema, holdMs, tried: new Set(), unsure: false }, signal);
+  }
+
+  /** One attempt at one tracker, with a binary body. */
+  async post<Of extends Schema>(url: string, route: RouteName, { body, schema, timeoutMs }: { readonly body: Uint8Array; readonly schema: Of; readonly timeoutMs: number }, signal: AbortSignal): Promise<TypeOf<Of>> {
+    const message: Message = { to: url, method: 'POST', path: pathTo(route), headers: { ...this.#identity.headers(), ...this.#holder, ...bytesHeaders }, body: [body] };
+    const answer = await sendWithin(message, timeoutMs, { send: this.#send, clock: this.#clock }, signal);
+    this.#identity.check(answer, url);
+    return mustParse(mustSucceed(answer, url), schema, url);
   }
 
   /** The holder of a lease commits large entries. A follower would have to apply them before it responds, and the leader has done so. */

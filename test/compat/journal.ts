@@ -1,16 +1,21 @@
-// Leaves a journal with both kinds of streams in the state, as a mount does that dies after `fsync`.
+// Leaves journals with all kinds of streams, as a mount does that dies after `fsync`.
 
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
 import type { LastingHolder } from './lasting-holder.ts';
 
 /** What the files must hold after the replay. */
-export const journaled = { '/journaled/moved': 'before\nand synced\n', '/journaled/new': 'synced\n'.repeat(300) };
+export const journaled = {
+  '/journaled/moved': 'before\nand synced\n',
+  '/journaled/new': 'synced\n'.repeat(300),
+  '/witnessed/before': 'before\nlogged\nwitnessed\n',
+};
+
+const write = (offset: number, text: string) => [{ kind: 'write', offset, bytes: Buffer.from(text) } as const];
 
 export async function leaveJournal(holder: LastingHolder): Promise<void> {
   const lease = await holder.take('/journaled');
   const wallMs = Date.now() as WallMillis;
-  const write = (offset: number, text: string) => [{ kind: 'write', offset, bytes: Buffer.from(text) } as const];
   const file = { path: '/journaled/before', ino: lease.next, version: await holder.tell(lease, 'before', wallMs) };
   await holder.journal(lease, {
     file,
@@ -25,4 +30,12 @@ export async function leaveJournal(holder: LastingHolder): Promise<void> {
     { id: 1, change: { operation: rename, done: { wallMs }, steps: [] } },
   ]);
   await holder.journal(lease, { record });
+}
+
+export async function leaveWitnessed(holder: LastingHolder): Promise<void> {
+  const lease = await holder.take('/witnessed');
+  const mtimeMs = Date.now() as WallMillis;
+  const file = { path: '/witnessed/before', ino: lease.next, version: await holder.tell(lease, 'before', mtimeMs) };
+  const record = (offset: number, text: string) => fileRecord.encode({ mtimeMs, steps: write(offset, text) });
+  await holder.witness(lease, file, [record(7, 'logged\n'), record(14, 'witnessed\n')]);
 }

@@ -4,8 +4,10 @@
 import { mustExist } from '../../src/base/assert.ts';
 import type { Ino, LogIndex, WallMillis } from '../../src/base/ids.ts';
 import { randomId } from '../../src/base/random-id.ts';
+import { Witnesses } from '../../src/client/trees/witnesses.ts';
 import { ClientSession } from '../../src/client/wire/session.ts';
 import type { JournalOperation, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
+import type { JournaledFile } from '../../src/model/tree-lease.ts';
 import type { HttpSend } from '../../src/platform/http-send.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { nodeRng } from '../../src/platform/node-rng.ts';
@@ -65,6 +67,13 @@ export class LastingHolder {
 
   async journal({ top, granted }: StoredLease, append: Pick<JournalOperation, 'file' | 'record'>): Promise<void> {
     await this.#must({ kind: 'journal', top, granted, ...append });
+  }
+
+  /** The first record opens a witnessed stream, and the second goes to the tracker as its witness. */
+  async witness({ top, granted }: StoredLease, file: JournaledFile, records: [Uint8Array, Uint8Array]): Promise<void> {
+    const { index } = await this.#must({ kind: 'journal', top, granted, file, record: records[0], witnessed: true });
+    const witnesses = new Witnesses({ trackers: this.#trackers, clock: nodeClock });
+    await witnesses.store({ top, file: file.ino, opened: index, number: 1, record: records[1] }, signal);
   }
 
   async renew({ top, granted }: StoredLease): Promise<void> {

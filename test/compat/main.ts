@@ -8,7 +8,7 @@ import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { withCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { fixturesFolder, pack, partsOf, shape } from './fixture.ts';
-import { journaled, leaveJournal } from './journal.ts';
+import { journaled, leaveJournal, leaveWitnessed } from './journal.ts';
 import { LastingHolder } from './lasting-holder.ts';
 import { fillBucket, fillDenyingBucket } from './bucket.ts';
 
@@ -136,8 +136,10 @@ await withCluster({ ...shape, s3: 1 }, async (cluster) => {
   const leases = [await holder.take('/held'), await holder.take('/left')];
   for (const lease of leases) await holder.tell(lease, 'before', Date.now());
   await leaveJournal(holder);
-  holder.close();
   await cluster.must(['tracker', 'backup', 'state.backup']);
+  // A backup would take these records into the log.
+  await leaveWitnessed(holder);
+  holder.close();
   await cluster.cluster('stop', 'seeder-1', 'tracker-1');
   // Fails when there is one: a version's disks are what they were.
   await mkdir(fixture);

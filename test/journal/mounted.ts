@@ -13,8 +13,8 @@ export const chunkBytes = 2 * KiB;
 Object.assign(limits, { mountHeldFileBytesMax: chunkBytes, mountHeldEditBytesMax: chunkBytes });
 
 /** `/d/large` has the returned `content`. */
-export async function mounted(largeBytes = 3 * chunkBytes, directory = 'd', seeders = 2) {
-  const script = await Script.begin({ seeders });
+export async function mounted(largeBytes = 3 * chunkBytes, directory = 'd', seeders = 2, trackers = 1) {
+  const script = await Script.begin({ seeders, trackers });
   const content = Buffer.from(patternBytes(largeBytes, 1));
   const path = `/${directory}`;
   await script.play(script.client().run([{ kind: 'make-directory', path, mode: 0o755, parents: 'make' }], { signal }));

@@ -145,8 +145,8 @@ test('invalid records neither end the leader nor block the tree, nor change anyt
     await play(async () => {
       const tree = (await files.trees.take('/d', signal)) as HeldTree;
       const { ino, version } = await files.stat('/d/large', 'never', signal);
-      await tree.journal(record, signal);
-      await tree.journal(record, signal, { path: '/d/large', ino, version });
+      await tree.journalStream().append(record, signal);
+      await tree.journalStream().append(record, signal, { path: '/d/large', ino, version });
       await tree.release();
     });
     assert.ok((await read('large')).equals(content));

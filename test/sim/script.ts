@@ -20,6 +20,8 @@ import { World } from './world.ts';
 
 export interface ScriptOptions {
   readonly seeders: number;
+  /** Default: one. */
+  readonly trackers?: number;
   /** Beside those that keep the planner from moving chunks for balance. */
   readonly settings?: readonly ConfigSetting[];
 }
@@ -31,17 +33,19 @@ const patienceMs = 120_000;
 export class Script {
   readonly world: World;
 
-  /** One tracker, and seeders `s1`, `s2`, … that have their numbers. New files have two copies in a class of one partition, at `s1` and `s2`. */
-  static async begin({ seeders, settings = [] }: ScriptOptions): Promise<Script> {
+  /** Trackers `t1`, …, and seeders `s1`, `s2`, … that have their numbers. New files have two copies in a class of one partition, at `s1` and `s2`. */
+  static async begin({ seeders, trackers = 1, settings = [] }: ScriptOptions): Promise<Script> {
     const world = new World({ seed: 1, trace: new Trace(), clockDrift: 0 });
     const script = new Script(world);
-    const tracker = world.addTracker({
-      initial: [{ name: 't1' as NodeName, url: 'http://t1' }], timing: { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 },
-      logTail: { entries: 1000, bytes: 1_000_000, heldBytes: 10_000_000 }, join: 'refuse',
-      beginning: { layout: { partitions: 1, slotsMin: 0 }, settings: [{ name: 'default-class', value: `copies=${copies}` }, { name: 'balance', value: 'off' }, ...settings] },
-    });
-    void tracker.boot();
-    await script.until('somebody leads', () => tracker.leads);
+    const initial = Array.from({ length: trackers }, (_, at) => ({ name: `t${at + 1}` as NodeName, url: `http://t${at + 1}` }));
+    for (const _ of initial) {
+      void world.addTracker({
+        initial, timing: { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 },
+        logTail: { entries: 1000, bytes: 1_000_000, heldBytes: 10_000_000 }, join: 'refuse',
+        beginning: { layout: { partitions: 1, slotsMin: 0 }, settings: [{ name: 'default-class', value: `copies=${copies}` }, { name: 'balance', value: 'off' }, ...settings] },
+      }).boot();
+    }
+    await script.until('somebody leads', () => script.tracker.leads);
     for (let at = 1; at <= seeders; at += 1) {
       const seeder = world.addSeeder({ name: `s${at}`, zone: `z${at}` });
       void seeder.boot();
@@ -63,8 +67,9 @@ export class Script {
     assert(answer.status === 200, 'the class has a layout');
   }
 
+  /** The leader, if there is one. */
   get tracker(): SimTracker {
-    return mustExist(this.world.trackers[0], 'there is one');
+    return mustExist(this.world.trackers.find((each) => each.leads) ?? this.world.trackers[0], 'there is one');
   }
 
   /** By number. */

@@ -79,7 +79,7 @@ const singles: { readonly [Kind in SingleOperation['kind']]: fc.Arbitrary<Of<Sin
   'drop-lock': plain({ kind: fc.constant('drop-lock'), path: text, owner: hex(16) }),
   'take-lease': plain({ kind: fc.constant('take-lease'), path: text }),
   'renew-lease': plain({ kind: fc.constant('renew-lease'), top: number, granted: number, after: fc.integer({ min: 1, max: 1000 }) }, 'after'),
-  journal: plain({ kind: fc.constant('journal'), top: number, granted: number, file: plain({ path: text, ino: number, version: number }), record: bytes }, 'file'),
+  journal: plain({ kind: fc.constant('journal'), top: number, granted: number, file: plain({ path: text, ino: number, version: number }), record: bytes, witnessed: fc.constant(true) }, 'file', 'witnessed'),
   'drop-lease': plain({ kind: fc.constant('drop-lease'), top: number }),
   'take-back': plain({ kind: fc.constant('take-back'), change: plain<Since>({ index: number, position: number }), conflicts: fc.constantFrom('refuse', 'overrule') }),
   'copy-node': plain({
@@ -156,6 +156,7 @@ const commands: { readonly [Kind in SystemCommand['kind']]: fc.Arbitrary<Of<Syst
   }),
   'recall-leases': plain({ kind: fc.constant('recall-leases'), tops: list(number) }),
   'expire-leases': plain({ kind: fc.constant('expire-leases'), tops: list(number) }),
+  'recover-stream': plain({ kind: fc.constant('recover-stream'), top: number, file: number, opened: number, first: number, records: list(bytes), rest: fc.constantFrom('some', 'none') }),
   'expire-locks': plain({ kind: fc.constant('expire-locks'), paths: list(text) }),
   'renew-share-key': plain({ kind: fc.constant('renew-share-key'), replaces: number, secret: hex(32) }),
   'set-config': plain({ kind: fc.constant('set-config'), setting }),

@@ -133,7 +133,7 @@ export class MemoryTree implements HeldTree {
     return outcome.index;
   }
 
-  async journal(): Promise<void> {
+  journalStream(): never {
     throw new OffshoreError('version-unsupported');
   }
 

@@ -11,18 +11,21 @@ import { limits } from '../../base/limits.ts';
 import { randomId } from '../../base/random-id.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { GroupedOperation, Operation, OperationId, Outcome } from '../../model/operation.ts';
-import type { DoneBefore, JournaledFile } from '../../model/tree-lease.ts';
+import type { DoneBefore } from '../../model/tree-lease.ts';
 import { leaseAnswer } from '../../protocol/lease-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
-import type { HeldTree } from '../held-tree.ts';
+import type { HeldTree, JournalStream } from '../held-tree.ts';
 import type { ClientSession } from '../wire/session.ts';
+import { ClusterStream } from './cluster-stream.ts';
 import { LeasedNumbers } from './leased-numbers.ts';
 import { type Moment, momentOf, msSince } from './moment.ts';
+import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreeDeps {
   readonly trackers: TrackerClient;
   /** For nothing but leases and what is told: no change that waits for another client must keep them from the trackers. */
   readonly session: ClientSession;
+  readonly witnesses: Witnesses;
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -131,14 +134,21 @@ export class ClusterTree implements HeldTree {
       ...(operationId === undefined ? {} : { operationId }),
     });
     this.#telling = telling.catch(() => undefined);
-    return this.#indexOf(await telling);
+    return this.#mustBeDone(await telling).index;
   }
 
-  async journal(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void> {
-    mustNotBeAborted(this.#ending.signal);
+  journalStream(): JournalStream {
     const { top, version: granted } = this.#grant;
-    const operation = { kind: 'journal', top, granted, record, ...(file === undefined ? {} : { file }) } as const;
-    this.#indexOf(await runOne(operation, this.#deps, signal, { until: 'answered' }));
+    const ending = this.#ending.signal;
+    return new ClusterStream({
+      top,
+      ending,
+      witnesses: this.#deps.witnesses,
+      log: async (append, signal) => {
+        const operation = { kind: 'journal', top, granted, ...append } as const;
+        return this.#mustBeDone(await runOne(operation, this.#deps, signal, { until: 'answered' })).version;
+      },
+    });
   }
 
   async forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void> {
@@ -147,7 +157,7 @@ export class ClusterTree implements HeldTree {
     // Until the trackers confirm it, they would show this client the tree without its journal.
     while (!this.isEnding) {
       try {
-        this.#indexOf(await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, this.#ending.signal));
+        this.#mustBeDone(await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, this.#ending.signal));
         this.#lose(reason);
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
@@ -162,8 +172,8 @@ export class ClusterTree implements HeldTree {
     await this.#over;
   }
 
-  #indexOf(outcome: Outcome): LogIndex {
-    if (outcome.ok) return outcome.index;
+  #mustBeDone(outcome: Outcome): Extract<Outcome, { ok: true }> {
+    if (outcome.ok) return outcome;
     const error = new OffshoreError(outcome.code, outcome.details);
     if (outcome.code === 'lease-lost') this.#lose(error);
     throw error;

@@ -16,6 +16,7 @@ import type { ClusterLevel } from '../wire/cluster-level.ts';
 import type { ClientSession } from '../wire/session.ts';
 import { ClusterTree, runOne } from './cluster-tree.ts';
 import { momentOf } from './moment.ts';
+import { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreesDeps {
   readonly trackers: TrackerClient;
@@ -30,10 +31,12 @@ export class ClusterTrees implements TreeLeases {
   readonly #deps: ClusterTreesDeps;
   /** By path, from before the lease is asked for until the trackers know that it was given back. */
   readonly #held = new Map<string, ClusterTree | 'asked-for'>();
+  readonly #witnesses: Witnesses;
   #holder: string | undefined;
 
   constructor(deps: ClusterTreesDeps) {
     this.#deps = deps;
+    this.#witnesses = new Witnesses(deps);
   }
 
   async take(path: string, signal: AbortSignal): Promise<HeldTree | undefined> {
@@ -92,7 +95,8 @@ export class ClusterTrees implements TreeLeases {
     if (version === undefined || firstIno === undefined) throw new OffshoreError('bad-answer', { path });
     // No other client can put another directory there while the lease lasts. If there is no answer, nobody renews it.
     const { node } = await trackers.read('node', { path, follow: 'never' }, nodeAnswer, signal);
-    return ClusterTree.hold({ path, top: node.ino, version, firstIno, hasJournal, sent }, this.#deps);
+    const grant = { path, top: node.ino, version, firstIno, hasJournal, sent };
+    return ClusterTree.hold(grant, { ...this.#deps, witnesses: this.#witnesses });
   }
 
   #keep(path: string, tree: ClusterTree): void {

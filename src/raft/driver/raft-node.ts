@@ -266,9 +266,12 @@ export class RaftNode<Result> implements AsyncDisposable {
       clock: this.#deps.clock, send: this.#deps.send, cluster: log.cluster,
       config: () => loop.side.config, status: () => loop.status(), notLeader: () => loop.proposer.notLeader(),
       propose: (change, signal) => {
-        const proposed = loop.proposals.add('membership', change, signal);
-        loop.wake();
-        return proposed;
+        const propose = (): Promise<unknown> => {
+          const proposed = loop.proposals.add('membership', change, signal);
+          loop.wake();
+          return proposed;
+        };
+        return this.#deps.aroundChange?.(propose, signal) ?? propose();
       },
     });
     return { log, loop, membership };

@@ -41,6 +41,8 @@ export interface RaftStatus {
   readonly members: readonly Member[];
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
+  /** In a joint configuration, where `voters` are only the incoming ones. */
+  readonly isJoint?: true;
   /** Filled on the leader only. */
   readonly peers: readonly PeerStatus[];
   /** `hung`: a write has not ended for longer than an election takes. */

@@ -33,6 +33,7 @@ export function statusOf<Result>(parts: StatusParts<Result>): RaftStatus {
     commit: core.commit as LogIndex, applied: loop.side.applied.index,
     first: core.firstIndex as LogIndex, last: core.lastIndex as LogIndex,
     members, voters: confState.voters as readonly NodeId[], learners: confState.learners as readonly NodeId[],
+    ...(confState.votersOutgoing.length > 0 ? { isJoint: true } : {}),
     peers: [...core.progress].flatMap(([id, progress]) => toPeer(memberOf(members, id), progress)),
     disk: loop.floors.own,
     ...(loop.receiving === undefined ? {} : { receiving: loop.receiving }),

@@ -10,7 +10,9 @@ import { encodeBackupHeader } from '../../protocol/backup-file.ts';
 import type { BackupStart } from '../../protocol/backup-api.ts';
 import { decodeClusterConfig } from '../../raft/driver/cluster-config.ts';
 import { encodeSnapshotPage } from '../../raft/driver/snapshot-page.ts';
+import { hasWitnessedStreams } from '../../storage/meta/held/journal.ts';
 import type { StatePin } from '../../storage/state-machine.ts';
+import type { StreamRecovery } from './journal/stream-recovery.ts';
 import type { TrackerRaft } from './tracker-raft.ts';
 
 interface Held {
@@ -24,21 +26,27 @@ export interface BackupPage {
   readonly next?: string;
 }
 
+export interface BackupsDeps {
+  readonly raft: TrackerRaft;
+  readonly recovery: Pick<StreamRecovery, 'withAllInLog'>;
+  readonly clock: Clock;
+}
+
 export class Backups {
-  readonly #deps: { readonly raft: TrackerRaft; readonly clock: Clock };
+  readonly #deps: BackupsDeps;
   readonly #held = new Map<string, Held>();
   #begun = 0;
 
-  constructor(deps: { readonly raft: TrackerRaft; readonly clock: Clock }) {
+  constructor(deps: BackupsDeps) {
     this.#deps = deps;
   }
 
   /** Holds everything that was acknowledged before the call. */
   async begin(signal: AbortSignal): Promise<BackupStart> {
-    const { raft, clock } = this.#deps;
+    const { raft, recovery, clock } = this.#deps;
     if (this.#held.size >= limits.backupsMax) throw new OffshoreError('overloaded', { backups: this.#held.size }, { message: 'Other backups are under way' });
     await raft.readBarrier(signal);
-    const { pin, founding, cluster } = await raft.holdState();
+    const { pin, founding, cluster } = await (raft.isLeader() ? recovery.withAllInLog(() => this.#hold(), signal) : this.#hold());
     const { index, term, confState: config } = pin.progress;
     const header = encodeBackupHeader({
       cluster, founding, index, term, config, nextId: decodeClusterConfig(config).nextId, clusterAge: raft.machine().clusterAge(), wallMs: Math.floor(clock.wallMs()) as WallMillis,
@@ -72,6 +80,18 @@ export class Backups {
 
   async close(): Promise<void> {
     await Promise.all([...this.#held.keys()].map((id) => this.end(id)));
+  }
+
+  /** Only the leader can recover records from witnesses. A client asks it after the followers have refused. */
+  async #hold(): ReturnType<TrackerRaft['holdState']> {
+    const held = await this.#deps.raft.holdState();
+    try {
+      if (!(await hasWitnessedStreams(held.pin))) return held;
+      throw new OffshoreError('busy', {}, { message: 'Only the leader can begin a backup while mounts are syncing' });
+    } catch (error) {
+      await held.pin.release();
+      throw error;
+    }
   }
 
   #lease(id: string): CancelTimer {

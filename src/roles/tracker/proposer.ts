@@ -22,6 +22,7 @@ export class Proposer {
   readonly #raft: TrackerRaft;
   readonly #clock: Clock;
   readonly #age: ClusterAgeCounter;
+  #witnessPauses = 0;
 
   constructor(deps: { readonly raft: TrackerRaft; readonly clock: Clock }) {
     this.#raft = deps.raft;
@@ -33,7 +34,7 @@ export class Proposer {
   async propose(wanted: readonly Command[], signal: AbortSignal, urgency: ProposalUrgency = 'ordinary'): Promise<Committed<readonly CommandResult[]>> {
     if (this.#raft.leadership() === undefined) await this.#mustLead(signal);
     const level = metaMachine(this.#raft).level();
-    const commands = wanted.map((command) => forLevel(command, level));
+    const commands = wanted.map((command) => forLevel(this.#witnessPauses > 0 ? withoutWitnesses(command) : command, level));
     mustKnow(commands, level);
     const clusterAge = this.clusterAge();
     const data = encodeEntry({ wallMs: this.#clock.wallMs() as WallMillis, clusterAge }, commands.map(encodeCommand));
@@ -48,6 +49,16 @@ export class Proposer {
     const result = mustExist(results[0], 'one result a command');
     if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
     return { index, results: result };
+  }
+
+  /** No entry that is proposed while `work` runs opens a witnessed stream. */
+  async pauseWitnesses<T>(work: () => Promise<T>): Promise<T> {
+    this.#witnessPauses += 1;
+    try {
+      return await work();
+    } finally {
+      this.#witnessPauses -= 1;
+    }
   }
 
   /** What an entry proposed now would carry. */
@@ -73,6 +84,16 @@ function forLevel(command: Command, level: number): Command {
   if (command.kind !== 'batch' || command.holder === undefined || level >= 3) return command;
   const { holder: _holder, ...batch } = command;
   return batch;
+}
+
+function withoutWitnesses(command: Command): Command {
+  if (command.kind !== 'batch') return command;
+  const operations = command.operations.map((operation) => {
+    if (operation.kind !== 'journal') return operation;
+    const { witnessed: _witnessed, ...logged } = operation;
+    return logged;
+  });
+  return { ...command, operations };
 }
 
 /** A tracker of an older program would stop at such an entry. */

@@ -58,6 +58,8 @@ import { withCure } from './cure.ts';
 import { HealthMemo } from './health-memo.ts';
 import { mountJournalApi } from './journal/journal-api.ts';
 import { Replayer } from './journal/replayer.ts';
+import { StreamRecovery } from './journal/stream-recovery.ts';
+import { Witness } from './journal/witness.ts';
 import { LayoutMemo } from './layout-memo.ts';
 import { Proposer } from './proposer.ts';
 import { raftObserver } from './raft-observer.ts';
@@ -127,13 +129,17 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const raft: TrackerRaft = await RaftNode.open({ ...options, ...backup, name: options.id, url: options.advertise, initial: options.peers, folder: options.data }, {
     ...deps, sha256: (bytes) => deps.sha256([bytes]), states,
     mayBeQuiet: () => raft.status().phase === 'running' && metaMachine(raft).level() >= 5,
+    aroundChange: (propose, signal) => recovery.withAllInLog(propose, signal),
     observe: (event) => {
       observe(event);
       if (event.kind === 'quiet-changed') {
         roster.holds.releaseAll();
         deps.onQuiet?.(event.isQuiet);
       }
-      if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') access.keeper.look();
+      if (event.kind === 'group-applied' || event.kind === 'snapshot-installed') {
+        access.keeper.look();
+        witness.dropEnded();
+      }
       if (event.kind === 'group-applied' || event.kind === 'role-changed') wakeUps.look();
     },
   });
@@ -141,6 +147,8 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
 
   const roster = new Roster({ clock, tell: (news) => wakeUps.tell(news) });
   const proposer = new Proposer({ raft, clock });
+  const witness = new Witness(options, { ...deps, raft, fail: failAs });
+  const recovery: StreamRecovery = new StreamRecovery({ ...deps, raft, proposer, witness });
   const recalls = new TreeRecalls({ raft, proposer, wakeUps, clock });
   const access = trackerAccess(options, { ...deps, raft, proposer, recalls, identity: deps.identity, fail });
   const { gate, keeper, custodian } = access;
@@ -150,7 +158,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   const roomMaker = new RoomMaker({ raft, proposer, roster, clock, log });
   const bundler = new Bundler({ ...deps, raft, proposer, layouts, roster, room: roomMaker });
   const consoleFolders = new ConsoleFolders({ ...deps, raft, proposer, recalls });
-  const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, onBug: fail });
+  const replayer = new Replayer({ ...deps, raft, proposer, layouts, rebalancer, roster, recovery, onBug: fail });
   const duties: readonly Duty[] = [
     new Founder({ raft, proposer, send: deps.send, clock }, options.settings), new Liveness({ raft, proposer, roster, clock, log }), new SeederWaker({ ...deps, raft, roster }), rebalancer, new Settler({ raft, proposer, roster, layouts }), new Doubter({ raft, roster, layouts }), new Expiry({ raft, proposer }),
     new Drainer({ raft, proposer, layouts, roster }), new ScrubJobs({ raft, proposer, roster }), new Collector({ raft, proposer, strays, clock, log }), new Thinner({ raft, proposer, clock, log }), roomMaker,
@@ -178,7 +186,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   });
   mountUploadCheckApi(app, { raft, recalls, roster });
   mountLeaseApi(app, { raft, wakeUps, clock });
-  mountJournalApi(app, replayer, { raft, proposer });
+  mountJournalApi(app, { raft, proposer, replayer, witness });
   mountLayoutApi(app, { raft, rebalancer, layouts });
   mountJobApi(app, { raft, proposer });
   mountFeedApi(app, { raft, clock });
@@ -191,7 +199,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
   mountInventoryApi(app, { raft, roster, layouts });
   mountStatusApi(app, { raft, roster, layouts, health: new HealthMemo({ clock }), send: deps.send, clock });
   mountTrackerApi(app, { raft, proposer, custodian, secrets: deps.identity?.secrets, send: deps.send, clock });
-  const backups = new Backups({ raft, clock });
+  const backups = new Backups({ raft, recovery, clock });
   mountBackupApi(app, backups, (by, signal) => keeper.noteBackup(by, signal));
 
   return {
@@ -207,6 +215,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       const ended = started.then(async () => {
         keeper.look();
         await Promise.all([kept, ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
+        await witness.close();
       }, () => undefined);
       ended.catch(failAs);
       // Whoever reads a held state would keep the store open.

@@ -4,7 +4,7 @@
 import { emptyBytes } from '../../../base/bytes.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import type { HeldTree } from '../../../client/held-tree.ts';
+import type { HeldTree, JournalStream } from '../../../client/held-tree.ts';
 import type { GroupedOperation } from '../../../model/operation.ts';
 import { patchBetween } from '../../../model/patch.ts';
 import { groupRecord } from '../../../protocol/journal-record.ts';
@@ -12,7 +12,7 @@ import { type ChangeGroup, doneBefore, type GroupedChange } from '../core/change
 import { isInBuckets, pathsOf } from '../core/paths.ts';
 
 export interface GroupJournalDeps {
-  readonly lease: Pick<HeldTree, 'hasJournal' | 'journal'>;
+  readonly lease: Pick<HeldTree, 'hasJournal' | 'journalStream'>;
   readonly abandoned: AbortSignal;
 }
 
@@ -28,7 +28,8 @@ export class GroupJournal {
   readonly #copies = new Map<GroupedChange, Copy>();
   #nextId = 0;
   #synced = 0;
-  #hasRecords = false;
+  /** Set once the journal may have records. */
+  #stream: JournalStream | undefined;
   #hasFailed = false;
   #appending: Promise<void> | undefined;
 
@@ -44,7 +45,7 @@ export class GroupJournal {
 
   /** Also true if an append has failed, since it may have taken effect. */
   get hasRecords(): boolean {
-    return this.#hasRecords;
+    return this.#stream !== undefined;
   }
 
   get isUsable(): boolean {
@@ -79,13 +80,13 @@ export class GroupJournal {
 
   /** The group was committed, which has removed its records. */
   supersede(): void {
-    this.#hasRecords = false;
+    this.#stream = undefined;
     this.#copies.clear();
   }
 
   /** For a group whose changes have cancelled each other, so that no commit removes its records. */
   async clear(): Promise<void> {
-    if (this.#hasRecords) await this.#deps.lease.journal(emptyBytes, this.#deps.abandoned);
+    await this.#stream?.clear(this.#deps.abandoned);
     this.supersede();
   }
 
@@ -108,8 +109,10 @@ export class GroupJournal {
     );
     if (record.length > limits.journalRecordBytesMax) return false;
     try {
-      this.#hasRecords ||= edits.length > 0;
-      if (edits.length > 0) await this.#deps.lease.journal(record, this.#deps.abandoned);
+      if (edits.length > 0) {
+        this.#stream ??= this.#deps.lease.journalStream();
+        await this.#stream.append(record, this.#deps.abandoned);
+      }
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
       return false;

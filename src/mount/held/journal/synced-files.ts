@@ -8,12 +8,12 @@ import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import { ignoreOffshoreError, isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
-import type { HeldTree } from '../../../client/held-tree.ts';
+import type { HeldTree, JournalStream } from '../../../client/held-tree.ts';
 import type { JournaledFile } from '../../../model/tree-lease.ts';
 import type { DraftOwner } from '../mount-draft.ts';
 
 export interface SyncedFilesDeps {
-  readonly lease: Pick<HeldTree, 'hasJournal' | 'journal' | 'forfeit'>;
+  readonly lease: Pick<HeldTree, 'hasJournal' | 'journalStream' | 'forfeit'>;
   readonly clock: Clock;
   readonly lost: AbortSignal;
   /** Commits the other changes of the tree. */
@@ -22,6 +22,7 @@ export interface SyncedFilesDeps {
 
 interface SyncedFile {
   readonly owner: DraftOwner;
+  readonly stream: JournalStream;
   /** Flushes that wait for it. */
   readonly waiters: Set<() => void>;
   cancelTimer: CancelTimer;
@@ -68,8 +69,9 @@ export class SyncedFiles {
   append(file: JournaledFile, record: Uint8Array, owner: DraftOwner): Promise<void> {
     const { lease, clock, lost } = this.#deps;
     const { ino } = file;
-    if (!this.has(ino)) this.#files.set(ino, { owner, waiters: new Set(), cancelTimer: this.#flushLater(ino) });
-    return within(lost, limits.requestTimeoutMs, clock, (signal) => lease.journal(record, signal, file));
+    const stream = this.#files.get(ino)?.stream ?? lease.journalStream();
+    if (!this.has(ino)) this.#files.set(ino, { owner, stream, waiters: new Set(), cancelTimer: this.#flushLater(ino) });
+    return within(lost, limits.requestTimeoutMs, clock, (signal) => stream.append(record, signal, file));
   }
 
   /** The file was published. */

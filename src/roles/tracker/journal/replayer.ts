@@ -9,8 +9,10 @@ import { isSealed, type TreeLease, treeLeasesFact } from '../../../storage/meta/
 import type { Duty } from '../duties/duty.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { Replay, type ReplayDeps } from './replay.ts';
+import type { StreamRecovery } from './stream-recovery.ts';
 
 export interface ReplayerDeps extends ReplayDeps {
+  readonly recovery: Pick<StreamRecovery, 'recover'>;
   readonly onBug: (error: Error) => void;
 }
 
@@ -41,13 +43,18 @@ export class Replayer implements Duty {
   async #replayFor(user: string, signal: AbortSignal): Promise<void> {
     this.#busyUsers.add(user);
     for (const lease of this.#sealed().filter((each) => each.user === user)) {
-      await new Replay(lease, this.#deps, signal).run().catch((error: unknown) => {
+      await this.#replay(lease, signal).catch((error: unknown) => {
         if (signal.aborted) return;
         if (error instanceof AssertionError) this.#deps.onBug(error);
         else this.#deps.log.warn('duty.failed', { duty: this.name, ...errorFields(error) });
       });
     }
     this.#busyUsers.delete(user);
+  }
+
+  async #replay(lease: TreeLease, signal: AbortSignal): Promise<void> {
+    await this.#deps.recovery.recover(lease.top, signal);
+    await new Replay(lease, this.#deps, signal).run();
   }
 
   #sealed(): readonly TreeLease[] {

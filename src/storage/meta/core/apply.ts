@@ -17,6 +17,7 @@ import { found, raiseLevel, setConfig } from './found.ts';
 import { giveUp } from './give-up.ts';
 import { advanceClock, horizonIndex } from './horizon.ts';
 import { changeSeederState, noteJob, startJob, steerJob } from './jobs.ts';
+import { recoverStream } from './journal/recover.ts';
 import { setLayout, settle, split } from './layout.ts';
 import { firstLevel, levelOf, supportedLevel } from './levels.ts';
 import { expireLocks } from './locks.ts';
@@ -124,6 +125,7 @@ function applySystem(context: Context, command: Exclude<SystemCommand, { kind: '
     case 'expire-locks': return expireLocks(context, command.paths);
     case 'recall-leases': return recallLeases(context, command.tops);
     case 'expire-leases': return expireLeases(context, command.tops);
+    case 'recover-stream': return recoverStream(context, command);
     case 'renew-share-key': return renewShareKey(context, command);
     case 'access': return applyAccess(context, command);
     case 'set-config': return setConfig(context, command.setting);

@@ -7,7 +7,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { ChunkId, ClusterAge, ClusterId, Incarnation, Ino, JobId, LogIndex, NodeName, PageId, SeederId, SessionId, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { FileContent, OperationId } from '../../../model/operation.ts';
-import type { BatchCommand, Command, ConfigSetting, CondemnItem, Entry, LayoutMove, RemovedTree, SettleItem, SettleProof, SystemCommand } from './command.ts';
+import type { BatchCommand, Command, ConfigSetting, CondemnItem, Entry, LayoutMove, RecoverStreamCommand, RemovedTree, SettleItem, SettleProof, SystemCommand } from './command.ts';
 import { readContent, writeContent } from './content-codec.ts';
 import { readOperation, writeOperation } from './operation-codec.ts';
 import { readClassCode, readHexField, readHexText, readSigned, readSince, readVariant, writeHex, writeSigned, writeSince } from './record-parts.ts';
@@ -16,7 +16,7 @@ import { named, readJobProgress, readJobSpec, readMaybe, writeJobProgress, write
 import { readRecordName, writeRecordName } from './records-change.ts';
 import { isConfigName } from './settings.ts';
 import type { BriefFile } from './thinning.ts';
-import { maybe } from '../../../base/shape.ts';
+import { blob, count, listOf, maybe, oneOf, struct } from '../../../base/shape.ts';
 import { accessChangeShape, askerShape } from './access/change.ts';
 
 const entryFormat = 1;
@@ -27,9 +27,13 @@ const commandKinds = [
   'forget-condemned', 'expire-uploads', 'trim-feed', 'set-config', 'raise-level', 'restored', 'remove-seeder', 'label-seeder', 'prune', 'reap', 'collect-now',
   'start-job', 'steer-job', 'note-job', 'convert', 'split', 'forget-kept',
   'expire-locks', 'renew-share-key', 'give-up', 'thin', 'relocate', 'recall-leases', 'expire-leases', 'batch-of-holder', 'access', 'batch-of-user',
+  'recover-stream',
 ] as const satisfies readonly (Command['kind'] | 'batch-of-holder' | 'batch-of-user')[];
 
 const maybeAsker = maybe(askerShape);
+const recoveryShape = struct<Omit<RecoverStreamCommand, 'kind'>>({
+  top: count(), file: count(), opened: count(), first: count(), records: listOf(blob), rest: oneOf(['some', 'none']),
+});
 
 const graces = ['kept', 'skipped'] as const;
 const losses = ['moved', 'lost'] as const;
@@ -165,6 +169,7 @@ function writeSystem(writer: ByteWriter, command: SystemCommand): void {
       return;
     case 'recall-leases':
     case 'expire-leases': writeEach(writer, command.tops, (top) => writer.varint(top)); return;
+    case 'recover-stream': recoveryShape.write(writer, command); return;
     case 'expire-locks': writeEach(writer, command.paths, (path) => writer.text(path)); return;
     case 'renew-share-key': writeHex(writer.varint(command.replaces), command.secret); return;
     case 'access':
@@ -229,6 +234,7 @@ function readSystem(reader: ByteReader, kind: SystemCommand['kind']): SystemComm
     }
     case 'recall-leases':
     case 'expire-leases': return { kind, tops: reader.list(1, () => reader.varint() as Ino) };
+    case 'recover-stream': return { kind, ...recoveryShape.read(reader) };
     case 'expire-locks': return { kind, paths: reader.list(1, () => reader.text()) };
     case 'renew-share-key': return { kind, replaces: reader.varint(), secret: readHexField(reader, 32) };
     case 'access': {

@@ -14,6 +14,7 @@ import type { ReplacedFile } from './retention.ts';
 import type { BriefFile } from './thinning.ts';
 import type { ConfigName } from './settings.ts';
 import type { Asker } from '../../../model/access.ts';
+import type { WitnessedStream } from '../../../model/tree-lease.ts';
 import type { AccessChange } from './access/change.ts';
 
 /** Where a batch stands in its session: operation i has sequence `firstSequence + i`; outcomes below `firstUnacked` may be forgotten. */
@@ -152,6 +153,7 @@ export type SystemCommand =
   | { readonly kind: 'recall-leases'; readonly tops: readonly Ino[] }
   /** Forgets leases on trees that are over. Level 3. */
   | { readonly kind: 'expire-leases'; readonly tops: readonly Ino[] }
+  | RecoverStreamCommand
   /** Another key for links to gateways in place of the one with this number; 0 where there was none. `secret`: 64 hex digits. */
   | { readonly kind: 'renew-share-key'; readonly replaces: number; readonly secret: string }
   /** Users, keys, nodes, links, the secret. `by`: absent for the cluster's own changes. Level 4. */
@@ -160,6 +162,15 @@ export type SystemCommand =
   | { readonly kind: 'raise-level'; readonly level: number }
   /** Never proposed: trackers that begin with a backup apply it to the state as of `from`, before their log begins. */
   | { readonly kind: 'restored'; readonly from: LogIndex };
+
+/** Closes a witnessed stream, and appends the records that its witnesses had. Level 5. */
+export interface RecoverStreamCommand extends WitnessedStream {
+  readonly kind: 'recover-stream';
+  /** The number of the first of `records`. */
+  readonly first: number;
+  readonly records: readonly Uint8Array[];
+  readonly rest: 'some' | 'none';
+}
 
 export type Command = BatchCommand | SystemCommand;
 

@@ -27,6 +27,8 @@ export function levelOf(command: Command): number {
     case 'recall-leases':
     case 'expire-leases':
       return 3;
+    case 'recover-stream':
+      return 5;
     case 'access':
       return command.change.kind === 'reserve-ids' ? 5 : 4;
     default:

@@ -16,7 +16,7 @@ import { lockModes } from './records-locks.ts';
 import { editLockStepShape } from './held/edit-lock-shapes.ts';
 
 /** Tags that stand for an option of an operation, or wrap operations. */
-const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory'] as const;
+const formTags = ['exchange', 'publish-with-attributes', 'without-links', 'together', 'told', 'make-inheriting-directory', 'make-implied-directory', 'witnessed-journal'] as const;
 type FormTag = (typeof formTags)[number];
 
 export function isFormTag(tag: string): tag is FormTag {
@@ -31,7 +31,7 @@ export const operationTags = [
   'exchange', 'together', 'publish-with-attributes', 'without-links',
   'take-lease', 'renew-lease', 'drop-lease', 'told',
   'edit-lock',
-  'make-inheriting-directory', 'make-implied-directory', 'journal',
+  'make-inheriting-directory', 'make-implied-directory', 'journal', 'witnessed-journal',
 ] as const satisfies readonly (OperationKind | FormTag)[];
 
 const parentModes = ['must-exist', 'make'] as const;
@@ -40,7 +40,7 @@ const removeWhats = ['file', 'empty-directory', 'tree'] as const;
 const followModes = ['final-symlink', 'never'] as const;
 const conflictModes = ['refuse', 'overrule'] as const;
 const timeModes = ['kept', 'now'] as const;
-const journalShape = struct<Omit<JournalOperation, 'kind'>>({
+const journalShape = struct<Omit<JournalOperation, 'kind' | 'witnessed'>>({
   top: count(), granted: count(), file: maybe(struct({ path: text, ino: count(), version: count() })), record: blob,
 });
 
@@ -163,6 +163,7 @@ function tagOf(operation: Operation): (typeof operationTags)[number] {
   if (operation.kind === 'together' && operation.done !== undefined) return 'told';
   if (operation.kind === 'make-directory' && operation.inherit !== undefined) return 'make-inheriting-directory';
   if (operation.kind === 'make-directory' && operation.implied) return 'make-implied-directory';
+  if (operation.kind === 'journal' && operation.witnessed) return 'witnessed-journal';
   return operation.kind;
 }
 
@@ -234,6 +235,7 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
     }
     case 'drop-lease': return { kind, top: reader.varint() as Ino };
     case 'journal': return { kind, ...journalShape.read(reader) };
+    case 'witnessed-journal': return { kind: 'journal', ...journalShape.read(reader), witnessed: true };
     case 'take-back': return { kind, change: readSince(reader), conflicts: readVariant(reader, conflictModes) };
     case 'copy-node': {
       const head = { kind, source: readVersion(reader), times: readVariant(reader, timeModes) };

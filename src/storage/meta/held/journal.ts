@@ -4,6 +4,8 @@ import { assert, mustExist } from '../../../base/assert.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
+import type { StatePin } from '../../state-machine.ts';
+import { keyHead, tableAt, toBytes } from '../core/key.ts';
 import { journalRecordTable, journalTable } from '../core/journal/records.ts';
 import { settingsFact } from '../core/records-facts.ts';
 import type { PinnedView } from '../pinned-view.ts';
@@ -26,6 +28,19 @@ export async function journalOf(view: PinnedView, top: Ino): Promise<StoredJourn
   });
   const inlineBytes = Math.min(limits.inlineBytesMax, view.get(settingsFact, 'only')?.inlineBytes ?? 0);
   return { path: pathOf(view, top) ?? '', streams: await Promise.all(streams), inlineBytes };
+}
+
+/** Whether the state of group 1 lacks records that only witnesses have. */
+export async function hasWitnessedStreams(pin: StatePin): Promise<boolean> {
+  for (let after = toBytes(keyHead(1, journalTable.number)); ; ) {
+    const rows = await pin.page(after, limits.journalRecordBytesMax);
+    for (const { key, value } of rows) {
+      if (key[tableAt] !== journalTable.number) return false;
+      if (journalTable.decode(value).witnessed !== undefined) return true;
+      after = key;
+    }
+    if (rows.length === 0) return false;
+  }
 }
 
 /** With all of its pages. Undefined if the file has been removed, or its stream has been replayed. */

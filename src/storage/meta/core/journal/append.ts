@@ -1,6 +1,6 @@
 // Appends to the journal of a lease, and removes the records that a publish supersedes.
 
-import type { Ino } from '../../../../base/ids.ts';
+import type { ClusterAge, Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { JournalOperation, Outcome } from '../../../../model/operation.ts';
 import type { JournaledFile } from '../../../../model/tree-lease.ts';
@@ -10,10 +10,10 @@ import { type Context, refusal } from '../context.ts';
 import { mustResolve } from '../resolve.ts';
 import { leasesOf, mustHolder, nestedWith } from '../tree-leases.ts';
 import { above } from '../tree-reach.ts';
-import { groupStream, journalRecordTable, journalTable, removeStream, streamsOf } from './records.ts';
+import { groupStream, journalRecordTable, journalTable, removeStream, withMark } from './records.ts';
 
 export function appendToJournal(context: Context, operation: JournalOperation, batch: BatchCommand): Outcome {
-  const { draft, index, actor } = context;
+  const { draft, index, age, actor } = context;
   const { top, granted, record } = operation;
   const holder = mustHolder(batch);
   // Without a session, a request that is sent again would be appended twice.
@@ -30,7 +30,8 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
   // Of nested leases at most one may have records, so that a replay is alone in its tree.
   if (lease.recalled !== undefined || (leases.length > 1 && nestedWith(draft, top).length > 1))
     throw refusal('busy', { reason: 'the lease is ending' });
-  const before = streamsOf(draft, top);
+  const { streams: before = [], witnessed = [] } = draft.get(journalTable, top) ?? {};
+  if (witnessed.some((mark) => mark.file === file)) throw refusal('busy', { reason: 'witnesses have the stream' });
   const { records = 0, bytes = 0 } = before.find((each) => each.file === file) ?? {};
   const streams = [
     ...before.filter((each) => each.file !== file),
@@ -42,8 +43,10 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
     streams.reduce((sum, each) => sum + each.bytes, 0) > limits.journalBytesMax;
   if (isFull) throw refusal('busy', { reason: 'the journal is full' });
   draft.insert(journalRecordTable, { top, file, number: records }, record);
-  draft.put(journalTable, top, actor === undefined ? { streams } : { actor, streams });
-  return { ok: true, index };
+  const isWitnessed = operation.witnessed === true && records === 0;
+  const mark = isWitnessed ? { opened: index, until: (age + limits.witnessedStreamMs) as ClusterAge } : undefined;
+  draft.put(journalTable, top, withMark({ ...(actor && { actor }), streams, witnessed }, file, mark));
+  return isWitnessed ? { ok: true, index, version: index } : { ok: true, index };
 }
 
 /** The holder has published the file, with everything that it had synced. */

@@ -1,13 +1,14 @@
 // The rows of journals (docs/decisions/0294). A journal belongs to one lease, and has a stream of records for the
 // holder's next group and one for each large file. `apply` never looks into a record.
 
-import type { Ino } from '../../../../base/ids.ts';
-import { blob, count, listOf, maybe, struct, text } from '../../../../base/shape.ts';
+import type { ClusterAge, Ino, LogIndex } from '../../../../base/ids.ts';
+import { blob, count, extendedStruct, listOf, maybe, struct, text } from '../../../../base/shape.ts';
 import type { Actor } from '../../../../model/access.ts';
+import type { WitnessedStream } from '../../../../model/tree-lease.ts';
 import { scopesShape, table } from '../access/records.ts';
 import type { Draft } from '../draft.ts';
 import { u64 } from '../key.ts';
-import { tableNumbers } from '../tables.ts';
+import { type Rows, tableNumbers } from '../tables.ts';
 
 /** In place of a file's inode number: the stream of the next group. */
 export const groupStream = 0 as Ino;
@@ -18,10 +19,19 @@ export interface JournalStream {
   readonly bytes: number;
 }
 
+/** Says that witnesses may have further records of a stream. */
+export interface WitnessMark {
+  readonly file: Ino;
+  readonly opened: LogIndex;
+  /** They accept records until then. Zero once the leader has begun to recover the stream. */
+  readonly until: ClusterAge;
+}
+
 export interface Journal {
-  /** The user at the last append. A replay has these rights, also if the key has been revoked since. */
+  /** The user at the last append to the log. A replay has these rights, also if the key has been revoked since. */
   readonly actor?: Omit<Actor, 'link' | 'linkMade'>;
   readonly streams: readonly JournalStream[];
+  readonly witnessed?: readonly WitnessMark[];
 }
 
 interface RecordName {
@@ -34,10 +44,13 @@ interface RecordName {
 export const journalTable = table<Ino, Journal>(
   tableNumbers.journal,
   u64,
-  struct<Journal>({
-    actor: maybe(struct({ name: text, uid: count(), gid: count(), groups: listOf(count()), scopes: scopesShape })),
-    streams: listOf(struct<JournalStream>({ file: count(), records: count(), bytes: count() })),
-  }),
+  extendedStruct<Journal, 'witnessed'>(
+    {
+      actor: maybe(struct({ name: text, uid: count(), gid: count(), groups: listOf(count()), scopes: scopesShape })),
+      streams: listOf(struct<JournalStream>({ file: count(), records: count(), bytes: count() })),
+    },
+    { witnessed: maybe(listOf(struct<WitnessMark>({ file: count(), opened: count(), until: count() }))) },
+  ),
 );
 
 export const journalRecordTable = table<RecordName, Uint8Array>(
@@ -50,12 +63,29 @@ export function streamsOf(draft: Draft, top: Ino): readonly JournalStream[] {
   return draft.get(journalTable, top)?.streams ?? [];
 }
 
+/** Undefined if the stream has been superseded or recovered. */
+export function markOf(rows: Rows, { top, file, opened }: WitnessedStream): WitnessMark | undefined {
+  return rows.get(journalTable, top)?.witnessed?.find((mark) => mark.file === file && mark.opened === opened);
+}
+
+/** Replaces the mark of a stream, or removes it. */
+export function withMark(
+  { witnessed = [], ...journal }: Journal,
+  file: Ino,
+  mark?: Omit<WitnessMark, 'file'>,
+): Journal {
+  const marks = witnessed.filter((each) => each.file !== file);
+  if (mark !== undefined) marks.push({ file, opened: mark.opened, until: mark.until });
+  return marks.length === 0 ? journal : { ...journal, witnessed: marks };
+}
+
 export function removeStream(draft: Draft, { top, file }: Omit<RecordName, 'number'>): void {
   const journal = draft.get(journalTable, top);
   const stream = journal?.streams.find((each) => each.file === file);
   if (journal === undefined || stream === undefined) return;
   for (let number = 0; number < stream.records; number += 1) draft.remove(journalRecordTable, { top, file, number });
-  draft.put(journalTable, top, { ...journal, streams: journal.streams.filter((each) => each !== stream) });
+  const streams = journal.streams.filter((each) => each !== stream);
+  draft.put(journalTable, top, withMark({ ...journal, streams }, file));
 }
 
 export function removeJournal(draft: Draft, top: Ino): void {

@@ -1,0 +1,86 @@
+// Makes a journal record durable at a majority of the trackers, without their log (docs/decisions/0297). They race for
+// the first record of a stream. Later ones go to the winners, and to the others only if a winner fails or is late.
+
+import type { Clock } from '../../base/clock.ts';
+import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import { type WitnessAnswer, type WitnessRequest, witnessAnswer, witnessRequest } from '../../protocol/witness-api.ts';
+import type { TrackerClient } from '../../rpc/tracker-client.ts';
+
+export interface WitnessesDeps {
+  readonly trackers: Pick<TrackerClient, 'trackers' | 'post'>;
+  readonly clock: Clock;
+}
+
+export class Witnesses {
+  readonly #deps: WitnessesDeps;
+  /** Both are addresses. */
+  #voters: readonly string[] | undefined;
+  #winners: readonly string[] = [];
+  #retryMs = Number.NEGATIVE_INFINITY;
+
+  constructor(deps: WitnessesDeps) {
+    this.#deps = deps;
+  }
+
+  /** False for a while after a majority could not be reached. */
+  get areReachable(): boolean {
+    return this.#deps.clock.monotonicMs() >= this.#retryMs;
+  }
+
+  /** Throws `busy` without a majority. The record may have been stored all the same. */
+  store(request: WitnessRequest, signal: AbortSignal): Promise<void> {
+    const { trackers, clock } = this.#deps;
+    const post = { body: witnessRequest.encode(request), schema: witnessAnswer, timeoutMs: limits.witnessRequestMs };
+    const asked = new Set<string>();
+    /** Addresses by id, because a tracker may have several. */
+    const stored = new Map<number, string>();
+    const failures: unknown[] = [];
+    let pending = 0;
+    let phase: 'winners' | 'all' | 'over' = request.number === 1 ? 'all' : 'winners';
+    return new Promise((resolve, reject) => {
+      const finish = (settle: () => void): void => {
+        phase = 'over';
+        cancelTimer();
+        settle();
+      };
+      const onStored = (url: string, { id, voters }: WitnessAnswer): void => {
+        pending -= 1;
+        if (phase === 'over') return;
+        this.#voters = voters;
+        if (2 * stored.set(id, url).size > voters.length) {
+          this.#winners = [...stored.values()];
+          finish(resolve);
+        } else if (phase === 'all' || pending === 0) askAll();
+      };
+      const onFailed = (error: unknown): void => {
+        pending -= 1;
+        failures.push(error);
+        if (!isOffshoreError(error)) finish(() => reject(error));
+        else if (phase !== 'over') askAll();
+      };
+      const ask = (url: string): void => {
+        if (asked.has(url)) return;
+        asked.add(url);
+        pending += 1;
+        trackers.post(url, 'witness', post, signal).then((answer) => onStored(url, answer), onFailed);
+      };
+      const askAll = (): void => {
+        phase = 'all';
+        for (const url of this.#voters ?? trackers.trackers) ask(url);
+        if (pending === 0) finish(() => reject(this.#noteFailure(failures)));
+      };
+      const cancelTimer = clock.schedule(limits.witnessLateMs, askAll);
+      if (phase === 'all') askAll();
+      else this.#winners.forEach(ask);
+    });
+  }
+
+  /** A refusal concerns only one stream. */
+  #noteFailure(failures: readonly unknown[]): OffshoreError {
+    this.#voters = undefined;
+    if (!failures.some((error) => isOffshoreError(error, 'busy') || isOffshoreError(error, 'aborted')))
+      this.#retryMs = this.#deps.clock.monotonicMs() + limits.witnessRetryMs;
+    return new OffshoreError('busy', { reason: 'too few trackers have stored the record' }, { cause: failures[0] });
+  }
+}

@@ -1,0 +1,100 @@
+// The records that this tracker keeps as a witness, in a store of their own (docs/formats.md, "Journal records").
+
+import type { Ino, LogIndex } from '../../../base/ids.ts';
+import { limits } from '../../../base/limits.ts';
+import type { WitnessedStream } from '../../../model/tree-lease.ts';
+import type { NumberedRecord, WitnessRequest } from '../../../protocol/witness-api.ts';
+import type { Kv } from '../../../storage/kv/kv.ts';
+import { fromBytes, readU64, toBytes, u64 } from '../../../storage/meta/core/key.ts';
+
+interface HeldStream {
+  readonly stream: WitnessedStream;
+  /** Of its records, by number. */
+  readonly lengths: Map<number, number>;
+  bytes: number;
+}
+
+export class WitnessStore {
+  readonly #kv: Kv;
+  /** By the beginning of their keys. */
+  readonly #streams = new Map<string, HeldStream>();
+
+  private constructor(kv: Kv) {
+    this.#kv = kv;
+  }
+
+  /** Owns `kv` from now on. */
+  static async open(kv: Kv): Promise<WitnessStore> {
+    const store = new WitnessStore(kv);
+    for (let from = ''; ; ) {
+      const limit = { entries: limits.journalRecordsMax, bytes: limits.journalBytesMax };
+      const rows = await kv.page({ from: toBytes(from) }, limit);
+      if (rows.length === 0) return store;
+      for (const { key, value } of rows) {
+        const text = fromBytes(key);
+        const [top, file, opened] = [readU64(text, 1) as Ino, readU64(text, 9) as Ino, readU64(text, 17) as LogIndex];
+        store.#count({ top, file, opened, number: readU64(text, 25), record: value });
+        from = `${text}\0`;
+      }
+    }
+  }
+
+  /** Whether the lease stays within the bounds of a journal. */
+  hasRoom({ top, record }: WitnessRequest): boolean {
+    let records = 1;
+    let bytes = record.length;
+    for (const held of this.#streams.values()) {
+      if (held.stream.top !== top) continue;
+      records += held.lengths.size;
+      bytes += held.bytes;
+    }
+    return records <= limits.journalRecordsMax && bytes <= limits.journalBytesMax;
+  }
+
+  /** Durable when it resolves. */
+  put(request: WitnessRequest): Promise<void> {
+    const key = toBytes(this.#count(request) + u64(request.number));
+    return this.#kv.write([{ kind: 'put', key, value: request.record }], 'synced');
+  }
+
+  /** Includes the records whose `put` has begun. */
+  async read(stream: WitnessedStream): Promise<readonly NumberedRecord[]> {
+    // The store keeps the order of writes.
+    await this.#kv.write([], 'synced');
+    const head = headOf(stream);
+    const range = { from: toBytes(head), to: toBytes(`${head}\xff`) };
+    const rows = await this.#kv.page(range, { entries: limits.journalRecordsMax });
+    return rows.map(({ key, value }) => ({ number: readU64(fromBytes(key), head.length), record: value }));
+  }
+
+  /** Undefined if there is nothing to remove. */
+  drop(hasEnded: (stream: WitnessedStream) => boolean): Promise<void> | undefined {
+    const keys: string[] = [];
+    for (const [head, { stream, lengths }] of this.#streams) {
+      if (!hasEnded(stream)) continue;
+      this.#streams.delete(head);
+      for (const number of lengths.keys()) keys.push(head + u64(number));
+    }
+    if (keys.length === 0) return undefined;
+    const writes = keys.map((key) => ({ kind: 'delete', key: toBytes(key) }) as const);
+    return this.#kv.write(writes, 'unsynced');
+  }
+
+  close(): Promise<void> {
+    return this.#kv.close();
+  }
+
+  #count(request: WitnessRequest): string {
+    const { top, file, opened, number, record } = request;
+    const head = headOf(request);
+    const held = this.#streams.get(head) ?? { stream: { top, file, opened }, lengths: new Map(), bytes: 0 };
+    this.#streams.set(head, held);
+    held.bytes += record.length - (held.lengths.get(number) ?? 0);
+    held.lengths.set(number, record.length);
+    return head;
+  }
+}
+
+function headOf({ top, file, opened }: WitnessedStream): string {
+  return `w${u64(top)}${u64(file)}${u64(opened)}`;
+}

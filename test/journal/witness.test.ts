@@ -1,0 +1,150 @@
+// Journal records at witnesses, on a production mount and three trackers in a simulated cluster.
+
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Ino, LogIndex } from '../../src/base/ids.ts';
+import { limits } from '../../src/base/limits.ts';
+import { headerNames } from '../../src/protocol/headers.ts';
+import { pathTo } from '../../src/protocol/routes.ts';
+import { witnessRequest } from '../../src/protocol/witness-api.ts';
+import { metaMachine, type TrackerRaft } from '../../src/roles/tracker/tracker-raft.ts';
+import { journalTable } from '../../src/storage/meta/core/journal/records.ts';
+import type { TreeLease } from '../../src/storage/meta/core/records-leases.ts';
+import type { SimTracker } from '../sim/tracker.ts';
+import { chunkBytes, mounted } from './mounted.ts';
+
+const { signal } = new AbortController();
+
+/** The mount has synced a first record, which has opened the stream of `/d/large`. */
+async function syncing(trackers = 3) {
+  const { script, mount, play, kill, read } = await mounted(3 * chunkBytes, 'd', 2, trackers);
+  const { world, tracker: leader } = script;
+  const file = await play(() => mount.open('large'));
+  const sync = (text: string) => play(() => file.write(0, Buffer.from(text)).then(file.fsync));
+  await sync('opened');
+  const machine = () => metaMachine(script.tracker.tracker?.raft as TrackerRaft);
+  const { top, holder } = machine().treeLeases()[0] as TreeLease;
+  const journal = () => machine().rows.get(journalTable, top);
+  const { file: ino, opened } = journal()?.witnessed?.[0] ?? { file: 0 as Ino, opened: 0 as LogIndex };
+  const send = world.requests.sendFrom(world.spawn('sender'));
+  const post = async (body: Uint8Array, as = holder) => {
+    const message = { to: leader.url, method: 'POST', path: pathTo('witness'), body: [body] } as const;
+    return (await play(() => send({ ...message, headers: { [headerNames.holder]: as } }, signal))).status;
+  };
+  return {
+    script,
+    leader,
+    followers: world.trackers.filter((each) => each !== leader) as [SimTracker, SimTracker],
+    sync,
+    kill,
+    journal,
+    post,
+    record: (number: number, bytes = 1) =>
+      witnessRequest.encode({ top, file: ino, opened, number, record: new Uint8Array(bytes) }),
+    found: async () => (await read('large')).toString('latin1', 0, 6),
+    /** The mount's records do not reach these trackers. */
+    hide: (...hidden: SimTracker[]) =>
+      world.requests.holdBack((_, { to, path }) => path === pathTo('witness') && hidden.some(({ url }) => url === to)),
+  };
+}
+
+for (const trackers of [1, 3, 5]) {
+  test(`later records take no entry of the log, and survive a power failure of ${trackers} trackers`, async () => {
+    const { script, sync, kill, journal, found } = await syncing(trackers);
+    for (const text of ['second', 'third ', 'fourth']) await sync(text);
+    assert.is(journal()?.streams[0]?.records, 1);
+    kill();
+    for (const tracker of script.world.trackers) tracker.kill('machine');
+    for (const tracker of script.world.trackers) void tracker.boot();
+    assert.is(await found(), 'fourth');
+  });
+}
+
+for (const dead of [0, 1]) {
+  test(`a leader that was no witness recovers the records while ${dead} of the witnesses are dead`, async () => {
+    const { leader, followers, sync, kill, found, hide, journal } = await syncing();
+    hide(leader);
+    await sync('second');
+    assert.is(journal()?.streams[0]?.records, 1);
+    kill();
+    for (const follower of followers.slice(0, dead)) follower.kill('machine');
+    assert.is(await found(), 'second');
+  });
+}
+
+test('a mount that reaches only one witness publishes instead, and then uses the log', async () => {
+  const { leader, followers, sync, kill, found, hide, journal } = await syncing();
+  hide(...followers);
+  await sync('second');
+  assert.equal(journal()?.streams, []);
+  for (const text of ['third ', 'fourth']) await sync(text);
+  assert.equal([journal()?.streams[0]?.records, journal()?.witnessed], [2, undefined]);
+  kill();
+  leader.kill('machine');
+  assert.is(await found(), 'fourth');
+});
+
+test('the records survive the removal of all their witnesses', async () => {
+  const { script, leader, followers, sync, kill, found, hide } = await syncing();
+  hide(leader);
+  await sync('second');
+  kill();
+  for (const follower of followers) await script.play(script.world.operator.remove(follower));
+  assert.is(leader.tracker?.raft.status().voters.length, 1);
+  assert.is(await found(), 'second');
+});
+
+test('a backup has the records of the witnesses, and the mount goes on', async () => {
+  const { script, leader, sync, kill, found, journal } = await syncing();
+  await sync('second');
+  const pieces = script.client().trackers.backup(signal)[Symbol.asyncIterator]();
+  const { value } = await script.play(pieces.next());
+  assert.is(value.tracker, leader.name);
+  assert.equal([journal()?.streams[0]?.records, journal()?.witnessed], [2, undefined]);
+  await sync('third ');
+  kill();
+  assert.is(await found(), 'third ');
+});
+
+test('witnesses remove the records once the file is published', async () => {
+  const { script, sync } = await syncing();
+  const rows = () => script.world.trackers.flatMap(({ disk }) => disk.contentsOf('/data/witness'));
+  const records = () => rows().filter(({ key }) => key[0] === 'w'.charCodeAt(0)).length;
+  await sync('second');
+  assert.ok(records() >= 2);
+  await script.pass(2 * limits.mountTellMsMax);
+  assert.is(records(), 0);
+});
+
+test('a witness refuses other clients, invalid bodies, and records past the bounds', async () => {
+  const { kill, post, record } = await syncing();
+  kill();
+  assert.is(await post(record(1), 'f'.repeat(32)), 409);
+  assert.is(await post(record(1).subarray(0, -1)), 400);
+  assert.is(await post(record(1, 2 * limits.journalRecordBytesMax)), 413);
+  const fitting = limits.journalBytesMax / limits.journalRecordBytesMax;
+  for (let number = 1; number <= fitting; number += 1)
+    assert.is(await post(record(number, limits.journalRecordBytesMax)), 200);
+  assert.is(await post(record(fitting + 1)), 409);
+});
+
+test('a full stream is recovered in several entries', async () => {
+  const { script, kill, post, record, journal } = await syncing(1);
+  kill();
+  const fitting = limits.journalBytesMax / limits.journalRecordBytesMax;
+  for (let number = 1; number <= fitting; number += 1) await post(record(number, limits.journalRecordBytesMax));
+  await script.play(script.client().trackers.backup(signal)[Symbol.asyncIterator]().next());
+  assert.is(journal()?.streams[0]?.records, 1 + fitting);
+  assert.is(await post(record(fitting + 1)), 409);
+});
+
+test('a stream takes no records long after the rights of its user were checked', async () => {
+  const { script, kill, post, record } = await syncing();
+  kill();
+  assert.is(await post(record(1)), 200);
+  await script.pass(limits.witnessedStreamMs);
+  await script.play(script.put('/other', 1));
+  assert.is(await post(record(2)), 409);
+});
+
+test.run();
