@@ -62,12 +62,14 @@ for (const trackers of [1, 3, 5]) {
 
 for (const dead of [0, 1]) {
   test(`a leader that was no witness recovers the records while ${dead} of the witnesses are dead`, async () => {
-    const { leader, followers, sync, kill, found, hide, journal } = await syncing();
+    const { script, leader, followers, sync, kill, found, hide, journal } = await syncing();
     hide(leader);
     await sync('second');
     assert.is(journal()?.streams[0]?.records, 1);
     kill();
     for (const follower of followers.slice(0, dead)) follower.kill('machine');
+    const slow = script.world.requests.holdBack((_, { path }) => path === pathTo('witnessed'));
+    script.world.later(limits.treeLeaseMs + 2000, slow.release);
     assert.is(await found(), 'second');
   });
 }
@@ -114,6 +116,20 @@ test('witnesses remove the records once the file is published', async () => {
   assert.ok(records() >= 2);
   await script.pass(2 * limits.mountTellMsMax);
   assert.is(records(), 0);
+});
+
+test('a witness that has removed records opens its store after a power failure', async () => {
+  const { script, leader, sync, kill, found } = await syncing(1);
+  for (let round = 0; round < 10; round += 1) {
+    await sync('second');
+    await script.pass(2 * limits.mountTellMsMax);
+    await sync('opened');
+  }
+  await sync('third ');
+  kill();
+  leader.kill('machine');
+  void leader.boot();
+  assert.is(await found(), 'third ');
 });
 
 test('a witness refuses other clients, invalid bodies, and records past the bounds', async () => {

@@ -49,7 +49,7 @@ export const journalBugs: readonly PlantedBug[] = [
     file: 'src/roles/tracker/journal/witness.ts',
     find: ' || !this.#isOpenFor(request, sender)',
     replace: '',
-    detectors: ['cluster simulator', 'test/journal/witness.test.ts'],
+    detectors: ['test/journal/witness.test.ts'],
   },
   {
     id: 'witness-does-not-sync',

@@ -77,7 +77,8 @@ export class WitnessStore {
     }
     if (keys.length === 0) return undefined;
     const writes = keys.map((key) => ({ kind: 'delete', key: toBytes(key) }) as const);
-    return this.#kv.write(writes, 'unsynced');
+    // A lost batch before a synced one would make the whole store refuse to open.
+    return this.#kv.write(writes, 'synced');
   }
 
   close(): Promise<void> {
