@@ -214,7 +214,7 @@ export async function openTracker(options: Pick<TrackerOptions, 'id' | 'advertis
       const dutyDeps = { leadership: () => raft.leadership(), wakeUps, clock, log };
       const ended = started.then(async () => {
         keeper.look();
-        await Promise.all([kept, ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
+        await Promise.all([kept, witness.open(), ...duties.map((duty) => runDuty(duty, dutyDeps, signal)), keepComparing({ raft, send: deps.send, clock, log, onWrong: fail }, signal)]);
         await witness.close();
       }, () => undefined);
       ended.catch(failAs);

@@ -28,7 +28,6 @@ export interface Sender {
 export class Witness {
   readonly #data: string;
   readonly #deps: WitnessDeps;
-  /** Most trackers never need the store. */
   #opening: Promise<WitnessStore> | undefined;
   #store: WitnessStore | undefined;
   #isClosed = false;
@@ -40,11 +39,25 @@ export class Witness {
     this.#deps = deps;
   }
 
+  /** Creating the store takes as long as dozens of records, so it is opened before the first one. */
+  open(): Promise<WitnessStore> {
+    const { openKv, files } = this.#deps;
+    if (this.#isClosed) return Promise.reject(new OffshoreError('stopping'));
+    const open = async (): Promise<WitnessStore> => {
+      const kv = await openGuardedKv(openKv, `${this.#data}/witness`);
+      await files.syncFolder(this.#data);
+      this.#store = await WitnessStore.open(kv);
+      return this.#store;
+    };
+    this.#opening ??= open().catch(this.#onStoreError);
+    return this.#opening;
+  }
+
   /** Throws `busy` if the stream takes no more records. */
   async store(request: WitnessRequest, sender: Sender, signal: AbortSignal): Promise<WitnessAnswer> {
     const { raft } = this.#deps;
     if (metaMachine(raft).progress().index < request.opened) await raft.readBarrier(signal);
-    const store = this.#store ?? (await this.#open());
+    const store = this.#store ?? (await this.open());
     // Nothing may be awaited between these checks and the write.
     const answer = this.#answer();
     if (answer === undefined || !this.#isOpenFor(request, sender)) throw refusal('the stream is closed');
@@ -60,7 +73,7 @@ export class Witness {
     await raft.readBarrier(signal);
     // The stream must stay closed after a crash.
     await raft.useMachine((machine) => machine.flush());
-    return (await this.#open()).read(request).catch(this.#onStoreError);
+    return (await this.open()).read(request).catch(this.#onStoreError);
   }
 
   /** Removes the records of streams that have been superseded or recovered. */
@@ -98,19 +111,6 @@ export class Witness {
     const isWitness = id !== undefined && voters.includes(id) && isJoint === undefined && disk === 'ample';
     this.#known = { index, answer: isWitness ? { id, voters: urls } : undefined };
     return this.#known.answer;
-  }
-
-  #open(): Promise<WitnessStore> {
-    const { openKv, files } = this.#deps;
-    if (this.#isClosed) return Promise.reject(new OffshoreError('stopping'));
-    const open = async (): Promise<WitnessStore> => {
-      const kv = await openGuardedKv(openKv, `${this.#data}/witness`);
-      await files.syncFolder(this.#data);
-      this.#store = await WitnessStore.open(kv);
-      return this.#store;
-    };
-    this.#opening ??= open().catch(this.#onStoreError);
-    return this.#opening;
   }
 
   readonly #onStoreError = (error: unknown): never => {
