@@ -261,6 +261,13 @@ export const limits = {
   largeHashBytesMin: 256 * KiB,
   /** Seven states of SHA-256. */
   midstatesBytes: 224,
+  /** Chunks of a pack whose midstates are sent along. */
+  packMidstatesMax: 24,
+  /** Small bodies from this size on are hashed side by side, if at least so many come at once. */
+  laneBodyBytesMin: 8 * KiB,
+  laneBodiesMin: 3,
+  /** A program waits for each hash of a file that it closes, and up to this size a thread would only delay it. */
+  mountHashInlineBytesMax: 1 * MiB,
   /** Chunks whose midstates a node keeps, and whose fingerprints a gateway or an S3 role keeps; the oldest are evicted. */
   midstatesKeptMax: 512,
   fingerprintsKeptMax: 32_768,

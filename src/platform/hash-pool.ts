@@ -75,7 +75,7 @@ function checksumsInline(bytes: Uint8Array): Uint32Array {
   return blockCrcs;
 }
 
-function nameInline(bytes: Uint8Array): ChunkId {
+export function nameInline(bytes: Uint8Array): ChunkId {
   return hash('sha256', bytes, 'hex') as ChunkId;
 }
 

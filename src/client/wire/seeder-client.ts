@@ -15,7 +15,7 @@ import type { SeederInfo } from '../../model/layout.ts';
 import type { ErasureCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames, jsonType } from '../../protocol/headers.ts';
 import { encodeJson } from '../../protocol/json-body.ts';
-import { midstatesHeader } from '../../protocol/midstates.ts';
+import { midstatesHeader, packMidstatesHeader } from '../../protocol/midstates.ts';
 import { type PageLine, pagesProtocol } from '../../protocol/page-frame.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { type AbandonRequest, decodePack, encodePack, packAnswer, type PackedChunk, type ReadChunksRequest, type ReadRangesRequest, type StoredChunk, storedChunk, touchAnswer, type TouchRequest } from '../../protocol/seeder-api.ts';
@@ -127,7 +127,8 @@ export class SeederClient {
 
   async pack(seeder: SeederInfo, chunks: readonly PackedChunk[], as: WriteAs, signal: AbortSignal): Promise<readonly StoredChunk[]> {
     const path = pathTo('pack', {}, { class: as.grant.storageClass });
-    const message = { method: 'POST', path, headers: this.#writeHeaders(as, bytesType), body: encodePack(chunks) } as const;
+    const headers = { ...this.#writeHeaders(as, bytesType), ...packMidstatesHeader(chunks, this.#hasher) };
+    const message = { method: 'POST', path, headers, body: encodePack(chunks) } as const;
     const answer = await this.#exchange({ seeder, ms: this.#packMs, message, latency: this.#writes }, signal);
     return mustParse(answer, packAnswer, seeder.name).stored;
   }

@@ -56,7 +56,7 @@ testLanes('a receiver hashes sequentially only without the right midstates, and 
     return hash(bytes);
   };
   const bytes = randomBytes(1_000_001);
-  const sender = laneHasher(hashPool(), open(), 1);
+  const sender = laneHasher(hashPool(), open(), { threads: 1 });
   const right = sender.midstatesOf(await sender.name(bytes)) as Uint8Array;
 
   for (const [sent, expected] of [
@@ -64,7 +64,7 @@ testLanes('a receiver hashes sequentially only without the right midstates, and 
     [flipped(right, 100), 1],
     [undefined, 1],
   ] as const) {
-    const receiver = laneHasher(hashPool(), lanes, 1);
+    const receiver = laneHasher(hashPool(), lanes, { threads: 1 });
     sequential = 0;
     const hashed = await receiver.hash(bytes, sent);
 
@@ -72,11 +72,37 @@ testLanes('a receiver hashes sequentially only without the right midstates, and 
   }
 });
 
+testLanes('bodies of any number, length and alignment that come together get their own SHA-256', async () => {
+  const lanes = open();
+  const nameEach = lanes.nameEach.bind(lanes);
+  let inLanes = 0;
+  lanes.nameEach = (bodies) => {
+    inLanes += bodies.length;
+    return nameEach(bodies);
+  };
+  const hasher = laneHasher(hashPool(), lanes, { threads: 1 });
+  const lengths = [65_536, 100, 40_001, 65_535, 8192, 65_472, 65_473, 50_000, 0, 60_000, 65_527, 65_528];
+
+  for (let count = 1; count <= 2 * lengths.length; count += 1) {
+    const bodies = [...lengths, ...lengths].slice(0, count).map((length, at) => randomBytes(length + at).subarray(at));
+    assert.equal(await Promise.all(bodies.map((bytes) => hasher.hash(bytes))), bodies.map(hashInline));
+  }
+  assert.ok(inLanes > 100);
+});
+
+testLanes('a mount hashes on its own thread, with the same midstates', async () => {
+  const bytes = randomBytes(limits.mountHashInlineBytesMax - 1);
+  const hasher = laneHasher(hashPool(), open(), { threads: 1, inlineBytesMax: limits.mountHashInlineBytesMax });
+  const { chunk, midstates } = await open().hash(bytes);
+
+  assert.equal([await hasher.name(bytes), hasher.midstatesOf(chunk)], [chunk, midstates]);
+});
+
 testLanes('a body of any size is hashed without a worker thread', async () => {
   // A closed pool refuses whatever needs a thread.
   const pool = hashPool();
   await pool.close();
-  const hasher = laneHasher(pool, open(), 1);
+  const hasher = laneHasher(pool, open(), { threads: 1 });
 
   for (const length of [limits.hashInlineBytesMax, limits.hashInlineBytesMax + 1, limits.largeHashBytesMin]) {
     const bytes = randomBytes(length);
@@ -86,7 +112,7 @@ testLanes('a body of any size is hashed without a worker thread', async () => {
 });
 
 testLanes('hashes that wait fail as aborted when the hasher is closed', async () => {
-  const hasher = laneHasher(hashPool(), open(), 1);
+  const hasher = laneHasher(hashPool(), open(), { threads: 1 });
   const bytes = randomBytes(limits.largeHashBytesMin);
   const results = Promise.all([1, 2].map(() => hasher.name(bytes).catch(({ code }) => code)));
   await hasher.close();

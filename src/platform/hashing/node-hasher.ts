@@ -1,17 +1,26 @@
-// Chooses how a node hashes on this machine.
+// Chooses how a node or a mount hashes on this machine.
 
 import { readFileSync } from 'node:fs';
+import { limits } from '../../base/limits.ts';
 import { loadFfi } from '../bundled-file.ts';
 import { type HashPool, hashPool, hashThreads } from '../hash-pool.ts';
-import { laneHasher } from './lane-hasher.ts';
+import { type LaneOptions, laneHasher } from './lane-hasher.ts';
 import { Sha256Lanes } from './sha256-lanes.ts';
 
 /** `reservedCores` are left to the rest of the process. */
 export function nodeHasher({ reservedCores = 0 }: { readonly reservedCores?: number } = {}): HashPool {
   const threads = hashThreads(reservedCores);
-  const pool = hashPool({ threads });
+  return maybeInLanes(hashPool({ threads }), { threads });
+}
+
+export function mountHasher(): HashPool {
+  const pool = hashPool({ unthreadedBytesMax: limits.hashUnthreadedBytesMax });
+  return maybeInLanes(pool, { threads: hashThreads(0), inlineBytesMax: limits.mountHashInlineBytesMax });
+}
+
+function maybeInLanes(pool: HashPool, options: LaneOptions): HashPool {
   const lanes = lanesIfQuicker();
-  return lanes === undefined ? pool : laneHasher(pool, lanes, threads);
+  return lanes === undefined ? pool : laneHasher(pool, lanes, options);
 }
 
 /** `sha256_multi_block` is internal to OpenSSL, so only the major version that the tests ran with is called. */

@@ -1,5 +1,5 @@
-// SHA-256 of one body in eight vector lanes. A hash is sequential, but with its state at seven points, its midstates, the
-// eight segments can be hashed side by side and each end compared with the next start (docs/decisions/0295).
+// SHA-256 in eight vector lanes, of eight bodies or of one. A hash is sequential, but with its state at seven points, its
+// midstates, the eight segments can be hashed side by side and each end compared with the next start (docs/decisions/0295).
 
 import { promisify } from 'node:util';
 import { equalBytes, toHex } from '../../base/bytes.ts';
@@ -7,7 +7,7 @@ import type { ChunkId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Ffi } from '../bundled-file.ts';
 
-const lanes = 8;
+export const lanes = 8;
 const stateWords = 8;
 const blockBytes = 64;
 /** OpenSSL's `SHA256_CTX`: the state, the count of bits in two words, a partial block, and two lengths. */
@@ -15,25 +15,51 @@ const contextWords = 28;
 
 type Call = (...values: readonly unknown[]) => unknown;
 
-/** Calls the OpenSSL inside Node.js, on libuv's threads. The bytes must not change until a call settles. */
+/** On the calling thread, or on one of libuv's. */
+export type HashPlace = 'here' | 'thread';
+
+/** Calls the OpenSSL inside Node.js. The bytes must not change until a call settles. */
 export class Sha256Lanes {
   readonly #addressOf: Ffi['address'];
   readonly #init: Call;
   readonly #update: Call;
   readonly #final: Call;
   readonly #updateInThread: Call;
+  readonly #lanes: Call;
   readonly #lanesInThread: Call;
 
   /** Throws where Node.js does not export these functions. */
   constructor(ffi: Ffi) {
     const node = ffi.load(null);
     const update = node.func('int SHA256_Update(void *, const void *, size_t)');
+    const multiBlock = node.func('void sha256_multi_block(void *, const void *, int)');
     this.#addressOf = ffi.address;
     this.#init = node.func('int SHA256_Init(void *)');
     this.#update = update;
     this.#final = node.func('int SHA256_Final(void *, void *)');
     this.#updateInThread = promisify(update.async);
-    this.#lanesInThread = promisify(node.func('void sha256_multi_block(void *, const void *, int)').async);
+    this.#lanes = multiBlock;
+    this.#lanesInThread = promisify(multiBlock.async);
+  }
+
+  /** Up to eight bodies, on the calling thread. It takes as long as 2.5 sequential hashes of the longest. */
+  nameEach(bodies: readonly Uint8Array[]): readonly ChunkId[] {
+    const initial = this.#newContext();
+    const states = new Uint32Array(lanes * stateWords);
+    for (let word = 0; word < stateWords; word += 1) states.fill(initial[word] ?? 0, word * lanes, (word + 1) * lanes);
+    const inputs = new BigUint64Array(2 * lanes);
+    for (const [lane, bytes] of bodies.entries()) {
+      inputs[2 * lane] = this.#addressOf(bytes);
+      inputs[2 * lane + 1] = BigInt(Math.floor(bytes.length / blockBytes));
+    }
+    this.#lanes(states, inputs, lanes / 4);
+    return bodies.map((bytes, lane) => {
+      const hashedBytes = bytes.length - (bytes.length % blockBytes);
+      const context = initial.slice();
+      for (let word = 0; word < stateWords; word += 1) context[word] = states[word * lanes + lane] ?? 0;
+      context[stateWords] = 8 * hashedBytes;
+      return this.#finish(context, bytes, hashedBytes);
+    });
   }
 
   /** Sequential, without midstates: one call instead of eight. */
@@ -44,13 +70,17 @@ export class Sha256Lanes {
   }
 
   /** Sequential, and as slow as any SHA-256. */
-  async hash(bytes: Uint8Array): Promise<{ readonly chunk: ChunkId; readonly midstates: Uint8Array }> {
+  async hash(
+    bytes: Uint8Array,
+    place: HashPlace = 'thread',
+  ): Promise<{ readonly chunk: ChunkId; readonly midstates: Uint8Array }> {
     const segment = segmentBytes(bytes);
     const context = this.#newContext();
     const states = new Uint32Array((lanes - 1) * stateWords);
     for (let lane = 0; lane < lanes; lane += 1) {
       if (lane > 0) states.set(context.subarray(0, stateWords), (lane - 1) * stateWords);
-      await this.#updateInThread(context, bytes.subarray(lane * segment), segment);
+      if (place === 'here') this.#update(context, bytes.subarray(lane * segment), segment);
+      else await this.#updateInThread(context, bytes.subarray(lane * segment), segment);
     }
     return { chunk: this.#finish(context, bytes), midstates: new Uint8Array(states.buffer) };
   }
@@ -82,9 +112,9 @@ export class Sha256Lanes {
     return context;
   }
 
-  /** Adds what follows the last segment. */
-  #finish(context: Uint32Array, bytes: Uint8Array): ChunkId {
-    const rest = bytes.subarray(lanes * segmentBytes(bytes));
+  /** Adds the rest of the bytes. */
+  #finish(context: Uint32Array, bytes: Uint8Array, hashedBytes = lanes * segmentBytes(bytes)): ChunkId {
+    const rest = bytes.subarray(hashedBytes);
     const digest = new Uint8Array(4 * stateWords);
     this.#update(context, rest, rest.length);
     this.#final(digest, context);

@@ -13,7 +13,7 @@ import type { ChunkKey } from '../../model/chunk.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
 import { formatStorageClass, fromClassCode, minDurable, type ClassCode } from '../../model/storage-class.ts';
 import { bytesType, headerNames } from '../../protocol/headers.ts';
-import { midstatesHeader } from '../../protocol/midstates.ts';
+import { midstatesHeader, packMidstatesHeader } from '../../protocol/midstates.ts';
 import { fromProblemAnswer } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import { encodePack, type StoredChunk } from '../../protocol/seeder-api.ts';
@@ -310,7 +310,8 @@ export class Coordinator {
   #packed(target: SeederInfo, group: readonly Relay[], request: WriteRequest): Message {
     const chunks = group.map(({ body }) => ({ chunk: body.key.chunk, bytes: concatBytes(body.parts) }));
     const query = { class: formatStorageClass(fromClassCode(request.classCode)) };
-    return { to: target.url, method: 'POST', path: pathTo('pack', {}, query), body: encodePack(chunks), headers: this.#headers(target, request) };
+    const headers = { ...this.#headers(target, request), ...packMidstatesHeader(chunks, this.#hasher) };
+    return { to: target.url, method: 'POST', path: pathTo('pack', {}, query), body: encodePack(chunks), headers };
   }
 
   #headers(target: SeederInfo, request: WriteRequest): Record<string, string> {

@@ -7,14 +7,24 @@ import type { DiskAttributes, LocalMounts, ShellDeps } from '../../shell/shell-i
 import { hostname } from 'node:os';
 import type { Logins } from '../../shell/logins.ts';
 
-export function lateHashPool(): HashPool {
+/** `isMount` is asked at the first hash. */
+export function lateHashPool(isMount: () => boolean): HashPool {
   let loading: Promise<HashPool> | undefined;
-  const load = async (): Promise<HashPool> => (await import('../../platform/hash-pool.ts')).hashPool({ unthreadedBytesMax: limits.hashUnthreadedBytesMax });
+  let loaded: HashPool | undefined;
+  const load = async (): Promise<HashPool> => {
+    loaded = isMount()
+      ? (await import('../../platform/hashing/node-hasher.ts')).mountHasher()
+      : (await import('../../platform/hash-pool.ts')).hashPool({ unthreadedBytesMax: limits.hashUnthreadedBytesMax });
+    return loaded;
+  };
+  const use = <T>(call: (pool: HashPool) => Promise<T>): Promise<T> =>
+    loaded === undefined ? (loading ??= load()).then(call) : call(loaded);
   return {
-    name: async (bytes) => (await (loading ??= load())).name(bytes),
-    nameOwned: async (bytes) => (await (loading ??= load())).nameOwned(bytes),
-    hash: async (bytes) => (await (loading ??= load())).hash(bytes),
-    checksums: async (bytes) => (await (loading ??= load())).checksums(bytes),
+    name: (bytes) => use((pool) => pool.name(bytes)),
+    nameOwned: (bytes) => use((pool) => pool.nameOwned(bytes)),
+    hash: (bytes) => use((pool) => pool.hash(bytes)),
+    checksums: (bytes) => use((pool) => pool.checksums(bytes)),
+    midstatesOf: (chunk) => loaded?.midstatesOf?.(chunk),
     close: async () => (await loading)?.close(),
   };
 }

@@ -9,6 +9,7 @@ import { tracedSend } from '../../client/wire/traced-send.ts';
 import { httpSend } from '../../platform/http-send.ts';
 import { machineTag } from '../../platform/machine-tag.ts';
 import { nodeClock } from '../../platform/node-clock.ts';
+import { sha256Of } from '../../platform/node-crypto.ts';
 import { nodeRng } from '../../platform/node-rng.ts';
 import { endsWithTerminal } from '../../platform/process-signals.ts';
 import { exitStatus } from '../../shell/failure.ts';
@@ -30,7 +31,8 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
   const closers: (() => void | Promise<void>)[] = [];
   const signals = new Signals();
   const plain = httpSend({}, { clock: nodeClock });
-  const hasher = lateHashPool();
+  let isMount = false;
+  const hasher = lateHashPool(() => isMount);
   closers.push(() => plain.close(), () => hasher.close());
   const keyDeps = { plain, clock: nodeClock, rng: nodeRng() };
   const keyedSends = async (key: FoundKey, trackers: readonly string[]): Promise<(as: number | undefined) => Send> => {
@@ -43,11 +45,7 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
   };
   const clientOn = (send: Send, options: OffshoreClientOptions): RemoteFiles => createOffshoreClient(options, {
     send, hasher, clock: nodeClock, rng: nodeRng(),
-    sha256: (parts) => {
-      const hash = createHash('sha256');
-      for (const part of parts) hash.update(part);
-      return hash.digest();
-    },
+    sha256: sha256Of,
   });
   const deps: ShellDeps = {
     clock: nodeClock, rng: nodeRng(), ...program,
@@ -56,7 +54,12 @@ export async function runShellProcess(argv: readonly string[]): Promise<number> 
     sha256: () => streamingHash('sha256'), md5: () => streamingHash('md5'),
     runLocal,
     diskAttributes,
-    mounts: lateMounts({ onServe: () => signals.bePatient(limits.mountStopMsMax) }),
+    mounts: lateMounts({
+      onServe: () => {
+        isMount = true;
+        signals.bePatient(limits.mountStopMsMax);
+      },
+    }),
     logins: lateLogins(async () => (await import('./machine-logins.ts')).machineLogins(io.env, keyDeps)),
     variableWarnings: async () => [...await variableWarnings(io.env, 'misspelt'), ...keyWarnings(io.env)],
     keyTrackers: () => givenKey(io.env)?.trackers,

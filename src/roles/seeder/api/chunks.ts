@@ -14,7 +14,7 @@ import { parseChunkId, type ChunkKey } from '../../../model/chunk.ts';
 import { listsOf } from '../../../model/layout.ts';
 import { classCode, fromClassCode, neededOf, parseStorageClass, slotsOf, type ClassCode } from '../../../model/storage-class.ts';
 import { bytesType, formatCrcs, headerNames } from '../../../protocol/headers.ts';
-import { parseMidstates } from '../../../protocol/midstates.ts';
+import { parseMidstates, parsePackMidstates } from '../../../protocol/midstates.ts';
 import { decodePack, encodePack, type PackedChunk, readChunksRequest, type StoredChunk, type TouchAnswer, touchRequest } from '../../../protocol/seeder-api.ts';
 import type { ChunkInfo, ChunkToStore } from '../../../storage/chunks/chunk-store.ts';
 import { sameCrcs } from '../../../storage/chunks/chunk-tasks.ts';
@@ -66,7 +66,9 @@ async function storePack(c: Context, deps: ChunkApiDeps, signal: AbortSignal): P
   const request = parseWriteRequest(c, parseClass(c.req.query('class')));
   const body = await readBody(c, limits.packBytesMax + limits.packChunksMax * 48, signal, 'pooled');
   const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(body) }, shard: undefined };
-  return answerJson(c, { stored: await writeFor(parsePack(body), to, c, deps, signal) });
+  const midstates = parsePackMidstates(c.req.header(headerNames.midstates));
+  const packed = parsePack(body).map(({ chunk, bytes }, place) => ({ chunk, bytes, midstates: midstates.get(place) }));
+  return answerJson(c, { stored: await writeFor(packed, to, c, deps, signal) });
 }
 
 interface WriteTo {

@@ -1,0 +1,41 @@
+// Hashes the small bodies that are handed in together, such as the chunks of a pack, side by side on the calling thread.
+
+import { totalBytes } from '../../base/bytes.ts';
+import type { ChunkId } from '../../base/ids.ts';
+import { limits } from '../../base/limits.ts';
+import { nameInline } from '../hash-pool.ts';
+import { lanes, type Sha256Lanes } from './sha256-lanes.ts';
+
+interface Waiting {
+  readonly bytes: Uint8Array;
+  readonly resolve: (chunk: ChunkId) => void;
+}
+
+export class LaneBatches {
+  readonly #lanes: Pick<Sha256Lanes, 'nameEach'>;
+  #waiting: Waiting[] = [];
+
+  constructor(sha256: Pick<Sha256Lanes, 'nameEach'>) {
+    this.#lanes = sha256;
+  }
+
+  name(bytes: Uint8Array): ChunkId | Promise<ChunkId> {
+    if (bytes.length < limits.laneBodyBytesMin) return nameInline(bytes);
+    return new Promise((resolve) => {
+      if (this.#waiting.push({ bytes, resolve }) === 1) void Promise.resolve().then(() => this.#flush());
+    });
+  }
+
+  #flush(): void {
+    // Lanes take as long as their longest body, so similar lengths go together.
+    const waiting = this.#waiting.sort((left, right) => right.bytes.length - left.bytes.length);
+    this.#waiting = [];
+    while (waiting.length > 0) {
+      const bodies = waiting.slice(0, lanes).map(({ bytes }) => bytes);
+      const longest = bodies[0] as Uint8Array;
+      const isWorthIt = totalBytes(bodies) >= limits.laneBodiesMin * longest.length;
+      for (const chunk of isWorthIt ? this.#lanes.nameEach(bodies) : [nameInline(longest)])
+        waiting.shift()?.resolve(chunk);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ChunkId } from '../base/ids.ts';
+import { limits } from '../base/limits.ts';
+import { headerNames } from './headers.ts';
+import { packMidstatesHeader, parsePackMidstates } from './midstates.ts';
+
+const filled = (byte: number) => new Uint8Array(limits.midstatesBytes).fill(byte);
+
+test('the midstates of a pack reach the chunks that they belong to, up to their bound', () => {
+  const chunks = Array.from({ length: 100 }, (_, place) => ({ chunk: String(place) as ChunkId }));
+  const midstatesOf = (chunk: string) => (Number(chunk) % 2 === 1 ? filled(Number(chunk)) : undefined);
+  const parsed = parsePackMidstates(packMidstatesHeader(chunks, { midstatesOf })[headerNames.midstates]);
+
+  assert.is(parsed.size, limits.packMidstatesMax);
+  for (const [place, midstates] of parsed) assert.equal([...(midstates ?? [])], [...filled(place)]);
+  assert.equal(packMidstatesHeader(chunks, {}), {});
+});
+
+test('malformed midstates of a pack count as none', () => {
+  for (const text of [undefined, '', '0', '0:', '0:AAAA', ':::,,,', 'x'.repeat(10_000)])
+    assert.is(parsePackMidstates(text).get(0), undefined);
+});
+
+test.run();
