@@ -1,4 +1,4 @@
-// The addon through which a node calls `malloc_trim` and OpenSSL's SHA-256. npm installs the package that fits this system.
+// The addon through which the program calls `malloc_trim`, OpenSSL's SHA-256, and read(2) and write(2) on /dev/fuse. npm installs the package that fits this system.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

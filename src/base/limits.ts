@@ -720,6 +720,8 @@ export const limits = {
   mountBackgroundMax: 64,
   /** Threads that wait for the kernel's requests where the event loop cannot. */
   mountReceivers: 2,
+  /** After so many requests of the kernel in a row, a mount lets its timers and sockets run. */
+  mountRequestsInTurnMax: 16,
   /** Names and attributes are believed by the kernel so long; changes of others end that sooner, as far as they are heard of. */
   mountCacheMsDefault: 30 * second,
   /** The same for a file with unpublished writes. */

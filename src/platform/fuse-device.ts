@@ -8,6 +8,7 @@ import { KiB, limits } from '../base/limits.ts';
 import { shellWord } from '../base/shell-word.ts';
 import type { KernelDevice, KernelMessage } from '../mount/device.ts';
 import { errnoCodeOf } from './errno-code.ts';
+import { maybeDeviceCalls } from './fuse/device-calls.ts';
 import { readRequests } from './fuse/read-requests.ts';
 import { mountDevice, mountedAt, mountType, unmount, unmountNow } from './mount-table.ts';
 
@@ -52,6 +53,7 @@ export class FuseDevice implements KernelDevice {
   readonly #file: number;
   readonly #directory: string;
   readonly #joined = new Uint8Array(joinedBytesMax);
+  readonly #calls = maybeDeviceCalls();
   readonly #onExit: () => void;
   #state: 'mounted' | 'ended' = 'mounted';
   /** Processes by thread, until `#processesUntilMs`. */
@@ -69,7 +71,7 @@ export class FuseDevice implements KernelDevice {
   }
 
   async receive(take: (message: KernelMessage) => void): Promise<void> {
-    await readRequests(this.#file, take);
+    await readRequests(this.#file, take, this.#calls);
     this.#state = 'ended';
     process.off('exit', this.#onExit);
   }
@@ -127,7 +129,8 @@ export class FuseDevice implements KernelDevice {
       this.#joined.set(part, length);
       length += part.length;
     }
-    writeSync(this.#file, this.#joined, 0, length);
+    if (this.#calls === undefined) writeSync(this.#file, this.#joined, 0, length);
+    else this.#calls.write(this.#file, this.#joined, length);
   }
 }
 

@@ -18,7 +18,7 @@ import type { HeldTree, JournalStream } from '../held-tree.ts';
 import type { ClientSession } from '../wire/session.ts';
 import { ClusterStream } from './cluster-stream.ts';
 import { LeasedNumbers } from './leased-numbers.ts';
-import { type Moment, momentOf, msSince } from './moment.ts';
+import { type Moment, momentOf, msBetween } from './moment.ts';
 import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreeDeps {
@@ -99,10 +99,10 @@ export class ClusterTree implements HeldTree {
 
   get isSilent(): boolean {
     if (this.#isForfeited) return true;
-    const { clock } = this.#deps;
+    const now = momentOf(this.#deps.clock);
     const leftMs = Math.min(
-      limits.treeLeaseMs - msSince(this.#renewed, clock),
-      limits.treeRecallMs - msSince(this.#unrecalled, clock),
+      limits.treeLeaseMs - msBetween(this.#renewed, now),
+      limits.treeRecallMs - msBetween(this.#unrecalled, now),
     );
     return leftMs <= limits.treeLeaseMarginMs;
   }
@@ -205,7 +205,7 @@ export class ClusterTree implements HeldTree {
     const { clock } = this.#deps;
     for (;;) {
       await this.#rest(this.#ending.signal);
-      if (msSince(this.#renewed, clock) >= limits.treeRenewMs || this.#needsNumbers) await this.#renew();
+      if (msBetween(this.#renewed, momentOf(clock)) >= limits.treeRenewMs || this.#needsNumbers) await this.#renew();
     }
   }
 

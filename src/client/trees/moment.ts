@@ -12,6 +12,6 @@ export function momentOf(clock: Clock): Moment {
   return { monotonicMs: clock.monotonicMs(), wallMs: clock.wallMs() };
 }
 
-export function msSince({ monotonicMs, wallMs }: Moment, clock: Clock): number {
-  return Math.max(clock.monotonicMs() - monotonicMs, clock.wallMs() - wallMs);
+export function msBetween({ monotonicMs, wallMs }: Moment, now: Moment): number {
+  return Math.max(now.monotonicMs - monotonicMs, now.wallMs - wallMs);
 }

@@ -8,9 +8,16 @@ import { promisify } from 'node:util';
 import { limits } from '../../base/limits.ts';
 import type { KernelMessage } from '../../mount/device.ts';
 import { errnoCodeOf } from '../errno-code.ts';
+import type { DeviceCalls } from './device-calls.ts';
 import { RequestBuffers } from './request-buffers.ts';
 
 type Take = (message: KernelMessage) => void;
+
+interface Source {
+  readonly file: number;
+  readonly buffers: RequestBuffers;
+  readonly calls: DeviceCalls | undefined;
+}
 
 /** The part of Node's undocumented binding of libuv's pipes that is used here. */
 interface PipeBinding {
@@ -24,11 +31,11 @@ interface PipeHandle {
   readStop(): number;
 }
 
-export async function readRequests(file: number, take: Take): Promise<void> {
+export async function readRequests(file: number, take: Take, calls: DeviceCalls | undefined): Promise<void> {
   const buffers = new RequestBuffers();
   const handle = maybeOpenAsPipe(file);
   try {
-    if (handle !== undefined) await readInEventLoop(handle, buffers, take);
+    if (handle !== undefined) await readInEventLoop(handle, buffers, alsoWaiting(take, { file, buffers, calls }));
     else await Promise.all(Array.from({ length: limits.mountReceivers }, () => readInThread(file, buffers, take)));
   } catch (error) {
     const code = errnoCodeOf(error);
@@ -63,6 +70,24 @@ function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, take: Take
       reject(error);
     };
   });
+}
+
+/** A program has often sent its next request by the time that one is answered. Taking it at once saves a turn of the event loop. */
+function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
+  // Runs the promise jobs, as Node.js does between two callbacks.
+  const { _tickCallback: runJobs } = process as { _tickCallback?: () => void };
+  if (calls === undefined || runJobs === undefined) return take;
+  return (message) => {
+    take(message);
+    for (let count = 1; count < limits.mountRequestsInTurnMax; count += 1) {
+      runJobs();
+      const buffer = buffers.take();
+      const length = calls.read(file, buffer, buffer.length);
+      // The event loop's own read finds any lasting error.
+      if (length <= 0) return buffers.giveBack(buffer);
+      take(buffers.toMessage(buffer, length));
+    }
+  };
 }
 
 async function readInThread(file: number, buffers: RequestBuffers, take: Take): Promise<never> {

@@ -22,14 +22,14 @@ export class RequestBuffers {
   /** The request that was read into `buffer`. The caller takes another buffer for its next read. */
   toMessage(buffer: Uint8Array, length: number): KernelMessage {
     const read = buffer.subarray(0, length);
-    if (length > copiedBytesMax) return { bytes: read, release: () => this.#giveBack(buffer) };
+    if (length > copiedBytesMax) return { bytes: read, release: () => this.giveBack(buffer) };
     const bytes = this.#slab.take(length);
     bytes.set(read);
-    this.#giveBack(buffer);
+    this.giveBack(buffer);
     return { bytes, release: releaseNothing };
   }
 
-  #giveBack(buffer: Uint8Array): void {
+  giveBack(buffer: Uint8Array): void {
     if (this.#free.length < buffersKept) this.#free.push(buffer);
   }
 }
