@@ -47,7 +47,8 @@ export class StreamRecovery {
       if (raft.leadership() === undefined) await raft.readBarrier(signal);
       const { term } = mustLead(raft);
       // An entry that opens a stream may be under way.
-      if (metaMachine(raft).treeLeases().length > 0) await proposer.propose([], signal, 'frees');
+      const mayOpen = metaMachine(raft).level() >= 5 && metaMachine(raft).treeLeases().length > 0;
+      if (mayOpen) await proposer.propose([], signal, 'frees');
       const leases = metaMachine(raft).treeLeases();
       await Promise.all(leases.map(({ top }) => this.recover(top, signal)));
       // Another leader may have opened one in between.
