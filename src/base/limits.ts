@@ -722,6 +722,8 @@ export const limits = {
   mountReceivers: 2,
   /** After so many requests of the kernel in a row, a mount lets its timers and sockets run. */
   mountRequestsInTurnMax: 16,
+  /** Under a lease, the kernel may cache for so long that a name is missing. The lease is kept for twice as long. */
+  mountAbsentMs: 50,
   /** Names and attributes are believed by the kernel so long; changes of others end that sooner, as far as they are heard of. */
   mountCacheMsDefault: 30 * second,
   /** The same for a file with unpublished writes. */
@@ -896,6 +898,7 @@ assert(limits.stampHorizonMs > limits.collectGraceMs + limits.uploadLeaseMs, 'a 
 assert(limits.watchMs + 5 * limits.watchCollectMs < limits.trackerReadMs, 'a watch without news is answered before its client asks another tracker');
 assert(limits.leaseReadWaitMs < limits.trackerReadMs && limits.leaseChangeWaitMs < limits.trackerMutationMs, 'a leader that waits for a lease answers before its client asks another tracker');
 assert(limits.treeSilenceMsMax < limits.sessionAgeMsMax, 'a holder that comes back still has its session');
+assert(2 * limits.mountAbsentMs < limits.treeLeaseMarginMs, 'missing names expire before silent trackers let another client in');
 assert(limits.treeRecallMs > limits.treeLeaseMs, 'a holder that is silent is over before one that tells all it has');
 assert(limits.treeLeaseMs - limits.treeLeaseMarginMs >= 3 * limits.treeRenewMs, 'a lease on a tree outlives two renewals that failed');
 assert(limits.lockLeaseMs >= 3 * limits.lockRenewMs, 'a lock outlives a renewal that failed');

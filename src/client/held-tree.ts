@@ -52,6 +52,10 @@ export interface HeldTree {
   journalStream(): JournalStream;
   /** Leaves the journal to the leader once `before` has settled. The lease is silent from now on, and then lost. */
   forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void>;
+  /** No other client is let in for so long, which must be less than `limits.treeLeaseMarginMs`. Not while it `isSilent`. */
+  keepFor(ms: number): void;
+  /** Resolves when that time has passed. */
+  kept(): Promise<void>;
   /** Gives it back, after everything was told. */
   release(): Promise<void>;
 }

@@ -5,9 +5,10 @@ import { readAll } from '../../test/support/fake-client.ts';
 import { fakeDevice } from '../../test/support/fake-device.ts';
 import { ManualClock, settle } from '../../test/support/manual-clock.ts';
 import { mustExist } from '../base/assert.ts';
+import { limits } from '../base/limits.ts';
 import { randomInt, seededRng } from '../base/rng.ts';
 import { AttributeCalls } from './attribute-calls.ts';
-import { attributesAnswer, openAnswer, sightAnswer } from './core/answer.ts';
+import { absentAnswer, attributesAnswer, openAnswer, sightAnswer } from './core/answer.ts';
 import { NodeTable } from './core/node-table.ts';
 import type { KernelCall, OpenWish } from './core/request.ts';
 import { FileCalls } from './file-calls.ts';
@@ -27,12 +28,12 @@ const toWrite: OpenWish = { access: 'write', writes: 'placed', content: 'kept', 
 const hex = (parts: Parts) => Buffer.concat(parts).toString('hex');
 
 /** A mount with a lease on /w, and the empty file /w/f. */
-async function mountedFile(mode = 0o644) {
+async function mountedFile(mode = 0o644, cacheMs = 0) {
   const remote = new AskedRemote();
   await remote.run([mkdir('/w')], { signal });
   const table = new NodeTable(await remote.stat('/', 'never', signal));
   const clock = new ManualClock({ wallMs: 1 });
-  const context = new MountContext({ cacheMs: 0 }, table, {
+  const context = new MountContext({ cacheMs }, table, {
     remote,
     device: fakeDevice,
     clock,
@@ -142,6 +143,19 @@ test('nothing is answered from a lease while the trackers are silent, or after i
   assert.equal(answered(), [true, true]);
   lease.lose();
   assert.equal(answered(), [false, false]);
+});
+
+test('the kernel may cache a missing name only while the lease is kept, and not with `cache=0`', async () => {
+  for (const cacheMs of [0, 1000]) {
+    const { context, names, folder, atOnce, lease } = await mountedFile(0o644, cacheMs);
+    context.hearing = 'well';
+    await names.lookup(folder, 'g', signal).catch(() => undefined);
+    const answer = atOnce({ kind: 'lookup', name: 'g' });
+    assert.equal(answer, cacheMs === 0 ? 'ENOENT' : [absentAnswer(limits.mountAbsentMs)]);
+    assert.is(lease.keptMs, cacheMs === 0 ? 0 : 2 * limits.mountAbsentMs);
+    lease.silence();
+    assert.is(atOnce({ kind: 'lookup', name: 'g' }), undefined);
+  }
 });
 
 const removeFile: KernelCall = { kind: 'remove', name: 'f', what: 'file' };

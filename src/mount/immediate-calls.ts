@@ -2,8 +2,9 @@
 // such, and the promises of the usual way cost more than their work. A shortcut never decides otherwise than the usual
 // way would: when in doubt it answers nothing.
 
+import { limits } from '../base/limits.ts';
 import { isUsersAttribute } from './attribute-calls.ts';
-import { attributesAnswer, countAnswer, openAnswer, sightAnswer } from './core/answer.ts';
+import { absentAnswer, attributesAnswer, countAnswer, openAnswer, sightAnswer } from './core/answer.ts';
 import type { Errno } from './core/errno.ts';
 import type { KernelCall, KernelRequest } from './core/request.ts';
 import type { FileCalls } from './file-calls.ts';
@@ -62,7 +63,9 @@ export class ImmediateCalls {
   #maybeLookup(parent: number, { name }: Call<'lookup'>): Answer | undefined {
     const { context, names } = this.#deps;
     const place = { parent: context.nodeOf(parent), name };
-    if (names.isKnownAbsent(place)) return 'ENOENT';
+    const absentMs = Math.min(context.cacheMs, limits.mountAbsentMs);
+    // The kernel's time begins only when the program runs again, and is rounded up.
+    if (names.isKnownAbsent(place, 2 * absentMs)) return absentMs === 0 ? 'ENOENT' : [absentAnswer(absentMs)];
     const sight = names.maybeLookupAtOnce(place);
     return sight === undefined ? undefined : [sightAnswer(context.shown(sight))];
   }

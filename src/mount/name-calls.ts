@@ -65,8 +65,8 @@ export class NameCalls {
   }
 
   /** True when a lease of this mount shows that the name leads nowhere. False: `lookup` has to find out. */
-  isKnownAbsent(place: Place): boolean {
-    return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place)) === true;
+  isKnownAbsent(place: Place, keptMs: number): boolean {
+    return !place.parent.children.has(place.name) && this.#context.held?.isKnownAbsent(this.#pathIn(place), keptMs) === true;
   }
 
   /** A shortcut of `lookup` for a node that a lease shows to be unchanged. */

@@ -183,6 +183,17 @@ if (why === undefined) {
     });
   });
 
+  test('a name that a program has just missed can be made here, and by another client while the program polls', async () => {
+    await mounted.whileMounted([], async (mnt) => {
+      const make =
+        'mkdir polled; cd polled; for n in $(seq 50); do [ -e f$n ] || : > f$n; [ -e d$n ] || mkdir d$n; done';
+      assert.is((await bash(`${make}; ls | wc -l`, mnt)).stdout, '100\n');
+      const polling = bash('until [ -e polled/other ]; do :; done; echo found', mnt);
+      await mounted.cluster.must(['mkdir', '/polled/other']);
+      assert.is((await polling).stdout, 'found\n');
+    });
+  });
+
   test('a Node.js whose event loop cannot wait for the device serves the mount by threads', async () => {
     const preload = mounted.cluster.path('no-bindings.cjs');
     await writeFile(preload, 'delete process.binding;');

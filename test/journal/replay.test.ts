@@ -2,6 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { OffshoreError } from '../../src/base/errors.ts';
 import type { WallMillis } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import type { HeldTree } from '../../src/client/held-tree.ts';
@@ -126,6 +127,18 @@ test('in a bucket, fsync waits until the trackers have accepted the change', asy
     await script.play(syncing);
   }
 });
+
+for (const end of ['released', 'forfeited'] as const) {
+  test(`a lease that is ${end} lets no other client in while it is kept`, async () => {
+    const { script, files, play } = await mounted();
+    const tree = (await play(() => files.trees.take('/d', signal))) as HeldTree;
+    const keptUntilMs = script.world.nowMs + 400;
+    tree.keepFor(400);
+    void (end === 'released' ? tree.release() : tree.forfeit(new OffshoreError('lease-lost')));
+    await script.play(script.client().stat('/d/large', 'never', signal));
+    assert.ok(script.world.nowMs >= keptUntilMs);
+  });
+}
 
 test('invalid records neither end the leader nor block the tree, nor change anything outside of it', async () => {
   const { script, files, content, play, read } = await mounted();

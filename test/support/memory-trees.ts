@@ -46,6 +46,7 @@ export class MemoryTree implements HeldTree {
   readonly top: Ino;
   /** Journals are tested against real trackers, in test/journal. */
   readonly hasJournal = false;
+  keptMs = 0;
   readonly #deps: MemoryTreesDeps;
   readonly #ended: () => void;
   readonly #recalled = new AbortController();
@@ -136,6 +137,12 @@ export class MemoryTree implements HeldTree {
   journalStream(): never {
     throw new OffshoreError('version-unsupported');
   }
+
+  keepFor(ms: number): void {
+    this.keptMs = ms;
+  }
+
+  async kept(): Promise<void> {}
 
   async forfeit(): Promise<void> {
     this.lose();

@@ -54,6 +54,7 @@ export class ClusterTree implements HeldTree {
   #renewed: Moment;
   #unrecalled: Moment;
   #isForfeited = false;
+  #keptUntilMs = Number.NEGATIVE_INFINITY;
   #telling: Promise<unknown> | undefined;
   #over: Promise<void> = Promise.resolve();
 
@@ -151,9 +152,20 @@ export class ClusterTree implements HeldTree {
     });
   }
 
+  keepFor(ms: number): void {
+    this.#keptUntilMs = Math.max(this.#keptUntilMs, this.#deps.clock.monotonicMs() + ms);
+  }
+
+  async kept(): Promise<void> {
+    const { clock } = this.#deps;
+    const leftMs = this.#keptUntilMs - clock.monotonicMs();
+    if (leftMs > 0) await sleep(leftMs, clock, new AbortController().signal);
+  }
+
   async forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void> {
     this.#isForfeited = true;
     await before?.catch(() => undefined);
+    await this.kept();
     // Until the trackers confirm it, they would show this client the tree without its journal.
     while (!this.isEnding) {
       try {
@@ -183,6 +195,7 @@ export class ClusterTree implements HeldTree {
     await Promise.all([this.#untilEnd(() => this.#keepRenewed()), this.#untilEnd(() => this.#listen())]);
     // A group on its way may still find the lease.
     await this.#telling;
+    await this.kept();
     try {
       await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, new AbortController().signal);
     } catch (error) {

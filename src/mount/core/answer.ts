@@ -94,6 +94,13 @@ export function sightAnswer(sight: Sight): Uint8Array {
   return out.bytes;
 }
 
+/** To a lookup: there is no such name, and the kernel may cache that for less than a second. */
+export function absentAnswer(ms: number): Uint8Array {
+  const out = new Out(entryBytes);
+  out.int(32, ms * 1e6);
+  return out.bytes;
+}
+
 export function openAnswer({ handle, flags }: { readonly handle: number; readonly flags: number }): Uint8Array {
   const out = new Out(16);
   out.long(0, handle);

@@ -114,9 +114,12 @@ export class HeldFiles implements MountFiles {
     }
   }
 
-  /** A shortcut of `stat`: false says nothing. */
-  isKnownAbsent(path: string): boolean {
-    return this.#trees.over(path)?.isKnownAbsent(path) === true;
+  /** A shortcut of `stat`: false says nothing. If true, no other client creates the name for `keptMs`. */
+  isKnownAbsent(path: string, keptMs = 0): boolean {
+    const tree = this.#trees.over(path);
+    if (tree?.isKnownAbsent(path) !== true) return false;
+    tree.lease.keepFor(keptMs);
+    return true;
   }
 
   /** A shortcut of `stat`: undefined says nothing. */

@@ -55,7 +55,7 @@ type Standing = 'held' | 'telling' | 'over';
 export class LeasedTree {
   readonly path: string;
   readonly files: SyncedFiles;
-  readonly #lease: HeldTree;
+  readonly lease: HeldTree;
   readonly #deps: LeasedTreeDeps;
   readonly #known: KnownTree;
   readonly #queue: ChangeQueue;
@@ -74,7 +74,7 @@ export class LeasedTree {
 
   constructor(path: string, top: NodeInfo, lease: HeldTree, deps: LeasedTreeDeps) {
     this.path = path;
-    this.#lease = lease;
+    this.lease = lease;
     this.#deps = deps;
     this.#known = new KnownTree(path, top, deps.user);
     this.#usedMs = deps.clock.monotonicMs();
@@ -139,7 +139,7 @@ export class LeasedTree {
   /** The node that a path leads to. `elsewhere`: only the trackers can say it. */
   async look(path: string, signal: AbortSignal): Promise<KnownNode | 'elsewhere' | 'over'> {
     if (path === this.path) {
-      if (this.#lease.isSilent) await this.#while(() => this.#heard(signal));
+      if (this.lease.isSilent) await this.#while(() => this.#heard(signal));
       return this.#standing === 'over' ? 'over' : this.#known.top;
     }
     const spot = await this.#find(path, signal);
@@ -175,7 +175,7 @@ export class LeasedTree {
         continue;
       }
       // The last question before the change: nothing else may happen between the two.
-      if (this.#lease.isSilent) {
+      if (this.lease.isSilent) {
         await this.#while(() => this.#heard(signal));
         continue;
       }
@@ -189,7 +189,7 @@ export class LeasedTree {
   /** The outcome that `change` would have without a question or a wait. Undefined: nothing was changed. */
   maybeChangeAtOnce(operation: Operation, operationId: string | undefined): Outcome | undefined {
     if (!this.#is('held') || this.#deps.claimed(operation) !== undefined || this.#queue.isFull) return undefined;
-    const performed = this.#lease.isSilent ? undefined : this.#perform(operation, operationId);
+    const performed = this.lease.isSilent ? undefined : this.#perform(operation, operationId);
     return performed && 'ok' in performed ? performed : undefined;
   }
 
@@ -225,7 +225,7 @@ export class LeasedTree {
   async committed(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
     // After the deadline of a recall the lease stays silent, and its files must still be published.
     const known = this.#is('over') ? undefined : this.#nodeAt(path);
-    const node = known !== undefined && this.#lease.isSilent ? known : await this.look(path, signal);
+    const node = known !== undefined && this.lease.isSilent ? known : await this.look(path, signal);
     if (typeof node === 'string') return undefined;
     await this.#queue.settle(Math.max(node.changed, this.#changedOn(path)), signal);
     return node.info;
@@ -271,18 +271,18 @@ export class LeasedTree {
         // It is tried again until the lease is lost.
         if (!isOffshoreError(error)) throw error;
         if (this.#patience === 'one-request' && isOffshoreError(error, 'timeout')) this.#abandoned.abort(error);
-        if (!this.files.isEmpty && this.#lease.recalled.aborted && this.#lease.isSilent) this.files.forfeit(error);
+        if (!this.files.isEmpty && this.lease.recalled.aborted && this.lease.isSilent) this.files.forfeit(error);
         if (!this.files.isEmpty) await sleep(limits.changePollMs, this.#deps.clock, this.lost).catch(() => undefined);
       }
     }
     // One that cannot be given back ends by itself.
-    const released = this.#lease.release().catch(ignoreOffshoreError);
+    const released = this.lease.release().catch(ignoreOffshoreError);
     if (!this.#abandoned.signal.aborted) await released;
   }
 
   /** Waits for silent trackers as long as for any request. */
   async #heard(signal: AbortSignal): Promise<void> {
-    await within(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.#lease.heard(inner));
+    await within(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.lease.heard(inner));
   }
 
   /** False when the answer is, or when the lease was lost meanwhile: then nothing that went wrong matters. */
@@ -330,7 +330,7 @@ export class LeasedTree {
   }
 
   #maybeKnownSpot(path: string): Spot | undefined {
-    if (path === this.path || this.#is('over') || this.#lease.isSilent) return undefined;
+    if (path === this.path || this.#is('over') || this.lease.isSilent) return undefined;
     this.#use();
     const found = this.#known.find(path);
     return isSpot(found) ? found : undefined;
@@ -339,7 +339,7 @@ export class LeasedTree {
   async #find(path: string, signal: AbortSignal): Promise<Spot | 'elsewhere' | 'over'> {
     for (let asked = 0; ; asked += 1) {
       if (this.#is('over')) return 'over';
-      if (this.#lease.isSilent) {
+      if (this.lease.isSilent) {
         await this.#while(() => this.#heard(signal));
         continue;
       }
@@ -366,7 +366,7 @@ export class LeasedTree {
   async #learn(unknown: Unknown, signal: AbortSignal): Promise<boolean> {
     if (unknown.unknown === 'elsewhere') return false;
     if (!('directory' in unknown)) {
-      const drawn = await this.#lease.nextIno(signal);
+      const drawn = await this.lease.nextIno(signal);
       // They have to rise in the order of what is made. One that comes behind a larger one is not used.
       if (drawn > (this.#inos.at(-1) ?? this.#lastIno)) this.#inos = [...this.#inos, drawn];
       return true;

@@ -90,8 +90,8 @@ export class OwnTrees {
       for (const tree of [...this.#trees]) {
         if (changesTop(tree)) await this.#end(tree);
         else if (paths.some((path) => isWithin(path, tree.path))) {
-          // A file with journal records must not leave the tree.
-          if (part === 'name') await tree.files.flush();
+          // Neither a file with journal records must leave the tree, nor a directory whose missing names the kernel has cached.
+          if (part === 'name') await Promise.all([tree.files.flush(), tree.lease.kept()]);
           // A caller that only reads needs just these paths committed.
           if (part !== 'nothing') await this.#settle(tree);
           else for (const path of paths) await this.#settle(tree, tree.settleNode(path, this.#forever));
