@@ -45,7 +45,7 @@ export class Script {
         beginning: { layout: { partitions: 1, slotsMin: 0 }, settings: [{ name: 'default-class', value: `copies=${copies}` }, { name: 'balance', value: 'off' }, ...settings] },
       }).boot();
     }
-    await script.until('somebody leads', () => script.tracker.leads);
+    await script.until('a tracker leads', () => script.tracker.leads);
     for (let at = 1; at <= seeders; at += 1) {
       const seeder = world.addSeeder({ name: `s${at}`, zone: `z${at}` });
       void seeder.boot();
