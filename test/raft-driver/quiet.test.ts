@@ -3,6 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
+import { settle } from '../support/manual-clock.ts';
 import { RaftCluster, testTiming } from '../support/raft-cluster.ts';
 
 const names = ['a', 'b', 'c'];
@@ -52,6 +53,40 @@ test('reads are answered in quiet mode, and a write ends it everywhere', async (
   await cluster.append('second');
   assert.is(quietOnes(cluster), 0);
   for (const list of await cluster.lists()) assert.equal(list, ['first', 'second']);
+});
+
+/** One tick, during which the leader has a read that no follower has confirmed yet. */
+async function tickDuringRead(cluster: RaftCluster): Promise<void> {
+  const { node } = await cluster.leader();
+  const held: (() => void)[] = [];
+  cluster.network.carry = (deliver) => held.push(deliver);
+  const read = node.readBarrier(signal);
+  await settle();
+  await cluster.tick(1);
+  cluster.network.carry = setImmediate;
+  for (const deliver of held) deliver();
+  await read;
+  await settle();
+}
+
+test('followers enter quiet mode with a leader that is confirming a read, and start no election', async () => {
+  await using cluster = await RaftCluster.start({ names, mayBeQuiet: () => true });
+  await cluster.append('first');
+  const leader = await cluster.leader();
+  const { term } = leader.node.status();
+  for (let tick = 0; tick < periodTicks && !leader.node.isQuiet; tick += 1) await tickDuringRead(cluster);
+  assert.is(quietOnes(cluster), 3);
+
+  await cluster.tick(2 * periodTicks);
+  assert.equal([leader.node.isLeader(), leader.node.status().term], [true, term]);
+});
+
+test('reads that overlap the periodic heartbeat do not end quiet mode', async () => {
+  await using cluster = await quietCluster();
+  for (let tick = 0; tick < 3 * periodTicks; tick += 1) {
+    await tickDuringRead(cluster);
+    assert.is(quietOnes(cluster), 3, `after ${tick} ticks`);
+  }
 });
 
 for (const [what, wake] of [

@@ -2,6 +2,7 @@
 // and followers take no ticks until one is overdue. It only stops and starts Raft's time, so a mistake here can delay an
 // election, but never costs safety (src/raft/DESIGN.md, "Quiet mode").
 
+import { emptyBytes } from '../../base/bytes.ts';
 import type { CancelTimer, Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import type { RawNode } from '../core/raw-node.ts';
@@ -30,6 +31,8 @@ export class QuietMode {
   /** Followers that have responded since the leader last checked. */
   readonly #responded = new Set<number>();
   #isOn = false;
+  /** The next messages to leave include the periodic heartbeat. */
+  #isBeatDue = false;
   #idleTicks = 0;
   #cancelReadWatch: CancelTimer | undefined;
 
@@ -95,7 +98,9 @@ export class QuietMode {
   /** Heartbeats carry the period in `rejectHint`, which the core does not use in them. */
   mark(messages: readonly Message[]): readonly Message[] {
     if (!this.#isOn) return messages;
-    return messages.map((each) => (each.type === 'MsgHeartbeat' ? { ...each, rejectHint: this.#periodMs } : each));
+    const leaving = this.#isBeatDue ? messages.flatMap(withPeriodicHeartbeat) : messages;
+    this.#isBeatDue = false;
+    return leaving.map((each) => (each.type === 'MsgHeartbeat' ? { ...each, rejectHint: this.#periodMs } : each));
   }
 
   /** A read without an answer needs ticks to be sent again, and may mean that the leader is gone. */
@@ -133,6 +138,7 @@ export class QuietMode {
   /** With the tick that follows, the core sends a heartbeat. */
   #beat(): void {
     this.#enter(this.#periodMs);
+    this.#isBeatDue = true;
     for (let tick = 1; tick < this.#timing.heartbeatTicks; tick += 1) this.#deps.core.tick();
   }
 
@@ -142,4 +148,13 @@ export class QuietMode {
     this.#isOn = true;
     this.#deps.changed();
   }
+}
+
+/**
+ * While a read is pending, the core puts its context into the periodic heartbeat, and followers would take that for
+ * the heartbeat of a read. They would keep their election timers running under a leader that has fallen silent.
+ */
+function withPeriodicHeartbeat(message: Message): readonly Message[] {
+  const hasContext = message.type === 'MsgHeartbeat' && message.context.length > 0;
+  return hasContext ? [message, { ...message, context: emptyBytes }] : [message];
 }
