@@ -47,6 +47,8 @@ export class ChaosCluster implements AsyncDisposable {
       if (options.secret !== undefined) tracker.give('secrets/1', options.secret.reveal());
       tracker.start();
     }
+    // A new client gives up after a few seconds without a connection, and a start on a busy machine takes longer.
+    await Promise.all(cluster.trackers.map((tracker) => cluster.untilReached(tracker)));
     return cluster;
   }
 

@@ -33,8 +33,6 @@ export class GatedCluster implements AsyncDisposable {
     const send = httpSend({}, { clock: nodeClock });
     const onFailure = (error: Error): void => wrong(`a process of the test failed: ${error.stack ?? error.message}`);
     const gated = await ChaosCluster.start({ trackers, dir }, { send, wrong, onFailure });
-    // They have their ports by then.
-    await Promise.all(gated.trackers.map((tracker) => gated.untilReached(tracker)));
     const port = await freePorts(seeders.length);
     const ports = new Map(seeders.map((name, i) => [name, port + i] as const));
     const cluster = new GatedCluster({ dir, gated, ports, closeSend: () => send.close() });
