@@ -24,7 +24,7 @@ const steps = [
   { name: 'types of the console', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.page.json']) },
   { name: 'dependencies', run: async () => problems(await checkDeps()) },
   { name: 'tidiness', run: () => problems(checkTidy()) },
-  { name: 'form of new files', run: linted },
+  { name: 'form of new files', run: () => problems(lint()) },
   { name: 'made pages', run: async () => problems([...oldPage('CHANGELOG.md', changelog(), 'changelog'), ...oldPage('docs/decisions/README.md', decisions(), 'changelog'), ...oldPage('docs/http-api.md', await httpApi(), 'http-api'), ...oldPage('docs/commands.md', await commandsPage(), 'commands')]) },
   { name: 'build', run: () => build().then(() => problems([])) },
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
@@ -49,13 +49,6 @@ function sum(left, right) {
 function problems(lines) {
   for (const line of lines) console.log(line);
   return lines.length === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: lines.length };
-}
-
-function linted() {
-  const { problems: found, skipped } = lint();
-  if (skipped === undefined) return problems(found);
-  console.log(`SKIPPED: ${skipped}`);
-  return { passed: 0, failed: 0 };
 }
 
 /** A page that a script makes from what stands elsewhere, and what it would make now. */

@@ -1,51 +1,41 @@
-// Linter and formatter for the files that the first release did not have. Older files keep their form.
-// `npm run lint` reports, `npm run lint -- --write` repairs what can be repaired automatically.
+// Runs the linter and formatter on every file that lint-exempt.txt does not list. That list holds the files of the
+// first release, which keep their form; it is a file so that shallow clones and archives need no git history.
+// `npm run lint` reports problems, and `npm run lint -- --write` fixes those that can be fixed automatically.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { root } from './source-files.mjs';
+import { filesBelow, read, root } from './source-files.mjs';
 
-/** The first release; files that it had are only moved, not new, when git finds most of their text again. */
-const firstRelease = '0f70556';
+const exemptList = 'scripts/lint-exempt.txt';
+const folders = ['src', 'test', 'bench', 'scripts', 'packaging'];
 const endings = /\.(?:ts|tsx|mts|cts|js|mjs|cjs|json|css)$/;
-/** Made by npm, or data of tests. */
-const notOurs = /^package-lock\.json$|\/fixtures\//;
+/** Files that npm writes, and test data. */
+const generated = /^package-lock\.json$|\/(?:fixtures|node_modules)\//;
 
-/** `problems`: lines to print. `skipped`: why nothing could be checked. */
+/** Returns the problems, one line each. */
 export function lint(args = []) {
-  const added = git('diff', '--name-only', '--diff-filter=A', '--find-renames', firstRelease);
-  const untracked = git('ls-files', '--others', '--exclude-standard');
-  if (added === undefined || untracked === undefined) {
-    return { problems: [], skipped: `this is no git checkout with revision ${firstRelease} in its history` };
-  }
-  const files = [...added, ...untracked].filter(
-    (path) => endings.test(path) && !notOurs.test(path) && existsSync(join(root, path)),
+  const exempt = new Set(read(exemptList).trim().split('\n'));
+  const all = new Set(
+    [...readdirSync(root), ...folders.flatMap((folder) => filesBelow(folder))].filter(
+      (path) => endings.test(path) && !generated.test(path),
+    ),
   );
-  if (files.length === 0) return { problems: [] };
-  const biome = join(root, 'node_modules/.bin/biome');
+  const stale = [...exempt]
+    .filter((path) => !all.has(path))
+    .map((path) => `${exemptList}: ${path} does not exist; correct or remove its line`);
+  const files = [...all].filter((path) => !exempt.has(path));
   const { status, stdout, stderr } = spawnSync(
-    biome,
+    join(root, 'node_modules/.bin/biome'),
     ['check', '--error-on-warnings', '--max-diagnostics=200', ...args, ...files],
-    {
-      cwd: root,
-      encoding: 'utf8',
-      maxBuffer: 1 << 26,
-    },
+    { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 },
   );
-  return { problems: status === 0 ? [] : `${stdout}${stderr}`.trim().split('\n') };
-}
-
-/** Lines of output; undefined when git fails. */
-function git(...args) {
-  const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 });
-  return status === 0 ? stdout.split('\n').filter((line) => line !== '') : undefined;
+  return status === 0 ? stale : [...stale, ...`${stdout}${stderr}`.trim().split('\n')];
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  const { problems, skipped } = lint(process.argv.slice(2));
+  const problems = lint(process.argv.slice(2));
   for (const line of problems) console.log(line);
-  if (skipped !== undefined) console.log(`SKIPPED: ${skipped}`);
   process.exitCode = problems.length === 0 ? 0 : 1;
 }
