@@ -1,5 +1,5 @@
 // What users ask the namespace to change: the operations of `POST /v1/batch`, and what comes back for each.
-// The wire carries them as JSON, the log in the frozen binary form of `storage/meta/core/command-codec.ts`.
+// The wire carries them as JSON, the log in the frozen binary form of `storage/meta/core/codec/command-codec.ts`.
 // Paths are absolute, without `.`, `..` and empty names: the client resolves those, the tracker refuses them.
 
 import type { Brand } from '../base/brand.ts';

@@ -15,7 +15,7 @@ import { label } from '../../src/s3/core/changes.ts';
 import type { Entered } from '../../src/s3/entered.ts';
 import { checkUploadShare } from '../../src/s3/operations/open-uploads.ts';
 import { May } from '../../src/storage/meta/core/access/may.ts';
-import type { Rows } from '../../src/storage/meta/core/tables.ts';
+import type { Rows } from '../../src/storage/meta/core/records/tables.ts';
 import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';
 import { lifecycle, TeamBucket, top, viaS3 } from '../meta/buckets/team-bucket.ts';
 

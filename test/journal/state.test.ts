@@ -7,7 +7,7 @@ import { limits } from '../../src/base/limits.ts';
 import type { Operation, OperationId } from '../../src/model/operation.ts';
 import { sessionOwner } from '../../src/storage/meta/core/access/batch-user.ts';
 import type { BatchCommand } from '../../src/storage/meta/core/command.ts';
-import { isSealed, type TreeLease } from '../../src/storage/meta/core/records-leases.ts';
+import { isSealed, type TreeLease } from '../../src/storage/meta/core/records/records-leases.ts';
 import { chmod, KeyedWorld, put } from '../meta/keyed-world.ts';
 import { isLeased, LeaseHolder, leasedWorld, mkdir, mustBeSound, told } from '../meta/lease-holder.ts';
 import { StateWorld } from '../meta/state-world.ts';

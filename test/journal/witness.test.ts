@@ -9,7 +9,7 @@ import { pathTo } from '../../src/protocol/routes.ts';
 import { witnessRequest } from '../../src/protocol/witness-api.ts';
 import { metaMachine, type TrackerRaft } from '../../src/roles/tracker/tracker-raft.ts';
 import { journalTable } from '../../src/storage/meta/core/journal/records.ts';
-import type { TreeLease } from '../../src/storage/meta/core/records-leases.ts';
+import type { TreeLease } from '../../src/storage/meta/core/records/records-leases.ts';
 import type { SimTracker } from '../sim/tracker.ts';
 import { chunkBytes, mounted } from './mounted.ts';
 

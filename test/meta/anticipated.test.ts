@@ -3,8 +3,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Term } from '../../src/base/ids.ts';
-import { direntTable } from '../../src/storage/meta/core/records-names.ts';
-import { rootIno } from '../../src/storage/meta/core/resolve.ts';
+import { direntTable } from '../../src/storage/meta/core/records/records-names.ts';
+import { rootIno } from '../../src/storage/meta/core/namespace/resolve.ts';
 import { settle } from '../support/manual-clock.ts';
 import { inlineFile, operationId, StateWorld } from './state-world.ts';
 

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Ino } from '../../src/base/ids.ts';
 import type { Operation } from '../../src/model/operation.ts';
-import { detachedTable, inodeTable } from '../../src/storage/meta/core/records-names.ts';
+import { detachedTable, inodeTable } from '../../src/storage/meta/core/records/records-names.ts';
 import { forget } from './forget.ts';
 import { audit } from './state-audit.ts';
 import { StateRows } from './state-rows.ts';

@@ -9,7 +9,7 @@ import type { Ino, LogIndex, SessionId } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import type { FileContent, Operation, Outcome } from '../../src/model/operation.ts';
 import type { SessionMark } from '../../src/storage/meta/core/command.ts';
-import { utf8 } from '../../src/storage/meta/core/key.ts';
+import { utf8 } from '../../src/storage/meta/core/records/key.ts';
 import { NamespaceModel } from '../contract/namespace-model.ts';
 import { plain } from '../support/arbitraries.ts';
 import { runs, sequence } from '../support/properties.ts';

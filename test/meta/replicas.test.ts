@@ -9,7 +9,7 @@ import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
 import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
 import type { KvEntry } from '../../src/storage/kv/kv.ts';
 import { firstBookmark } from '../../src/storage/meta/bookmark.ts';
-import { encodeCommand, encodeEntry } from '../../src/storage/meta/core/command-codec.ts';
+import { encodeCommand, encodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';
 import { MetaFolders } from '../../src/storage/meta/folders.ts';
 import type { MetaMachine } from '../../src/storage/meta/machine.ts';
 import { emptySums } from '../../src/storage/meta/core/state-hash.ts';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import type { LogIndex, SeederId, Term, WallMillis, ClusterAge } from '../../src/base/ids.ts';
-import { encodeCommand, encodeEntry } from '../../src/storage/meta/core/command-codec.ts';
+import { encodeCommand, encodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';
 import type { Command } from '../../src/storage/meta/core/command.ts';
 import { chunkedFile, copies3, entriesOf, StateWorld } from './state-world.ts';
 

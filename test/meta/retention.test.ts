@@ -10,7 +10,7 @@ import { day, hour, limits } from '../../src/base/limits.ts';
 import type { Retention } from '../../src/model/retention.ts';
 import { applyEntry } from '../../src/storage/meta/core/apply.ts';
 import { Draft } from '../../src/storage/meta/core/draft.ts';
-import { fromBytes, type Key } from '../../src/storage/meta/core/key.ts';
+import { fromBytes, type Key } from '../../src/storage/meta/core/records/key.ts';
 import { NamespaceModel } from '../contract/namespace-model.ts';
 import { runs, sequence } from '../support/properties.ts';
 import { operation, toSend } from './client-operations.ts';

@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import type { LogIndex } from '../../src/base/ids.ts';
-import { historyTable } from '../../src/storage/meta/core/records-names.ts';
+import { historyTable } from '../../src/storage/meta/core/records/records-names.ts';
 import { NamespaceModel } from '../contract/namespace-model.ts';
 import { runs, sequence } from '../support/properties.ts';
 import { operation, toSend } from './client-operations.ts';

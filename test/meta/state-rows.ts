@@ -5,10 +5,10 @@ import { mustExist } from '../../src/base/assert.ts';
 import type { Ino } from '../../src/base/ids.ts';
 import { formatStorageClass, fromClassCode } from '../../src/model/storage-class.ts';
 import type { KvEntry } from '../../src/storage/kv/kv.ts';
-import { bodyAt, fromBytes, readU32, readU64, readUtf8, tableAt } from '../../src/storage/meta/core/key.ts';
-import type { Since } from '../../src/storage/meta/core/record-parts.ts';
-import { type Dirent, direntTable, historyTable, inodeTable, type Inode } from '../../src/storage/meta/core/records-names.ts';
-import type { Table } from '../../src/storage/meta/core/tables.ts';
+import { bodyAt, fromBytes, readU32, readU64, readUtf8, tableAt } from '../../src/storage/meta/core/records/key.ts';
+import type { Since } from '../../src/storage/meta/core/records/record-parts.ts';
+import { type Dirent, direntTable, historyTable, inodeTable, type Inode } from '../../src/storage/meta/core/records/records-names.ts';
+import type { Table } from '../../src/storage/meta/core/records/tables.ts';
 import type { MetaMachine } from '../../src/storage/meta/machine.ts';
 
 /** A version of a dirent or inode; `until` is absent while it is the present one. */

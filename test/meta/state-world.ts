@@ -11,7 +11,7 @@ import { type ClassCode, classCode, defaultClass } from '../../src/model/storage
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
 import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
 import type { Command, CommandResult, SessionMark } from '../../src/storage/meta/core/command.ts';
-import { decodeEntry, encodeCommand, encodeEntry } from '../../src/storage/meta/core/command-codec.ts';
+import { decodeEntry, encodeCommand, encodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { MetaMachine } from '../../src/storage/meta/machine.ts';
 import type { CommittedEntry } from '../../src/storage/state-machine.ts';

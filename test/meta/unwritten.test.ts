@@ -6,8 +6,8 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import { partsOf } from '../../src/base/parts.ts';
 import type { Command } from '../../src/storage/meta/core/command.ts';
-import { direntTable } from '../../src/storage/meta/core/records-names.ts';
-import { rootIno } from '../../src/storage/meta/core/resolve.ts';
+import { direntTable } from '../../src/storage/meta/core/records/records-names.ts';
+import { rootIno } from '../../src/storage/meta/core/namespace/resolve.ts';
 import { inlineFile, openMachine, operationId, StateWorld } from './state-world.ts';
 
 const batch = (...paths: readonly string[]): Command => ({

@@ -4,8 +4,8 @@
 import type { Incarnation, LogIndex, NodeName, SeederId } from '../../src/base/ids.ts';
 import type { ClassLayout, Layout, PartitionLists, SeederInfo } from '../../src/model/layout.ts';
 import { classCode, type StorageClass, widthOf } from '../../src/model/storage-class.ts';
-import { planLayout } from '../../src/storage/meta/core/place.ts';
-import { quotas } from '../../src/storage/meta/core/quota.ts';
+import { planLayout } from '../../src/storage/meta/core/placement/place.ts';
+import { quotas } from '../../src/storage/meta/core/placement/quota.ts';
 
 export interface Replanned {
   readonly plans: number;

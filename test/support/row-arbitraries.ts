@@ -8,27 +8,27 @@ import type { Snapshot } from '../../src/model/history.ts';
 import type { Job } from '../../src/model/job.ts';
 import type { PartitionLists, SeederInfo } from '../../src/model/layout.ts';
 import type { Outcome } from '../../src/model/operation.ts';
-import { isFormTag, operationTags } from '../../src/storage/meta/core/operation-codec.ts';
-import type { Since } from '../../src/storage/meta/core/record-parts.ts';
-import { type ChangeRow, changeTable, type OperationRow, operationTable } from '../../src/storage/meta/core/records-change.ts';
-import { type DayMark, dayMarkTable, horizonMarkTable, outcomesTable, seederNameTable, seederTable, type SessionRow, sessionTable } from '../../src/storage/meta/core/records-cluster.ts';
+import { isFormTag, operationTags } from '../../src/storage/meta/core/codec/operation-codec.ts';
+import type { Since } from '../../src/storage/meta/core/records/record-parts.ts';
+import { type ChangeRow, changeTable, type OperationRow, operationTable } from '../../src/storage/meta/core/records/records-change.ts';
+import { type DayMark, dayMarkTable, horizonMarkTable, outcomesTable, seederNameTable, seederTable, type SessionRow, sessionTable } from '../../src/storage/meta/core/records/records-cluster.ts';
 import {
   type BundleSpan, bundleTable, type ChunkRow, chunkTable, condemnedTable, type Content, contentCountTable, contentTable, type Gap, gapTable, type PageCount, pageCountTable, unreferencedTable,
-} from '../../src/storage/meta/core/records-content.ts';
+} from '../../src/storage/meta/core/records/records-content.ts';
 import {
   type ClassRow, classTable, type FeedRow, feedTable, partitionTable, type SliceRow, sliceTable, type StagedPage, stagedTable, type UploadRow, uploadTable,
-} from '../../src/storage/meta/core/records-data.ts';
-import { allocatorsFact, clockFact, collectionFact, type CollectionFact, countsFact, feedFact, foundedFact, horizonFact, layoutFact, lostFact, type LostRange } from '../../src/storage/meta/core/records-facts.ts';
-import { jobTable } from '../../src/storage/meta/core/records-jobs.ts';
-import { type NumberRange, type TreeLease, treeLeasesFact } from '../../src/storage/meta/core/records-leases.ts';
-import { lockCountTable, type LockHold, lockTable } from '../../src/storage/meta/core/records-locks.ts';
-import { hashTable, progressTable } from '../../src/storage/meta/core/records-local.ts';
+} from '../../src/storage/meta/core/records/records-data.ts';
+import { allocatorsFact, clockFact, collectionFact, type CollectionFact, countsFact, feedFact, foundedFact, horizonFact, layoutFact, lostFact, type LostRange } from '../../src/storage/meta/core/records/records-facts.ts';
+import { jobTable } from '../../src/storage/meta/core/records/records-jobs.ts';
+import { type NumberRange, type TreeLease, treeLeasesFact } from '../../src/storage/meta/core/records/records-leases.ts';
+import { lockCountTable, type LockHold, lockTable } from '../../src/storage/meta/core/records/records-locks.ts';
+import { hashTable, progressTable } from '../../src/storage/meta/core/records/records-local.ts';
 import {
   contentIndexTable, type Detached, detachedTable, type Dirent, type DirentName, direntTable, type FileBodyRef, type Inode, inodeTable, namesTable, quotaTable, retentionTable, type Standing, standingTable, type Tally,
-} from '../../src/storage/meta/core/records-names.ts';
-import { keptTable, snapshotsFact } from '../../src/storage/meta/core/records-snapshots.ts';
+} from '../../src/storage/meta/core/records/records-names.ts';
+import { keptTable, snapshotsFact } from '../../src/storage/meta/core/records/records-snapshots.ts';
 import { type ShareKey, shareKeyFact } from '../../src/storage/meta/core/shares.ts';
-import type { Table } from '../../src/storage/meta/core/tables.ts';
+import type { Table } from '../../src/storage/meta/core/records/tables.ts';
 import { bytes, hex, list, number, plain, positive, signed, text, u32 } from './arbitraries.ts';
 import { classCodes, jobSpec, quota, recordName, retention } from './command-arbitraries.ts';
 

@@ -5,7 +5,7 @@ import type { LogIndex, NodeId, NodeName, SeederId, Term } from '../../src/base/
 import { sleep } from '../../src/async/sleep.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
-import { decodeEntry } from '../../src/storage/meta/core/command-codec.ts';
+import { decodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';
 import type { Entry } from '../../src/storage/meta/core/command.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { Proposer } from '../../src/roles/tracker/proposer.ts';

@@ -8,7 +8,7 @@ import type { ClusterAge, LogIndex, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Leadership, ProposalUrgency } from '../../raft/driver/raft-status.ts';
 import type { Command, CommandResult } from '../../storage/meta/core/command.ts';
-import { encodeCommand, encodeEntry } from '../../storage/meta/core/command-codec.ts';
+import { encodeCommand, encodeEntry } from '../../storage/meta/core/codec/command-codec.ts';
 import { firstLevel, levelOf } from '../../storage/meta/core/levels.ts';
 import { ClusterAgeCounter } from './cluster-age.ts';
 import { metaMachine, type TrackerRaft } from './tracker-raft.ts';

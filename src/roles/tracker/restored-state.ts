@@ -11,7 +11,7 @@ import { readBackup, type BackupHeader } from '../../protocol/backup-file.ts';
 import type { FoundingBackup } from '../../raft/driver/founding-backup.ts';
 import { decodeSnapshotPage, type SnapshotPage } from '../../raft/driver/snapshot-page.ts';
 import type { FileIo } from '../../storage/file-io.ts';
-import { encodeCommand, encodeEntry } from '../../storage/meta/core/command-codec.ts';
+import { encodeCommand, encodeEntry } from '../../storage/meta/core/codec/command-codec.ts';
 import type { MetaFolders } from '../../storage/meta/folders.ts';
 import type { StateProgress } from '../../storage/state-machine.ts';
 import { accessFact } from '../../storage/meta/core/access/records.ts';

@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import type { Layout, SeederInfo } from '../../model/layout.ts';
 import type { SeederChange, SeederChangeAnswer, SeederChangeRequest } from '../../protocol/seeder-admin-api.ts';
 import type { Command } from '../../storage/meta/core/command.ts';
-import { planLayout, type PlanOptions } from '../../storage/meta/core/place.ts';
+import { planLayout, type PlanOptions } from '../../storage/meta/core/placement/place.ts';
 import { anyone } from '../../storage/meta/core/access/batch-user.ts';
 import { arrivals, movingMs, placesOf, riskWithout, withSeeder, type ClassMoves, type Risk } from './core/seeder-plan.ts';
 import type { LayoutMemo } from './layout-memo.ts';

@@ -10,7 +10,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, ContentId, Ino, LogIndex, WallMillis } from '../../base/ids.ts';
 import type { Share } from '../../model/share.ts';
 import type { BoundLink } from '../../storage/meta/core/access/link-target.ts';
-import { readVariant } from '../../storage/meta/core/record-parts.ts';
+import { readVariant } from '../../storage/meta/core/records/record-parts.ts';
 import type { ShareKey } from '../../storage/meta/core/shares.ts';
 
 const format = 1;

@@ -3,7 +3,7 @@
 
 import type { LogIndex } from '../../base/ids.ts';
 import type { KvPin } from '../kv/kv.ts';
-import type { Rows } from './core/tables.ts';
+import type { Rows } from './core/records/tables.ts';
 import type { PinnedView } from './pinned-view.ts';
 
 export interface AppliedRows extends Rows {

@@ -6,9 +6,9 @@ import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { EmptyScans } from './empty-scans.ts';
 import { keyHeads } from './core/draft.ts';
-import type { Key } from './core/key.ts';
-import { changeTable } from './core/records-change.ts';
-import { feedTable } from './core/records-data.ts';
+import type { Key } from './core/records/key.ts';
+import { changeTable } from './core/records/records-change.ts';
+import { feedTable } from './core/records/records-data.ts';
 
 const heads = keyHeads(1);
 const at = (index: number): LogIndex => index as LogIndex;

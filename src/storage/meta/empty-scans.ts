@@ -3,7 +3,7 @@
 
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { type Key, tableAt, tablesMax } from './core/key.ts';
+import { type Key, tableAt, tablesMax } from './core/records/key.ts';
 
 export class EmptyScans {
   /** By number of the table: the newest entry that changed a row of it since the state was opened. */

@@ -14,14 +14,14 @@ import type { CommittedEntry, StateMachine, StatePin, StateProgress, StateWrite 
 import { applyEntry } from './core/apply.ts';
 import { ChangeCounts } from './core/change-counts.ts';
 import type { CommandResult, Entry } from './core/command.ts';
-import { decodeEntry } from './core/command-codec.ts';
+import { decodeEntry } from './core/codec/command-codec.ts';
 import { Draft, keyHeads } from './core/draft.ts';
-import { type Key, toBytes } from './core/key.ts';
+import { type Key, toBytes } from './core/records/key.ts';
 import { firstLevel, supportedLevel } from './core/levels.ts';
 import { keysOf } from './core/prefetch.ts';
-import { clockFact, foundedFact } from './core/records-facts.ts';
-import { type TreeLease, treeLeasesFact } from './core/records-leases.ts';
-import { progressTable } from './core/records-local.ts';
+import { clockFact, foundedFact } from './core/records/records-facts.ts';
+import { type TreeLease, treeLeasesFact } from './core/records/records-leases.ts';
+import { progressTable } from './core/records/records-local.ts';
 import { EmptyScans } from './empty-scans.ts';
 import { HolderEntries } from './holder-entries.ts';
 import { MetaQueries } from './queries.ts';
@@ -31,7 +31,7 @@ import { SharedViews } from './shared-view.ts';
 import { pinState } from './snapshot-stream.ts';
 import { toWrite, UnwrittenRows } from './unwritten-rows.ts';
 import { StoredHash } from './stored-hash.ts';
-import type { Rows } from './core/tables.ts';
+import type { Rows } from './core/records/tables.ts';
 
 export interface MachineOptions {
   /** Raft group whose state this is; 1 for a deployment with one namespace. */

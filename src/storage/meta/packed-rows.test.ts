@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Key, keyHead } from './core/key.ts';
+import { type Key, keyHead } from './core/records/key.ts';
 import { PackedRows } from './packed-rows.ts';
 
 const keyOf = (table: number, name: string) => (keyHead(1, table) + name) as Key;

@@ -2,7 +2,7 @@
 // look after. Bytes are never overwritten: a value that is replaced keeps its room until all rows are dropped.
 
 import { getU32, putU32 } from '../../base/codec.ts';
-import { type Key, tableAt, tablesMax } from './core/key.ts';
+import { type Key, tableAt, tablesMax } from './core/records/key.ts';
 
 const noRow = -1;
 /** Each value follows its length. */

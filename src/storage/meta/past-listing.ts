@@ -3,8 +3,8 @@
 
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { readUtf8, u64, utf8 } from './core/key.ts';
-import { type Dirent, direntTable, historyOfDirectory, historyTable } from './core/records-names.ts';
+import { readUtf8, u64, utf8 } from './core/records/key.ts';
+import { type Dirent, direntTable, historyOfDirectory, historyTable } from './core/records/records-names.ts';
 import { below, direntAt, endOf, mustKnowNames, type PastView } from './past-view.ts';
 import { bodyBehind } from './pinned-view.ts';
 

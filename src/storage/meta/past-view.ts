@@ -6,19 +6,19 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { Follow } from '../../model/operation.ts';
-import { describeInode } from './core/describe.ts';
-import { u64 } from './core/key.ts';
-import { parsePath } from './core/path.ts';
-import { sinceIn, type Since } from './core/record-parts.ts';
-import { changeTable } from './core/records-change.ts';
-import { collectionFact, noCollection } from './core/records-facts.ts';
+import { describeInode } from './core/namespace/describe.ts';
+import { u64 } from './core/records/key.ts';
+import { parsePath } from './core/namespace/path.ts';
+import { sinceIn, type Since } from './core/records/record-parts.ts';
+import { changeTable } from './core/records/records-change.ts';
+import { collectionFact, noCollection } from './core/records/records-facts.ts';
 import {
   type Dirent, type DirentName, direntTable, historyPrefix, historyTable, type Inode, inodeTable, isGivenUp, type RecordName, standingTable,
-} from './core/records-names.ts';
-import { snapshotsFact } from './core/records-snapshots.ts';
-import { mustFollow, rootIno } from './core/resolve.ts';
-import { isPrunedUnevenly } from './core/retention.ts';
-import type { Table } from './core/tables.ts';
+} from './core/records/records-names.ts';
+import { snapshotsFact } from './core/records/records-snapshots.ts';
+import { mustFollow, rootIno } from './core/namespace/resolve.ts';
+import { isPrunedUnevenly } from './core/retention/retention.ts';
+import type { Table } from './core/records/tables.ts';
 import { bodyAfter, mustBeFounded, type PinnedView, type ScanRange } from './pinned-view.ts';
 
 export interface PastView {

@@ -5,10 +5,10 @@ import { OffshoreError } from '../../base/errors.ts';
 import type { ClusterAge, LogIndex } from '../../base/ids.ts';
 import type { KvReader } from '../kv/kv.ts';
 import { keyHeads } from './core/draft.ts';
-import { bodyAt, fromBytes, toBytes } from './core/key.ts';
-import { clockFact, foundedFact } from './core/records-facts.ts';
-import { progressTable } from './core/records-local.ts';
-import type { Rows, Table } from './core/tables.ts';
+import { bodyAt, fromBytes, toBytes } from './core/records/key.ts';
+import { clockFact, foundedFact } from './core/records/records-facts.ts';
+import { progressTable } from './core/records/records-local.ts';
+import type { Rows, Table } from './core/records/tables.ts';
 import type { EmptyScans } from './empty-scans.ts';
 
 /** Bodies of keys: `from` included, `to` excluded, all of the table where absent. */

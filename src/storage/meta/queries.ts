@@ -19,10 +19,10 @@ import type { UpkeepOrders } from '../../model/upkeep.ts';
 import type { When } from '../../model/when.ts';
 import type { KvPin } from '../kv/kv.ts';
 import type { BatchCommand, KeptVersion, RemovedTree } from './core/command.ts';
-import type { ClassPage } from './core/records-content.ts';
-import type { ContentNumber } from './core/records-names.ts';
+import type { ClassPage } from './core/records/records-content.ts';
+import type { ContentNumber } from './core/records/records-names.ts';
 import type { ShareKey } from './core/shares.ts';
-import { type Reach, treesReached } from './core/tree-reach.ts';
+import { type Reach, treesReached } from './core/leases/tree-reach.ts';
 import type { TrimPage } from './query-feed.ts';
 import type {
   ChangesPage, ClusterFacts, CondemnableChunk, ContentMatch, DigestRequest, FileManifest, FileTarget, Listing, ListPage, ManifestRange,
@@ -351,7 +351,7 @@ export class MetaQueries {
     return this.#at((view) => bundles.filesOfBundle(view, name));
   }
 
-  /** Small files with chunks of their own, among contents with neighbouring numbers (`core/bundles.ts`). */
+  /** Small files with chunks of their own, among contents with neighbouring numbers (`core/content/bundles.ts`). */
   lonelyFiles(span: number): Promise<readonly bundles.SmallFile[]> {
     return this.#at((view) => bundles.lonelyFiles(view, span));
   }

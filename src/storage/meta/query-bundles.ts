@@ -6,8 +6,8 @@ import { limits } from '../../base/limits.ts';
 import { decodePage } from '../../model/manifest.ts';
 import type { BundleChunk } from '../../model/operation.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
-import { contentsPerSpan } from './core/bundles.ts';
-import { readHex, readU16, readU64, u64 } from './core/key.ts';
+import { contentsPerSpan } from './core/content/bundles.ts';
+import { readHex, readU16, readU64, u64 } from './core/records/key.ts';
 import {
   bundleTable,
   chunkTable,
@@ -19,9 +19,9 @@ import {
   gapTable,
   pageCountTable,
   pageTable,
-} from './core/records-content.ts';
-import { allocatorsFact, collectionFact, noCollection, settingsFact } from './core/records-facts.ts';
-import type { ContentNumber } from './core/records-names.ts';
+} from './core/records/records-content.ts';
+import { allocatorsFact, collectionFact, noCollection, settingsFact } from './core/records/records-facts.ts';
+import type { ContentNumber } from './core/records/records-names.ts';
 import { defaultSettings } from './core/settings.ts';
 import { below } from './past-view.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView, type ScannedRow } from './pinned-view.ts';

@@ -3,9 +3,9 @@
 import { limits } from '../../base/limits.ts';
 import { hasEnded, type Moment } from '../../model/access.ts';
 import { type EditLock, pathsAbove } from '../../model/edit-lock.ts';
-import { editLockTable, heldAt, isForgotten, isRevivable } from './core/edit-locks.ts';
+import { editLockTable, heldAt, isForgotten, isRevivable } from './core/leases/edit-locks.ts';
 import { binds } from './core/held/binding.ts';
-import { readUtf8, utf8 } from './core/key.ts';
+import { readUtf8, utf8 } from './core/records/key.ts';
 import { rowsOf } from './held/rows-of.ts';
 import type { PinnedView } from './pinned-view.ts';
 import { once } from './read-once.ts';

@@ -8,12 +8,12 @@ import { partitionOf, partitionOfSlice, type Sha256, slicesOf } from '../../mode
 import type { FeedEvent, FeedPage, LiveListing } from '../../model/feed.ts';
 import { digestSalt } from '../../model/inventory-digest.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
-import { hex, readHex, readU16, u16, u64 } from './core/key.ts';
-import { sinceIn, type Since } from './core/record-parts.ts';
-import { clockFact, feedFact, foundedFact, lostFact } from './core/records-facts.ts';
-import { chunkTable } from './core/records-content.ts';
-import { classTable, type FeedRow, feedTable, partitionTable, type SliceRow, sliceTable } from './core/records-data.ts';
-import { addSums, changeSums, emptySums, slotSums } from './core/slice-sums.ts';
+import { hex, readHex, readU16, u16, u64 } from './core/records/key.ts';
+import { sinceIn, type Since } from './core/records/record-parts.ts';
+import { clockFact, feedFact, foundedFact, lostFact } from './core/records/records-facts.ts';
+import { chunkTable } from './core/records/records-content.ts';
+import { classTable, type FeedRow, feedTable, partitionTable, type SliceRow, sliceTable } from './core/records/records-data.ts';
+import { addSums, changeSums, emptySums, slotSums } from './core/content/slice-sums.ts';
 import { bodyAfter, bodyBehind, mustBeFounded, type PinnedView } from './pinned-view.ts';
 import type { DigestRequest, PartitionDigest, SliceDigest } from './query-types.ts';
 

@@ -6,12 +6,12 @@ import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { RemovedNode, RemovedPage, Snapshot } from '../../model/history.ts';
 import type { KeptVersion } from './core/command.ts';
-import { u64 } from './core/key.ts';
-import type { Since } from './core/record-parts.ts';
-import { changeTable, type ChangeRow } from './core/records-change.ts';
-import { detachedTable, direntTable, historyTable, inodeTable } from './core/records-names.ts';
-import { keptIn, keptTable, snapshotsFact } from './core/records-snapshots.ts';
-import { removedIn } from './core/retention.ts';
+import { u64 } from './core/records/key.ts';
+import type { Since } from './core/records/record-parts.ts';
+import { changeTable, type ChangeRow } from './core/records/records-change.ts';
+import { detachedTable, direntTable, historyTable, inodeTable } from './core/records/records-names.ts';
+import { keptIn, keptTable, snapshotsFact } from './core/records/records-snapshots.ts';
+import { removedIn } from './core/retention/retention.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 import { pathOf } from './query-names.ts';
 

@@ -2,10 +2,10 @@
 
 import type { ClusterAge, Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
-import { readU64, u64 } from './core/key.ts';
-import { endOf, isSealed, treeLeasesFact } from './core/records-leases.ts';
-import { direntTable, quotaTable, standingTable } from './core/records-names.ts';
-import { above } from './core/tree-reach.ts';
+import { readU64, u64 } from './core/records/key.ts';
+import { endOf, isSealed, treeLeasesFact } from './core/records/records-leases.ts';
+import { direntTable, quotaTable, standingTable } from './core/records/records-names.ts';
+import { above } from './core/leases/tree-reach.ts';
 import { rowsOf } from './held/rows-of.ts';
 import { clockOf, type PinnedView } from './pinned-view.ts';
 

@@ -4,8 +4,8 @@ import type { ClusterAge, WallMillis } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { LockHolder } from '../../model/lock.ts';
 import { isAbandoned } from './core/held/claims.ts';
-import { readUtf8 } from './core/key.ts';
-import { type LockHold, lockTable } from './core/records-locks.ts';
+import { readUtf8 } from './core/records/key.ts';
+import { type LockHold, lockTable } from './core/records/records-locks.ts';
 import { rowsOf } from './held/rows-of.ts';
 import { clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 

@@ -5,12 +5,12 @@ import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { LoggedChange, LogPage, PathVersion, VersionsPage } from '../../model/history.ts';
 import type { OperationId, OperationKind } from '../../model/operation.ts';
-import { u64 } from './core/key.ts';
-import { parsePath } from './core/path.ts';
-import { sinceIn, type Since } from './core/record-parts.ts';
-import { type ChangeRow, changeTable, operationTable } from './core/records-change.ts';
-import { type DirentName, historyPrefix, historyTable, isGivenUp } from './core/records-names.ts';
-import { inoOf, mustResolve, resolve, rootIno } from './core/resolve.ts';
+import { u64 } from './core/records/key.ts';
+import { parsePath } from './core/namespace/path.ts';
+import { sinceIn, type Since } from './core/records/record-parts.ts';
+import { type ChangeRow, changeTable, operationTable } from './core/records/records-change.ts';
+import { type DirentName, historyPrefix, historyTable, isGivenUp } from './core/records/records-names.ts';
+import { inoOf, mustResolve, resolve, rootIno } from './core/namespace/resolve.ts';
 import { describeOld, direntVersionAt, endOf, inodeAt, type PastView, pastView } from './past-view.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 

@@ -9,15 +9,15 @@ import { decodePage, type ManifestEntry } from '../../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo } from '../../model/node-info.ts';
 import type { Follow } from '../../model/operation.ts';
 import { formatStorageClass, fromClassCode } from '../../model/storage-class.ts';
-import { describe, describeInode } from './core/describe.ts';
-import { hex, readHex, readU64, readUtf8, u64, utf8 } from './core/key.ts';
-import { contentTable, pageTable } from './core/records-content.ts';
+import { describe, describeInode } from './core/namespace/describe.ts';
+import { hex, readHex, readU64, readUtf8, u64, utf8 } from './core/records/key.ts';
+import { contentTable, pageTable } from './core/records/records-content.ts';
 import {
   contentIndexTable, type DirentName, direntTable, type FileInode, historyPrefix, historyTable, type Inode, inodeTable, namesTable, standingTable,
-} from './core/records-names.ts';
-import { linksOf } from './core/names.ts';
-import { settingsFact } from './core/records-facts.ts';
-import { inoOf, mustResolve, mustResolveThrough, resolve, rootIno } from './core/resolve.ts';
+} from './core/records/records-names.ts';
+import { linksOf } from './core/namespace/names.ts';
+import { settingsFact } from './core/records/records-facts.ts';
+import { inoOf, mustResolve, mustResolveThrough, resolve, rootIno } from './core/namespace/resolve.ts';
 import { below, oldestIndexOf, pruned } from './past-view.ts';
 import { bodyAfter, bodyBehind, mustBeFounded, type PinnedView } from './pinned-view.ts';
 import { bundleOf } from './query-bundles.ts';

@@ -3,9 +3,9 @@
 import type { Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { QuotaUse } from '../../model/tree-quota.ts';
-import { readU64 } from './core/key.ts';
-import { inodeTable, quotaTable, standingTable } from './core/records-names.ts';
-import { inoOf, mustResolve, parentOf, rootIno } from './core/resolve.ts';
+import { readU64 } from './core/records/key.ts';
+import { inodeTable, quotaTable, standingTable } from './core/records/records-names.ts';
+import { inoOf, mustResolve, parentOf, rootIno } from './core/namespace/resolve.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 import { pathOf } from './query-names.ts';
 

@@ -4,10 +4,10 @@
 import type { ClusterAge } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { parseThinning, type ThinningStep } from '../../model/thinning.ts';
-import { u32, u64 } from './core/key.ts';
-import { isSameChange, type Since, sinceIn } from './core/record-parts.ts';
-import { type ChangeRow, changeTable } from './core/records-change.ts';
-import { foundedFact, settingsFact } from './core/records-facts.ts';
+import { u32, u64 } from './core/records/key.ts';
+import { isSameChange, type Since, sinceIn } from './core/records/record-parts.ts';
+import { type ChangeRow, changeTable } from './core/records/records-change.ts';
+import { foundedFact, settingsFact } from './core/records/records-facts.ts';
 import {
   detachedTable,
   type DirentName,
@@ -15,10 +15,10 @@ import {
   historyPrefix,
   historyTable,
   inodeTable,
-} from './core/records-names.ts';
-import type { Judgement, ReplacedFile } from './core/retention.ts';
+} from './core/records/records-names.ts';
+import type { Judgement, ReplacedFile } from './core/retention/retention.ts';
 import { defaultSettings } from './core/settings.ts';
-import { type BriefFile, isBrief, isPassing } from './core/thinning.ts';
+import { type BriefFile, isBrief, isPassing } from './core/history/thinning.ts';
 import { below, endOf } from './past-view.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 

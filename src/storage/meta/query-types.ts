@@ -6,10 +6,10 @@ import type { ManifestEntry } from '../../model/manifest.ts';
 import type { DirectoryEntry, NodeInfo, NodeKind } from '../../model/node-info.ts';
 import type { BundleChunk } from '../../model/operation.ts';
 import type { ClassCode } from '../../model/storage-class.ts';
-import type { Since } from './core/record-parts.ts';
-import type { CollectionFact } from './core/records-facts.ts';
+import type { Since } from './core/records/record-parts.ts';
+import type { CollectionFact } from './core/records/records-facts.ts';
 import type { Settings } from './core/settings.ts';
-import type { SlotSums } from './core/slice-sums.ts';
+import type { SlotSums } from './core/content/slice-sums.ts';
 
 export interface ListPage {
   /** Names behind this one. */

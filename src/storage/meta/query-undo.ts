@@ -6,9 +6,9 @@ import { limits } from '../../base/limits.ts';
 import { type LoggedChange, type UndoConflict, undoConflict, type UndoPlan, type UndoTarget } from '../../model/history.ts';
 import type { ChangeName } from '../../model/node-info.ts';
 import type { Operation, OperationId, Outcome } from '../../model/operation.ts';
-import { u64 } from './core/key.ts';
-import { changeTable, operationTable } from './core/records-change.ts';
-import { collectionFact, noCollection } from './core/records-facts.ts';
+import { u64 } from './core/records/key.ts';
+import { changeTable, operationTable } from './core/records/records-change.ts';
+import { collectionFact, noCollection } from './core/records/records-facts.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 import { log } from './query-log.ts';
 

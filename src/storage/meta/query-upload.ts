@@ -1,8 +1,8 @@
 // How long a file at a path may be under the quotas above it. It mirrors `checkQuotas`, and errs towards allowing: other names of a
 // replaced file are not followed.
 
-import { inodeTable } from './core/records-names.ts';
-import { resolve } from './core/resolve.ts';
+import { inodeTable } from './core/records/records-names.ts';
+import { resolve } from './core/namespace/resolve.ts';
 import type { PinnedView } from './pinned-view.ts';
 import { above, quotaOf } from './query-quotas.ts';
 

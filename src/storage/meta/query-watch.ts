@@ -5,12 +5,12 @@ import { OffshoreError } from '../../base/errors.ts';
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Change } from '../../model/history.ts';
-import { readU32, readU64, u32, u64 } from './core/key.ts';
-import { sinceIn } from './core/record-parts.ts';
-import { changeTable, type ChangeRow } from './core/records-change.ts';
-import { collectionFact, noCollection } from './core/records-facts.ts';
-import { type RecordName, standingTable } from './core/records-names.ts';
-import { resolve, rootIno } from './core/resolve.ts';
+import { readU32, readU64, u32, u64 } from './core/records/key.ts';
+import { sinceIn } from './core/records/record-parts.ts';
+import { changeTable, type ChangeRow } from './core/records/records-change.ts';
+import { collectionFact, noCollection } from './core/records/records-facts.ts';
+import { type RecordName, standingTable } from './core/records/records-names.ts';
+import { resolve, rootIno } from './core/namespace/resolve.ts';
 import { mustBeFounded, type PinnedView } from './pinned-view.ts';
 import type { ChangesPage } from './query-types.ts';
 

@@ -1,11 +1,11 @@
 // What gives way when disks are nearly full: the oldest history first, without that of directories which ask for it. Snapshots keep what they show.
 
 import type { ClusterAge } from '../../base/ids.ts';
-import { u64 } from './core/key.ts';
-import { type Since, sinceIn } from './core/record-parts.ts';
-import { changeTable } from './core/records-change.ts';
-import { collectionFact, noCollection, settingsFact } from './core/records-facts.ts';
-import { hasRules, isAskedFor, sharesHistory } from './core/retention.ts';
+import { u64 } from './core/records/key.ts';
+import { type Since, sinceIn } from './core/records/record-parts.ts';
+import { changeTable } from './core/records/records-change.ts';
+import { collectionFact, noCollection, settingsFact } from './core/records/records-facts.ts';
+import { hasRules, isAskedFor, sharesHistory } from './core/retention/retention.ts';
 import { displacedBy } from './core/retention/displaced.ts';
 import { defaultSettings } from './core/settings.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';

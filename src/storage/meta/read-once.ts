@@ -1,6 +1,6 @@
 // Rows of a pinned state, each looked up once: facts, and the directories above a node, are asked for again and again.
 
-import type { Rows, Table } from './core/tables.ts';
+import type { Rows, Table } from './core/records/tables.ts';
 
 export function once(rows: Rows): Rows {
   const known = new Map<string, unknown>();

@@ -10,8 +10,8 @@ import type { KvReader } from '../kv/kv.ts';
 import { applyEntry } from './core/apply.ts';
 import type { BatchCommand } from './core/command.ts';
 import { Draft } from './core/draft.ts';
-import { toBytes } from './core/key.ts';
-import { treeLeasesFact } from './core/records-leases.ts';
+import { toBytes } from './core/records/key.ts';
+import { treeLeasesFact } from './core/records/records-leases.ts';
 import { clockOf, pinnedView } from './pinned-view.ts';
 
 export async function rehearse(reader: KvReader, { batch, wallMs }: { readonly batch: BatchCommand; readonly wallMs: WallMillis }, deps: { readonly group: number; readonly sha256: Sha256; readonly clock: Clock }): Promise<readonly Outcome[]> {

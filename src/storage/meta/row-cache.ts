@@ -1,8 +1,8 @@
 // Rows of the state in memory, exactly as the store has them: hot directories, counters and sessions are read without touching it.
 // Two generations bound it: when the young one is full the old one goes. It also remembers that a row does not exist (`null`).
 
-import { type Key, tableAt } from './core/key.ts';
-import { tableNumbers } from './core/tables.ts';
+import { type Key, tableAt } from './core/records/key.ts';
+import { tableNumbers } from './core/records/tables.ts';
 import { PackedRows } from './packed-rows.ts';
 
 /** What a row costs besides its value: key, map entry. */

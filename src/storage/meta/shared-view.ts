@@ -5,9 +5,9 @@ import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Kv, KvPin } from '../kv/kv.ts';
 import { keyHeads } from './core/draft.ts';
-import { type Key, toBytes } from './core/key.ts';
+import { type Key, toBytes } from './core/records/key.ts';
 import { RowMemo } from './core/row-memo.ts';
-import { type Table, tableNumbers } from './core/tables.ts';
+import { type Table, tableNumbers } from './core/records/tables.ts';
 import type { EmptyScans } from './empty-scans.ts';
 import { type PinnedView, pinnedView, rangeName, type ScannedRow, type ScanRange } from './pinned-view.ts';
 

@@ -8,10 +8,10 @@ import type { Kv, KvEntry, KvPin, KvWrite } from '../kv/kv.ts';
 import type { StagedPart, StatePin, StateProgress, StateStaging } from '../state-machine.ts';
 import { type Bookmark, toBookmarkWrite } from './bookmark.ts';
 import { keyHeads } from './core/draft.ts';
-import { tableAt, toBytes } from './core/key.ts';
-import { progressTable } from './core/records-local.ts';
+import { tableAt, toBytes } from './core/records/key.ts';
+import { progressTable } from './core/records/records-local.ts';
 import { changeRow, hasTable, rangeCount, type RangeSums, sumBytes } from './core/state-hash.ts';
-import { firstHashedTable } from './core/tables.ts';
+import { firstHashedTable } from './core/records/tables.ts';
 import { loadSums } from './stored-hash.ts';
 
 /** Reading and packing a page holds the thread of a tracker that serves clients: a few milliseconds at this size. */

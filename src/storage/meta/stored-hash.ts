@@ -4,10 +4,10 @@ import { assert } from '../../base/assert.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { Kv, KvReader, KvWrite } from '../kv/kv.ts';
 import type { RowChange } from './core/draft.ts';
-import { keyHead, tableAt, toBytes } from './core/key.ts';
-import { hashTable } from './core/records-local.ts';
+import { keyHead, tableAt, toBytes } from './core/records/key.ts';
+import { hashTable } from './core/records/records-local.ts';
 import { changeRow, emptySums, isEmptySum, rangeCount, type RangeSums, setSum, sumBytes, totalBytes } from './core/state-hash.ts';
-import { firstHashedTable } from './core/tables.ts';
+import { firstHashedTable } from './core/records/tables.ts';
 
 export class StoredHash {
   readonly #keys: readonly Uint8Array[];

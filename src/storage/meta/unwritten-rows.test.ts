@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Key, keyHead } from './core/key.ts';
+import { type Key, keyHead } from './core/records/key.ts';
 import { UnwrittenRows } from './unwritten-rows.ts';
 
 /** Steps: `+` creates the row, `-` removes it, and `w` writes. Returns what each write has. */

@@ -3,7 +3,7 @@
 
 import type { KvWrite } from '../kv/kv.ts';
 import type { RowChange } from './core/draft.ts';
-import { type Key, toBytes } from './core/key.ts';
+import { type Key, toBytes } from './core/records/key.ts';
 import { PackedRows } from './packed-rows.ts';
 
 export class UnwrittenRows {

@@ -9,7 +9,7 @@ import type { ChunkId, ContentId } from '../../../src/base/ids.ts';
 import { limits } from '../../../src/base/limits.ts';
 import { contentIdOf } from '../../../src/model/manifest.ts';
 import type { Expect, FileContent, Operation } from '../../../src/model/operation.ts';
-import { parsePath } from '../../../src/storage/meta/core/path.ts';
+import { parsePath } from '../../../src/storage/meta/core/namespace/path.ts';
 import { type DirectoryNode, emptyDirectory, fileNode, find, type TreeNode, withNode } from './small-tree.ts';
 
 type Change<Kind extends Operation['kind']> = Extract<Operation, { kind: Kind }>;

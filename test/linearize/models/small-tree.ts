@@ -2,7 +2,7 @@
 // Every node carries its key, which is equal for equal trees.
 
 import type { ContentId } from '../../../src/base/ids.ts';
-import { utf8 } from '../../../src/storage/meta/core/key.ts';
+import { utf8 } from '../../../src/storage/meta/core/records/key.ts';
 
 export interface FileNode {
   readonly kind: 'file';

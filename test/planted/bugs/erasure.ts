@@ -33,10 +33,10 @@ export const erasureBugs: readonly PlantedBug[] = [
   },
   {
     id: 'plans-permute-shards', what: 'A plan gives a seeder that stays in a list another place in it.',
-    file: 'src/storage/meta/core/place.ts',
+    file: 'src/storage/meta/core/placement/place.ts',
     find: "storageClass.kind === 'ec' && old?.length === planned.length ? keepPlaces(old, planned) : planned",
     replace: 'planned',
-    detectors: ['src/storage/meta/core/place.test.ts'],
+    detectors: ['src/storage/meta/core/placement/place.test.ts'],
   },
   {
     id: 'converted-on-a-promise', what: 'A converted chunk counts when enough places have it, and the old form is given up.',
@@ -47,7 +47,7 @@ export const erasureBugs: readonly PlantedBug[] = [
   },
   {
     id: 'conversion-forgets-new-bytes', what: 'A file that was written anew during its conversion gets its old content back.',
-    file: 'src/storage/meta/core/convert.ts',
+    file: 'src/storage/meta/core/content/convert.ts',
     find: 'inode.since.index !== version',
     replace: 'inode.since.index < version',
     detectors: ['test/meta/conversion.test.ts'],

@@ -6,7 +6,7 @@ export const journalBugs: readonly PlantedBug[] = [
   {
     id: 'record-replayed-twice',
     what: 'A commit of a group leaves its journal records, so the leader applies them again.',
-    file: 'src/storage/meta/core/telling.ts',
+    file: 'src/storage/meta/core/leases/telling.ts',
     find: 'removeStream(context.draft, { top: lease.top, file: groupStream });',
     replace: '',
     detectors: ['cluster simulator'],

@@ -23,7 +23,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   {
     id: 'recall-is-lost',
     what: 'A lease is not recalled: others wait until its holder gives it back, or is silent.',
-    file: 'src/storage/meta/core/tree-leases.ts',
+    file: 'src/storage/meta/core/leases/tree-leases.ts',
     find: 'isMeant(lease) ? { ...lease, recalled: context.age } : lease',
     replace: 'lease',
     detectors: ['cluster simulator', 'test/meta/tree-leases.test.ts'],
@@ -31,7 +31,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   {
     id: 'recall-without-end',
     what: 'A client that renews its lease for ever keeps others waiting for ever, although the lease was recalled.',
-    file: 'src/storage/meta/core/records-leases.ts',
+    file: 'src/storage/meta/core/records/records-leases.ts',
     find: 'Math.min(renewed + limits.treeLeaseMs, (recalled ?? Infinity) + limits.treeRecallMs)',
     replace: 'Math.max(renewed + limits.treeLeaseMs, recalled ?? 0)',
     detectors: ['test/meta/tree-leases.test.ts'],
@@ -39,7 +39,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   {
     id: 'recall-ends-by-taking-again',
     what: 'A client that has to give a lease back takes the tree again, and nobody remembers who waits.',
-    file: 'src/storage/meta/core/tree-leases.ts',
+    file: 'src/storage/meta/core/leases/tree-leases.ts',
     find: '(lease.holder !== holder || lease.recalled !== undefined)',
     replace: 'lease.holder !== holder',
     detectors: ['test/meta/tree-leases.test.ts'],
@@ -63,7 +63,7 @@ export const leaseBugs: readonly PlantedBug[] = [
   {
     id: 'group-told-under-any-lease',
     what: 'A group that comes after its lease has ended is taken where another client has a lease by now.',
-    file: 'src/storage/meta/core/telling.ts',
+    file: 'src/storage/meta/core/leases/telling.ts',
     find: 'leasesOf(context.draft).filter((lease) => lease.holder === holder)',
     replace: '[...leasesOf(context.draft)]',
     detectors: ['cluster simulator', 'test/meta/tree-leases.test.ts'],

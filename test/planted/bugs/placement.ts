@@ -14,14 +14,14 @@ export const placementBugs: readonly PlantedBug[] = [
   },
   {
     id: 'before-forgets', what: 'A list that moves twice remembers only the seeders that it had last.',
-    file: 'src/storage/meta/core/layout.ts',
+    file: 'src/storage/meta/core/placement/layout.ts',
     find: 'const before = union(old.before, old.now);',
     replace: 'const before = [...old.now];',
     detectors: [movingLists, 'cluster simulator'],
   },
   {
     id: 'late-writers-publish', what: 'A file is published although a list changed after its writer had read the layout.',
-    file: 'src/storage/meta/core/chunk-refs.ts',
+    file: 'src/storage/meta/core/content/chunk-refs.ts',
     find: 'if (since > claim.stamp) throw',
     replace: 'if (since > claim.stamp + 1e9) throw',
     detectors: [movingLists, 'cluster simulator', 'test/meta/chunks.test.ts'],
@@ -56,7 +56,7 @@ export const placementBugs: readonly PlantedBug[] = [
   },
   {
     id: 'empty-disks-are-welcome', what: 'A seeder whose disk was exchanged takes part as if it had its chunks.',
-    file: 'src/storage/meta/core/seeders.ts',
+    file: 'src/storage/meta/core/placement/seeders.ts',
     find: 'if (old.incarnation !== command.incarnation) {',
     replace: 'if (old.state === \'removed\' && old.incarnation !== command.incarnation) {',
     detectors: ['test/meta/chunks.test.ts'],

@@ -4,7 +4,7 @@ import { mustExist } from '../../../src/base/assert.ts';
 import { parseChunkId } from '../../../src/model/chunk.ts';
 import { classCode, parseStorageClass } from '../../../src/model/storage-class.ts';
 import { routes } from '../../../src/protocol/routes.ts';
-import type { ClassChunk } from '../../../src/storage/meta/core/records-content.ts';
+import type { ClassChunk } from '../../../src/storage/meta/core/records/records-content.ts';
 
 const prefix = mustExist(routes.putChunk.pattern.split(':')[0], 'the route begins with a fixed part');
 

@@ -11,7 +11,7 @@ import { headerNames } from '../../../src/protocol/headers.ts';
 import { pathTo } from '../../../src/protocol/routes.ts';
 import type { StoredChunk, TouchAnswer, TouchRequest } from '../../../src/protocol/seeder-api.ts';
 import type { Answer, Message } from '../../../src/protocol/send.ts';
-import type { ClassChunk } from '../../../src/storage/meta/core/records-content.ts';
+import type { ClassChunk } from '../../../src/storage/meta/core/records/records-content.ts';
 import { chunkOfPath } from './chunk-path.ts';
 import type { HeldBook } from './held-book.ts';
 import type { KnownChunk, StateBook } from './state-book.ts';

@@ -6,8 +6,8 @@ import type { LogIndex } from '../../../src/base/ids.ts';
 import { partitionOf } from '../../../src/model/chunk.ts';
 import type { PartitionLists } from '../../../src/model/layout.ts';
 import type { ClassCode } from '../../../src/model/storage-class.ts';
-import type { ClassChunk } from '../../../src/storage/meta/core/records-content.ts';
-import type { PartitionName } from '../../../src/storage/meta/core/records-data.ts';
+import type { ClassChunk } from '../../../src/storage/meta/core/records/records-content.ts';
+import type { PartitionName } from '../../../src/storage/meta/core/records/records-data.ts';
 
 /** `index`: the first at which somebody had it. */
 export interface KnownLists {

@@ -4,9 +4,9 @@
 import { assert } from '../../../src/base/assert.ts';
 import { equalBytes } from '../../../src/base/bytes.ts';
 import { keyHeads } from '../../../src/storage/meta/core/draft.ts';
-import { tableAt, toBytes } from '../../../src/storage/meta/core/key.ts';
-import { progressTable } from '../../../src/storage/meta/core/records-local.ts';
-import { firstHashedTable } from '../../../src/storage/meta/core/tables.ts';
+import { tableAt, toBytes } from '../../../src/storage/meta/core/records/key.ts';
+import { progressTable } from '../../../src/storage/meta/core/records/records-local.ts';
+import { firstHashedTable } from '../../../src/storage/meta/core/records/tables.ts';
 import { hasTable } from '../../../src/storage/meta/core/state-hash.ts';
 import type { KvWrite } from '../../../src/storage/kv/kv.ts';
 

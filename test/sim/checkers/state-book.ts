@@ -7,11 +7,11 @@ import type { SeederInfo } from '../../../src/model/layout.ts';
 import type { ClassCode } from '../../../src/model/storage-class.ts';
 import { unsealValue } from '../../../src/storage/kv/core/seal.ts';
 import type { KvWrite } from '../../../src/storage/kv/kv.ts';
-import { bodyAt, fromBytes, readHex, readU16, readU32, tableAt } from '../../../src/storage/meta/core/key.ts';
-import { seederTable } from '../../../src/storage/meta/core/records-cluster.ts';
-import { chunkTable, type ChunkRow, type ClassChunk } from '../../../src/storage/meta/core/records-content.ts';
-import { classTable, partitionTable } from '../../../src/storage/meta/core/records-data.ts';
-import { progressTable } from '../../../src/storage/meta/core/records-local.ts';
+import { bodyAt, fromBytes, readHex, readU16, readU32, tableAt } from '../../../src/storage/meta/core/records/key.ts';
+import { seederTable } from '../../../src/storage/meta/core/records/records-cluster.ts';
+import { chunkTable, type ChunkRow, type ClassChunk } from '../../../src/storage/meta/core/records/records-content.ts';
+import { classTable, partitionTable } from '../../../src/storage/meta/core/records/records-data.ts';
+import { progressTable } from '../../../src/storage/meta/core/records/records-local.ts';
 import { hasTable } from '../../../src/storage/meta/core/state-hash.ts';
 import { ListBook } from './list-book.ts';
 

@@ -16,7 +16,7 @@ import { hashOfSecret } from '../../../security/key-pair.ts';
 import { linksToSweep } from '../../../storage/meta/access/lists.ts';
 import type { AccessChange, HashedKey } from '../../../storage/meta/core/access/change.ts';
 import { type AccessFact, accessFact, nodesFact } from '../../../storage/meta/core/access/records.ts';
-import { foundedFact } from '../../../storage/meta/core/records-facts.ts';
+import { foundedFact } from '../../../storage/meta/core/records/records-facts.ts';
 import type { Duty } from '../duties/duty.ts';
 import type { Proposer } from '../proposer.ts';
 import { metaMachine, readLocal } from '../tracker-raft.ts';

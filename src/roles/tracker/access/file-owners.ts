@@ -4,11 +4,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
 import type { Owned } from '../../../model/permission.ts';
-import { u64 } from '../../../storage/meta/core/key.ts';
-import { changeTable } from '../../../storage/meta/core/records-change.ts';
-import { collectionFact } from '../../../storage/meta/core/records-facts.ts';
-import { inodeTable } from '../../../storage/meta/core/records-names.ts';
-import type { Table } from '../../../storage/meta/core/tables.ts';
+import { u64 } from '../../../storage/meta/core/records/key.ts';
+import { changeTable } from '../../../storage/meta/core/records/records-change.ts';
+import { collectionFact } from '../../../storage/meta/core/records/records-facts.ts';
+import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
+import type { Table } from '../../../storage/meta/core/records/tables.ts';
 import { bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
 
 export interface FileOwnersDeps {

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { keyTable, userTable } from '../../../storage/meta/core/access/records.ts';
 import { ChangeCounts } from '../../../storage/meta/core/change-counts.ts';
-import { type Key, keyHead } from '../../../storage/meta/core/key.ts';
-import { inodeTable } from '../../../storage/meta/core/records-names.ts';
+import { type Key, keyHead } from '../../../storage/meta/core/records/key.ts';
+import { inodeTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { MetaMachine } from '../../../storage/meta/machine.ts';
 import { KnownCallers } from './known-callers.ts';
 

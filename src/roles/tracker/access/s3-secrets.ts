@@ -8,7 +8,7 @@ import { dayProofOf, isSameSecret } from '../../../security/s3-signature.ts';
 import { seal, unseal } from '../../../security/sealed-text.ts';
 import type { AccessChange } from '../../../storage/meta/core/access/change.ts';
 import { accessFact, s3KeyFact, s3SecretTable } from '../../../storage/meta/core/access/records.ts';
-import type { Rows } from '../../../storage/meta/core/tables.ts';
+import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { SecretFolder } from '../../access/secret-folder.ts';
 
 const keyName = 'key of S3 secrets';

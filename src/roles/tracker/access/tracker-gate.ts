@@ -20,7 +20,7 @@ import {
   linkTable,
   userTable,
 } from '../../../storage/meta/core/access/records.ts';
-import type { Rows } from '../../../storage/meta/core/tables.ts';
+import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 import type { MetaMachine } from '../../../storage/meta/machine.ts';
 import type { PeerList } from '../../access/peer-list.ts';
 import { type Caller, type Gate, type Knock, partiesOf, stranger } from '../../http/gate.ts';

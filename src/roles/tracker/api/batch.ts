@@ -24,7 +24,7 @@ import { metaMachine, readLocal, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';
 import { holderOf } from './holder.ts';
 import { anyone, sessionOwner } from '../../../storage/meta/core/access/batch-user.ts';
-import { sessionTable } from '../../../storage/meta/core/records-cluster.ts';
+import { sessionTable } from '../../../storage/meta/core/records/records-cluster.ts';
 import type { Caller } from '../../http/gate.ts';
 import { seenBy } from '../access/desk.ts';
 import { mustLead } from '../must-lead.ts';

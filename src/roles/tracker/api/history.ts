@@ -8,8 +8,8 @@ import type { When } from '../../../model/when.ts';
 import {
   type LogAnswer, logQuery, type MomentAnswer, momentQuery, type RemovedAnswer, removedQuery, type SnapshotsAnswer, type UndoAnswer, undoQuery, type VersionsAnswer, versionsQuery,
 } from '../../../protocol/history-api.ts';
-import { hex, readHex } from '../../../storage/meta/core/key.ts';
-import type { Look, Reach } from '../../../storage/meta/core/tree-reach.ts';
+import { hex, readHex } from '../../../storage/meta/core/records/key.ts';
+import type { Look, Reach } from '../../../storage/meta/core/leases/tree-reach.ts';
 import { answerJson, mount, readQuery } from '../../http/exchange.ts';
 import { readState, type TrackerRaft } from '../tracker-raft.ts';
 import type { TreeRecalls } from '../tree-recalls.ts';

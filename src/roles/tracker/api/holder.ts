@@ -4,7 +4,7 @@ import type { Context } from 'hono';
 import { isHex } from '../../../base/bytes.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { headerNames } from '../../../protocol/headers.ts';
-import { isSealed } from '../../../storage/meta/core/records-leases.ts';
+import { isSealed } from '../../../storage/meta/core/records/records-leases.ts';
 
 /** Undefined for a client that never had a lease. */
 export function holderOf(c: Context): string | undefined {

@@ -8,7 +8,7 @@ import { limits } from '../../../base/limits.ts';
 import type { LeaseState } from '../../../model/tree-lease.ts';
 import { headerNames } from '../../../protocol/headers.ts';
 import { type LeaseAnswer, leaseQuery } from '../../../protocol/lease-api.ts';
-import { treeLeasesFact } from '../../../storage/meta/core/records-leases.ts';
+import { treeLeasesFact } from '../../../storage/meta/core/records/records-leases.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';
 import type { WakeUps } from '../duties/wake-ups.ts';
 import { RequestSlots } from '../shares/request-slots.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../protocol/namespace-api.ts';
 import { isAlmighty } from '../../../model/permission.ts';
 import { lossByRule } from '../../../storage/meta/history/loss.ts';
-import type { Look } from '../../../storage/meta/core/tree-reach.ts';
+import type { Look } from '../../../storage/meta/core/leases/tree-reach.ts';
 import type { MetaQueries } from '../../../storage/meta/queries.ts';
 import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { answerJson, frameOf, mount, readQuery } from '../../http/exchange.ts';

@@ -4,7 +4,7 @@ import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';
 import type { ManifestAnswer, NodeAnswer } from '../../../protocol/namespace-api.ts';
 import { readsRequest, type SharedRead } from '../../../protocol/shared-api.ts';
-import type { Look } from '../../../storage/meta/core/tree-reach.ts';
+import type { Look } from '../../../storage/meta/core/leases/tree-reach.ts';
 import { answer, frameOf, jsonAnswer, mount, readJson } from '../../http/exchange.ts';
 import { seenBy } from '../access/desk.ts';
 import { resultOf } from '../shared-result.ts';

@@ -9,7 +9,7 @@ import { limits } from '../../../base/limits.ts';
 import type { Job, JobProgress, JobSpec } from '../../../model/job.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { jobTable } from '../../../storage/meta/core/records-jobs.ts';
+import { jobTable } from '../../../storage/meta/core/records/records-jobs.ts';
 import { FileConverter, type FileConverterDeps } from '../file-converter.ts';
 import { readLocal } from '../tracker-raft.ts';
 import { walkTree, type WalkedNode } from '../tree-walk.ts';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../base/limits.ts';
 import { openLog } from '../../../observe/log.ts';
-import { layoutFact } from '../../../storage/meta/core/records-facts.ts';
+import { layoutFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { type Duty, runDuty } from './duty.ts';
 import { type Cause, WakeUps } from './wake-ups.ts';

@@ -9,7 +9,7 @@ import { mustExist } from '../../../base/assert.ts';
 import { type SeederInfo, zoneOf } from '../../../model/layout.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { layoutFact, settingsFact } from '../../../storage/meta/core/records-facts.ts';
+import { layoutFact, settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
 import type { Settings } from '../../../storage/meta/core/settings.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster } from '../roster.ts';

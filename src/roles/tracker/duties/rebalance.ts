@@ -1,4 +1,4 @@
-// Duty of the leader: keep the layout what the planner says it should be. Plans are pure (`storage/meta/core/place.ts`); this duty
+// Duty of the leader: keep the layout what the planner says it should be. Plans are pure (`storage/meta/core/placement/place.ts`); this duty
 // only asks for one when seeders or lists changed, and proposes it. A class that nobody used gets its first layout when it is asked for.
 
 import { sleep } from '../../../async/sleep.ts';
@@ -10,8 +10,8 @@ import type { Layout } from '../../../model/layout.ts';
 import { formatStorageClass, fromClassCode, widthOf, type ClassCode } from '../../../model/storage-class.ts';
 import type { Logger } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { planLayout, type PlanOptions } from '../../../storage/meta/core/place.ts';
-import { layoutFact, settingsFact } from '../../../storage/meta/core/records-facts.ts';
+import { planLayout, type PlanOptions } from '../../../storage/meta/core/placement/place.ts';
+import { layoutFact, settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { placesOf } from '../core/seeder-plan.ts';
 import type { LayoutMemo } from '../layout-memo.ts';
 import type { Proposer } from '../proposer.ts';

@@ -5,7 +5,7 @@ import { limits } from '../../../base/limits.ts';
 import type { Job, JobProgress } from '../../../model/job.ts';
 import type { SeederInfo } from '../../../model/layout.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { jobTable } from '../../../storage/meta/core/records-jobs.ts';
+import { jobTable } from '../../../storage/meta/core/records/records-jobs.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Roster, SeederSpace } from '../roster.ts';
 import { readLocal, type TrackerRaft } from '../tracker-raft.ts';

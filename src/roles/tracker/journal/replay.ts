@@ -18,7 +18,7 @@ import { anyone } from '../../../storage/meta/core/access/batch-user.ts';
 import { checkBatch } from '../../../storage/meta/core/check.ts';
 import type { BatchCommand } from '../../../storage/meta/core/command.ts';
 import { groupStream } from '../../../storage/meta/core/journal/records.ts';
-import type { TreeLease } from '../../../storage/meta/core/records-leases.ts';
+import type { TreeLease } from '../../../storage/meta/core/records/records-leases.ts';
 import { journaledFile, journalOf, newFileClass } from '../../../storage/meta/held/journal.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import type { FileBody } from '../../../storage/meta/query-types.ts';

@@ -5,7 +5,7 @@ import { AssertionError } from '../../../base/assert.ts';
 import { limits } from '../../../base/limits.ts';
 import { errorFields } from '../../../observe/log.ts';
 import type { Leadership } from '../../../raft/driver/raft-status.ts';
-import { isSealed, type TreeLease, treeLeasesFact } from '../../../storage/meta/core/records-leases.ts';
+import { isSealed, type TreeLease, treeLeasesFact } from '../../../storage/meta/core/records/records-leases.ts';
 import type { Duty } from '../duties/duty.ts';
 import { metaMachine } from '../tracker-raft.ts';
 import { Replay, type ReplayDeps } from './replay.ts';

@@ -5,7 +5,7 @@ import { limits } from '../../../base/limits.ts';
 import type { WitnessedStream } from '../../../model/tree-lease.ts';
 import type { NumberedRecord, WitnessRequest } from '../../../protocol/witness-api.ts';
 import type { Kv } from '../../../storage/kv/kv.ts';
-import { fromBytes, readU64, toBytes, u64 } from '../../../storage/meta/core/key.ts';
+import { fromBytes, readU64, toBytes, u64 } from '../../../storage/meta/core/records/key.ts';
 
 interface HeldStream {
   readonly stream: WitnessedStream;

@@ -2,10 +2,15 @@
 
 import type { Ino } from '../../../base/ids.ts';
 import { bucketsName } from '../../../model/s3.ts';
-import { changeTable } from '../../../storage/meta/core/records-change.ts';
-import { type Dirent, direntTable, inodeTable, standingTable } from '../../../storage/meta/core/records-names.ts';
-import { rootIno } from '../../../storage/meta/core/resolve.ts';
-import type { Rows } from '../../../storage/meta/core/tables.ts';
+import { changeTable } from '../../../storage/meta/core/records/records-change.ts';
+import {
+  type Dirent,
+  direntTable,
+  inodeTable,
+  standingTable,
+} from '../../../storage/meta/core/records/records-names.ts';
+import { rootIno } from '../../../storage/meta/core/namespace/resolve.ts';
+import type { Rows } from '../../../storage/meta/core/records/tables.ts';
 
 interface Entry {
   readonly parent: Ino;

@@ -10,7 +10,7 @@ import type { GroupedOperation } from '../../../model/operation.ts';
 import { reserved } from '../../../model/s3.ts';
 import { same } from '../../../s3/core/changes.ts';
 import { pathIn } from '../../../s3/core/keys.ts';
-import { describe } from '../../../storage/meta/core/describe.ts';
+import { describe } from '../../../storage/meta/core/namespace/describe.ts';
 import { narrowed, pairsOn } from '../../../storage/meta/core/s3/version-directories.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';

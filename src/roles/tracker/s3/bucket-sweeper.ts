@@ -14,7 +14,7 @@ import { S3Error } from '../../../s3/core/errors.ts';
 import { keysOfUser } from '../../../storage/meta/access/lists.ts';
 import { mustActor } from '../../../storage/meta/core/access/actor.ts';
 import { peopleFact, s3KeyFact } from '../../../storage/meta/core/access/records.ts';
-import { settingsFact } from '../../../storage/meta/core/records-facts.ts';
+import { settingsFact } from '../../../storage/meta/core/records/records-facts.ts';
 import { bucketsIno } from '../../../storage/meta/core/s3/actor.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { nowOf } from '../access/desk.ts';

@@ -21,9 +21,9 @@ import {
   readLifecycle,
 } from '../../../s3/core/lifecycle.ts';
 import { isDeleteMarker, versionIdOf } from '../../../s3/core/versions.ts';
-import { describe } from '../../../storage/meta/core/describe.ts';
-import { readUtf8 } from '../../../storage/meta/core/key.ts';
-import { direntTable } from '../../../storage/meta/core/records-names.ts';
+import { describe } from '../../../storage/meta/core/namespace/describe.ts';
+import { readUtf8 } from '../../../storage/meta/core/records/key.ts';
+import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import type { PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { list } from '../../../storage/meta/query-names.ts';
 import { arrivalMs, recordedArrivalMs } from './arrival.ts';

@@ -14,9 +14,9 @@ import {
 } from '../../../protocol/s3-api.ts';
 import { bytesOf, etagOf, modifiedMsOf } from '../../../s3/core/key-state.ts';
 import { currentVersionName, orderOf, versionIdOf, versionNameForm } from '../../../s3/core/versions.ts';
-import { describe } from '../../../storage/meta/core/describe.ts';
-import { fromBytes, readUtf8, toBytes, u64, utf8 } from '../../../storage/meta/core/key.ts';
-import { direntTable } from '../../../storage/meta/core/records-names.ts';
+import { describe } from '../../../storage/meta/core/namespace/describe.ts';
+import { fromBytes, readUtf8, toBytes, u64, utf8 } from '../../../storage/meta/core/records/key.ts';
+import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { type Pause, type Step, type WalkPlan, walkKeys } from './key-walk.ts';
 

@@ -7,9 +7,9 @@ import { limits } from '../../../base/limits.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { hasAttribute, reserved, reservedPrefix, s3Attributes } from '../../../model/s3.ts';
 import { isKeyDirectory } from '../../../s3/core/keys.ts';
-import { describe } from '../../../storage/meta/core/describe.ts';
-import { readUtf8, u64 } from '../../../storage/meta/core/key.ts';
-import { direntTable } from '../../../storage/meta/core/records-names.ts';
+import { describe } from '../../../storage/meta/core/namespace/describe.ts';
+import { readUtf8, u64 } from '../../../storage/meta/core/records/key.ts';
+import { direntTable } from '../../../storage/meta/core/records/records-names.ts';
 import { bodyAfter, bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
 
 export interface WalkPlan {

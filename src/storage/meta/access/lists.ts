@@ -13,9 +13,9 @@ import {
   nodesFact,
   userTable,
 } from '../core/access/records.ts';
-import { hex, readHex, readU64, u64 } from '../core/key.ts';
-import { foundedFact } from '../core/records-facts.ts';
-import type { Rows } from '../core/tables.ts';
+import { hex, readHex, readU64, u64 } from '../core/records/key.ts';
+import { foundedFact } from '../core/records/records-facts.ts';
+import type { Rows } from '../core/records/tables.ts';
 import { bodyBehind, type PinnedView } from '../pinned-view.ts';
 import { pathOf } from '../query-names.ts';
 

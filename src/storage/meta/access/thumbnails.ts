@@ -4,8 +4,8 @@
 import { limits } from '../../../base/limits.ts';
 import { thumbnailsPath } from '../../../model/console.ts';
 import type { Sight } from './sight.ts';
-import { inodeTable } from '../core/records-names.ts';
-import { lookUp } from '../core/tree-reach.ts';
+import { inodeTable } from '../core/records/records-names.ts';
+import { lookUp } from '../core/leases/tree-reach.ts';
 import type { PinnedView } from '../pinned-view.ts';
 import { findContent } from '../query-names.ts';
 import type { ContentMatch, FileTarget } from '../query-types.ts';

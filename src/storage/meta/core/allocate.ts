@@ -3,7 +3,7 @@
 import type { Ino } from '../../../base/ids.ts';
 import { type Context, refusal } from './context.ts';
 import type { Draft } from './draft.ts';
-import { allocatorsFact, type AllocatorsFact } from './records-facts.ts';
+import { allocatorsFact, type AllocatorsFact } from './records/records-facts.ts';
 
 /** For a node that is made now: the next number, or the one that the holder of a lease gave it. */
 export function takeIno(context: Context): Ino {

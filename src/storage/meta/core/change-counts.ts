@@ -1,8 +1,8 @@
 // How often rows of each table changed since this tracker opened the state. Work that depends on a few tables compares two counts and rests while
 // they are equal. A count is never stored, and says nothing about another tracker.
 
-import { bodyAt, type Key, tableAt, tablesMax } from './key.ts';
-import { type Table, tableNumbers } from './tables.ts';
+import { bodyAt, type Key, tableAt, tablesMax } from './records/key.ts';
+import { type Table, tableNumbers } from './records/tables.ts';
 
 /** A table, or one of the rows that exist once. */
 export type CountedTable = Pick<Table<never, unknown>, 'number' | 'key'>;

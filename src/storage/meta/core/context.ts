@@ -7,9 +7,9 @@ import type { ClusterAge, Ino, LogIndex, WallMillis } from '../../../base/ids.ts
 import type { Sha256 } from '../../../model/chunk.ts';
 import type { OperationId, SingleOperation } from '../../../model/operation.ts';
 import type { Draft } from './draft.ts';
-import type { Since } from './record-parts.ts';
-import type { ClassChunk } from './records-content.ts';
-import type { DirentName, Inode, RecordName } from './records-names.ts';
+import type { Since } from './records/record-parts.ts';
+import type { ClassChunk } from './records/records-content.ts';
+import type { DirentName, Inode, RecordName } from './records/records-names.ts';
 import type { Settings } from './settings.ts';
 import type { Actor } from '../../../model/access.ts';
 

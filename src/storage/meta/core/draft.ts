@@ -4,9 +4,9 @@
 
 import { mustExist } from '../../../base/assert.ts';
 import { equalBytes } from '../../../base/bytes.ts';
-import { type Key, keyHead, tablesMax } from './key.ts';
+import { type Key, keyHead, tablesMax } from './records/key.ts';
 import { RowMemo } from './row-memo.ts';
-import type { Rows, Table, View } from './tables.ts';
+import type { Rows, Table, View } from './records/tables.ts';
 
 /** One row of the state before and after. `undefined`: no row. */
 export interface RowChange {

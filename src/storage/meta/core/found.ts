@@ -4,10 +4,10 @@ import { mustExist } from '../../../base/assert.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import type { Command, CommandResult, ConfigSetting } from './command.ts';
 import { type Context, refusal } from './context.ts';
-import { insertInode } from './history.ts';
-import { allocatorsFact, countsFact, feedFact, foundedFact, layoutFact, settingsFact } from './records-facts.ts';
-import { standingTable } from './records-names.ts';
-import { rootIno } from './resolve.ts';
+import { insertInode } from './history/history.ts';
+import { allocatorsFact, countsFact, feedFact, foundedFact, layoutFact, settingsFact } from './records/records-facts.ts';
+import { standingTable } from './records/records-names.ts';
+import { rootIno } from './namespace/resolve.ts';
 import { defaultSettings, withSetting } from './settings.ts';
 
 const rootMode = 0o755;

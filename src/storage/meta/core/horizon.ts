@@ -4,8 +4,8 @@
 import type { ClusterAge, LogIndex } from '../../../base/ids.ts';
 import { hour, limits } from '../../../base/limits.ts';
 import type { Draft } from './draft.ts';
-import { horizonMarkTable } from './records-cluster.ts';
-import { clockFact, horizonFact } from './records-facts.ts';
+import { horizonMarkTable } from './records/records-cluster.ts';
+import { clockFact, horizonFact } from './records/records-facts.ts';
 
 const hoursKept = Math.ceil(limits.stampHorizonMs / hour) + 2;
 

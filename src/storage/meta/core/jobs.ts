@@ -9,10 +9,10 @@ import { parseStorageClass } from '../../../model/storage-class.ts';
 import { allocate } from './allocate.ts';
 import type { Command, CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
-import { seederTable } from './records-cluster.ts';
-import { allocatorsFact } from './records-facts.ts';
-import { jobTable } from './records-jobs.ts';
-import { setSeederState } from './seeders.ts';
+import { seederTable } from './records/records-cluster.ts';
+import { allocatorsFact } from './records/records-facts.ts';
+import { jobTable } from './records/records-jobs.ts';
+import { setSeederState } from './placement/seeders.ts';
 
 export function startJob(context: Context, command: Extract<Command, { kind: 'start-job' }>): CommandResult {
   const { draft } = context;

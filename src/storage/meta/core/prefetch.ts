@@ -7,17 +7,17 @@ import { partitionOf, sliceOf } from '../../../model/chunk.ts';
 import { decodePage, type ManifestEntry } from '../../../model/manifest.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { type ClassCode, classCode, formatStorageClass, fromClassCode, parseStorageClass } from '../../../model/storage-class.ts';
-import { spanOf } from './bundles.ts';
+import { spanOf } from './content/bundles.ts';
 import type { Command } from './command.ts';
-import type { Key } from './key.ts';
-import type { Since } from './record-parts.ts';
-import { seederNameTable, seederTable, sessionTable } from './records-cluster.ts';
-import { bundleTable, chunkTable, type ClassPage, contentCountTable, contentTable, pageCountTable, pageTable } from './records-content.ts';
-import { classTable, partitionTable, sliceTable, uploadTable } from './records-data.ts';
-import { type ChangeRow, changeTable, operationTable } from './records-change.ts';
-import { detachedTable, direntTable, hasContent, historyTable, type Inode, inodeTable, quotaTable, standingTable } from './records-names.ts';
-import { rootIno } from './resolve.ts';
-import type { Table } from './tables.ts';
+import type { Key } from './records/key.ts';
+import type { Since } from './records/record-parts.ts';
+import { seederNameTable, seederTable, sessionTable } from './records/records-cluster.ts';
+import { bundleTable, chunkTable, type ClassPage, contentCountTable, contentTable, pageCountTable, pageTable } from './records/records-content.ts';
+import { classTable, partitionTable, sliceTable, uploadTable } from './records/records-data.ts';
+import { type ChangeRow, changeTable, operationTable } from './records/records-change.ts';
+import { detachedTable, direntTable, hasContent, historyTable, type Inode, inodeTable, quotaTable, standingTable } from './records/records-names.ts';
+import { rootIno } from './namespace/resolve.ts';
+import type { Table } from './records/tables.ts';
 
 /** `undefined`: not fetched yet. `null`: no such row. */
 export type Peek = (key: Key) => Uint8Array | null | undefined;

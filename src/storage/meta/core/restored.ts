@@ -6,11 +6,11 @@ import { mustExist } from '../../../base/assert.ts';
 import type { LogIndex, SeederId } from '../../../base/ids.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
-import { bumpVersion, eachPartition } from './layout.ts';
-import { seederTable } from './records-cluster.ts';
-import { partitionTable } from './records-data.ts';
-import { allocatorsFact, lostFact } from './records-facts.ts';
-import { endLeases, leasesOf } from './tree-leases.ts';
+import { bumpVersion, eachPartition } from './placement/layout.ts';
+import { seederTable } from './records/records-cluster.ts';
+import { partitionTable } from './records/records-data.ts';
+import { allocatorsFact, lostFact } from './records/records-facts.ts';
+import { endLeases, leasesOf } from './leases/tree-leases.ts';
 
 /** First entry after a backup of the state as of `from` was loaded. Every partition is unsettled: all seeders may have its chunks. */
 export function restored(context: Context, from: LogIndex): CommandResult {

@@ -1,8 +1,8 @@
 // What was found under the name of a row. Building and hashing its key would cost more than most reads do otherwise, and
 // one operation reads the same directories a dozen times.
 
-import type { DirentName } from './records-names.ts';
-import { type Table, tableNumbers } from './tables.ts';
+import type { DirentName } from './records/records-names.ts';
+import { type Table, tableNumbers } from './records/tables.ts';
 
 export class RowMemo<Found> {
   /** By the number of the table. */

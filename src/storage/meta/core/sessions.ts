@@ -9,8 +9,8 @@ import { momentOf } from './access/fact.ts';
 import type { CommandResult } from './command.ts';
 import { type Context, refusal } from './context.ts';
 import { isRevoked } from './held/claims.ts';
-import { outcomesTable, type SequenceRange, type SessionRow, sessionTable } from './records-cluster.ts';
-import { countsFact } from './records-facts.ts';
+import { outcomesTable, type SequenceRange, type SessionRow, sessionTable } from './records/records-cluster.ts';
+import { countsFact } from './records/records-facts.ts';
 
 /** Session numbers grow with the log: index of the entry, then place of the command in it. */
 const commandsPerEntry = 1024;

@@ -3,8 +3,8 @@
 import { DecodeError } from '../../../base/codec.ts';
 import type { CommandResult, SystemCommand } from './command.ts';
 import { type Context, refusal } from './context.ts';
-import { readHexField, writeHex } from './record-parts.ts';
-import { factTable } from './records-facts.ts';
+import { readHexField, writeHex } from './records/record-parts.ts';
+import { factTable } from './records/records-facts.ts';
 
 export interface ShareKey {
   /** How many keys there were, this one included: links name it. */

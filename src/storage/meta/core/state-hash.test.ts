@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keyHead, toBytes, u64 } from './key.ts';
+import { keyHead, toBytes, u64 } from './records/key.ts';
 import { changeRow, emptySums, murmur128, sumBytes } from './state-hash.ts';
 
 test('range sums do not depend on order and forget what is taken out', () => {

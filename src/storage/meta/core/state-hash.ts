@@ -3,7 +3,7 @@
 // It finds bugs and broken memory, not malice: sums of a fast hash can be forged.
 
 import { getU32, putU32 } from '../../../base/codec.ts';
-import { bodyAt, tableAt } from './key.ts';
+import { bodyAt, tableAt } from './records/key.ts';
 
 export const rangeCount = 1024;
 const bucketsPerTable = 32;

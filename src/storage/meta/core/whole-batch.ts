@@ -7,9 +7,9 @@ import { singlesOf } from '../../../model/operation.ts';
 import { runBatch } from './batch.ts';
 import type { BatchCommand, CommandResult } from './command.ts';
 import { type Context, Refusal, type Steps } from './context.ts';
-import { foundedFact } from './records-facts.ts';
-import { leasesOf, TreesLeased } from './tree-leases.ts';
-import { treesChanged } from './tree-reach.ts';
+import { foundedFact } from './records/records-facts.ts';
+import { leasesOf, TreesLeased } from './leases/tree-leases.ts';
+import { treesChanged } from './leases/tree-reach.ts';
 import { actorOfBatch } from './access/batch-user.ts';
 import { mayRestore, rebindKeys } from './access/restored-keys.ts';
 

@@ -3,9 +3,9 @@
 import type { SessionId } from '../../../base/ids.ts';
 import type { Moment } from '../../../model/access.ts';
 import { claimCountTable, claimTable, isRevoked } from '../core/held/claims.ts';
-import { readU64, readUtf8 } from '../core/key.ts';
-import { sessionTable } from '../core/records-cluster.ts';
-import { foundedFact } from '../core/records-facts.ts';
+import { readU64, readUtf8 } from '../core/records/key.ts';
+import { sessionTable } from '../core/records/records-cluster.ts';
+import { foundedFact } from '../core/records/records-facts.ts';
 import { below } from '../past-view.ts';
 import type { PinnedView } from '../pinned-view.ts';
 import { once } from '../read-once.ts';

@@ -4,9 +4,9 @@
 import type { SessionId } from '../../../base/ids.ts';
 import { keyTable, linkTable } from '../core/access/records.ts';
 import { isKeyId, linkIdOf } from '../core/held/claims.ts';
-import { readU64 } from '../core/key.ts';
-import { sessionTable } from '../core/records-cluster.ts';
-import type { Rows } from '../core/tables.ts';
+import { readU64 } from '../core/records/key.ts';
+import { sessionTable } from '../core/records/records-cluster.ts';
+import type { Rows } from '../core/records/tables.ts';
 import type { PinnedView } from '../pinned-view.ts';
 import { once } from '../read-once.ts';
 import { rowsOf } from './rows-of.ts';

@@ -1,7 +1,7 @@
 // All rows of a table or a range, read page by page.
 
 import { limits } from '../../../base/limits.ts';
-import type { Table } from '../core/tables.ts';
+import type { Table } from '../core/records/tables.ts';
 import { bodyBehind, type PinnedView, type ScannedRow, type ScanRange } from '../pinned-view.ts';
 
 export async function* rowsOf<K, V>(

@@ -3,18 +3,18 @@
 import type { ClusterAge, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import type { HistoryLoss, Retention } from '../../../model/retention.ts';
-import { type Since, sinceIn } from '../core/record-parts.ts';
-import { type ChangeRow, changeTable } from '../core/records-change.ts';
-import { countsFact, foundedFact, settingsFact } from '../core/records-facts.ts';
-import { inodeTable } from '../core/records-names.ts';
-import { inoOf, mustResolve } from '../core/resolve.ts';
+import { type Since, sinceIn } from '../core/records/record-parts.ts';
+import { type ChangeRow, changeTable } from '../core/records/records-change.ts';
+import { countsFact, foundedFact, settingsFact } from '../core/records/records-facts.ts';
+import { inodeTable } from '../core/records/records-names.ts';
+import { inoOf, mustResolve } from '../core/namespace/resolve.ts';
 import { type Displaced, displacedBy } from '../core/retention/displaced.ts';
 import { holdsTable } from '../core/retention/holds.ts';
-import { isKeptLonger, isShortLived, isSurplus, type Judgement, retentionOf } from '../core/retention.ts';
+import { isKeptLonger, isShortLived, isSurplus, type Judgement, retentionOf } from '../core/retention/retention.ts';
 import { defaultSettings, type Settings } from '../core/settings.ts';
-import { shownBy } from '../core/snapshots.ts';
-import type { Rows, Table } from '../core/tables.ts';
-import { isMarked, isPassing } from '../core/thinning.ts';
+import { shownBy } from '../core/history/snapshots.ts';
+import type { Rows, Table } from '../core/records/tables.ts';
+import { isMarked, isPassing } from '../core/history/thinning.ts';
 import { bodyBehind, clockOf, type PinnedView } from '../pinned-view.ts';
 import { once } from '../read-once.ts';
 

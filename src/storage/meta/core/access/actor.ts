@@ -4,7 +4,7 @@
 import { type Actor, type Asker, hasEnded, type Moment, nobody, type Scope } from '../../../../model/access.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
 import { refusal } from '../context.ts';
-import type { Rows } from '../tables.ts';
+import type { Rows } from '../records/tables.ts';
 import { boundScope, nowhere, scopeAtPath } from './link-target.ts';
 import {
   accessFact,

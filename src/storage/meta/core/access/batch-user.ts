@@ -6,9 +6,9 @@ import { modeGiven, type Owned, owns, permits, withoutSetIds } from '../../../..
 import type { BatchCommand } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
 import { journalTable } from '../journal/records.ts';
-import { changeTable, operationTable } from '../records-change.ts';
-import { sessionTable } from '../records-cluster.ts';
-import { isSealed, treeLeasesFact } from '../records-leases.ts';
+import { changeTable, operationTable } from '../records/records-change.ts';
+import { sessionTable } from '../records/records-cluster.ts';
+import { isSealed, treeLeasesFact } from '../records/records-leases.ts';
 import { actorOf } from './actor.ts';
 import { momentOf } from './fact.ts';
 

@@ -1,7 +1,7 @@
 // A change of access in the words of `log --admin`. The text is stored, so a change of these words needs a new format level.
 
 import { unreachable } from '../../../../base/assert.ts';
-import type { Rows } from '../tables.ts';
+import type { Rows } from '../records/tables.ts';
 import type { AccessChange } from './change.ts';
 import { keyTable, nodesFact } from './records.ts';
 

@@ -4,10 +4,17 @@
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import { refusal } from '../context.ts';
-import { changeTable } from '../records-change.ts';
-import { type DirentName, direntTable, historyTable, inodeTable, namesTable, standingTable } from '../records-names.ts';
-import { resolve, rootIno } from '../resolve.ts';
-import type { Rows } from '../tables.ts';
+import { changeTable } from '../records/records-change.ts';
+import {
+  type DirentName,
+  direntTable,
+  historyTable,
+  inodeTable,
+  namesTable,
+  standingTable,
+} from '../records/records-names.ts';
+import { resolve, rootIno } from '../namespace/resolve.ts';
+import type { Rows } from '../records/tables.ts';
 
 export function identityOf(rows: Rows, directory: Ino): Ino {
   const inode = rows.get(inodeTable, directory);

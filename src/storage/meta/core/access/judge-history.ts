@@ -6,10 +6,17 @@ import type { SingleOperation } from '../../../../model/operation.ts';
 import { owns, widensAccess } from '../../../../model/permission.ts';
 import { s3Attributes } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
-import type { Since } from '../record-parts.ts';
-import { changeTable } from '../records-change.ts';
-import { type DirentName, direntTable, historyTable, type Inode, inodeTable, standingTable } from '../records-names.ts';
-import { topOf } from '../tree.ts';
+import type { Since } from '../records/record-parts.ts';
+import { changeTable } from '../records/records-change.ts';
+import {
+  type DirentName,
+  direntTable,
+  historyTable,
+  type Inode,
+  inodeTable,
+  standingTable,
+} from '../records/records-names.ts';
+import { topOf } from '../namespace/tree.ts';
 import type { May } from './may.ts';
 
 type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;

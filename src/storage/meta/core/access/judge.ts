@@ -19,8 +19,8 @@ import {
 } from '../../../../model/permission.ts';
 import type { Retention } from '../../../../model/retention.ts';
 import { type Context, Refusal, refusal } from '../context.ts';
-import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records-names.ts';
-import { type Found, rootIno } from '../resolve.ts';
+import { type DirectoryInode, type Inode, inodeTable, standingTable } from '../records/records-names.ts';
+import { type Found, rootIno } from '../namespace/resolve.ts';
 import { isTakenOver } from './batch-user.ts';
 import { judgeAttach, judgeCopyNode, judgeTakeBack } from './judge-history.ts';
 import { denied, type May, placeOf } from './may.ts';

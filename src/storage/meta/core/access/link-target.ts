@@ -5,11 +5,11 @@ import { joinPath } from '../../../../base/fs-path.ts';
 import type { Ino, LogIndex } from '../../../../base/ids.ts';
 import { rootUser, type Scope } from '../../../../model/access.ts';
 import type { Share } from '../../../../model/share.ts';
-import { changeTable } from '../records-change.ts';
-import { type Dirent, direntTable } from '../records-names.ts';
-import { type Found, rootIno } from '../resolve.ts';
-import type { Rows, Table } from '../tables.ts';
-import { lookUp } from '../tree-reach.ts';
+import { changeTable } from '../records/records-change.ts';
+import { type Dirent, direntTable } from '../records/records-names.ts';
+import { type Found, rootIno } from '../namespace/resolve.ts';
+import type { Rows, Table } from '../records/tables.ts';
+import { lookUp } from '../leases/tree-reach.ts';
 import { identityOf, lastPathOf } from './folders.ts';
 import type { LinkRow, LinkTarget } from './records.ts';
 

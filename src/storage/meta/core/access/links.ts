@@ -12,7 +12,7 @@ import { isRoot, mustUser } from './people.ts';
 import { keyTable, type LinkRow, type LinkTarget, linkTable, userTable } from './records.ts';
 import { type Actor, later } from '../../../../model/access.ts';
 import type { Share } from '../../../../model/share.ts';
-import type { Rows } from '../tables.ts';
+import type { Rows } from '../records/tables.ts';
 
 /** What the link allows is judged at each use, by what its maker may do then. */
 export function addLink(

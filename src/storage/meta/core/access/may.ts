@@ -8,10 +8,10 @@ import type { Follow } from '../../../../model/operation.ts';
 import { type Need, type Owned, owns, passesSticky, permits } from '../../../../model/permission.ts';
 import { isDeniedByPolicy } from '../bucket-policy/denials.ts';
 import { type Refusal, refusal } from '../context.ts';
-import { type Dirent, type DirentName, direntTable, type Inode, inodeTable } from '../records-names.ts';
-import { type Found, resolve, rootIno } from '../resolve.ts';
+import { type Dirent, type DirentName, direntTable, type Inode, inodeTable } from '../records/records-names.ts';
+import { type Found, resolve, rootIno } from '../namespace/resolve.ts';
 import { isClosedByS3 } from '../s3/closed-directories.ts';
-import type { Rows, Table } from '../tables.ts';
+import type { Rows, Table } from '../records/tables.ts';
 import { lastNamesOf } from './folders.ts';
 
 /** A name in a directory, and the node that has it; the root has no name. */

@@ -4,7 +4,7 @@
 import { limits } from '../../../../base/limits.ts';
 import { isLoopbackUrl, type TrustedNode, isFront } from '../../../../model/access.ts';
 import { type Context, refusal } from '../context.ts';
-import { seederNameTable, seederTable } from '../records-cluster.ts';
+import { seederNameTable, seederTable } from '../records/records-cluster.ts';
 import type { ChangeOf } from './change.ts';
 import { changeFact, mustFact } from './fact.ts';
 import { admit } from './invitations.ts';

@@ -26,10 +26,10 @@ import {
 } from '../../../../model/access.ts';
 import { authorityShape, type GuestRole, guestRoles } from '../../../../model/access-strings.ts';
 import type { Share } from '../../../../model/share.ts';
-import { hex, u64, utf8 } from '../key.ts';
-import { openRecord, record } from '../record-parts.ts';
-import { factTable, type Only } from '../records-facts.ts';
-import { type Table, tableNumbers } from '../tables.ts';
+import { hex, u64, utf8 } from '../records/key.ts';
+import { openRecord, record } from '../records/record-parts.ts';
+import { factTable, type Only } from '../records/records-facts.ts';
+import { type Table, tableNumbers } from '../records/tables.ts';
 
 /** Absent until trackers have a secret. */
 export interface AccessFact {

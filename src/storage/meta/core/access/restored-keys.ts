@@ -7,11 +7,11 @@ import type { Scope } from '../../../../model/access.ts';
 import { singlesOf } from '../../../../model/operation.ts';
 import type { BatchCommand } from '../command.ts';
 import type { Context, Steps } from '../context.ts';
-import { direntTable, standingTable } from '../records-names.ts';
-import { rootIno } from '../resolve.ts';
-import type { Rows } from '../tables.ts';
-import { topOf } from '../tree.ts';
-import { above, lookUp } from '../tree-reach.ts';
+import { direntTable, standingTable } from '../records/records-names.ts';
+import { rootIno } from '../namespace/resolve.ts';
+import type { Rows } from '../records/tables.ts';
+import { topOf } from '../namespace/tree.ts';
+import { above, lookUp } from '../leases/tree-reach.ts';
 import { identityOf, lastPathOf } from './folders.ts';
 import { type KeyFolder, keyTable, peopleFact, userTable } from './records.ts';
 

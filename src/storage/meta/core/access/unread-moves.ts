@@ -4,7 +4,7 @@
 import type { SingleOperation } from '../../../../model/operation.ts';
 import { owns, permits } from '../../../../model/permission.ts';
 import type { Context } from '../context.ts';
-import { direntTable, inodeTable } from '../records-names.ts';
+import { direntTable, inodeTable } from '../records/records-names.ts';
 
 /** Call it right after the operation, while `context.touched` lists what it wrote. */
 export function markUnreadMoves({ draft, actor, level, touched }: Context, { kind }: SingleOperation): void {

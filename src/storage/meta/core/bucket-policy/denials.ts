@@ -15,9 +15,9 @@ import {
 import { isAlmighty } from '../../../../model/permission.ts';
 import { attributeJson, type Labelled, reserved, s3Attributes } from '../../../../model/s3.ts';
 import { refusal } from '../context.ts';
-import { foundedFact } from '../records-facts.ts';
-import { type DirentName, direntTable, inodeTable, standingTable } from '../records-names.ts';
-import type { Rows } from '../tables.ts';
+import { foundedFact } from '../records/records-facts.ts';
+import { type DirentName, direntTable, inodeTable, standingTable } from '../records/records-names.ts';
+import type { Rows } from '../records/tables.ts';
 import { bucketsIno, isS3 } from '../s3/actor.ts';
 
 interface Authorizer {

@@ -7,8 +7,8 @@ import { liveKey } from '../access/actor.ts';
 import { May, placeOf } from '../access/may.ts';
 import { userTable } from '../access/records.ts';
 import { Refusal } from '../context.ts';
-import { foundedFact } from '../records-facts.ts';
-import type { Rows } from '../tables.ts';
+import { foundedFact } from '../records/records-facts.ts';
+import type { Rows } from '../records/tables.ts';
 import { claimTable, type Held, isRevoked } from './claims.ts';
 
 export function binds(rows: Rows, lock: Held & { readonly user: string }, path: string, now: Moment): boolean {

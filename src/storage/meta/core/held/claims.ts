@@ -7,8 +7,8 @@ import type { Moment } from '../../../../model/access.ts';
 import { liveKey, liveLink } from '../access/actor.ts';
 import { table } from '../access/records.ts';
 import { type Context, refusal } from '../context.ts';
-import { utf8 } from '../key.ts';
-import { type Rows, tableNumbers } from '../tables.ts';
+import { utf8 } from '../records/key.ts';
+import { type Rows, tableNumbers } from '../records/tables.ts';
 
 const resources = {
   lock: { perUser: limits.locksPerUserMax, code: 'overloaded', noun: 'locks' },

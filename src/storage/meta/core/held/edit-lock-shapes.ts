@@ -2,7 +2,7 @@
 
 import { count, hexOf, kinds, listOf, oneOf, text } from '../../../../base/shape.ts';
 import type { EditLockStep } from '../../../../model/edit-lock.ts';
-import { lockModes } from '../records-locks.ts';
+import { lockModes } from '../records/records-locks.ts';
 
 export const wishFields = {
   token: hexOf(16),

@@ -2,8 +2,8 @@
 
 import { mustExist } from '../../../../base/assert.ts';
 import type { Context } from '../context.ts';
-import { type StagedPage, stagedTable, uploadTable } from '../records-data.ts';
-import { countsFact } from '../records-facts.ts';
+import { type StagedPage, stagedTable, uploadTable } from '../records/records-data.ts';
+import { countsFact } from '../records/records-facts.ts';
 
 /** Pages that are given back in steps: as those of an upload that was closed. `holder` is the number of what held them, never used again. */
 export function releaseInSteps(context: Context, holder: number, pages: readonly StagedPage[]): void {

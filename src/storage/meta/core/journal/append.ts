@@ -4,12 +4,12 @@ import type { ClusterAge, Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
 import type { JournalOperation, Outcome } from '../../../../model/operation.ts';
 import type { JournaledFile } from '../../../../model/tree-lease.ts';
-import { checkExpect } from '../attributes.ts';
+import { checkExpect } from '../namespace/attributes.ts';
 import type { BatchCommand } from '../command.ts';
 import { type Context, refusal } from '../context.ts';
-import { mustResolve } from '../resolve.ts';
-import { leasesOf, mustHolder, nestedWith } from '../tree-leases.ts';
-import { above } from '../tree-reach.ts';
+import { mustResolve } from '../namespace/resolve.ts';
+import { leasesOf, mustHolder, nestedWith } from '../leases/tree-leases.ts';
+import { above } from '../leases/tree-reach.ts';
 import { groupStream, journalRecordTable, journalTable, removeStream, withMark } from './records.ts';
 
 export function appendToJournal(context: Context, operation: JournalOperation, batch: BatchCommand): Outcome {

@@ -7,8 +7,8 @@ import type { Actor } from '../../../../model/access.ts';
 import type { WitnessedStream } from '../../../../model/tree-lease.ts';
 import { scopesShape, table } from '../access/records.ts';
 import type { Draft } from '../draft.ts';
-import { u64 } from '../key.ts';
-import { type Rows, tableNumbers } from '../tables.ts';
+import { u64 } from '../records/key.ts';
+import { type Rows, tableNumbers } from '../records/tables.ts';
 
 /** In place of a file's inode number: the stream of the next group. */
 export const groupStream = 0 as Ino;

@@ -4,12 +4,12 @@
 import type { Ino } from '../../../../base/ids.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
 import type { Context } from '../context.ts';
-import type { InodeDraft } from '../history.ts';
-import type { Since } from '../record-parts.ts';
-import { changeTable } from '../records-change.ts';
-import { inodeTable, namesTable } from '../records-names.ts';
-import { rootIno } from '../resolve.ts';
-import { above, directoryOf, hasRules, lastNameOf, ruledBy, waysTo } from '../retention.ts';
+import type { InodeDraft } from '../history/history.ts';
+import type { Since } from '../records/record-parts.ts';
+import { changeTable } from '../records/records-change.ts';
+import { inodeTable, namesTable } from '../records/records-names.ts';
+import { rootIno } from '../namespace/resolve.ts';
+import { above, directoryOf, hasRules, lastNameOf, ruledBy, waysTo } from './retention.ts';
 import { type Hold, holdsTable, inForce, type Kept, longer } from './holds.ts';
 
 /** After an operation whose change is in the table. */

@@ -1,11 +1,11 @@
 // What the history of one change still holds: the file versions that it replaced, and the files and trees that it removed.
 
 import type { Ino } from '../../../../base/ids.ts';
-import type { Since } from '../record-parts.ts';
-import type { ChangeRow } from '../records-change.ts';
-import { detachedTable, historyTable, type Inode, inodeTable, isGivenUp } from '../records-names.ts';
-import { leftAt } from '../retention.ts';
-import type { Rows } from '../tables.ts';
+import type { Since } from '../records/record-parts.ts';
+import type { ChangeRow } from '../records/records-change.ts';
+import { detachedTable, historyTable, type Inode, inodeTable, isGivenUp } from '../records/records-names.ts';
+import { leftAt } from './retention.ts';
+import type { Rows } from '../records/tables.ts';
 
 export interface Displaced {
   readonly kind: 'version' | 'removed';

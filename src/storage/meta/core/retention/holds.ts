@@ -4,9 +4,9 @@
 import type { Ino } from '../../../../base/ids.ts';
 import { count, maybe, oneOf, struct } from '../../../../base/shape.ts';
 import { table } from '../access/records.ts';
-import { u64 } from '../key.ts';
+import { u64 } from '../records/key.ts';
 import type { Settings } from '../settings.ts';
-import { tableNumbers } from '../tables.ts';
+import { tableNumbers } from '../records/tables.ts';
 
 export interface Kept {
   readonly ageMs: number;

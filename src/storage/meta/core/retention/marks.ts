@@ -3,10 +3,10 @@
 
 import { limits } from '../../../../base/limits.ts';
 import { parseThinning, type ThinningStep } from '../../../../model/thinning.ts';
-import type { Since } from '../record-parts.ts';
-import { changeTable } from '../records-change.ts';
+import type { Since } from '../records/record-parts.ts';
+import { changeTable } from '../records/records-change.ts';
 import type { Settings } from '../settings.ts';
-import type { Rows } from '../tables.ts';
+import type { Rows } from '../records/tables.ts';
 
 interface Life {
   readonly since: Since;

@@ -5,11 +5,11 @@ import type { Ino } from '../../../../base/ids.ts';
 import { type Actor, type Asker, nobody, type Right, rights, type Scope } from '../../../../model/access.ts';
 import { attributeJson, bucketsName, s3Attributes } from '../../../../model/s3.ts';
 import { refusal } from '../context.ts';
-import { settingsFact } from '../records-facts.ts';
-import { direntTable, inodeTable, standingTable } from '../records-names.ts';
-import { rootIno } from '../resolve.ts';
-import type { Rows } from '../tables.ts';
-import { above } from '../tree-reach.ts';
+import { settingsFact } from '../records/records-facts.ts';
+import { direntTable, inodeTable, standingTable } from '../records/records-names.ts';
+import { rootIno } from '../namespace/resolve.ts';
+import type { Rows } from '../records/tables.ts';
+import { above } from '../leases/tree-reach.ts';
 
 type S3Asker = Extract<Asker, { readonly kind: 's3' }>;
 

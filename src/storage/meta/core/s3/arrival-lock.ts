@@ -20,12 +20,12 @@ import {
   toAttribute,
 } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
-import { mustInode, putInode } from '../history.ts';
-import { linksOf } from '../names.ts';
-import { type DirentName, direntTable, type Inode, inodeTable } from '../records-names.ts';
-import { tallyOf } from '../tree.ts';
-import { TreesLeased } from '../tree-leases.ts';
-import { treesBelow } from '../tree-reach.ts';
+import { mustInode, putInode } from '../history/history.ts';
+import { linksOf } from '../namespace/names.ts';
+import { type DirentName, direntTable, type Inode, inodeTable } from '../records/records-names.ts';
+import { tallyOf } from '../namespace/tree.ts';
+import { TreesLeased } from '../leases/tree-leases.ts';
+import { treesBelow } from '../leases/tree-reach.ts';
 import { isS3 } from './actor.ts';
 import { actsAsRoot } from './hidden-names.ts';
 import { withAttributes } from './labels.ts';

@@ -4,8 +4,8 @@ import type { Actor } from '../../../../model/access.ts';
 import { blocksPublic, recordField } from '../../../../model/bucket-settings.ts';
 import { type Owned, owns } from '../../../../model/permission.ts';
 import { type Labelled, s3Attributes } from '../../../../model/s3.ts';
-import { foundedFact } from '../records-facts.ts';
-import type { Rows } from '../tables.ts';
+import { foundedFact } from '../records/records-facts.ts';
+import type { Rows } from '../records/tables.ts';
 import { isS3 } from './actor.ts';
 
 /**

@@ -2,7 +2,7 @@
 
 import { reservedPrefix } from '../../../../model/s3.ts';
 import { type Context, type Refusal, type Running, refusal } from '../context.ts';
-import { type DirentName, direntTable } from '../records-names.ts';
+import { type DirentName, direntTable } from '../records/records-names.ts';
 import { isS3 } from './actor.ts';
 import type { Location } from './location.ts';
 

@@ -8,8 +8,8 @@ import type { SingleOperation } from '../../../../model/operation.ts';
 import { permits } from '../../../../model/permission.ts';
 import { bucketsName, reserved, s3Attributes } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
-import { direntTable, type Inode, inodeTable } from '../records-names.ts';
-import type { Rows, Table } from '../tables.ts';
+import { direntTable, type Inode, inodeTable } from '../records/records-names.ts';
+import type { Rows, Table } from '../records/tables.ts';
 import { bucketsIno, isS3 } from './actor.ts';
 
 /** The rows to authorize the operation by. Only steps that add something may enter a closed directory. */

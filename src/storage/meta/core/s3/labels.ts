@@ -5,10 +5,10 @@ import { keptDirectory } from '../../../../model/bucket-settings.ts';
 import type { ExtendedChange } from '../../../../model/operation.ts';
 import { hasAttribute, s3Attributes, toAttribute } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
-import { mustInode, putInode } from '../history.ts';
-import { type Inode, inodeTable } from '../records-names.ts';
-import { standingOf, tallyOf } from '../tree.ts';
-import { above } from '../tree-reach.ts';
+import { mustInode, putInode } from '../history/history.ts';
+import { type Inode, inodeTable } from '../records/records-names.ts';
+import { standingOf, tallyOf } from '../namespace/tree.ts';
+import { above } from '../leases/tree-reach.ts';
 import { bucketsIno } from './actor.ts';
 import { locator } from './location.ts';
 

@@ -2,9 +2,9 @@
 
 import type { Ino } from '../../../../base/ids.ts';
 import { reserved } from '../../../../model/s3.ts';
-import { type DirentName, standingTable } from '../records-names.ts';
-import { rootIno } from '../resolve.ts';
-import type { Rows } from '../tables.ts';
+import { type DirentName, standingTable } from '../records/records-names.ts';
+import { rootIno } from '../namespace/resolve.ts';
+import type { Rows } from '../records/tables.ts';
 import { bucketsIno } from './actor.ts';
 
 export interface Location {

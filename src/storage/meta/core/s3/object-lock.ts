@@ -15,9 +15,9 @@ import {
   s3Attributes,
 } from '../../../../model/s3.ts';
 import { type Context, type Refusal, refusal } from '../context.ts';
-import { type DirentName, type Inode, inodeTable, namesTable, standingTable } from '../records-names.ts';
-import { rootIno } from '../resolve.ts';
-import type { Rows } from '../tables.ts';
+import { type DirentName, type Inode, inodeTable, namesTable, standingTable } from '../records/records-names.ts';
+import { rootIno } from '../namespace/resolve.ts';
+import type { Rows } from '../records/tables.ts';
 import { bucketsIno, isS3 } from './actor.ts';
 
 /** Before a node loses this name. `to`: it gets that one instead. */

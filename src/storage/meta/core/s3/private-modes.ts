@@ -6,13 +6,13 @@ import { blocksPublic, isPrivate, recordField } from '../../../../model/bucket-s
 import type { Outcome, SingleOperation } from '../../../../model/operation.ts';
 import type { Owned } from '../../../../model/permission.ts';
 import { s3Attributes } from '../../../../model/s3.ts';
-import { setAttributes } from '../attributes.ts';
+import { setAttributes } from '../namespace/attributes.ts';
 import type { Context, Running } from '../context.ts';
-import { mustInode, putInode } from '../history.ts';
-import { changeTable } from '../records-change.ts';
-import { direntTable } from '../records-names.ts';
-import { standingOf, tallyOf } from '../tree.ts';
-import { lookUp } from '../tree-reach.ts';
+import { mustInode, putInode } from '../history/history.ts';
+import { changeTable } from '../records/records-change.ts';
+import { direntTable } from '../records/records-names.ts';
+import { standingOf, tallyOf } from '../namespace/tree.ts';
+import { lookUp } from '../leases/tree-reach.ts';
 import { bucketsIno, isS3 } from './actor.ts';
 import { type Arrival, locator } from './location.ts';
 

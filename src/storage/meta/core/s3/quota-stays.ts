@@ -3,9 +3,9 @@
 
 import type { Context, Running } from '../context.ts';
 import { refusal } from '../context.ts';
-import { indexRules, mustInode } from '../history.ts';
-import { direntTable, inodeTable } from '../records-names.ts';
-import { tallyOf } from '../tree.ts';
+import { indexRules, mustInode } from '../history/history.ts';
+import { direntTable, inodeTable } from '../records/records-names.ts';
+import { tallyOf } from '../namespace/tree.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import type { TreeQuota } from '../../../../model/tree-quota.ts';
 

@@ -5,9 +5,9 @@ import type { Ino } from '../../../../base/ids.ts';
 import type { Owned } from '../../../../model/permission.ts';
 import { reserved } from '../../../../model/s3.ts';
 import type { Context } from '../context.ts';
-import { mustInode } from '../history.ts';
-import { type DirentName, direntTable, inodeTable } from '../records-names.ts';
-import type { Rows } from '../tables.ts';
+import { mustInode } from '../history/history.ts';
+import { type DirentName, direntTable, inodeTable } from '../records/records-names.ts';
+import type { Rows } from '../records/tables.ts';
 import { namesBelow } from './location.ts';
 
 type Permissions = Pick<Owned, 'uid' | 'gid' | 'mode'>;

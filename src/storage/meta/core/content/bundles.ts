@@ -1,0 +1,64 @@
+// Small files that share a chunk, the bundle: how they are found, and since when it has bytes that no file needs. The bundle's page is held by each of its
+// files, so that references, feed and stamps are those of any chunk.
+
+import { mustExist } from '../../../../base/assert.ts';
+import type { ClusterAge } from '../../../../base/ids.ts';
+import type { Context } from '../context.ts';
+import type { Draft } from '../draft.ts';
+import { bundleTable, type ClassPage, type Gap, gapTable, pageCountTable } from '../records/records-content.ts';
+import type { ContentNumber } from '../records/records-names.ts';
+
+/** Contents in one span: those of a batch have neighbouring numbers. */
+export const contentsPerSpan = 1024;
+
+export interface BundledFile {
+  readonly content: ContentNumber;
+  readonly bytes: number;
+}
+
+export function spanOf(content: ContentNumber): number {
+  return Math.floor(content / contentsPerSpan);
+}
+
+/** The file holds the bundle's page already. */
+export function joinBundle(draft: Draft, name: ClassPage, { content, bytes }: BundledFile): void {
+  const span = { classCode: name.classCode, page: name.page, span: spanOf(content) };
+  const old = draft.get(bundleTable, span) ?? { files: 0, bytes: 0 };
+  draft.put(bundleTable, span, { files: old.files + 1, bytes: old.bytes + bytes });
+  draft.update(pageCountTable, name, (page) => ({ ...page, files: (page.files ?? 0) + 1 }));
+}
+
+/** The file still holds the page. */
+export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, { content, bytes }: BundledFile): void {
+  const span = { classCode: name.classCode, page: name.page, span: spanOf(content) };
+  const old = mustExist(draft.get(bundleTable, span), 'files of a bundle are counted');
+  if (old.files === 1) draft.remove(bundleTable, span);
+  else draft.put(bundleTable, span, { files: old.files - 1, bytes: old.bytes - bytes });
+  const { files = 0, gap, ...page } = mustExist(draft.get(pageCountTable, name), 'a held page is counted');
+  if (files === 1) {
+    setGap(draft, name, undefined);
+    draft.put(pageCountTable, name, page);
+    return;
+  }
+  draft.update(pageCountTable, name, (row) => ({ ...row, files: files - 1 }));
+  // Where a file was all of the chunk, the others have the same bytes.
+  if (bytes !== page.bytes)
+    setGap(draft, name, widened(gap, { since: age, why: forGood === true ? 'for-good' : 'aged' }));
+}
+
+/** The bundle has bytes that no file needs; undefined: it has none. */
+export function setGap(draft: Draft, name: ClassPage, gap: Gap | undefined): void {
+  const { gap: old, ...page } = mustExist(draft.get(pageCountTable, name), 'a held page is counted');
+  if (old?.since === gap?.since && old?.why === gap?.why) return;
+  if (old !== undefined) draft.remove(gapTable, { ...name, ...old });
+  if (gap !== undefined) draft.put(gapTable, { ...name, ...gap }, true);
+  draft.put(pageCountTable, name, { ...page, ...(gap === undefined ? {} : { gap }) });
+}
+
+export function widened(gap: Gap | undefined, lost: Gap): Gap {
+  if (gap === undefined) return lost;
+  return {
+    since: Math.min(lost.since, gap.since) as ClusterAge,
+    why: [gap.why, lost.why].includes('for-good') ? 'for-good' : 'aged',
+  };
+}

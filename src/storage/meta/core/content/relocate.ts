@@ -1,0 +1,92 @@
+// Moves small files into another bundle: out of one that has lost files, or out of chunks of their own. Their bytes are the same, so that versions, history and
+// snapshots see nothing of it. The leader had the new chunk made; here its stamp and each file are looked at again, so a second such command does nothing.
+
+import type { PageId } from '../../../../base/ids.ts';
+import { limits } from '../../../../base/limits.ts';
+import { decodePage } from '../../../../model/manifest.ts';
+import { joinBundle, leaveBundle, setGap, widened } from './bundles.ts';
+import { condemnIdle } from './collect.ts';
+import type { Command, CommandResult, RelocatedFile } from '../command.ts';
+import { type Context, refusal, type Steps } from '../context.ts';
+import { holdPage, releasePage } from './pages.ts';
+import {
+  type ClassChunk,
+  type Content,
+  contentTable,
+  type Gap,
+  pageCountTable,
+  pageTable,
+} from '../records/records-content.ts';
+import { collectionFact, noCollection } from '../records/records-facts.ts';
+
+type Relocate = Extract<Command, { kind: 'relocate' }>;
+
+/** All files of the new chunk are in one command, so that the state knows whether it has bytes of others. */
+export function* relocate(context: Context, command: Relocate): Steps<CommandResult> {
+  const { draft, age } = context;
+  const { classCode, files } = command;
+  const fact = draft.get(collectionFact, 'only') ?? noCollection;
+  const { dropChunksBefore: marked } = fact;
+  const gaps = new Map(files.map(({ from }) => [from, draft.get(pageCountTable, { classCode, page: from })?.gap]));
+  /** What `gc run --now` was about waits for nothing. Other chunks are kept for a while: a backup of the state may name them for files that still exist. */
+  const isMarked = (from: PageId): boolean => marked.index > 0 && (gaps.get(from)?.since ?? Infinity) <= marked.age;
+  const idle: ClassChunk[] = [];
+  const purging: Context = { ...context, idle };
+  const gone: RelocatedFile[] = [];
+  const needed = new Set<number>();
+  let page: PageId | undefined;
+  for (const file of files) {
+    const to = relocateOne(context, command, file, isMarked(file.from) ? purging : context);
+    if (to === undefined) gone.push(file);
+    else needed.add(file.offset);
+    page ??= to;
+    yield;
+  }
+  // The bytes of a file that was deleted meanwhile are in the new chunk too.
+  const unneeded = gone.filter(({ offset }) => !needed.has(offset));
+  const gap = unneeded.reduce<Gap | undefined>(
+    (all, { from }) => widened(all, gaps.get(from) ?? { since: age, why: 'for-good' }),
+    undefined,
+  );
+  if (page !== undefined) setGap(draft, { classCode, page }, gap);
+  for (const chunk of idle) condemnIdle(context, chunk);
+  if (idle.length > 0) draft.put(collectionFact, 'only', { ...fact, purgeThrough: context.index });
+  return { kind: 'counted', accepted: files.length - gone.length, skipped: gone.length };
+}
+
+/** Answers the page of the new chunk; undefined when the file is not where it was. */
+function relocateOne(
+  context: Context,
+  { classCode, bundle, stamp }: Relocate,
+  file: RelocatedFile,
+  releasing: Context,
+): PageId | undefined {
+  const { draft } = context;
+  const { content, from, offset } = file;
+  const row = draft.get(contentTable, content);
+  const bytes =
+    row === undefined || row.kind === 'inline' || row.classCode !== classCode ? undefined : bytesIn(context, row, from);
+  if (row === undefined || bytes === undefined) return undefined;
+  if (offset + bytes > bundle.bytes)
+    throw refusal('bad-request', { reason: 'a file ends behind its bundle', offset, bytes });
+  const entries = [{ kind: 'chunk', ...bundle } as const];
+  const { page } = holdPage(context, { classCode, entries, chunkBytes: limits.chunkBytesMax, stamp });
+  draft.put(contentTable, content, { kind: 'bundled', classCode, page, offset, bytes });
+  joinBundle(draft, { classCode, page }, { content, bytes });
+  if (row.kind === 'bundled') leaveBundle(releasing, { classCode, page: from }, { content, bytes });
+  releasePage(releasing, { classCode, page: from });
+  return page;
+}
+
+/** The length of a content that has this page and no other; undefined for what is somewhere else by now, or no small file. */
+function bytesIn({ draft }: Context, row: Exclude<Content, { kind: 'inline' }>, from: PageId): number | undefined {
+  if (row.kind === 'bundled') return row.page === from ? row.bytes : undefined;
+  const body =
+    row.pages.length === 1 && row.pages[0] === from
+      ? draft.get(pageTable, { classCode: row.classCode, page: from })
+      : undefined;
+  const [entry, ...more] = body === undefined ? [] : decodePage(body);
+  return entry?.kind === 'chunk' && more.length === 0 && entry.bytes <= limits.bundledBytesMax
+    ? entry.bytes
+    : undefined;
+}
