@@ -36,7 +36,7 @@ export const layers = {
   shell: { imports: [...ground, 'core', 'client', 'protocol', 'async', 'observe'], node: ['events', 'fs', 'fs/promises', 'path', 'readline', 'stream', 'os', 'tty', 'string_decoder'] },
   // The ports it implements, and the wire's words.
   platform: {
-    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/stream.ts', 'src/mount/device.ts', 'src/client/read/block-cache.ts'],
+    imports: [...ground, 'async', 'protocol', 'security', 'src/observe/log.ts', 'src/storage/file-io.ts', 'src/erasure/chunk-hasher.ts', 'src/raft/driver/transport/stream.ts', 'src/mount/device.ts', 'src/client/read/block-cache.ts'],
     node: 'all',
   },
   // Trackers and seeders serve clients; they are none.

@@ -11,22 +11,22 @@ import { isOffshoreError } from '../../src/base/errors.ts';
 import type { ClusterId, Incarnation, LogIndex, NodeId, NodeName } from '../../src/base/ids.ts';
 import { confChangeOf, encodeConfChange } from '../../src/raft/core/conf-change-codec.ts';
 import type { ConfChange, ConfChangeV2, Entry } from '../../src/raft/core/types.ts';
-import { decodeClusterConfig, decodeNewMembers, encodeClusterConfig, encodeNewMembers } from '../../src/raft/driver/cluster-config.ts';
-import { readConfState, writeConfState } from '../../src/raft/driver/conf-state-codec.ts';
-import { readEntry, writeEntry } from '../../src/raft/driver/entry-codec.ts';
-import { FrameReader } from '../../src/raft/driver/frame-reader.ts';
-import { decodeIdentityAnswer, encodeIdentityAnswer, type IdentityAnswer } from '../../src/raft/driver/identity-answer.ts';
-import { type Identity, markJoined, openIdentity } from '../../src/raft/driver/identity-file.ts';
-import { toBlocks } from '../../src/raft/driver/log-blocks.ts';
+import { decodeClusterConfig, decodeNewMembers, encodeClusterConfig, encodeNewMembers } from '../../src/raft/driver/members/cluster-config.ts';
+import { readConfState, writeConfState } from '../../src/raft/driver/members/conf-state-codec.ts';
+import { readEntry, writeEntry } from '../../src/raft/driver/log/entry-codec.ts';
+import { FrameReader } from '../../src/raft/driver/transport/frame-reader.ts';
+import { decodeIdentityAnswer, encodeIdentityAnswer, type IdentityAnswer } from '../../src/raft/driver/members/identity-answer.ts';
+import { type Identity, markJoined, openIdentity } from '../../src/raft/driver/members/identity-file.ts';
+import { toBlocks } from '../../src/raft/driver/log/log-blocks.ts';
 import {
   blockKey, decodeBlock, decodeBoundary, decodeHead, decodeLogIdentity, decodeRow, decodeState, encodeBlock, encodeBoundary, encodeHead, encodeLogIdentity,
   encodeRow, encodeState, keys, rowKey, type Head, type Row,
-} from '../../src/raft/driver/log-records.ts';
-import type { InstalledState, LogIdentity } from '../../src/raft/driver/log-store.ts';
-import { decodeFounding, decodeRestoring, encodeFounding, encodeRestoring, type Restoring } from '../../src/raft/driver/member-codec.ts';
-import { decodeSnapshotPage, encodeSnapshotPage, type SnapshotPage } from '../../src/raft/driver/snapshot-page.ts';
-import { decodeTicket, encodeTicket, type SnapshotTicket } from '../../src/raft/driver/snapshot-ticket.ts';
-import { encodeFrame, frameHeaderBytes, type Frame } from '../../src/raft/driver/wire.ts';
+} from '../../src/raft/driver/log/log-records.ts';
+import type { InstalledState, LogIdentity } from '../../src/raft/driver/log/log-store.ts';
+import { decodeFounding, decodeRestoring, encodeFounding, encodeRestoring, type Restoring } from '../../src/raft/driver/members/member-codec.ts';
+import { decodeSnapshotPage, encodeSnapshotPage, type SnapshotPage } from '../../src/raft/driver/snapshots/snapshot-page.ts';
+import { decodeTicket, encodeTicket, type SnapshotTicket } from '../../src/raft/driver/snapshots/snapshot-ticket.ts';
+import { encodeFrame, frameHeaderBytes, type Frame } from '../../src/raft/driver/transport/wire.ts';
 import { bytes, hex, list, number, plain, text, u32 } from '../support/arbitraries.ts';
 import { codecLaws, resealRecord } from '../support/codec-laws.ts';
 import { ManualClock } from '../support/manual-clock.ts';

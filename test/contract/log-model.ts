@@ -6,9 +6,9 @@ import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
 import type { LogIndex, Term } from '../../src/base/ids.ts';
 import type { Entry, HardState } from '../../src/raft/core/types.ts';
-import { entryBytes } from '../../src/raft/driver/log-blocks.ts';
-import { emptyHardState, logStart } from '../../src/raft/driver/log-start.ts';
-import type { InstalledState, LogChange, LogPlace, LogStore } from '../../src/raft/driver/log-store.ts';
+import { entryBytes } from '../../src/raft/driver/log/log-blocks.ts';
+import { emptyHardState, logStart } from '../../src/raft/driver/log/log-start.ts';
+import type { InstalledState, LogChange, LogPlace, LogStore } from '../../src/raft/driver/log/log-store.ts';
 import { plain } from '../support/arbitraries.ts';
 
 export interface LogModel {

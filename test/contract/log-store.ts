@@ -5,8 +5,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterId, Incarnation, LogIndex, NodeId, Term } from '../../src/base/ids.ts';
 import type { Entry } from '../../src/raft/core/types.ts';
-import type { LogChange, LogStore } from '../../src/raft/driver/log-store.ts';
-import { logStart } from '../../src/raft/driver/log-start.ts';
+import type { LogChange, LogStore } from '../../src/raft/driver/log/log-store.ts';
+import { logStart } from '../../src/raft/driver/log/log-start.ts';
 import { runs, sequence } from '../support/properties.ts';
 import { assertHolds, changed, createdLog, logStep, toChange, type LogStep } from './log-model.ts';
 

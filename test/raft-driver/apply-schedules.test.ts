@@ -8,7 +8,7 @@ import type { ClusterAge, LogIndex, Term } from '../../src/base/ids.ts';
 import { limits } from '../../src/base/limits.ts';
 import { makeMessage } from '../../src/raft/core/message.ts';
 import { localApplyThread, type Entry } from '../../src/raft/core/types.ts';
-import { Applier } from '../../src/raft/driver/applier.ts';
+import { Applier } from '../../src/raft/driver/state/applier.ts';
 import type { CommittedEntry, StateMachine } from '../../src/storage/state-machine.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { runs, sequence } from '../support/properties.ts';

@@ -6,8 +6,8 @@ import { mustExist } from '../../src/base/assert.ts';
 import { concatBytes } from '../../src/base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../../src/base/errors.ts';
 import type { ClusterId, NodeId } from '../../src/base/ids.ts';
-import type { FoundingBackup } from '../../src/raft/driver/founding-backup.ts';
-import { decodeIdentityAnswer } from '../../src/raft/driver/identity-answer.ts';
+import type { FoundingBackup } from '../../src/raft/driver/members/founding-backup.ts';
+import { decodeIdentityAnswer } from '../../src/raft/driver/members/identity-answer.ts';
 import { writeList } from '../support/append-list-machine.ts';
 import { RaftCluster, type Seat } from '../support/raft-cluster.ts';
 

@@ -8,7 +8,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import type { ClusterId, Incarnation, NodeId, NodeName } from '../../src/base/ids.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
 import { nodeRaftDial, RaftStreamServer } from '../../src/platform/raft-stream.ts';
-import type { Hello } from '../../src/raft/driver/stream.ts';
+import type { Hello } from '../../src/raft/driver/transport/stream.ts';
 
 const hello: Hello = {
   protocol: 1, cluster: 'c' as ClusterId, from: 1 as NodeId, fromName: 'a' as NodeName, fromUrl: 'http://a', incarnation: 'i'.repeat(32) as Incarnation, to: 2 as NodeId, lane: 'control',

@@ -5,9 +5,9 @@ import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { makeMessage } from '../../src/raft/core/message.ts';
-import { decodeClusterConfig } from '../../src/raft/driver/cluster-config.ts';
-import { encodeTicket } from '../../src/raft/driver/snapshot-ticket.ts';
-import { encodeFrame, wireVersion } from '../../src/raft/driver/wire.ts';
+import { decodeClusterConfig } from '../../src/raft/driver/members/cluster-config.ts';
+import { encodeTicket } from '../../src/raft/driver/snapshots/snapshot-ticket.ts';
+import { encodeFrame, wireVersion } from '../../src/raft/driver/transport/wire.ts';
 import { RaftCluster, type Seat } from '../support/raft-cluster.ts';
 
 const names = ['a', 'b', 'c'];

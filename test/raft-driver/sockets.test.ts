@@ -15,7 +15,7 @@ import { drawIncarnation, sha256Of } from '../../src/platform/node-crypto.ts';
 import { nodeFileIo } from '../../src/platform/node-file-io.ts';
 import { nodeRaftDial, RaftStreamServer } from '../../src/platform/raft-stream.ts';
 import { RaftNode } from '../../src/raft/driver/raft-node.ts';
-import type { TrackerAddress } from '../../src/raft/driver/members.ts';
+import type { TrackerAddress } from '../../src/raft/driver/members/members.ts';
 import { checkedOpen } from '../../src/storage/kv/check-level-files.ts';
 import { openLevelKv } from '../../src/storage/kv/kv-level.ts';
 import { AppendListFolders, type ListResult } from '../support/append-list-machine.ts';

@@ -8,10 +8,10 @@ import type { Incarnation, NodeId, NodeName } from '../../src/base/ids.ts';
 import { encodeConfChange } from '../../src/raft/core/conf-change-codec.ts';
 import { makeMessage } from '../../src/raft/core/message.ts';
 import { messageTypes, type Message } from '../../src/raft/core/types.ts';
-import { encodeClusterConfig } from '../../src/raft/driver/cluster-config.ts';
-import { encodeTicket } from '../../src/raft/driver/snapshot-ticket.ts';
-import type { Hello, Lane } from '../../src/raft/driver/stream.ts';
-import { encodeFrame, wireVersion } from '../../src/raft/driver/wire.ts';
+import { encodeClusterConfig } from '../../src/raft/driver/members/cluster-config.ts';
+import { encodeTicket } from '../../src/raft/driver/snapshots/snapshot-ticket.ts';
+import type { Hello, Lane } from '../../src/raft/driver/transport/stream.ts';
+import { encodeFrame, wireVersion } from '../../src/raft/driver/transport/wire.ts';
 import { RaftCluster, type Seat } from '../support/raft-cluster.ts';
 
 const names = ['a', 'b', 'c'];

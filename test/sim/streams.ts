@@ -1,7 +1,7 @@
 // Raft's streams between simulated trackers. Each frame takes its own way: some are lost, doubled or late, which real streams do not do
 // but which the core must bear. A blocked way holds frames back until it opens again or the stream is given up.
 
-import type { RaftDial, RaftStream, RaftStreamOwner, StreamLoss, StreamReader } from '../../src/raft/driver/stream.ts';
+import type { RaftDial, RaftStream, RaftStreamOwner, StreamLoss, StreamReader } from '../../src/raft/driver/transport/stream.ts';
 import { limits } from '../../src/base/limits.ts';
 import type { Links } from './links.ts';
 import type { SimProcess } from './process.ts';

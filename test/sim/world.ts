@@ -6,7 +6,7 @@ import type { NodeName } from '../../src/base/ids.ts';
 import { seededRng, type Rng } from '../../src/base/rng.ts';
 import { settle } from '../support/manual-clock.ts';
 import { describeMessage } from '../../src/raft/core/describe.ts';
-import type { TrackerAddress } from '../../src/raft/driver/members.ts';
+import type { TrackerAddress } from '../../src/raft/driver/members/members.ts';
 import { AppliedBook } from './checkers/applied-book.ts';
 import { DurableChunks } from './checkers/durable-chunks.ts';
 import type { DurableLog } from './checkers/durable-log.ts';

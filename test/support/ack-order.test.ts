@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeRequest, encodeResponse } from '../../src/protocol/call-frame.ts';
-import { encodeFrame } from '../../src/raft/driver/wire.ts';
+import { encodeFrame } from '../../src/raft/driver/transport/wire.ts';
 import { acceptance, answerTo, durableWrite, framesAsHttp, mustFollow, statusOf } from './ack-order.ts';
 import { parseTrace } from './strace.ts';
 

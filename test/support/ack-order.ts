@@ -2,8 +2,8 @@
 // that speaks of it: write, then a sync of the same file that began after the write, then the answer. It must be able to say no.
 
 import { framePrefixBytes, parseRequestHead, parseResponseHead } from '../../src/protocol/call-frame.ts';
-import { FrameReader } from '../../src/raft/driver/frame-reader.ts';
-import type { Frame } from '../../src/raft/driver/wire.ts';
+import { FrameReader } from '../../src/raft/driver/transport/frame-reader.ts';
+import type { Frame } from '../../src/raft/driver/transport/wire.ts';
 import type { TracedCall } from './strace.ts';
 
 const writeCalls: ReadonlySet<string> = new Set(['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2', 'sendto', 'sendmsg']);

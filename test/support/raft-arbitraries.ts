@@ -2,10 +2,10 @@
 
 import * as fc from 'fast-check';
 import type { ConfChange, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, ConfState, Entry, Message, MessageType, Snapshot } from '../../src/raft/core/types.ts';
-import type { ClusterConfig } from '../../src/raft/driver/cluster-config.ts';
-import type { LogPlace } from '../../src/raft/driver/log-store.ts';
-import type { Member } from '../../src/raft/driver/members.ts';
-import type { Frame } from '../../src/raft/driver/wire.ts';
+import type { ClusterConfig } from '../../src/raft/driver/members/cluster-config.ts';
+import type { LogPlace } from '../../src/raft/driver/log/log-store.ts';
+import type { Member } from '../../src/raft/driver/members/members.ts';
+import type { Frame } from '../../src/raft/driver/transport/wire.ts';
 import { bytes, hex, list, number, plain, positive, text } from './arbitraries.ts';
 
 const ids = fc.uniqueArray(positive, { maxLength: 4 }).map((all) => all.sort((left, right) => left - right));

@@ -9,7 +9,7 @@ import { sha256Of } from '../../src/platform/node-crypto.ts';
 import type { RaftEvent } from '../../src/raft/driver/raft-events.ts';
 import { RaftNode } from '../../src/raft/driver/raft-node.ts';
 import type { LogTail, RaftOptions, RaftTiming } from '../../src/raft/driver/raft-options.ts';
-import type { TrackerAddress } from '../../src/raft/driver/members.ts';
+import type { TrackerAddress } from '../../src/raft/driver/members/members.ts';
 import type { Kv, OpenKv } from '../../src/storage/kv/kv.ts';
 import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
 import { AppendListFolders, type ListResult } from './append-list-machine.ts';

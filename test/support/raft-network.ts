@@ -4,7 +4,7 @@ import { concatBytes } from '../../src/base/bytes.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { pathTo } from '../../src/protocol/routes.ts';
 import type { Answer, Message, Send } from '../../src/protocol/send.ts';
-import type { DialResult, RaftDial, RaftStream, RaftStreamOwner, StreamLoss, StreamReader } from '../../src/raft/driver/stream.ts';
+import type { DialResult, RaftDial, RaftStream, RaftStreamOwner, StreamLoss, StreamReader } from '../../src/raft/driver/transport/stream.ts';
 
 export interface RaftServer {
   readonly streamOwner: RaftStreamOwner;

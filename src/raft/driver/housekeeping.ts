@@ -4,18 +4,18 @@
 import type { LogIndex, NodeId } from '../../base/ids.ts';
 import type { RawNode } from '../core/raw-node.ts';
 import type { Message } from '../core/types.ts';
-import type { AppendThread } from './append-thread.ts';
-import { compactionPoint } from './compaction.ts';
-import type { DiskFloors } from './disk-floors.ts';
-import type { DiskWatchdog } from './disk-watchdog.ts';
-import type { FloorWatch } from './floor-watch.ts';
-import type { LogStore } from './log-store.ts';
+import type { AppendThread } from './log/append-thread.ts';
+import { compactionPoint } from './log/compaction.ts';
+import type { DiskFloors } from './disk/disk-floors.ts';
+import type { DiskWatchdog } from './disk/disk-watchdog.ts';
+import type { FloorWatch } from './disk/floor-watch.ts';
+import type { LogStore } from './log/log-store.ts';
 import type { RaftEvent } from './raft-events.ts';
 import type { LogTail } from './raft-options.ts';
-import type { SnapshotSender } from './snapshot-sender.ts';
-import { decodeTicket } from './snapshot-ticket.ts';
-import { bestSuccessor } from './successor.ts';
-import type { Transport } from './transport.ts';
+import type { SnapshotSender } from './snapshots/snapshot-sender.ts';
+import { decodeTicket } from './snapshots/snapshot-ticket.ts';
+import { bestSuccessor } from './members/successor.ts';
+import type { Transport } from './transport/transport.ts';
 
 export interface HousekeepingDeps {
   readonly core: Pick<RawNode, 'status' | 'transferLeader' | 'reportSnapshot'>;

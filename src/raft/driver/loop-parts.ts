@@ -6,13 +6,13 @@ import type { Rng } from '../../base/rng.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { StateFolders } from '../../storage/state-machine.ts';
-import type { ClusterConfig } from './cluster-config.ts';
-import type { CurrentState } from './current-state.ts';
-import type { LogStore } from './log-store.ts';
-import type { Member, TrackerAddress } from './members.ts';
+import type { ClusterConfig } from './members/cluster-config.ts';
+import type { CurrentState } from './state/current-state.ts';
+import type { LogStore } from './log/log-store.ts';
+import type { Member, TrackerAddress } from './members/members.ts';
 import type { RaftEvent } from './raft-events.ts';
 import type { LogTail, RaftTiming } from './raft-options.ts';
-import type { RaftDial } from './stream.ts';
+import type { RaftDial } from './transport/stream.ts';
 
 export interface LoopParts<Result> {
   readonly self: Member;

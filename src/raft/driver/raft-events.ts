@@ -1,7 +1,7 @@
 // What happens in the driver that people want to read in a log or count in a metric. The composition root maps it to observe/catalogue.
 
 import type { LogIndex, NodeId, Term } from '../../base/ids.ts';
-import type { Lane } from './stream.ts';
+import type { Lane } from './transport/stream.ts';
 
 export type RaftEvent =
   | { readonly kind: 'role-changed'; readonly role: RaftRole; readonly term: Term; readonly leader?: NodeId }

@@ -9,24 +9,24 @@ import type { ClusterId, LogIndex, NodeId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Answer } from '../../protocol/send.ts';
 import type { StateMachine, StatePin } from '../../storage/state-machine.ts';
-import { findSeat, firstBatch } from './bootstrap.ts';
-import { encodeClusterConfig, foundingConfig } from './cluster-config.ts';
-import type { CurrentState } from './current-state.ts';
-import type { IdentityAnswer } from './identity-answer.ts';
-import { openIdentity, type Identity } from './identity-file.ts';
-import type { LogIdentity, LogStore } from './log-store.ts';
-import { decodeFounding, decodeRestoring } from './member-codec.ts';
-import { Membership } from './membership.ts';
-import type { Member, TrackerAddress } from './members.ts';
+import { findSeat, firstBatch } from './members/bootstrap.ts';
+import { encodeClusterConfig, foundingConfig } from './members/cluster-config.ts';
+import type { CurrentState } from './state/current-state.ts';
+import type { IdentityAnswer } from './members/identity-answer.ts';
+import { openIdentity, type Identity } from './members/identity-file.ts';
+import type { LogIdentity, LogStore } from './log/log-store.ts';
+import { decodeFounding, decodeRestoring } from './members/member-codec.ts';
+import { Membership } from './members/membership.ts';
+import type { Member, TrackerAddress } from './members/members.ts';
 import type { RaftDeps, RaftOptions, RaftTiming } from './raft-options.ts';
 import { RaftLoop } from './raft-loop.ts';
 import { answerRaftRoute } from './raft-routes.ts';
 import type { Leadership, Proposed, ProposalUrgency, RaftPhase, RaftStatus } from './raft-status.ts';
-import { checkIdentity, openLog, restoreState } from './restore.ts';
+import { checkIdentity, openLog, restoreState } from './state/restore.ts';
 import type { Trimmed } from './housekeeping.ts';
 import { statusOf } from './status-of.ts';
-import type { Hello, RaftStreamOwner } from './stream.ts';
-import { bestSuccessor } from './successor.ts';
+import type { Hello, RaftStreamOwner } from './transport/stream.ts';
+import { bestSuccessor } from './members/successor.ts';
 
 /** What exists once the tracker has its place. */
 interface Seated<Result> {

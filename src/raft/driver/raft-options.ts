@@ -7,10 +7,10 @@ import type { Send } from '../../protocol/send.ts';
 import type { FileIo } from '../../storage/file-io.ts';
 import type { OpenKv } from '../../storage/kv/kv.ts';
 import type { StateFolders } from '../../storage/state-machine.ts';
-import type { FoundingBackup } from './founding-backup.ts';
-import type { TrackerAddress } from './members.ts';
+import type { FoundingBackup } from './members/founding-backup.ts';
+import type { TrackerAddress } from './members/members.ts';
 import type { RaftEvent } from './raft-events.ts';
-import type { RaftDial } from './stream.ts';
+import type { RaftDial } from './transport/stream.ts';
 
 export interface RaftTiming {
   readonly tickMs: number;

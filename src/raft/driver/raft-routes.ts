@@ -8,8 +8,8 @@ import { bytesType, headerNames } from '../../protocol/headers.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
 import { pathTo } from '../../protocol/routes.ts';
 import type { Answer } from '../../protocol/send.ts';
-import { encodeIdentityAnswer, type IdentityAnswer } from './identity-answer.ts';
-import type { SnapshotSender } from './snapshot-sender.ts';
+import { encodeIdentityAnswer, type IdentityAnswer } from './members/identity-answer.ts';
+import type { SnapshotSender } from './snapshots/snapshot-sender.ts';
 
 export interface RaftRoutesDeps {
   /** Undefined while the tracker does not know it itself. */

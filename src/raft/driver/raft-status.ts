@@ -1,7 +1,7 @@
 // What a tracker says about its Raft group, as plain data for status pages and duties.
 
 import type { ClusterId, Incarnation, LogIndex, NodeId, NodeName, Term } from '../../base/ids.ts';
-import type { Member } from './members.ts';
+import type { Member } from './members/members.ts';
 import type { DiskFloor, RaftRole } from './raft-events.ts';
 
 /** `opened`: answers who it is, waits for `start`. `waiting`: bootstrap waits for other trackers. `failed`: the process must end. */

@@ -2,9 +2,9 @@
 
 import type { ClusterId, LogIndex, NodeId, Term } from '../../base/ids.ts';
 import type { ProgressStatus, Status } from '../core/types.ts';
-import type { Identity } from './identity-file.ts';
-import type { LogIdentity } from './log-store.ts';
-import type { Member } from './members.ts';
+import type { Identity } from './members/identity-file.ts';
+import type { LogIdentity } from './log/log-store.ts';
+import type { Member } from './members/members.ts';
 import type { RaftRole } from './raft-events.ts';
 import type { RaftLoop } from './raft-loop.ts';
 import type { PeerStatus, RaftPhase, RaftStatus } from './raft-status.ts';

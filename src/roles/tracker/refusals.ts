@@ -4,7 +4,7 @@ import { unreachable } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/ids.ts';
 import type { TrackerChange } from '../../protocol/membership-api.ts';
-import type { Member } from '../../raft/driver/members.ts';
+import type { Member } from '../../raft/driver/members/members.ts';
 import { majorityOf, type ChangeVerdict, type VotersChange } from './core/voting.ts';
 
 type Newcomer = Exclude<TrackerChange, { kind: 'remove' }>;

@@ -15,7 +15,7 @@ import { openTracker } from './tracker.ts';
 import { Dialer } from '../access/dialer.ts';
 import { GuardedUpgrades } from '../http/guarded-upgrades.ts';
 import type { Caller } from '../http/gate.ts';
-import type { Hello } from '../../raft/driver/stream.ts';
+import type { Hello } from '../../raft/driver/transport/stream.ts';
 import { openTrackerIdentity } from './access/tracker-identity.ts';
 
 export async function runTracker(options: TrackerOptions, deps: RoleDeps): Promise<RunningRole> {

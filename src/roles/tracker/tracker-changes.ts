@@ -9,7 +9,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { NodeId, NodeName } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { ChangeAnswer, ChangeRequest, TrackerChange, TransferAnswer, TransferRequest } from '../../protocol/membership-api.ts';
-import { askIdentity } from '../../raft/driver/bootstrap.ts';
+import { askIdentity } from '../../raft/driver/members/bootstrap.ts';
 import type { RaftStatus } from '../../raft/driver/raft-status.ts';
 import { judgeVoters, lossesSurvived, type VotersChange } from './core/voting.ts';
 import { refuseChange, refuseNewcomer } from './refusals.ts';

@@ -10,7 +10,7 @@ import { pathTo } from '../../protocol/routes.ts';
 import type { Send } from '../../protocol/send.ts';
 import type { TrackerStatus } from '../../protocol/status-api.ts';
 import { mustParse } from '../../protocol/schema/fits.ts';
-import type { Member } from '../../raft/driver/members.ts';
+import type { Member } from '../../raft/driver/members/members.ts';
 import type { RaftStatus } from '../../raft/driver/raft-status.ts';
 import { firstLevel, supportedLevel } from '../../storage/meta/core/levels.ts';
 import { compareAtNewest, ownMarks } from './state-comparison.ts';

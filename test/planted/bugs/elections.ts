@@ -5,7 +5,7 @@ import type { PlantedBug } from '../planted-bug.ts';
 export const electionBugs: readonly PlantedBug[] = [
   {
     id: 'vote-written-later', pitfall: 'P1', what: 'The log writes the new term at once and the vote only with the next batch.',
-    file: 'src/raft/driver/log-store-blocks.ts',
+    file: 'src/raft/driver/log/log-store-blocks.ts',
     find: 'plan, hardState: facts.hardState });',
     replace: 'plan, hardState: { ...facts.hardState, vote: this.#facts.hardState.vote } });',
     detectors: ['simulator', 'test/contract/log-store.test.ts'],

@@ -54,9 +54,9 @@ export const membershipBugs: readonly PlantedBug[] = [
   },
   {
     id: 'wiped-member-let-in', pitfall: 'P27', what: 'A tracker with an empty disk gets the id back that its name had.',
-    file: 'src/raft/driver/seat.ts',
+    file: 'src/raft/driver/members/seat.ts',
     find: "return { kind: 'refuse', code: 'wiped-member', because: 'the cluster knows this name with other data' };",
     replace: "return { kind: 'adopt', as: 'founder', id: namesake.id, ...place };",
-    detectors: ['simulator', 'src/raft/driver/seat.test.ts'],
+    detectors: ['simulator', 'src/raft/driver/members/seat.test.ts'],
   },
 ];

@@ -15,10 +15,10 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     id: 'acknowledged-before-fsync', what: 'Answers leave while the batch that they promise is being written.',
-    file: 'src/raft/driver/append-thread.ts',
+    file: 'src/raft/driver/log/append-thread.ts',
     find: '    this.#inFlight = group;\n',
     replace: '    this.#inFlight = group;\n    this.#deps.deliver(group.flatMap((waiting) => waiting.message.responses));\n',
-    detectors: ['simulator', 'src/raft/driver/append-thread.test.ts'],
+    detectors: ['simulator', 'src/raft/driver/log/append-thread.test.ts'],
   },
   {
     id: 'acknowledgement-of-an-old-term', pitfall: 'P29', what: 'That a write is durable counts also when other entries took its place meanwhile.',
@@ -50,7 +50,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     id: 'hung-disk-not-noticed', pitfall: 'P25', what: 'A leader whose disk hangs keeps its followers quiet with heartbeats.',
-    file: 'src/raft/driver/disk-watchdog.ts',
+    file: 'src/raft/driver/disk/disk-watchdog.ts',
     find: 'headAgeMs > this.#hungAfterMs',
     replace: 'headAgeMs > Infinity',
     detectors: ['test/raft-driver/leadership.test.ts'],

@@ -32,24 +32,24 @@ export const storageBugs: readonly PlantedBug[] = [
   },
   {
     id: 'short-log-accepted', pitfall: 'P10', what: 'A log that ends before the end it wrote down is taken as it is.',
-    file: 'src/raft/driver/log-load.ts',
+    file: 'src/raft/driver/log/log-load.ts',
     find: 'if (blocks.last.index !== head.last.index || blocks.last.term !== head.last.term) throw',
     replace: 'if (blocks.last.index > head.last.index) throw',
     detectors: ['test/contract/log-store.test.ts'],
   },
   {
     id: 'log-batch-in-two-parts', what: 'Entries of a batch are written first, and its head, term and vote after them.',
-    file: 'src/raft/driver/log-store-level.ts',
+    file: 'src/raft/driver/log/log-store-level.ts',
     find: "await this.#kv.write(batch.writes, 'synced');",
     replace: "await this.#kv.write(batch.writes.slice(0, 1), 'synced');\n      await this.#kv.write(batch.writes.slice(1), 'synced');",
     detectors: ['simulator', 'test/contract/log-store.test.ts'],
   },
   {
     id: 'overwrites-share-a-batch', what: 'Entries and those that overwrite them are joined into one write.',
-    file: 'src/raft/driver/append-thread.ts',
+    file: 'src/raft/driver/log/append-thread.ts',
     find: 'const overwrites = first !== undefined && last !== undefined && first <= last;',
     replace: 'const overwrites = false;',
-    detectors: ['simulator', 'src/raft/driver/append-thread.test.ts'],
+    detectors: ['simulator', 'src/raft/driver/log/append-thread.test.ts'],
   },
   {
     id: 'compacted-past-applied', what: 'The log is forgotten up to its end, not up to what was applied.',
@@ -60,7 +60,7 @@ export const storageBugs: readonly PlantedBug[] = [
   },
   {
     id: 'boundary-with-the-last-term', pitfall: 'P12', what: 'A compacted log remembers the term of its end for the place before its first entry.',
-    file: 'src/raft/driver/log-blocks.ts',
+    file: 'src/raft/driver/log/log-blocks.ts',
     find: "term: mustExist(this.term(change.compactTo), 'the term at a compaction is known')",
     replace: 'term: this.last.term',
     detectors: ['simulator', 'test/contract/log-store.test.ts'],

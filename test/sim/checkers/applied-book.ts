@@ -4,7 +4,7 @@
 import { assert } from '../../../src/base/assert.ts';
 import type { LogIndex, Term } from '../../../src/base/ids.ts';
 import type { ConfState } from '../../../src/raft/core/types.ts';
-import type { LogPlace } from '../../../src/raft/driver/log-store.ts';
+import type { LogPlace } from '../../../src/raft/driver/log/log-store.ts';
 import type { StateMark } from '../../../src/storage/meta/machine.ts';
 import type { DurableLog } from './durable-log.ts';
 

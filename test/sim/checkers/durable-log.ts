@@ -3,9 +3,9 @@
 import { assert } from '../../../src/base/assert.ts';
 import { DecodeError } from '../../../src/base/codec.ts';
 import type { HardState } from '../../../src/raft/core/types.ts';
-import { blockRange, decodeBlock, decodeBoundary, decodeHead, keys } from '../../../src/raft/driver/log-records.ts';
-import type { LogPlace } from '../../../src/raft/driver/log-store.ts';
-import { logStart } from '../../../src/raft/driver/log-start.ts';
+import { blockRange, decodeBlock, decodeBoundary, decodeHead, keys } from '../../../src/raft/driver/log/log-records.ts';
+import type { LogPlace } from '../../../src/raft/driver/log/log-store.ts';
+import { logStart } from '../../../src/raft/driver/log/log-start.ts';
 import { compareBytes, equalBytes } from '../../../src/base/bytes.ts';
 import type { KvWrite } from '../../../src/storage/kv/kv.ts';
 import type { EntryBook } from './entry-book.ts';

@@ -3,7 +3,7 @@
 
 import { assert } from '../../../src/base/assert.ts';
 import type { Message } from '../../../src/raft/core/types.ts';
-import type { LogPlace } from '../../../src/raft/driver/log-store.ts';
+import type { LogPlace } from '../../../src/raft/driver/log/log-store.ts';
 import type { DurableLog } from './durable-log.ts';
 
 /** Who speaks, as it is at that moment. */

@@ -3,7 +3,7 @@
 import { assert } from '../../../src/base/assert.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
 import type { Entry } from '../../../src/raft/core/types.ts';
-import type { LogPlace } from '../../../src/raft/driver/log-store.ts';
+import type { LogPlace } from '../../../src/raft/driver/log/log-store.ts';
 import { decodeEntry } from '../../../src/storage/meta/core/codec/command-codec.ts';
 
 interface Known {

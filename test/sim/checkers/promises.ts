@@ -2,7 +2,7 @@
 // for two in one term, crashes or not (Raft 5.2, 5.4; pitfalls P1, P2, P6). Who leads is `elections.ts`.
 
 import { assert } from '../../../src/base/assert.ts';
-import { decodeFrameBody, frameHeaderBytes } from '../../../src/raft/driver/wire.ts';
+import { decodeFrameBody, frameHeaderBytes } from '../../../src/raft/driver/transport/wire.ts';
 import type { Message } from '../../../src/raft/core/types.ts';
 import { describeMessage } from '../../../src/raft/core/describe.ts';
 import type { DurableLog } from './durable-log.ts';

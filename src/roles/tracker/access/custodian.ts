@@ -8,7 +8,7 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { type Asker, type ChunkTransport, isLoopbackUrl } from '../../../model/access.ts';
-import type { Member } from '../../../raft/driver/members.ts';
+import type { Member } from '../../../raft/driver/members/members.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import { sendWithin } from '../../../rpc/send-within.ts';
 import { ClusterSecret } from '../../../security/cluster-secret.ts';

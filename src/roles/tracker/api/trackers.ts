@@ -9,7 +9,7 @@ import { changeRequest, type CompactAnswer, compactAnswer, type CompactedLog, ty
 import { headerNames, jsonType } from '../../../protocol/headers.ts';
 import { pathTo } from '../../../protocol/routes.ts';
 import { mustParse } from '../../../protocol/schema/fits.ts';
-import type { Member } from '../../../raft/driver/members.ts';
+import type { Member } from '../../../raft/driver/members/members.ts';
 import { answerJson, mount, readJson } from '../../http/exchange.ts';
 import { TrackerChanges } from '../tracker-changes.ts';
 import { trackerSelf, type TrackerViewDeps } from '../tracker-view.ts';

@@ -1,0 +1,50 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ManualClock } from '../../../../test/support/manual-clock.ts';
+import { limits } from '../../../base/limits.ts';
+import { makeMessage } from '../../core/message.ts';
+import type { Entry, Message } from '../../core/types.ts';
+import { HeldCommits } from './held-commits.ts';
+
+/** `sent` has everything that has left for the one follower, as text. */
+function setUp() {
+  const clock = new ManualClock();
+  const sent: string[] = [];
+  const send = (messages: readonly Message[]) => sent.push(...messages.map(({ type, commit }) => `${type} ${commit}`));
+  const held = new HeldCommits({ clock, send });
+  const pass = (message: Message) => send(held.pass([message]));
+  const append = (commit: number, index?: number, type: Entry['type'] = 'normal') => {
+    const entries = index === undefined ? [] : [{ index, term: 1, type, data: Uint8Array.of(1) }];
+    pass(makeMessage('MsgApp', { to: 2, commit, entries }));
+  };
+  return { clock, sent, pass, append };
+}
+
+test('a new commit index leaves with the next entry, or alone after a moment', async () => {
+  const { clock, sent, append } = setUp();
+  append(4, 5);
+  append(5);
+  append(5, 6);
+  append(6);
+  assert.equal(sent.splice(0), ['MsgApp 4', 'MsgApp 5']);
+  await clock.advance(limits.heldCommitMs);
+  assert.equal([sent, clock.pending], [['MsgApp 6'], 0]);
+});
+
+test("a follower's read does not wait for the commit index", () => {
+  const { sent, pass, append } = setUp();
+  append(4, 5);
+  append(5);
+  pass(makeMessage('MsgReadIndexResp', { to: 2 }));
+  assert.equal(sent.slice(1), ['MsgApp 5', 'MsgReadIndexResp 0']);
+});
+
+test('the commit of a change of members is announced at once', () => {
+  const { sent, append } = setUp();
+  append(4, 5, 'conf-change');
+  append(4, 6);
+  append(6);
+  assert.is(sent.at(-1), 'MsgApp 6');
+});
+
+test.run();

@@ -1,0 +1,79 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ManualClock } from '../../../../test/support/manual-clock.ts';
+import { limits } from '../../../base/limits.ts';
+import type { ConfState, Message } from '../../core/types.ts';
+import { SpareAppends } from './spare-appends.ts';
+
+const append = (to: number, index: number, type = 'normal', bytes = 0) =>
+  ({
+    type: 'MsgApp',
+    to,
+    term: 1,
+    index: index - 1,
+    commit: index - 1,
+    entries: [{ type, data: new Uint8Array(bytes) }],
+  }) as unknown as Message;
+const names = (messages: readonly Message[]) =>
+  messages
+    .map(({ to, index, entries }) => `${index + 1}${'+'.repeat(Math.max(0, entries.length - 1))}>${to}`)
+    .join(' ');
+
+/** Tracker 1 leads, and tracker 4 is a learner. Entry 10 was sent to all. */
+function afterFirstEntry(...responders: number[]) {
+  const clock = new ManualClock();
+  const late: Message[] = [];
+  const confState = () => ({ voters: [1, 2, 3], learners: [4] }) as unknown as ConfState;
+  const appends = new SpareAppends({ clock, confState, send: (messages) => void late.push(...messages) });
+  const propose = (index: number, type?: string) => names(appends.pass([2, 3].map((to) => append(to, index, type))));
+  const respond = (from: number, index: number) =>
+    appends.heard({ type: 'MsgAppResp', from, index, term: 1, reject: false } as Message);
+  assert.is(propose(10), '10>2 10>3');
+  for (const from of responders) respond(from, 10);
+  return { clock, late, appends, propose, respond };
+}
+
+test('entries go to all followers until a majority has responded; learners and old responses do not count', () => {
+  const { propose, respond } = afterFirstEntry(4);
+  respond(2, 9);
+  assert.is(propose(11), '11>2 11>3');
+});
+
+test('the slower follower gets entries later and in order, and then takes over if it responds first', async () => {
+  const { clock, late, propose, respond } = afterFirstEntry(3, 2);
+  assert.equal([propose(11), propose(12)], ['11>3', '12>3']);
+  await clock.advance(limits.spareAppendMs);
+  assert.is(names(late), '11+>2');
+  assert.is(late[0]?.commit, 11);
+  assert.is(propose(13), '13>2 13>3');
+  respond(2, 13);
+  assert.is(propose(14), '14>2');
+});
+
+test('any other message takes the held entries along, ahead of it', () => {
+  const { appends, propose } = afterFirstEntry(3);
+  propose(11);
+  const read = { type: 'MsgReadIndexResp', to: 2, index: 98, entries: [] } as unknown as Message;
+  assert.is(names(appends.pass([read])), '11>2 99>2');
+  propose(12);
+  assert.is(propose(13, 'conf-change-v2'), '12+>2 13>3');
+});
+
+test('a follower that catches up does not wait, and does not win by its old entries', async () => {
+  const { clock, appends, propose, respond } = afterFirstEntry(3);
+  assert.is(names(appends.pass([append(2, 4)])), '4>2');
+  await clock.advance(limits.spareAppendMs);
+  appends.pass([append(2, 5)]);
+  respond(2, 5);
+  assert.is(propose(11), '11>2 11>3');
+});
+
+test('held appends are joined only where they continue each other, and up to the size of a message', () => {
+  const { appends } = afterFirstEntry(3);
+  const half = limits.messageBytesMax / 2;
+  const messages = [append(2, 4), append(2, 6), append(2, 7, 'normal', half), append(2, 8, 'normal', half)];
+  appends.pass([append(2, 11)]);
+  assert.is(names(appends.pass(messages)), '11>2 4>2 6+>2 8>2');
+});
+
+test.run();

@@ -1,0 +1,133 @@
+// A commit needs only a majority. While entries follow each other closely, the leader sends them at once to the followers
+// that were quickest, and to the others in batches: each batch costs its follower one wake-up and one sync. With every
+// batch all followers race again. Raft tolerates late messages, so this can cost a moment, but never safety.
+
+import type { CancelTimer, Clock } from '../../../base/clock.ts';
+import { limits } from '../../../base/limits.ts';
+import type { ConfState, Message } from '../../core/types.ts';
+import { entryBytes } from '../log/log-blocks.ts';
+
+export interface SpareAppendsDeps {
+  readonly clock: Clock;
+  readonly send: (messages: readonly Message[]) => void;
+  readonly confState: () => ConfState;
+}
+
+/** An entry that all followers were sent at once. */
+interface Race {
+  readonly term: number;
+  readonly index: number;
+  readonly beganMs: number;
+  /** The first voters that have stored it. */
+  readonly winners: number[];
+}
+
+export class SpareAppends {
+  readonly #deps: SpareAppendsDeps;
+  #race: Race | undefined;
+  /** The newest entry that was passed on or held. */
+  #last = { term: 0, index: 0 };
+  #held: readonly Message[] = [];
+  #cancelFlush: CancelTimer | undefined;
+
+  constructor(deps: SpareAppendsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the messages that must leave now. No message overtakes another one to the same follower. */
+  pass(messages: readonly Message[]): readonly Message[] {
+    const fresh = messages.filter((message) => this.#bringsNewEntries(message));
+    const newest = fresh.at(-1);
+    if (newest === undefined && this.#held.length === 0) return messages;
+    if (newest !== undefined) {
+      const { term } = newest;
+      const index = Math.max(...fresh.map(lastIndexOf));
+      const nowMs = this.#deps.clock.monotonicMs();
+      this.#last = { term, index };
+      if (this.#race?.term !== term || nowMs - this.#race.beganMs >= limits.spareAppendMs) {
+        this.#race = { term, index, beganMs: nowMs, winners: [] };
+        return joinAppends([...this.#takeHeld(), ...messages]);
+      }
+    }
+    const urgent = new Set(messages.filter((message) => !this.#mayWait(message, fresh)).map(({ to }) => to));
+    const all = [...this.#held, ...messages];
+    this.#held = all.filter(({ to }) => !urgent.has(to));
+    if (this.#held.length > 0)
+      this.#cancelFlush ??= this.#deps.clock.schedule(limits.spareAppendMs, () =>
+        this.#deps.send(joinAppends(this.#takeHeld())),
+      );
+    return joinAppends(all.filter(({ to }) => urgent.has(to)));
+  }
+
+  heard({ type, from, term, index, reject }: Message): void {
+    const race = this.#race;
+    if (type !== 'MsgAppResp' || reject || term !== race?.term || index < race.index) return;
+    const isWinner = this.#deps.confState().voters.includes(from) && !this.#isDecided(race);
+    if (isWinner && !race.winners.includes(from)) race.winners.push(from);
+  }
+
+  close(): void {
+    this.#takeHeld();
+  }
+
+  /** The winners and the leader are a majority. */
+  #isDecided({ winners }: Race): boolean {
+    return winners.length >= Math.floor(this.#deps.confState().voters.length / 2);
+  }
+
+  /** False for a follower that is catching up. */
+  #bringsNewEntries(message: Message): boolean {
+    const { type, entries, term } = message;
+    return (
+      type === 'MsgApp' && entries.length > 0 && (term !== this.#last.term || lastIndexOf(message) > this.#last.index)
+    );
+  }
+
+  #mayWait(message: Message, fresh: readonly Message[]): boolean {
+    const { type, to, entries } = message;
+    const race = this.#race;
+    if (type !== 'MsgApp' || race === undefined || !this.#isDecided(race) || race.winners.includes(to)) return false;
+    if (entries.length === 0) return this.#held.some((each) => each.to === to);
+    return fresh.includes(message) && entries.every((entry) => entry.type === 'normal');
+  }
+
+  #takeHeld(): readonly Message[] {
+    const held = this.#held;
+    this.#held = [];
+    this.#cancelFlush?.();
+    this.#cancelFlush = undefined;
+    return held;
+  }
+}
+
+/** Appends to one follower that continue each other become one message, which costs it one step and one response. */
+function joinAppends(messages: readonly Message[]): readonly Message[] {
+  const joined: Message[] = [];
+  /** The last message to each follower. */
+  const latest = new Map<number, { readonly at: number; readonly bytes: number }>();
+  for (const message of messages) {
+    const bytes = message.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+    const before = latest.get(message.to);
+    const first = before && joined[before.at];
+    if (
+      before !== undefined &&
+      first !== undefined &&
+      continues(message, first) &&
+      before.bytes + bytes <= limits.messageBytesMax
+    ) {
+      joined[before.at] = { ...first, commit: message.commit, entries: [...first.entries, ...message.entries] };
+      latest.set(message.to, { at: before.at, bytes: before.bytes + bytes });
+    } else latest.set(message.to, { at: joined.push(message) - 1, bytes });
+  }
+  return joined;
+}
+
+function continues(next: Message, first: Message): boolean {
+  return (
+    first.type === 'MsgApp' && next.type === 'MsgApp' && next.term === first.term && next.index === lastIndexOf(first)
+  );
+}
+
+function lastIndexOf({ index, entries }: Message): number {
+  return index + entries.length;
+}
