@@ -1,6 +1,6 @@
 // Every command of the shell, in the order that `help` shows them.
 
-import type { ShellCommandClass } from './base-command.ts';
+import type { ShellCommandClass } from './framework/base-command.ts';
 import { Config } from './commands/cluster/config.ts';
 import { Doctor } from './commands/cluster/doctor.ts';
 import { Explain } from './commands/cluster/explain.ts';
@@ -74,7 +74,7 @@ import { Mount, Umount } from './commands/transfer/mount.ts';
 import { Put } from './commands/transfer/put.ts';
 import { ShareCommand } from './commands/transfer/share.ts';
 import { Sync } from './commands/transfer/sync.ts';
-import { Registry } from './registry.ts';
+import { Registry } from './framework/registry.ts';
 import { Invite, Node } from './commands/access/invite.ts';
 import { Key } from './commands/access/key.ts';
 import { Login, Logout, Whoami } from './commands/access/login.ts';

@@ -9,7 +9,7 @@ import { ownPath } from './core/own-folders.ts';
 import { formatProfiles, parseProfiles, profileName, type Profile, type Profiles } from './core/profiles.ts';
 import { resolveRemote } from './core/remote-path.ts';
 import { toFailure } from './failure.ts';
-import { readLocalText, replacePrivateText } from './local-files.ts';
+import { readLocalText, replacePrivateText } from './files/local-files.ts';
 
 /** Holds when neither `--profile` nor OFFSHORE_PROFILE names another one; it need not be there. */
 const usualProfile = 'default';

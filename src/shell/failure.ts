@@ -4,7 +4,7 @@ import { AssertionError } from '../base/assert.ts';
 import { errnoOf } from '../base/errno.ts';
 import { OffshoreError, hintOf, messageOf } from '../base/errors.ts';
 import { escapeControls } from './core/format.ts';
-import { BrokenPipe } from './sink.ts';
+import { BrokenPipe } from './streams/sink.ts';
 
 export const exitStatus = {
   ok: 0, failed: 1, usage: 2, notDirectory: 3, notFound: 4, unavailable: 5, denied: 6, exists: 7, noSpace: 8, damaged: 9,

@@ -4,26 +4,26 @@
 import { isOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { allCommands } from './all-commands.ts';
-import { reportWarning } from './base-command.ts';
-import { fromArgv, globMark } from './command-run.ts';
-import { callerWord, completeForCaller } from './complete-for-caller.ts';
+import { reportWarning } from './framework/base-command.ts';
+import { fromArgv, globMark } from './framework/command-run.ts';
+import { callerWord, completeForCaller } from './completion/complete-for-caller.ts';
 import { Configuration } from './configuration.ts';
 import { escapeControls } from './core/format.ts';
 import { parse } from './core/parse.ts';
 import { parseShellArguments, shellUsage, type ShellArguments } from './core/shell-arguments.ts';
 import { exitStatus, toFailure } from './failure.ts';
-import { ByteInput, pullFrom, StreamSource, type Input } from './input.ts';
+import { ByteInput, pullFrom, StreamSource, type Input } from './streams/input.ts';
 import { Interpreter } from './interpreter.ts';
-import { readLocal, resolveLocal } from './local-files.ts';
+import { readLocal, resolveLocal } from './files/local-files.ts';
 import { profileWarnings } from './options/ignored-options.ts';
-import type { Registry } from './registry.ts';
+import type { Registry } from './framework/registry.ts';
 import { TerminalStdin } from './repl/terminal-stdin.ts';
 import { ShellSession } from './session.ts';
 import type { ShellDeps, ShellIo } from './shell-io.ts';
-import { StreamSink } from './sink.ts';
+import { StreamSink } from './streams/sink.ts';
 import { Stoppable } from './stoppable.ts';
 import { encodingWarning, trimContinuations } from './text/script-text.ts';
-import { findTrackers } from './trackers.ts';
+import { findTrackers } from './cluster/trackers.ts';
 
 /** `argv` without program and script: `['shell', '-c', 'ls']`, `['ls', '/x']`, or nothing for a prompt. */
 export async function runShell(argv: readonly string[], io: ShellIo, deps: ShellDeps): Promise<number> {

@@ -7,16 +7,16 @@ import type { RemoteFiles } from '../client/remote-files.ts';
 import { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
 import { drawOperation, drawSession } from '../model/operation-origin.ts';
-import { ClusterTrouble } from './cluster-trouble.ts';
+import { ClusterTrouble } from './cluster/cluster-trouble.ts';
 import type { Defaults } from './core/option-defaults.ts';
 import type { Configuration } from './configuration.ts';
 import { UsageProblem } from './failure.ts';
-import type { Input } from './input.ts';
+import type { Input } from './streams/input.ts';
 import { startVariables } from './options/variable-names.ts';
 import type { ShellDeps } from './shell-io.ts';
-import type { Sink } from './sink.ts';
+import type { Sink } from './streams/sink.ts';
 import { type Accounts, withClusterNames } from './core/accounts.ts';
-import { readAccounts } from './local-files.ts';
+import { readAccounts } from './files/local-files.ts';
 
 export interface SessionOptions {
   /** Asked once, when the first command needs them. */

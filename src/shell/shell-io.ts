@@ -8,7 +8,7 @@ import type { ProgramVersion } from '../model/program-version.ts';
 import type { TrackerContact } from '../client/wire/tracker-contact.ts';
 import type { Exchange } from '../client/wire/traced-send.ts';
 import type { ZoneOffset } from './core/format.ts';
-import type { Logins } from './logins.ts';
+import type { Logins } from './cluster/logins.ts';
 
 export interface TerminalInput extends NodeJS.ReadableStream {
   readonly isTTY?: boolean;

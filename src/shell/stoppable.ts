@@ -2,10 +2,10 @@
 
 import { OffshoreError } from '../base/errors.ts';
 import { second } from '../base/limits.ts';
-import type { CommandStreams } from './command-run.ts';
+import type { CommandStreams } from './framework/command-run.ts';
 import { exitStatus } from './failure.ts';
 import type { ShellSession } from './session.ts';
-import { CuttableSink } from './sink.ts';
+import { CuttableSink } from './streams/sink.ts';
 
 interface Running {
   readonly controller: AbortController;

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterStatus, SeederStatus } from '../../src/protocol/status-api.ts';
 import { sentenceOf } from '../../src/console/api/sentence.ts';
-import { headlineOf } from '../../src/shell/health-text.ts';
+import { headlineOf } from '../../src/shell/reports/health-text.ts';
 import type { Survival } from '../../src/model/survival.ts';
 
 type Seeder = Partial<Pick<SeederStatus, 'state' | 'condition' | 'wiped'>>;

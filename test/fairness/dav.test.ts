@@ -13,7 +13,7 @@ import { uploadCalls } from '../../src/console/api/uploads.ts';
 import { readXml } from '../../src/dav/read-xml.ts';
 import { RecentChanges } from '../../src/dav/recent-changes.ts';
 import type { HttpRequest } from '../../src/http/request.ts';
-import { headlineOf } from '../../src/shell/health-text.ts';
+import { headlineOf } from '../../src/shell/reports/health-text.ts';
 import { zipOfFlatFolder } from '../support/flat-zip.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 

@@ -6,8 +6,8 @@ import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
 import { allCommands } from '../../src/shell/all-commands.ts';
-import { shapeOf } from '../../src/shell/command-options.ts';
-import { parseCommand } from '../../src/shell/command-syntax.ts';
+import { shapeOf } from '../../src/shell/framework/command-options.ts';
+import { parseCommand } from '../../src/shell/framework/command-syntax.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, script, type RunOptions } from './shell-run.ts';
 

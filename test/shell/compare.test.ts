@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { firstDifference, openCompared } from '../../src/shell/compared-file.ts';
+import { firstDifference, openCompared } from '../../src/shell/files/compared-file.ts';
 import { fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, script, type RunOptions } from './shell-run.ts';

@@ -4,9 +4,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clusterTable, processTable, seederTable, trackerTable } from '../../src/config/core/option-table.ts';
 import { allCommands } from '../../src/shell/all-commands.ts';
-import { shapeOf } from '../../src/shell/command-options.ts';
+import { shapeOf } from '../../src/shell/framework/command-options.ts';
 import { longName, needsCommandName, variableOf } from '../../src/shell/core/option-defaults.ts';
-import { findTrackers } from '../../src/shell/trackers.ts';
+import { findTrackers } from '../../src/shell/cluster/trackers.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { run, script, type RunOptions } from './shell-run.ts';
 

@@ -14,7 +14,7 @@ import { isWithin, meansDirectory, resolveRemote } from '../../src/shell/core/re
 import { parseShellArguments } from '../../src/shell/core/shell-arguments.ts';
 import { suggest } from '../../src/shell/core/suggest.ts';
 import { numberedName } from '../../src/shell/transfer/place-local.ts';
-import { fromClusterFile, parseTrackers } from '../../src/shell/trackers.ts';
+import { fromClusterFile, parseTrackers } from '../../src/shell/cluster/trackers.ts';
 import { HistorySearch } from '../../src/shell/repl/history-search.ts';
 
 const none = { humanShort: false, shorts: '', digits: undefined };

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OffshoreError } from '../../src/base/errors.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
-import { replacingText } from '../../src/shell/seeder-rows.ts';
+import { replacingText } from '../../src/shell/reports/seeder-rows.ts';
 import { run, type RunResult } from './shell-run.ts';
 
 function desk() {

@@ -17,7 +17,7 @@ import type { HttpReply } from '../../http/reply.ts';
 import { type HttpRequest, wholeBody } from '../../http/request.ts';
 import type { HttpExchange, HttpService } from '../../http/service.ts';
 import { drawKeyPair, hashOfSecret } from '../../security/key-pair.ts';
-import { headlineOf } from '../../shell/health-text.ts';
+import { headlineOf } from '../../shell/reports/health-text.ts';
 import type { RoleDeps } from '../role.ts';
 import { guardHeaders, type UserRequests } from './user-requests.ts';
 import type { Visitor } from './visitors.ts';

@@ -11,7 +11,7 @@ import { knownFlags, readRoleOptions, type ProcessOptions } from '../../config/c
 import type { NodeRole } from '../../model/access.ts';
 import { holdsSecret, type Invitation, invitationString } from '../../model/access-strings.ts';
 import { parseNodeUrl } from '../../platform/http-send.ts';
-import { ByteInput, StreamSource } from '../../shell/input.ts';
+import { ByteInput, StreamSource } from '../../shell/streams/input.ts';
 import { readPasted } from '../../shell/text/pasted-text.ts';
 import { isPortFree } from '../local-cluster/node-process.ts';
 

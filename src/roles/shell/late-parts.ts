@@ -5,7 +5,7 @@ import { limits } from '../../base/limits.ts';
 import type { HashPool } from '../../platform/hash-pool.ts';
 import type { DiskAttributes, LocalMounts, ShellDeps } from '../../shell/shell-io.ts';
 import { hostname } from 'node:os';
-import type { Logins } from '../../shell/logins.ts';
+import type { Logins } from '../../shell/cluster/logins.ts';
 
 /** `isMount` is asked at the first hash. */
 export function lateHashPool(isMount: () => boolean): HashPool {

@@ -14,7 +14,7 @@ import { ClusterIdentity } from '../../rpc/cluster-identity.ts';
 import { TrackerClient } from '../../rpc/tracker-client.ts';
 import { ClusterSecret } from '../../security/cluster-secret.ts';
 import { drawKeyPair, hashOfSecret, toBearer } from '../../security/key-pair.ts';
-import type { Logins } from '../../shell/logins.ts';
+import type { Logins } from '../../shell/cluster/logins.ts';
 import { clientSend } from '../access/client-send.ts';
 import { firstTrust, PeerList } from '../access/peer-list.ts';
 import { SecretFolder } from '../access/secret-folder.ts';

@@ -1,11 +1,11 @@
 // Finds options that would be accepted and have no effect: unknown ones in a profile, and those of another subcommand.
 
-import type { ShellCommandClass } from '../base-command.ts';
-import { shapeOf } from '../command-options.ts';
+import type { ShellCommandClass } from '../framework/base-command.ts';
+import { shapeOf } from '../framework/command-options.ts';
 import { longName, needsCommandName } from '../core/option-defaults.ts';
 import type { Profile } from '../core/profiles.ts';
 import { suggest } from '../core/suggest.ts';
-import type { Registry } from '../registry.ts';
+import type { Registry } from '../framework/registry.ts';
 
 /** Options of a profile that no command declares. */
 export const profileOnlyOptions: readonly string[] = ['tracker', 'cwd'];

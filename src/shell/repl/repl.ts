@@ -3,13 +3,13 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
-import { CompletionSource } from '../completion-source.ts';
+import { CompletionSource } from '../completion/completion-source.ts';
 import { ownPath } from '../core/own-folders.ts';
 import { parse } from '../core/parse.ts';
 import { exitStatus } from '../failure.ts';
 import { Interpreter } from '../interpreter.ts';
-import { appendHistory, readLocalText, replaceHistory } from '../local-files.ts';
-import type { Registry } from '../registry.ts';
+import { appendHistory, readLocalText, replaceHistory } from '../files/local-files.ts';
+import type { Registry } from '../framework/registry.ts';
 import type { ShellSession } from '../session.ts';
 import type { ShellIo } from '../shell-io.ts';
 import { Stoppable } from '../stoppable.ts';

@@ -1,6 +1,6 @@
 // Stdin of a session with a prompt: the line editor has the terminal, and commands read what it gives them.
 
-import type { Input } from '../input.ts';
+import type { Input } from '../streams/input.ts';
 import type { LineEditor } from './line-editor.ts';
 
 export class TerminalStdin implements Input {

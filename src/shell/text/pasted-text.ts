@@ -2,7 +2,7 @@
 
 import { limits } from '../../base/limits.ts';
 import { hasAccessString } from '../../model/access-strings.ts';
-import type { Input } from '../input.ts';
+import type { Input } from '../streams/input.ts';
 
 /** Reads no further than the line that completes the string, since a script may follow. On a terminal two empty lines end the input. */
 export async function readPasted(input: Input, prompt: string, signal: AbortSignal): Promise<string> {

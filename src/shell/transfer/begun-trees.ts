@@ -3,7 +3,7 @@
 
 import * as fs from 'node:fs/promises';
 import { encodeUtf8 } from '../../base/utf8.ts';
-import { errnoOf } from '../local-files.ts';
+import { errnoOf } from '../files/local-files.ts';
 import type { StreamingHash } from '../shell-io.ts';
 
 /** A tree and the name that it was to get, as absolute paths. */

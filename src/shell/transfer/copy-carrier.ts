@@ -6,7 +6,7 @@ import { isAbort } from '../failure.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { Operation } from '../../model/operation.ts';
-import { mustOk } from '../base-command.ts';
+import { mustOk } from '../framework/base-command.ts';
 import type { Carried, Carrier, Planned } from './carrier.ts';
 import { isElsewhereToo } from './elsewhere-too.ts';
 import { partialPath } from './partial-file.ts';

@@ -6,7 +6,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import type { Rng } from '../../base/rng.ts';
 import type { RemoteFiles, TransferProgress } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { findLocalNow, openLocalSource } from '../local-files.ts';
+import { findLocalNow, openLocalSource } from '../files/local-files.ts';
 import type { LeftPartials } from './left-partials.ts';
 import { dressPath } from './local-attributes.ts';
 import { PartialFile } from './partial-file.ts';

@@ -5,7 +5,7 @@ import { isOffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import { parentOf } from '../core/remote-path.ts';
-import { findLocal, listLocal, removeLocal } from '../local-files.ts';
+import { findLocal, listLocal, removeLocal } from '../files/local-files.ts';
 import { leftFor, stemOf } from './partial-file.ts';
 
 export class LeftPartials {

@@ -3,7 +3,7 @@
 
 import * as fs from 'node:fs/promises';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { errnoOf, guarded } from '../local-files.ts';
+import { errnoOf, guarded } from '../files/local-files.ts';
 import { openPlace } from './open-place.ts';
 
 /** `uid` and `gid` are absent where the owner is whoever made it. */

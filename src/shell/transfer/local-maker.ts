@@ -5,7 +5,7 @@ import * as fs from 'node:fs/promises';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { joinPath } from '../../base/fs-path.ts';
 import type { Rng } from '../../base/rng.ts';
-import { errnoOf, guarded, makeLocalDirectory, removeLocal } from '../local-files.ts';
+import { errnoOf, guarded, makeLocalDirectory, removeLocal } from '../files/local-files.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';
 import type { DiskLabels } from './disk-labels.ts';
 import { dressPath, isDressed } from './local-attributes.ts';

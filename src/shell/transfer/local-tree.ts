@@ -7,7 +7,7 @@ import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { baseName, joinPath } from '../../base/fs-path.ts';
 import { limits } from '../../base/limits.ts';
 import { escapeControls } from '../core/format.ts';
-import { checked, guarded, statLocal } from '../local-files.ts';
+import { checked, guarded, statLocal } from '../files/local-files.ts';
 import { openPlace } from './open-place.ts';
 
 /** A directory in use, and how many calls use it. */

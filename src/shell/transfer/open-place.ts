@@ -3,7 +3,7 @@
 
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
-import { errnoOf } from '../local-files.ts';
+import { errnoOf } from '../files/local-files.ts';
 
 /** Of open(2) on every processor that Node.js runs on; Node.js has no name for it. */
 const pathOnly = 0o10000000;

@@ -10,7 +10,7 @@ import { randomInt, type Rng } from '../../base/rng.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { FileSource } from '../../client/remote-files.ts';
 import { parentOf } from '../core/remote-path.ts';
-import { checked, errnoOf, guarded, readFully } from '../local-files.ts';
+import { checked, errnoOf, guarded, readFully } from '../files/local-files.ts';
 import { dress, type Worn } from './local-attributes.ts';
 import { placeLocal, type Existing } from './place-local.ts';
 

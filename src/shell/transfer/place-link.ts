@@ -2,7 +2,7 @@
 
 import * as fs from 'node:fs/promises';
 import type { Rng } from '../../base/rng.ts';
-import { checked, errnoOf, guarded } from '../local-files.ts';
+import { checked, errnoOf, guarded } from '../files/local-files.ts';
 import { partialPath } from './partial-file.ts';
 import { mustBeReplaceable } from './place-local.ts';
 

@@ -5,7 +5,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { baseName } from '../../base/fs-path.ts';
 import { parentOf } from '../core/remote-path.ts';
 import { quoteName } from '../failure.ts';
-import { errnoOf, findLocal, findLocalNow } from '../local-files.ts';
+import { errnoOf, findLocal, findLocalNow } from '../files/local-files.ts';
 import { FolderSyncs } from './folder-syncs.ts';
 
 /**

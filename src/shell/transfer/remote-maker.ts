@@ -5,7 +5,7 @@ import { joinPath } from '../../base/fs-path.ts';
 import type { WallMillis } from '../../base/ids.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
 import type { AttributeChange, Operation } from '../../model/operation.ts';
-import { mustOk } from '../base-command.ts';
+import { mustOk } from '../framework/base-command.ts';
 import { resolveRemote } from '../core/remote-path.ts';
 import { isAbort, toFailure } from '../failure.ts';
 import type { Labelled, Linked, Maker, OnFailure, OnLost, Planned } from './carrier.ts';

@@ -3,7 +3,7 @@
 import { limits } from '../../base/limits.ts';
 import type { FileSource, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
-import { comparedRemote, firstDifference } from '../compared-file.ts';
+import { comparedRemote, firstDifference } from '../files/compared-file.ts';
 import type { TreeNode, TreeSide } from './tree-side.ts';
 
 /** Reads the local file once more only when the other one is cut in another way than uploads are. */

@@ -12,7 +12,7 @@ import { compareUtf8 } from '../../base/utf8.ts';
 import type { RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
 import { statIfThere } from '../../client/stat-if-there.ts';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';
-import { findLocal, findLocalNow, listLocal, openLocalSource, readLocalLink, realLocal } from '../local-files.ts';
+import { findLocal, findLocalNow, listLocal, openLocalSource, readLocalLink, realLocal } from '../files/local-files.ts';
 import type { DiskLabels } from './disk-labels.ts';
 import { isPartialName } from './partial-file.ts';
 

@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { ChunkMemory } from '../../client/remote-files.ts';
 import type { ManifestEntry } from '../../model/manifest.ts';
-import { errnoOf } from '../local-files.ts';
+import { errnoOf } from '../files/local-files.ts';
 
 const entryPattern = /^(\d{1,10}) (hole|[0-9a-f]{64}) (\d{1,10}) ([0-9a-f]{8})$/;
 

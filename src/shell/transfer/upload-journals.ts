@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import { limits, second } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import type { FileSource } from '../../client/remote-files.ts';
-import { findLocal, guarded, openLocalSource, realLocal } from '../local-files.ts';
+import { findLocal, guarded, openLocalSource, realLocal } from '../files/local-files.ts';
 import type { StreamingHash } from '../shell-io.ts';
 import { UploadJournal } from './upload-journal.ts';
 

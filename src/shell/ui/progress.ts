@@ -7,7 +7,7 @@ import {
   finishFile, renderProgress, sampleRate, startProgress, summarise, updateProgress, type Expected, type ProgressState, type ProgressUpdate,
 } from '../core/progress-model.ts';
 import { formatDuration, formatSize } from '../core/format.ts';
-import type { Sink } from '../sink.ts';
+import type { Sink } from '../streams/sink.ts';
 
 export type ProgressMode = 'none' | 'bars' | 'plain' | 'json';
 

@@ -4,7 +4,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
 import { escapeControls, fit } from '../core/format.ts';
-import type { Sink } from '../sink.ts';
+import type { Sink } from '../streams/sink.ts';
 
 export class StatusLine {
   readonly #sink: Sink;

@@ -3,7 +3,7 @@
 import { OffshoreError } from '../../../base/errors.ts';
 import { exactMillis } from '../../../base/units.ts';
 import type { AccessAdmin } from '../../../client/admin/access-admin.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { readPasted } from '../../text/pasted-text.ts';

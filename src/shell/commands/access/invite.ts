@@ -3,9 +3,9 @@
 import { limits } from '../../../base/limits.ts';
 import { nodeRoles } from '../../../model/access.ts';
 import { type GuestRole, guestRoles } from '../../../model/access-strings.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { leaveFirstKey } from '../../first-key.ts';
+import { leaveFirstKey } from '../../cluster/first-key.ts';
 import { AccessCommand } from './access-command.ts';
 
 export class Invite extends AccessCommand {

@@ -4,7 +4,7 @@ import { limits } from '../../../base/limits.ts';
 import { type Right, rights } from '../../../model/access.ts';
 import { keyIdForm, keyString } from '../../../model/access-strings.ts';
 import type { KeyInfo } from '../../../protocol/access-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
 import { mustName } from './user.ts';

@@ -2,9 +2,9 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { type Credential, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { leaveFirstKey } from '../../first-key.ts';
+import { leaveFirstKey } from '../../cluster/first-key.ts';
 import { keyVariables } from '../../options/variable-names.ts';
 import { AccessCommand } from './access-command.ts';
 import { reachOf } from './key.ts';

@@ -2,9 +2,9 @@
 
 import { mustExist } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { exitStatus } from '../../failure.ts';
-import { leaveFirstKey } from '../../first-key.ts';
+import { leaveFirstKey } from '../../cluster/first-key.ts';
 import { AccessCommand } from './access-command.ts';
 
 export class Secret extends AccessCommand {

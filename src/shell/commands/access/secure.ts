@@ -1,9 +1,9 @@
 // secure: closes a cluster that was founded open, and opens it again. Without a word it says what the next step is.
 
 import type { AccessAnswer } from '../../../protocol/access-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { exitStatus } from '../../failure.ts';
-import { retentionText } from '../../retention-text.ts';
+import { retentionText } from '../../reports/retention-text.ts';
 import { AccessCommand } from './access-command.ts';
 
 export class Secure extends AccessCommand {

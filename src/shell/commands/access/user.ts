@@ -2,7 +2,7 @@
 
 import { limits } from '../../../base/limits.ts';
 import { userNameForm, userNameRule } from '../../../model/access.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 import { AccessCommand } from './access-command.ts';
 import { consoleUrl } from './console.ts';

@@ -2,8 +2,8 @@
 
 import type { CollectionGoal } from '../../../client/admin/collection-admin.ts';
 import type { CollectionAnswer } from '../../../protocol/collection-api.ts';
-import { ShellCommand } from '../../base-command.ts';
-import { progressText } from '../../collection-text.ts';
+import { ShellCommand } from '../../framework/base-command.ts';
+import { progressText } from '../../reports/collection-text.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
 export abstract class CollectionCommand extends ShellCommand {

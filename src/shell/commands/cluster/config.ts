@@ -3,7 +3,7 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import type { Setting } from '../../../protocol/settings-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { mayShorten, secondsWould } from '../history/shortening.ts';

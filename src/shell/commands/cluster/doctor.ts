@@ -2,12 +2,12 @@
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import { GiB } from '../../../base/limits.ts';
-import { ShellCommand } from '../../base-command.ts';
+import { ShellCommand } from '../../framework/base-command.ts';
 import { diagnoseNodes, sortFindings, type Finding } from '../../core/diagnosis.ts';
 import { formatSize } from '../../core/format.ts';
 import { exitStatus, toFailure } from '../../failure.ts';
-import { headlineOf } from '../../health-text.ts';
-import { findLocal, localSpace } from '../../local-files.ts';
+import { headlineOf } from '../../reports/health-text.ts';
+import { findLocal, localSpace } from '../../files/local-files.ts';
 
 export class Doctor extends ShellCommand {
   static override readonly names = ['doctor'];

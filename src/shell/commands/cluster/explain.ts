@@ -1,11 +1,11 @@
 // explain: where the chunks of a file are, what they survive, and what is done about what is missing.
 
 import type { ExplainedChunk, ExplainEvent } from '../../../client/health/explain.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus } from '../../failure.ts';
-import { bundledText, ExplainedGroups, standingText } from '../../health-rows.ts';
-import { size } from '../../health-text.ts';
-import { findNamed } from '../../remote-open.ts';
+import { bundledText, ExplainedGroups, standingText } from '../../reports/health-rows.ts';
+import { size } from '../../reports/health-text.ts';
+import { findNamed } from '../../files/remote-open.ts';
 
 export class Explain extends ShellCommand {
   static override readonly names = ['explain'];

@@ -1,9 +1,9 @@
 // fsck: whether every chunk has all of its copies, and which files suffer when not. Exit 9 when bytes are lost, 1 when anything is below its class.
 
 import type { CheckEvent, CheckResult } from '../../../client/health/fsck.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { checkLines, standingText } from '../../health-rows.ts';
+import { checkLines, standingText } from '../../reports/health-rows.ts';
 import { NamedFiles } from '../../ui/named-files.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 

@@ -1,11 +1,11 @@
 // gc: what is kept although no file needs it, and having it go. The cluster collects by itself; this command looks, hurries it, and waits.
 
 import type { CollectionAnswer } from '../../../protocol/collection-api.ts';
-import { Option } from '../../base-command.ts';
-import { chunksText, historyText, stuckText, waitedText } from '../../collection-text.ts';
+import { Option } from '../../framework/base-command.ts';
+import { chunksText, historyText, stuckText, waitedText } from '../../reports/collection-text.ts';
 import { formatSize, formatSpan, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { byName } from '../../tracker-rows.ts';
+import { byName } from '../../reports/tracker-rows.ts';
 import { CollectionCommand } from './collection-command.ts';
 
 export class Gc extends CollectionCommand {

@@ -2,9 +2,9 @@
 
 import type { JobId } from '../../../base/ids.ts';
 import type { JobStatus } from '../../../protocol/job-api.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus } from '../../failure.ts';
-import { jobLine, timeLeftMs } from '../../job-rows.ts';
+import { jobLine, timeLeftMs } from '../../reports/job-rows.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
 export abstract class JobCommand extends ShellCommand {

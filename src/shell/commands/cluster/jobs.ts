@@ -2,10 +2,10 @@
 
 import type { JobId } from '../../../base/ids.ts';
 import type { SteerJobRequest } from '../../../protocol/job-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { jobLine, jobProgress } from '../../job-rows.ts';
+import { jobLine, jobProgress } from '../../reports/job-rows.ts';
 import { JobCommand } from './job-command.ts';
 
 const steers: ReadonlyMap<string, SteerJobRequest['to']> = new Map([['pause', 'paused'], ['resume', 'running'], ['cancel', 'cancelled']]);

@@ -1,8 +1,8 @@
 // locate: which seeders hold which chunk of a file.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize } from '../../core/format.ts';
-import { findNamed } from '../../remote-open.ts';
+import { findNamed } from '../../files/remote-open.ts';
 
 export class Locate extends ShellCommand {
   static override readonly names = ['locate'];

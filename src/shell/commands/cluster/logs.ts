@@ -5,9 +5,9 @@ import type { LogQuery, NodeLog } from '../../../client/admin/node-survey.ts';
 import { logLevels, type LogLevel, type LogRecord } from '../../../observe/log.ts';
 import type { RecordsWanted } from '../../../observe/log-memory.ts';
 import type { JobStatus } from '../../../protocol/job-api.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { chosenNodes } from '../../node-choice.ts';
+import { chosenNodes } from '../../cluster/node-choice.ts';
 
 abstract class RecordsCommand extends ShellCommand {
   static override readonly side = 'node';

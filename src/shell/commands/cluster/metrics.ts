@@ -1,12 +1,12 @@
 // metrics: what nodes count, a row a metric and a column a node.
 
 import type { NodeMetrics } from '../../../client/admin/node-survey.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { metricTable } from '../../core/metric-table.ts';
 import { toTable } from '../../core/format.ts';
 import { matchesName } from '../../../base/name-pattern.ts';
 import { exitStatus } from '../../failure.ts';
-import { chosenNodes } from '../../node-choice.ts';
+import { chosenNodes } from '../../cluster/node-choice.ts';
 
 export class Metrics extends ShellCommand {
   static override readonly names = ['metrics'];

@@ -2,16 +2,16 @@
 // are the other half (config.ts).
 
 import { OffshoreError } from '../../../base/errors.ts';
-import { ShellCommand } from '../../base-command.ts';
-import { shapeOf } from '../../command-options.ts';
+import { ShellCommand } from '../../framework/base-command.ts';
+import { shapeOf } from '../../framework/command-options.ts';
 import { Configuration } from '../../configuration.ts';
 import { toTable } from '../../core/format.ts';
 import { longName, needsCommandName, toFlags, type CommandOption } from '../../core/option-defaults.ts';
 import { formatProfiles } from '../../core/profiles.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { findLocal, replacePrivateText } from '../../local-files.ts';
+import { findLocal, replacePrivateText } from '../../files/local-files.ts';
 import { profileOnlyOptions } from '../../options/ignored-options.ts';
-import { parseTrackers } from '../../trackers.ts';
+import { parseTrackers } from '../../cluster/trackers.ts';
 
 export abstract class OwnConfigCommand extends ShellCommand {
   protected get configuration(): Configuration {

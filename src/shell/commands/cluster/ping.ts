@@ -1,7 +1,7 @@
 // ping: how long every node takes to answer, the leader marked.
 
 import { second } from '../../../base/limits.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 

@@ -3,11 +3,11 @@
 import type { StorageClass } from '../../../model/storage-class.ts';
 import { formatStorageClass, parseStorageClass, defaultClass, widthOf } from '../../../model/storage-class.ts';
 import { lossesPromised } from '../../../model/survival.ts';
-import { mustOk, Option } from '../../base-command.ts';
+import { mustOk, Option } from '../../framework/base-command.ts';
 import { counted, formatSize } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { walkRemote } from '../../remote-walk.ts';
+import { walkRemote } from '../../files/remote-walk.ts';
 import { JobCommand } from './job-command.ts';
 
 /** What a conversion would change. */

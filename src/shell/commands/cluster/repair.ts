@@ -3,10 +3,10 @@
 
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { limits, second } from '../../../base/limits.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
-import { missingSeeders } from '../../seeder-presence.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
+import { missingSeeders } from '../../cluster/seeder-presence.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { headlineOf, repairLine } from '../../health-text.ts';
+import { headlineOf, repairLine } from '../../reports/health-text.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
 export class Repair extends ShellCommand {

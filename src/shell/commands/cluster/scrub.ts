@@ -2,11 +2,11 @@
 // fetched again.
 
 import type { ClusterStatus, SeederStatus } from '../../../protocol/status-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { jobLine } from '../../job-rows.ts';
-import { byName } from '../../tracker-rows.ts';
+import { jobLine } from '../../reports/job-rows.ts';
+import { byName } from '../../reports/tracker-rows.ts';
 import { JobCommand } from './job-command.ts';
 
 export class Scrub extends JobCommand {

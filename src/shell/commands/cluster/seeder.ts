@@ -3,11 +3,11 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import type { SeederChange, SeederChangeAnswer, SeederRow } from '../../../protocol/seeder-admin-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { planText, replacingText, seederCells, seederHead } from '../../seeder-rows.ts';
-import { byName } from '../../tracker-rows.ts';
+import { planText, replacingText, seederCells, seederHead } from '../../reports/seeder-rows.ts';
+import { byName } from '../../reports/tracker-rows.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 import { JobCommand } from './job-command.ts';
 

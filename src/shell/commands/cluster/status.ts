@@ -3,13 +3,13 @@
 import type { ClusterStatus } from '../../../protocol/status-api.ts';
 import { second } from '../../../base/limits.ts';
 import { historyBytes } from '../../../client/admin/usable-space.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { wrapWords } from '../../../base/wrap-words.ts';
 import { fitTable } from '../../core/fit-table.ts';
 import { formatSize } from '../../core/format.ts';
-import { historyNote, isMuch } from '../../history-note.ts';
-import { classLines, headlineOf, repairLine, size } from '../../health-text.ts';
-import { byName, trackerRow } from '../../tracker-rows.ts';
+import { historyNote, isMuch } from '../../reports/history-note.ts';
+import { classLines, headlineOf, repairLine, size } from '../../reports/health-text.ts';
+import { byName, trackerRow } from '../../reports/tracker-rows.ts';
 
 export class Status extends ShellCommand {
   static override readonly names = ['status', 'cluster'];

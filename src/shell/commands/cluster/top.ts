@@ -1,11 +1,11 @@
 // top: what every node does right now. On a terminal again and again until Ctrl-C, elsewhere once.
 
 import type { NodeLoad } from '../../../client/admin/node-survey.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize, parseDuration, toTable } from '../../core/format.ts';
 import { ratesOf } from '../../core/node-rates.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { byName } from '../../tracker-rows.ts';
+import { byName } from '../../reports/tracker-rows.ts';
 
 const head = ['NODE', 'CPU', 'MEMORY', 'REQUESTS/S', 'IN/S', 'OUT/S'] as const;
 

@@ -2,8 +2,8 @@
 
 import { limits } from '../../../base/limits.ts';
 import type { Exchange } from '../../../client/wire/traced-send.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
-import { fromArgv } from '../../command-run.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
+import { fromArgv } from '../../framework/command-run.ts';
 import { exchangeTable, waitedMs } from '../../core/exchange-table.ts';
 import { formatDuration, toTable } from '../../core/format.ts';
 import { UsageProblem } from '../../failure.ts';

@@ -4,10 +4,10 @@
 import { fromHex } from '../../../base/bytes.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
 import { readBackup, type BackupHeader } from '../../../protocol/backup-file.ts';
-import { ShellCommand } from '../../base-command.ts';
+import { ShellCommand } from '../../framework/base-command.ts';
 import { formatSize } from '../../core/format.ts';
 import { exitStatus } from '../../failure.ts';
-import { readLocal } from '../../local-files.ts';
+import { readLocal } from '../../files/local-files.ts';
 import { receiveLocal } from '../../transfer/receive-local.ts';
 import { ProgressView, progressMode } from '../../ui/progress.ts';
 

@@ -5,13 +5,13 @@ import { OffshoreError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/ids.ts';
 import type { ChangeAnswer, TrackerChange } from '../../../protocol/membership-api.ts';
 import type { TrackerStatus } from '../../../protocol/status-api.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { formatSize, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { parseTrackers } from '../../trackers.ts';
+import { parseTrackers } from '../../cluster/trackers.ts';
 import { TrackerBackup } from './tracker-backup.ts';
-import { byName, remarks } from '../../tracker-rows.ts';
-import { leaveFirstKey } from '../../first-key.ts';
+import { byName, remarks } from '../../reports/tracker-rows.ts';
+import { leaveFirstKey } from '../../cluster/first-key.ts';
 
 export class Tracker extends TrackerBackup {
   static override readonly names = ['tracker'];

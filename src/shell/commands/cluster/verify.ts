@@ -1,13 +1,13 @@
 // verify: has seeders read every copy of files, and reports for each copy whether it is right.
 
 import type { CopyVerdict, VerifiedFile } from '../../../client/health/verify.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { counted } from '../../core/format.ts';
 import { exitStatus } from '../../failure.ts';
-import { bundledText, standingText } from '../../health-rows.ts';
-import { size } from '../../health-text.ts';
+import { bundledText, standingText } from '../../reports/health-rows.ts';
+import { size } from '../../reports/health-text.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import { findNamed } from '../../remote-open.ts';
+import { findNamed } from '../../files/remote-open.ts';
 
 export class Verify extends ShellCommand {
   static override readonly names = ['verify'];

@@ -1,10 +1,10 @@
 // what-if: what the loss of nodes would mean, before somebody stops them. Exit 1 when files could not be read or trackers would stop.
 
 import type { LossEvent, LossResult } from '../../../client/health/what-if.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { lossLines } from '../../health-rows.ts';
-import { losses } from '../../health-text.ts';
+import { lossLines } from '../../reports/health-rows.ts';
+import { losses } from '../../reports/health-text.ts';
 import { NamedFiles } from '../../ui/named-files.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 

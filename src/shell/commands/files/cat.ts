@@ -1,9 +1,9 @@
 // cat: bytes of files, one after the other, to stdout.
 
-import { Option } from '../../base-command.ts';
-import { toLines } from '../../byte-lines.ts';
-import { LookCommand } from '../../look-command.ts';
-import { openNamed } from '../../remote-open.ts';
+import { Option } from '../../framework/base-command.ts';
+import { toLines } from '../../streams/byte-lines.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { openNamed } from '../../files/remote-open.ts';
 
 export class Cat extends LookCommand {
   static override readonly names = ['cat'];

@@ -3,13 +3,13 @@
 import { crc32c } from '../../../base/crc32c.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { RemoteFile } from '../../../client/remote-files.ts';
-import { Option, type Operand } from '../../base-command.ts';
+import { Option, type Operand } from '../../framework/base-command.ts';
 import { formatChecksumLine, parseChecksumLine } from '../../core/checksum-list.ts';
 import { counted } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { ByteInput, pullFrom } from '../../input.ts';
-import { LookCommand } from '../../look-command.ts';
-import { openNamed } from '../../remote-open.ts';
+import { ByteInput, pullFrom } from '../../streams/input.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { openNamed } from '../../files/remote-open.ts';
 import type { StreamingHash } from '../../shell-io.ts';
 
 const algorithms = ['sha256', 'md5', 'crc32c'] as const;

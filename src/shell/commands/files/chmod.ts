@@ -5,13 +5,13 @@ import type { AttributeChange, Operation } from '../../../model/operation.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { joinPath } from '../../../base/fs-path.ts';
 import { limits } from '../../../base/limits.ts';
-import { mustOk, Option, ShellCommand, type Operand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { parseOwner } from '../../core/accounts.ts';
 import { parseMode } from '../../core/mode.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { realRemote } from '../../remote-real-path.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { walkRemote } from '../../remote-walk.ts';
+import { realRemote } from '../../files/remote-real-path.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { walkRemote } from '../../files/remote-walk.ts';
 
 /** `shown`: the path below the operand as it was typed. */
 interface Planned {

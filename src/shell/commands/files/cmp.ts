@@ -1,7 +1,7 @@
 // cmp: whether two files are equal, and from which byte on they are not.
 
-import { Option } from '../../base-command.ts';
-import { firstDifference, openCompared } from '../../compared-file.ts';
+import { Option } from '../../framework/base-command.ts';
+import { firstDifference, openCompared } from '../../files/compared-file.ts';
 import { escapeControls } from '../../core/format.ts';
 import { exitStatus } from '../../failure.ts';
 import { ComparingCommand } from './comparing-command.ts';

@@ -1,8 +1,8 @@
 // Base of cmp and diff: two operands, either of them here or in the cluster.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
 import { splitSide, type SidedPath } from '../../transfer/sided-path.ts';
 
 /** With the name that it was given by. */

@@ -8,13 +8,13 @@ import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation } from '../../../model/operation.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
-import { mustOk, Option, type Operand } from '../../base-command.ts';
+import { mustOk, Option, type Operand } from '../../framework/base-command.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { walkRemote } from '../../remote-walk.ts';
-import { realRemote } from '../../remote-real-path.ts';
-import { FreshNames, mustBeAsTyped, saysDirectory } from '../../remote-typed.ts';
-import { mustTake, placeOf, remoteTarget, type RemoteTarget } from '../../target.ts';
+import { walkRemote } from '../../files/remote-walk.ts';
+import { realRemote } from '../../files/remote-real-path.ts';
+import { FreshNames, mustBeAsTyped, saysDirectory } from '../../files/remote-typed.ts';
+import { mustTake, placeOf, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 import { MergedTree } from './merged-tree.ts';
 import { PlacingCommand } from './placing-command.ts';
 

@@ -2,11 +2,11 @@
 
 import { historyBytes, usableSpace } from '../../../client/admin/usable-space.ts';
 import { defaultClass, parseStorageClass } from '../../../model/storage-class.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize, toTable, type SizeStyle } from '../../core/format.ts';
-import { size } from '../../health-text.ts';
-import { historyNote, isMuch } from '../../history-note.ts';
-import { percentUsed } from '../../quota-text.ts';
+import { size } from '../../reports/health-text.ts';
+import { historyNote, isMuch } from '../../reports/history-note.ts';
+import { percentUsed } from '../../reports/quota-text.ts';
 
 export class Df extends ShellCommand {
   static override readonly names = ['df'];

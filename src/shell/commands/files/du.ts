@@ -2,13 +2,13 @@
 
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { parseStorageClass } from '../../../model/storage-class.ts';
-import { Option, type Operand } from '../../base-command.ts';
+import { Option, type Operand } from '../../framework/base-command.ts';
 import { formatSize, type SizeStyle } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { walkRemote, type WalkedNode } from '../../remote-walk.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { walkRemote, type WalkedNode } from '../../files/remote-walk.ts';
 
 export class Du extends LookCommand {
   static override readonly names = ['du'];

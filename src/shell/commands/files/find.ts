@@ -5,15 +5,15 @@ import { limits } from '../../../base/limits.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { shownPath } from '../../../protocol/find-api.ts';
-import { mustOk, Option } from '../../base-command.ts';
-import { fromArgv, globMark } from '../../command-run.ts';
+import { mustOk, Option } from '../../framework/base-command.ts';
+import { fromArgv, globMark } from '../../framework/command-run.ts';
 import type { Argument } from '../../core/expand.ts';
 import { parseFind, type FindPlan, type FindWorld } from '../../core/find-expression.ts';
 import { unescapeGlob } from '../../core/glob.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { nodeJson } from '../../node-view.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { nodeJson } from '../../reports/node-view.ts';
 
 /** Paths that one command of `-exec … +` gets. */
 const execPathsMax = 1000;

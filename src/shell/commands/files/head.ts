@@ -1,11 +1,11 @@
 // head: the beginning of files, read no further than needed.
 
-import { Option } from '../../base-command.ts';
-import { toLines } from '../../byte-lines.ts';
+import { Option } from '../../framework/base-command.ts';
+import { toLines } from '../../streams/byte-lines.ts';
 import { parseSize } from '../../core/format.ts';
 import { UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { openNamed } from '../../remote-open.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { openNamed } from '../../files/remote-open.ts';
 
 export class Head extends LookCommand {
   static override readonly names = ['head'];

@@ -5,10 +5,10 @@ import { baseName, joinPath } from '../../../base/fs-path.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation } from '../../../model/operation.ts';
-import { mustOk, Option, ShellCommand, type Operand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { FreshNames, mustBeAsTyped } from '../../remote-typed.ts';
-import { mustTake, remoteTarget, type RemoteTarget } from '../../target.ts';
+import { FreshNames, mustBeAsTyped } from '../../files/remote-typed.ts';
+import { mustTake, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 
 export class Ln extends ShellCommand {
   static override readonly names = ['ln'];

@@ -4,14 +4,14 @@
 import { baseName, joinPath } from '../../../base/fs-path.ts';
 import { limits } from '../../../base/limits.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
-import { Option, type Operand } from '../../base-command.ts';
+import { Option, type Operand } from '../../framework/base-command.ts';
 import { nameOf, parseAccounts } from '../../core/accounts.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { formatSize, timeStyles, toColumns, toTable, type SizeStyle, type TimeStyle } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { kindMark, modeText, nodeJson, shortId } from '../../node-view.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { kindMark, modeText, nodeJson, shortId } from '../../reports/node-view.ts';
 
 interface Shown {
   readonly name: string;

@@ -2,7 +2,7 @@
 
 import type { Operation, Outcome } from '../../../model/operation.ts';
 import { OffshoreError } from '../../../base/errors.ts';
-import { mustOk, Option, ShellCommand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseMode } from '../../core/mode.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 

@@ -5,10 +5,10 @@ import { baseName } from '../../../base/fs-path.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Operation, Outcome } from '../../../model/operation.ts';
-import { mustOk, type Operand } from '../../base-command.ts';
+import { mustOk, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { endsInDots, FreshNames, mustBeAsTyped } from '../../remote-typed.ts';
-import { mustTake, placeIn, remoteTarget, type RemoteTarget } from '../../target.ts';
+import { endsInDots, FreshNames, mustBeAsTyped } from '../../files/remote-typed.ts';
+import { mustTake, placeIn, remoteTarget, type RemoteTarget } from '../../files/target.ts';
 import { PlacingCommand } from './placing-command.ts';
 
 interface Move extends Operand {

@@ -1,9 +1,9 @@
 // What cp and mv have in common: their options, and the way between this machine and the cluster. An operand `local:PATH` (or `file://PATH`) is here;
 // then put or get do the work, with everything that makes them safe.
 
-import { globMark } from '../../command-run.ts';
-import { Option, ShellCommand, type ShellCommandClass } from '../../base-command.ts';
-import { parseCommand } from '../../command-syntax.ts';
+import { globMark } from '../../framework/command-run.ts';
+import { Option, ShellCommand, type ShellCommandClass } from '../../framework/base-command.ts';
+import { parseCommand } from '../../framework/command-syntax.ts';
 import { UsageProblem } from '../../failure.ts';
 import { splitSide, type TypedPath } from '../../transfer/sided-path.ts';
 import { Get } from '../transfer/get.ts';

@@ -2,13 +2,13 @@
 
 import { concatBytes } from '../../../base/bytes.ts';
 import { limits } from '../../../base/limits.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { escapeControls, hexDump, parseSize } from '../../core/format.ts';
 import { readableText } from '../../core/looks-like-text.ts';
 import { UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { openNamed } from '../../remote-open.ts';
-import { nodeJson } from '../../node-view.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { openNamed } from '../../files/remote-open.ts';
+import { nodeJson } from '../../reports/node-view.ts';
 
 export class Preview extends LookCommand {
   static override readonly names = ['preview', 'pv', 'xxd', 'hexdump'];

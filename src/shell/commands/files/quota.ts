@@ -1,10 +1,10 @@
 // quota: how much a tree may hold, and how much it does. Writes that would exceed it are refused as a whole.
 
 import type { QuotaUse, TreeQuota } from '../../../model/tree-quota.ts';
-import { mustOk, Option, ShellCommand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize, parseSize, toTable } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { percentUsed, quotaText } from '../../quota-text.ts';
+import { percentUsed, quotaText } from '../../reports/quota-text.ts';
 
 /** Bounds as they were named; absent ones stay as they are. */
 interface Wish {

@@ -3,9 +3,9 @@
 import { OffshoreError } from '../../../base/errors.ts';
 import { joinPath } from '../../../base/fs-path.ts';
 import type { Operation } from '../../../model/operation.ts';
-import { mustOk, Option, ShellCommand, type Operand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName } from '../../failure.ts';
-import { endsInDots, mustBeAsTyped } from '../../remote-typed.ts';
+import { endsInDots, mustBeAsTyped } from '../../files/remote-typed.ts';
 import { limits } from '../../../base/limits.ts';
 
 export class Rm extends ShellCommand {

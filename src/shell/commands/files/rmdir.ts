@@ -1,10 +1,10 @@
 // rmdir: removes empty directories; with -p their parents too, as far as they are empty.
 
 import { OffshoreError } from '../../../base/errors.ts';
-import { mustOk, Option, ShellCommand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName } from '../../failure.ts';
-import { endsInDots, mustBeAsTyped } from '../../remote-typed.ts';
+import { endsInDots, mustBeAsTyped } from '../../files/remote-typed.ts';
 
 export class Rmdir extends ShellCommand {
   static override readonly names = ['rmdir'];

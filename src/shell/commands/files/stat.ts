@@ -2,13 +2,13 @@
 
 import { usersAttributes } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { nameOf, parseAccounts } from '../../core/accounts.ts';
-import { LookCommand } from '../../look-command.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { modeText, nodeJson } from '../../node-view.ts';
-import { quotaText } from '../../quota-text.ts';
-import { retentionText } from '../../retention-text.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { modeText, nodeJson } from '../../reports/node-view.ts';
+import { quotaText } from '../../reports/quota-text.ts';
+import { retentionText } from '../../reports/retention-text.ts';
 
 export class Stat extends LookCommand {
   static override readonly names = ['stat'];

@@ -6,12 +6,12 @@ import { concatBytes, totalBytes } from '../../../base/bytes.ts';
 import { limits } from '../../../base/limits.ts';
 import type { LogIndex } from '../../../base/ids.ts';
 import type { RemoteFile, RemoteFiles } from '../../../client/remote-files.ts';
-import { Option, type Operand } from '../../base-command.ts';
+import { Option, type Operand } from '../../framework/base-command.ts';
 import { parseSize } from '../../core/format.ts';
 import { startOfLastLines } from '../../core/lines.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { findNamed } from '../../remote-open.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { findNamed } from '../../files/remote-open.ts';
 
 interface Followed {
   readonly path: string;

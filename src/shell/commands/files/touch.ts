@@ -3,10 +3,10 @@
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { WallMillis } from '../../../base/ids.ts';
 import { emptyBytes } from '../../../base/bytes.ts';
-import { mustOk, Option, ShellCommand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseStamp, parseTime } from '../../core/parse-time.ts';
 import { UsageProblem } from '../../failure.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
 
 export class Touch extends ShellCommand {
   static override readonly names = ['touch'];

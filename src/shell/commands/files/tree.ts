@@ -2,11 +2,11 @@
 
 import { joinPath } from '../../../base/fs-path.ts';
 import type { DirectoryEntry } from '../../../model/node-info.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
-import { LookCommand } from '../../look-command.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { nodeJson } from '../../node-view.ts';
+import { LookCommand } from '../../framework/look-command.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { nodeJson } from '../../reports/node-view.ts';
 
 interface Branch {
   readonly path: string;

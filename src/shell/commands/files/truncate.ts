@@ -2,11 +2,11 @@
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { FileEdit } from '../../../client/remote-files.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseSize } from '../../core/format.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
-import { mustBeAsTyped } from '../../remote-typed.ts';
-import { editedText } from '../../edited-text.ts';
+import { mustBeAsTyped } from '../../files/remote-typed.ts';
+import { editedText } from '../../reports/edited-text.ts';
 
 export class Truncate extends ShellCommand {
   static override readonly names = ['truncate'];

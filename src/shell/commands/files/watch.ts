@@ -2,7 +2,7 @@
 
 import type { LogIndex } from '../../../base/ids.ts';
 import type { WatchedChange } from '../../../protocol/watch-api.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
 
 export class Watch extends ShellCommand {

@@ -7,7 +7,7 @@ import { limits } from '../../../base/limits.ts';
 import { decodeUtf8, encodeUtf8 } from '../../../base/utf8.ts';
 import { isSystemAttribute, type ExtendedAttribute, usersAttributes } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
-import { mustOk, Option, ShellCommand, type Operand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand, type Operand } from '../../framework/base-command.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 
 export class Xattr extends ShellCommand {

@@ -1,6 +1,6 @@
 // cut: some fields, or some characters, of each line.
 
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { isListed, parseFieldList, type FieldList } from '../../core/field-list.ts';
 import { UsageProblem } from '../../failure.ts';
 import { FilterCommand } from './filter-command.ts';

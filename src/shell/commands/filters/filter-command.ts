@@ -1,9 +1,9 @@
 // Base of the filters: files of the cluster one after the other, or what comes through a pipe. They are there so that pipes are useful on
 // any machine; whoever needs more pipes into a program of their own (`!`, or the calling shell).
 
-import { ShellCommand } from '../../base-command.ts';
-import { toLines, withoutEnd } from '../../byte-lines.ts';
-import { openNamed } from '../../remote-open.ts';
+import { ShellCommand } from '../../framework/base-command.ts';
+import { toLines, withoutEnd } from '../../streams/byte-lines.ts';
+import { openNamed } from '../../files/remote-open.ts';
 
 export interface FilterInput {
   /** As typed; `-` for the pipe. */

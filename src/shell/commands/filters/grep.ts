@@ -1,11 +1,11 @@
 // grep: lines that match, from a pipe, from files, or from whole trees with -r. Exit 0 when there are any, 1 when not.
 
 import { decodeUtf8 } from '../../../base/utf8.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { parsePattern } from '../../core/line-pattern.ts';
 import { compilePattern, type LineTest } from '../../core/pattern-machine.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { walkRemote } from '../../remote-walk.ts';
+import { walkRemote } from '../../files/remote-walk.ts';
 import { FilterCommand, type FilterInput } from './filter-command.ts';
 
 export class Grep extends FilterCommand {

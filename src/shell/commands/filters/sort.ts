@@ -2,7 +2,7 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { compareLines, keyOf, type KeyedLine, type SortOrder } from '../../core/sort-order.ts';
 import { UsageProblem } from '../../failure.ts';
 import { FilterCommand } from './filter-command.ts';

@@ -1,8 +1,8 @@
 // tee: what comes through a pipe goes on, and into files as well. Files are named as after `>`: here, or with offshore: in the cluster.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
-import { closeAll, openOutput, type OutputFile } from '../../output-file.ts';
+import { closeAll, openOutput, type OutputFile } from '../../streams/output-file.ts';
 
 export class Tee extends ShellCommand {
   static override readonly names = ['tee'];

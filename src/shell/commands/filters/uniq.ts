@@ -1,7 +1,7 @@
 // uniq: of equal lines that follow each other only one.
 
 import { equalBytes } from '../../../base/bytes.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { FilterCommand } from './filter-command.ts';
 
 export class Uniq extends FilterCommand {

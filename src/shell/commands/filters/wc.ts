@@ -1,6 +1,6 @@
 // wc: how many lines, words and bytes.
 
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { FilterCommand } from './filter-command.ts';
 

@@ -1,7 +1,7 @@
 // log: who changed what, newest first, a line an operation. Its indexes are what --at and undo take.
 
-import { Option, ShellCommand } from '../../base-command.ts';
-import { changeText } from '../../change-text.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
+import { changeText } from '../../reports/change-text.ts';
 import { UsageProblem } from '../../failure.ts';
 
 export class Log extends ShellCommand {

@@ -3,9 +3,9 @@
 import { isOffshoreError } from '../../../base/errors.ts';
 import { diffTrees } from '../../../client/history/tree-diff.ts';
 import type { When } from '../../../model/when.ts';
-import { ShellCommand } from '../../base-command.ts';
+import { ShellCommand } from '../../framework/base-command.ts';
 import { counted } from '../../core/format.ts';
-import { differenceLine } from '../../difference-text.ts';
+import { differenceLine } from '../../reports/difference-text.ts';
 import { exitStatus, quoteName } from '../../failure.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 

@@ -1,8 +1,8 @@
 // restore: a path becomes what it was at a moment. Removed things come back, and what is there now makes room.
 
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
-import { resolveWhen } from '../../look-command.ts';
+import { resolveWhen } from '../../framework/look-command.ts';
 import { RestoreCommand } from './restore-command.ts';
 
 export class Restore extends RestoreCommand {

@@ -2,10 +2,10 @@
 
 import { exactMillis, parseMillis } from '../../../base/units.ts';
 import type { Retention as Kept, Retentions } from '../../../model/retention.ts';
-import { mustOk, Option, ShellCommand } from '../../base-command.ts';
+import { mustOk, Option, ShellCommand } from '../../framework/base-command.ts';
 import { counted, isBareNumber, toTable } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { retentionText } from '../../retention-text.ts';
+import { retentionText } from '../../reports/retention-text.ts';
 import { mayShorten } from './shortening.ts';
 
 /** Parts as they were named; absent ones stay as they are. */

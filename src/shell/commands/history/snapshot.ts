@@ -1,9 +1,9 @@
 // snapshot: moments with names. What they show stays readable, however long ago it was, until they are removed.
 
-import { mustOk, Option } from '../../base-command.ts';
+import { mustOk, Option } from '../../framework/base-command.ts';
 import { toTable } from '../../core/format.ts';
 import { exitStatus, quoteName, UsageProblem } from '../../failure.ts';
-import { resolveWhen } from '../../look-command.ts';
+import { resolveWhen } from '../../framework/look-command.ts';
 import { RestoreCommand } from './restore-command.ts';
 
 export class Snapshot extends RestoreCommand {

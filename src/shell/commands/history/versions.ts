@@ -1,8 +1,8 @@
 // versions: what a path was over time, newest first. Any of them can be read with --at.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize } from '../../core/format.ts';
-import { modeText, nodeJson, shortId } from '../../node-view.ts';
+import { modeText, nodeJson, shortId } from '../../reports/node-view.ts';
 
 export class Versions extends ShellCommand {
   static override readonly names = ['versions'];

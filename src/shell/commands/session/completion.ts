@@ -1,7 +1,7 @@
 // completion: the script that teaches bash, zsh or fish to complete commands, options and paths of the cluster.
 // The scripts only pass the line on and take the answer (complete-for-caller.ts): what they offer changes with the program, not with them.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseDuration } from '../../core/format.ts';
 import { variableOf } from '../../core/option-defaults.ts';
 import { UsageProblem } from '../../failure.ts';

@@ -1,9 +1,9 @@
 // pwd, cd, lpwd, lcd: the two directories a shell is in, one in the cluster and one here.
 
 import { OffshoreError } from '../../../base/errors.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { UsageProblem } from '../../failure.ts';
-import { realLocal, statLocal } from '../../local-files.ts';
+import { realLocal, statLocal } from '../../files/local-files.ts';
 
 export class Pwd extends ShellCommand {
   static override readonly names = ['pwd'];

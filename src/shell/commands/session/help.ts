@@ -2,8 +2,8 @@
 
 import { wrapWords } from '../../../base/wrap-words.ts';
 import { errorCodes } from '../../../base/error-codes.ts';
-import { Option, ShellCommand, type Category, type ShellCommandClass } from '../../base-command.ts';
-import { commonOptions, helpText, helpWidthMax } from '../../command-help.ts';
+import { Option, ShellCommand, type Category, type ShellCommandClass } from '../../framework/base-command.ts';
+import { commonOptions, helpText, helpWidthMax } from '../../framework/command-help.ts';
 import { wrapRows, wrapText } from '../../core/wrap-text.ts';
 import { suggest } from '../../core/suggest.ts';
 import { exitStatus, quoteName } from '../../failure.ts';

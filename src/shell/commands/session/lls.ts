@@ -1,8 +1,8 @@
 // lls, list-local, ll: what is in a local directory. `ll` is local, as it was in the original shell; `ls -l` is the long remote list.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatMode, formatSize, toColumns, toTable } from '../../core/format.ts';
-import { findLocal, listLocal, statLocal, type LocalNode } from '../../local-files.ts';
+import { findLocal, listLocal, statLocal, type LocalNode } from '../../files/local-files.ts';
 
 interface Shown {
   readonly name: string;

@@ -1,7 +1,7 @@
 // `!`: a line of the system's own shell, where that was allowed. Part of pipes like any other command: `cat /log | ! wc -l`.
 
-import { Option, ShellCommand } from '../../base-command.ts';
-import { globMark } from '../../command-run.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
+import { globMark } from '../../framework/command-run.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { UsageProblem } from '../../failure.ts';
 

@@ -3,8 +3,8 @@
 import { onAbort } from '../../../async/abort.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { HeldLock } from '../../../client/locks.ts';
-import { fromArgv } from '../../command-run.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { fromArgv } from '../../framework/command-run.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSpan, parseDuration } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { mustBeDone } from '../../../client/wire/session.ts';

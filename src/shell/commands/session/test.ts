@@ -2,7 +2,7 @@
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { parseTest, type TestExpression } from '../../core/test-expression.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 

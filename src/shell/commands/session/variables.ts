@@ -2,9 +2,9 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
-import { readLocalText } from '../../local-files.ts';
+import { readLocalText } from '../../files/local-files.ts';
 import { encodingWarning, trimContinuations } from '../../text/script-text.ts';
 
 const variableName = /^[A-Za-z_][A-Za-z0-9_]*$/;

@@ -2,8 +2,8 @@
 
 import { versionLine } from '../../../model/program-version.ts';
 import { formatDuration, parseDuration } from '../../core/format.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
-import { fromArgv } from '../../command-run.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
+import { fromArgv } from '../../framework/command-run.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 
 export class Echo extends ShellCommand {

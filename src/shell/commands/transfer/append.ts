@@ -1,9 +1,9 @@
 // append: more bytes behind what a remote file has. Concurrent appends all arrive, each in one piece.
 
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { quoteName } from '../../failure.ts';
-import { openLocalSource } from '../../local-files.ts';
-import { editedText } from '../../edited-text.ts';
+import { openLocalSource } from '../../files/local-files.ts';
+import { editedText } from '../../reports/edited-text.ts';
 
 export class Append extends ShellCommand {
   static override readonly names = ['append'];

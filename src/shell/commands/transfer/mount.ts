@@ -2,7 +2,7 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { formatSize, parseDuration, parseSize } from '../../core/format.ts';
 import { ownPath } from '../../core/own-folders.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';

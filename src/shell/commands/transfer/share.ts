@@ -7,7 +7,7 @@ import { exactMillis } from '../../../base/units.ts';
 import { statIfThere } from '../../../client/stat-if-there.ts';
 import type { Share } from '../../../model/share.ts';
 import { shareUrl } from '../../../protocol/share-api.ts';
-import { Option, ShellCommand } from '../../base-command.ts';
+import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { isBareNumber, parseDuration, toTable } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';

@@ -2,7 +2,7 @@
 
 import { OffshoreError } from '../../../base/errors.ts';
 import type { RemoteFiles } from '../../../client/remote-files.ts';
-import { Option } from '../../base-command.ts';
+import { Option } from '../../framework/base-command.ts';
 import { isWithin } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { CopyCarrier } from '../../transfer/copy-carrier.ts';

@@ -1,0 +1,18 @@
+// Root's first key is made from the secret, and ends when the secret is rotated. A shell that uses it takes a key of its own before it does anything that rotates.
+
+import type { ShellSession } from '../session.ts';
+
+/** Does nothing for any other key, and for one that comes from the environment. */
+export async function leaveFirstKey(session: ShellSession, signal: AbortSignal): Promise<void> {
+  const { access } = await session.remote();
+  const isGiven = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'].some((name) => (session.options.env[name] ?? '') !== '');
+  if (isGiven || (await access.me(signal))?.isFirstKey !== true) return;
+  const { logins } = session.deps;
+  const { id, secret, hash } = await logins.drawKey();
+  const { authority, trackers } = await access.addKey(
+    { key: { id, hash }, name: logins.machine, use: 'files', scopes: [] },
+    signal,
+  );
+  await logins.keep({ id, secret, authority, trackers: [...new Set([...(await session.trackers()), ...trackers])] });
+  await session.close();
+}

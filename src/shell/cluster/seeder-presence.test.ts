@@ -1,0 +1,36 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MemoryJobAdmin } from '../../../test/support/memory-job-admin.ts';
+import { MemorySeederAdmin } from '../../../test/support/memory-seeder-admin.ts';
+import type { SeederRow } from '../../protocol/seeder-admin-api.ts';
+import { missingSeeders } from './seeder-presence.ts';
+
+const { rows } = new MemorySeederAdmin(new MemoryJobAdmin());
+
+/** The first seeder is changed, the others were heard 400 ms ago. */
+function missingWith(change: Partial<SeederRow>, watchedMs = 10_000): string {
+  return missingSeeders(
+    rows.map((row, i) => (i === 0 ? { ...row, ...change } : row)),
+    watchedMs,
+  ).join('; ');
+}
+
+test('a heartbeat from before the waiting began proves nothing', () => {
+  assert.is(missingWith({}, 300), 'waiting for a sign of life from seeder-1, seeder-2, seeder-3');
+  assert.is(missingWith({ silentMs: 2000 }, 2000), 'waiting for a sign of life from seeder-1');
+  assert.is(missingWith({}, 500), '');
+});
+
+test('a seeder that is away is named, with what brings it back', () => {
+  assert.is(missingWith({ state: 'maintenance' }), 'seeder-1 was stopped and is not back yet');
+  assert.is(missingWith({ state: 'suspect' }), 'seeder-1 does not answer');
+  assert.match(missingWith({ state: 'down' }), /^seeder-1 is down: start it, or .*seeder remove seeder-1 --lost/);
+  assert.match(missingWith({ state: 'wiped' }), /seeder replace seeder-1/);
+});
+
+test('a seeder that an administrator excused is waited for while it is silent', () => {
+  assert.is(missingWith({ state: 'cordoned' }), '');
+  assert.is(missingWith({ state: 'cordoned', silentMs: 7000 }), 'seeder-1 is away');
+});
+
+test.run();

@@ -1,0 +1,32 @@
+// The path of a directory without links in it, to see whether one directory is inside another.
+
+import { joinPath } from '../../base/fs-path.ts';
+import { OffshoreError } from '../../base/errors.ts';
+import { limits } from '../../base/limits.ts';
+import type { RemoteFiles } from '../../client/remote-files.ts';
+import { resolveRemote } from '../core/remote-path.ts';
+
+export async function realRemote(files: Pick<RemoteFiles, 'stat'>, path: string, signal: AbortSignal): Promise<string> {
+  let left = path.split('/').filter((name) => name !== '');
+  let real = '/';
+  for (let hops = 0; left.length > 0; ) {
+    const [name = '', ...rest] = left;
+    const next = joinPath(real, name);
+    const node = await files.stat(next, 'never', signal);
+    left = rest;
+    if (node.kind !== 'symlink') {
+      real = next;
+      continue;
+    }
+    hops += 1;
+    if (hops > limits.symlinkHopsMax) throw new OffshoreError('too-many-links', { path });
+    left = [
+      ...resolveRemote(real, node.target ?? '')
+        .split('/')
+        .filter((each) => each !== ''),
+      ...rest,
+    ];
+    real = '/';
+  }
+  return real;
+}

@@ -1,0 +1,161 @@
+// What `help COMMAND` and `COMMAND --help` print, and docs/commands.md is made from: how a command is written, what it does, its options, examples.
+
+import { ShellCommand, type ShellCommandClass } from './base-command.ts';
+import { shapeOf, type Operands } from './command-options.ts';
+import { wrapRows, wrapText } from '../core/wrap-text.ts';
+
+/** Wider lines are hard to read. */
+export const helpWidthMax = 100;
+
+/** What stands for an option's value; VALUE for the others. */
+const values: Readonly<Record<string, string>> = {
+  '--age': 'TIME',
+  '--algorithm': 'NAME',
+  '--at': 'TIME',
+  '--bwlimit': 'SIZE',
+  '--color': 'WHEN',
+  '--count': 'N',
+  '--date': 'TIME',
+  '--deadline': 'TIME',
+  '--delay': 'TIME',
+  '--delimiter': 'CHARACTER',
+  '--durability': 'N',
+  '--ec': 'K+M',
+  '--exclude': 'PATTERN',
+  '--expires': 'TIME',
+  '--field-separator': 'CHARACTER',
+  '--fields': 'LIST',
+  '--characters': 'LIST',
+  '--format': 'FORMAT',
+  '--id': 'ID',
+  '--include': 'PATTERN',
+  '--inodes': 'N',
+  '--key': 'FIELDS',
+  '--level': 'LEVEL',
+  '--limit': 'N',
+  '--lines': 'N',
+  '--lose': 'NODE',
+  '--max-count': 'N',
+  '--max-depth': 'N',
+  '--method': 'METHOD',
+  '--mode': 'MODE',
+  '--node': 'NODE',
+  '--options': 'LIST',
+  '--progress': 'HOW',
+  '--reference': 'PATH',
+  '--replicas': 'N',
+  '--retries': 'N',
+  '--size': 'SIZE',
+  '--sort': 'BY',
+  '--space': 'SIZE',
+  '--target-directory': 'DIRECTORY',
+  '--time-style': 'STYLE',
+  '--timeout': 'TIME',
+  '--transfers': 'N',
+  '--versions': 'N',
+  '--wait': 'TIME',
+  '-t': 'TIME',
+  '--after': 'INDEX',
+  '--bytes': 'N',
+};
+
+export interface CommandPage {
+  readonly name: string;
+  readonly aliases: readonly string[];
+  readonly synopsis: string;
+  readonly description: string;
+  readonly details: string | undefined;
+  readonly options: readonly (readonly [string, string])[];
+  readonly examples: readonly (readonly [string, string])[];
+}
+
+class OnlyCommon extends ShellCommand {
+  static readonly help = { category: 'Session', description: '' } as const;
+  async execute(): Promise<void> {}
+}
+
+/** Options that every command takes. */
+export const commonOptions: readonly (readonly [string, string])[] = optionRows(OnlyCommon);
+
+export function pageOf(commandClass: ShellCommandClass): CommandPage {
+  const {
+    names: [name = '', ...aliases],
+    help,
+  } = commandClass;
+  const { words } = shapeOf(commandClass);
+  const own =
+    words === 'verbatim'
+      ? []
+      : optionRows(commandClass).filter(
+          ([option, text]) => !commonOptions.some(([each, common]) => each === option && text === common),
+        );
+  const synopsis = [name, ...(own.length > 0 ? ['[OPTION]…'] : []), operandsText(commandClass)]
+    .filter((part) => part !== '')
+    .join(' ');
+  return {
+    name,
+    aliases,
+    synopsis,
+    description: help.description,
+    details: help.details,
+    options: own,
+    examples: help.examples ?? [],
+  };
+}
+
+/** What stands behind the options: `REMOTE… [LOCAL]`. */
+export function operandsText(commandClass: ShellCommandClass): string {
+  return shapeOf(commandClass).operands.map(operandText).join(' ');
+}
+
+/** `columns`: the width of the screen. */
+export function helpText(commandClass: ShellCommandClass, columns: number): string {
+  const width = Math.min(columns, helpWidthMax);
+  const { aliases, synopsis, description, details, options, examples } = pageOf(commandClass);
+  const isVerbatim = shapeOf(commandClass).words === 'verbatim';
+  const lines = [
+    `Usage: ${synopsis}`,
+    description,
+    ...(aliases.length === 0 ? [] : [`Also called: ${aliases.join(', ')}`]),
+    ...(details === undefined ? [] : ['', details]),
+  ].flatMap((text) => wrapText(text, width));
+  if (options.length > 0) lines.push('', 'Options:', ...wrapRows(options, width));
+  if (!isVerbatim) lines.push('', 'Every command also takes --json, -q, -v and others: help options');
+  if (examples.length > 0) lines.push('', 'Examples:', ...exampleLines(examples, width));
+  return `${lines.join('\n')}\n`;
+}
+
+/** A line to copy is never broken: where it is too long, its meaning stands below. */
+function exampleLines(examples: CommandPage['examples'], width: number): string[] {
+  const ends = examples.map(([what, line]) => ({ what, line, end: line.length + 4 }));
+  const column = Math.max(0, ...ends.flatMap(({ what, end }) => (end + what.length <= width ? [end] : [])));
+  return ends.flatMap(({ what, line, end }) =>
+    end <= column && column + what.length <= width
+      ? [`  ${line.padEnd(column - 2)}${what}`]
+      : [`  ${line}`, `      ${what}`],
+  );
+}
+
+function optionRows(commandClass: ShellCommandClass): (readonly [string, string])[] {
+  return shapeOf(commandClass).options.map(({ names, takes, about }) => {
+    const long = names.find((each) => each.startsWith('--'));
+    const shown = commandClass.humanShort && long === '--human-readable' ? ['-h', long] : names;
+    const value =
+      takes === 'nothing' ? '' : ` ${values[long ?? names[0] ?? ''] ?? (commandClass.shorts === '' ? 'VALUE' : 'N')}`;
+    return [`${shown.join(', ')}${value}`, about] as const;
+  });
+}
+
+/** `PATH`, `[PATH]`, `PATH…`, `[PATH]…`; a name that says all of this itself stays. */
+function operandText({ name, need, count }: Operands): string {
+  if (!/^[a-z]+$/.test(name)) return name.includes('|') ? verbsText(name, need) : name;
+  const shown = need === 'required' ? name.toUpperCase() : `[${name.toUpperCase()}]`;
+  return count === 'many' ? `${shown}…` : shown;
+}
+
+/** The forms of such a command stand below it, so its usage names the verbs alone. */
+function verbsText(name: string, need: Operands['need']): string {
+  // No pattern: the bundle is read as one byte a character, and patterns keep theirs.
+  const verbs = name.endsWith(' …') ? name.slice(0, -2) : name;
+  return need === 'required' || verbs.startsWith('[') ? verbs : `[${verbs}]`;
+}

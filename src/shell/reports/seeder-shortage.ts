@@ -1,0 +1,103 @@
+// Whether there are seeders enough to store files on, in words that say which ones to start or how another one is added.
+
+import { limits } from '../../base/limits.ts';
+import { minDurable, parseStorageClass, widthOf } from '../../model/storage-class.ts';
+import type { ClassHealth, ClusterStatus, SeederStatus } from '../../protocol/status-api.ts';
+
+export interface Shortage {
+  readonly word: 'NO SEEDER' | 'READ-ONLY' | 'FULL';
+  readonly text: string;
+}
+
+/** Why no file can be stored now; undefined when enough seeders take some. A tracker that does not lead knows of no full disk. */
+export function storageShortage({
+  seeders,
+  trackers,
+}: Pick<ClusterStatus, 'seeders' | 'trackers'>): Shortage | undefined {
+  if (seeders.length === 0) {
+    const urls = trackers.map(({ url }) => url).join(',');
+    return {
+      word: 'NO SEEDER',
+      text: `there is no seeder yet, so files cannot be stored. Add one: ${addingSeeder(urls)}`,
+    };
+  }
+  if (seeders.every((each) => !isThere(each))) {
+    return { word: 'NO SEEDER', text: `no seeder is up, so files cannot be stored: ${cureFor(seeders)}` };
+  }
+  const needed = Math.min(2, seeders.length);
+  const working = seeders.filter(isWorking);
+  const taking = working.filter(({ state }) => state !== 'draining');
+  if (taking.length > 0 && taking.every(({ condition }) => condition === 'full')) {
+    return { word: 'FULL', text: 'every seeder is full, so files cannot be stored: remove files or add a seeder' };
+  }
+  if (working.length < needed) {
+    const up = working.length === 0 ? 'no seeder can write' : `only ${namesOf(working)} can write`;
+    const cure = cureFor(seeders.filter((each) => !isWorking(each)));
+    return {
+      word: 'READ-ONLY',
+      text: `files cannot be stored: ${up}, and each file needs ${needed === 2 ? 'two seeders' : 'one'}: ${cure}`,
+    };
+  }
+  const open = working.filter(({ condition }) => condition !== 'full');
+  if (open.length < needed) {
+    const text = `only ${namesOf(open)} has free space, and each file needs two seeders, so files cannot be stored: remove files or add a seeder`;
+    return { word: 'FULL', text };
+  }
+  return undefined;
+}
+
+/** Erasure-coded classes that need more seeders for a write than can write now, although other classes work. */
+export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classes' | 'seeders'>): string | undefined {
+  const open = seeders.filter((each) => isWorking(each) && each.condition !== 'full').length;
+  const blocked = classes.filter(({ storageClass }) => {
+    const parsed = parseStorageClass(storageClass);
+    return (
+      parsed !== undefined && minDurable(parsed, { bytes: limits.chunkBytesMax, seedersInList: seeders.length }) > open
+    );
+  });
+  if (blocked.length === 0) return undefined;
+  return `Files of class ${blocked.map(({ storageClass }) => storageClass).join(', ')} cannot be stored`;
+}
+
+/** What brings these seeders back. Starting helps neither one with an empty disk nor one whose disk has failed. */
+export function cureFor(seeders: readonly SeederStatus[]): string {
+  const wiped = seeders.filter((each) => each.wiped === true);
+  const failed = seeders.filter((each) => !wiped.includes(each) && isThere(each) && each.condition === 'closed');
+  const stopped = seeders.filter((each) => !wiped.includes(each) && !failed.includes(each));
+  return [
+    ...(stopped.length === 0 ? [] : [`start ${namesOf(stopped)}`]),
+    ...wiped.map(({ name }) => `${name} runs with an empty disk (mount its disk, or: seeder replace ${name})`),
+    ...failed.map(({ name }) => `${name} had a disk error (check the disk, then restart it)`),
+  ].join('; ');
+}
+
+/** The command that adds a seeder, with what is known filled in. */
+export function addingSeeder(trackerUrls: string): string {
+  return `offshore --role=seeder --id=seeder-1 --listen=HOST:7101 --data=FOLDER --trackers=${trackerUrls}`;
+}
+
+/** Classes that want more seeders than the cluster has: no repair helps them. */
+export function missingSeeders(classes: readonly ClassHealth[], seeders: readonly SeederStatus[]): string | undefined {
+  const widest = Math.max(0, ...classes.map(({ storageClass }) => widthOfName(storageClass)));
+  if (widest <= seeders.length) return undefined;
+  const names = classes.map(({ storageClass }) => storageClass).filter((name) => widthOfName(name) === widest);
+  const there = seeders.length === 1 ? 'there is 1' : `there are ${seeders.length}`;
+  return `${names.join(', ')} needs ${widest} seeders and ${there}: add ${widest - seeders.length}`;
+}
+
+function widthOfName(name: string): number {
+  const storageClass = parseStorageClass(name);
+  return storageClass === undefined ? 0 : widthOf(storageClass);
+}
+
+function namesOf(seeders: readonly SeederStatus[]): string {
+  return seeders.map(({ name }) => name).join(', ');
+}
+
+function isWorking(seeder: SeederStatus): boolean {
+  return isThere(seeder) && seeder.condition !== 'closed';
+}
+
+function isThere({ state }: SeederStatus): boolean {
+  return state !== 'down' && state !== 'suspect' && state !== 'maintenance';
+}
