@@ -4,23 +4,14 @@
 import { dirname, join, normalize } from 'node:path';
 import { codeOf, filesBelow, read } from './source-files.mjs';
 
-/** Implementations of ports, and views into the Raft core, that live beside what they must keep step with. */
-const modulesForTests = [
-  'src/raft/core/invariants.ts',
-  'src/raft/core/memory-storage.ts',
-  'src/raft/core/observed-node.ts',
-  'src/raft/driver/log-store-memory.ts',
-  'src/storage/chunks/memory-chunk-store.ts',
-  'src/storage/kv/kv-memory.ts',
-  'src/storage/kv/core/ordered-map.ts',
-];
-/** The same for single names. */
+/** Exports that only tests use, and that live beside the code that they must match. */
 const namesForTests = [
   'src/observe/log.ts silentLog',
   'src/observe/metrics.ts noMetrics',
   'src/raft/core/describe.ts describeEntries',
   'src/raft/core/describe.ts describeProgress',
   'src/raft/core/describe.ts describeReady',
+  'src/raft/core/types.ts noLimit',
   'src/storage/kv/core/level-log.ts writeLog',
 ];
 /** The bundler puts the second in place of a package's (scripts/build/level-addon.mjs). Browsers run the third. */
@@ -34,7 +25,7 @@ export function checkUnused() {
   );
   return unusedIn(new Map(sources.map((path) => [path, read(path)])), {
     roots,
-    kept: [...modulesForTests, ...namesForTests, ...rootNames],
+    kept: [...namesForTests, ...rootNames],
   });
 }
 

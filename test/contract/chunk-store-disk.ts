@@ -9,7 +9,7 @@ import { openSegmentChunkStore, type SegmentChunkStore, type SegmentChunkStoreOp
 import { segmentsFolder } from '../../src/storage/chunks/segment-pool.ts';
 import type { FileHandle, FileIo } from '../../src/storage/file-io.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import type { Kv, OpenKv } from '../../src/storage/kv/kv.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryFileIo } from '../support/memory-file-io.ts';

@@ -1,6 +1,6 @@
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
 import { openLevelKv } from '../../src/storage/kv/kv-level.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { kvContract } from './kv.ts';
 

@@ -4,9 +4,9 @@
 import { assert } from '../../src/base/assert.ts';
 import { emptyBytes } from '../../src/base/bytes.ts';
 import { confChangeOf } from '../../src/raft/core/conf-change-codec.ts';
-import { checkPromise } from '../../src/raft/core/invariants.ts';
-import type { MemoryStorage } from '../../src/raft/core/memory-storage.ts';
-import { durableOf } from '../../src/raft/core/observed-node.ts';
+import { checkPromise } from '../doubles/raft/invariants.ts';
+import type { MemoryStorage } from '../doubles/raft/memory-storage.ts';
+import { durableOf } from '../doubles/raft/observed-node.ts';
 import type { RawNode } from '../../src/raft/core/raw-node.ts';
 import type { ConfState, Entry, HardState, Message, RaftId, ReadState, Snapshot } from '../../src/raft/core/types.ts';
 import { localAppendThread, localApplyThread } from '../../src/raft/core/types.ts';

@@ -2,10 +2,10 @@
 // A history is a number too: it is part of the state, since what was committed must stay even when nobody remembers it.
 
 import { assert } from '../../src/base/assert.ts';
-import { checkLeaderCompleteness, checkLogMatching, emptyHistory, holdsCommitted, mayStand, remember, wouldVoteFor } from '../../src/raft/core/invariants.ts';
-import type { History } from '../../src/raft/core/invariants.ts';
-import { lastPlaceOf } from '../../src/raft/core/observed-node.ts';
-import type { ObservedLog, ObservedNode } from '../../src/raft/core/observed-node.ts';
+import { checkLeaderCompleteness, checkLogMatching, emptyHistory, holdsCommitted, mayStand, remember, wouldVoteFor } from '../doubles/raft/invariants.ts';
+import type { History } from '../doubles/raft/invariants.ts';
+import { lastPlaceOf } from '../doubles/raft/observed-node.ts';
+import type { ObservedLog, ObservedNode } from '../doubles/raft/observed-node.ts';
 import { jointVote } from '../../src/raft/core/quorum.ts';
 import { startPlace } from './group.ts';
 import { writeHistory, writeLog } from './other-words.ts';

@@ -2,7 +2,7 @@
 // what happens to it makes another one (`act.ts`), so that every state can be left in many ways.
 
 import { emptyBytes } from '../../src/base/bytes.ts';
-import { MemoryStorage } from '../../src/raft/core/memory-storage.ts';
+import { MemoryStorage } from '../doubles/raft/memory-storage.ts';
 import { RawNode } from '../../src/raft/core/raw-node.ts';
 import type { ConfChangeV2, Message, RaftConfig, RaftId, Snapshot } from '../../src/raft/core/types.ts';
 import { noNode } from '../../src/raft/core/types.ts';

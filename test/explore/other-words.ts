@@ -1,7 +1,7 @@
 // What tells inputs, views, logs and histories apart; see `words.ts`.
 
-import type { History } from '../../src/raft/core/invariants.ts';
-import type { ObservedLog, ObservedNode } from '../../src/raft/core/observed-node.ts';
+import type { History } from '../doubles/raft/invariants.ts';
+import type { ObservedLog, ObservedNode } from '../doubles/raft/observed-node.ts';
 import type { Input } from './member.ts';
 import type { Words } from './words.ts';
 

@@ -1,7 +1,7 @@
 // The way to a broken property, told in the words of the conformance files: what happened to whom, what was sent, how it ended.
 
 import { describeChanges, describeEntry, describeMessage, describeRole } from '../../src/raft/core/describe.ts';
-import { observeNode } from '../../src/raft/core/observed-node.ts';
+import { observeNode } from '../doubles/raft/observed-node.ts';
 import type { Configuration } from './configuration.ts';
 import type { Event } from './explore.ts';
 import { startMembers } from './group.ts';

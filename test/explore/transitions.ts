@@ -1,9 +1,9 @@
 // What one member does with one input: computed once by the real core, then looked up. A group has thousands of times more states
 // than its members have, and this is what makes millions of them affordable.
 
-import { checkCursors, checkProgress } from '../../src/raft/core/invariants.ts';
-import { observeNode } from '../../src/raft/core/observed-node.ts';
-import type { ObservedNode } from '../../src/raft/core/observed-node.ts';
+import { checkCursors, checkProgress } from '../doubles/raft/invariants.ts';
+import { observeNode } from '../doubles/raft/observed-node.ts';
+import type { ObservedNode } from '../doubles/raft/observed-node.ts';
 import type { Message } from '../../src/raft/core/types.ts';
 import type { Configuration } from './configuration.ts';
 import { startPlace } from './group.ts';

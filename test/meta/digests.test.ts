@@ -6,7 +6,7 @@ import type { Sha256 } from '../../src/model/chunk.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
 import type { Kv } from '../../src/storage/kv/kv.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { MetaMachine } from '../../src/storage/meta/machine.ts';
 import { pinnedView } from '../../src/storage/meta/pinned-view.ts';
 import { partitionDigests } from '../../src/storage/meta/query-feed.ts';

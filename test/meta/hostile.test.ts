@@ -9,7 +9,7 @@ import type { ManifestEntry } from '../../src/model/manifest.ts';
 import type { Operation, SingleOperation } from '../../src/model/operation.ts';
 import type { DoneBefore } from '../../src/model/tree-lease.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { checkBatch } from '../../src/storage/meta/core/check.ts';
 import type { BatchCommand, CommandResult, SessionMark } from '../../src/storage/meta/core/command.ts';
 import { Draft } from '../../src/storage/meta/core/draft.ts';

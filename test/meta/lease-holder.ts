@@ -5,7 +5,7 @@ import { mustExist } from '../../src/base/assert.ts';
 import type { Ino, SessionId, WallMillis } from '../../src/base/ids.ts';
 import type { GroupedOperation, Operation, Outcome } from '../../src/model/operation.ts';
 import type { BatchCommand, CommandResult } from '../../src/storage/meta/core/command.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { audit } from './state-audit.ts';
 import { StateRows } from './state-rows.ts';
 import { openMachine, operationId, StateWorld } from './state-world.ts';

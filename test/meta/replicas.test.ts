@@ -6,7 +6,7 @@ import type { LogIndex, Term } from '../../src/base/ids.ts';
 import { seededRng } from '../../src/base/rng.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import type { KvEntry } from '../../src/storage/kv/kv.ts';
 import { firstBookmark } from '../../src/storage/meta/bookmark.ts';
 import { encodeCommand, encodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';

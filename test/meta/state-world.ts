@@ -9,7 +9,7 @@ import { contentIdOf, type ManifestEntry, pageBytes, toPages } from '../../src/m
 import type { BundledContent, FileContent, Operation, OperationId, Outcome } from '../../src/model/operation.ts';
 import { type ClassCode, classCode, defaultClass } from '../../src/model/storage-class.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import type { Command, CommandResult, SessionMark } from '../../src/storage/meta/core/command.ts';
 import { decodeEntry, encodeCommand, encodeEntry } from '../../src/storage/meta/core/codec/command-codec.ts';
 import { supportedLevel } from '../../src/storage/meta/core/levels.ts';

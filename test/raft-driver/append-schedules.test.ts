@@ -9,7 +9,7 @@ import type { LogIndex } from '../../src/base/ids.ts';
 import { makeMessage } from '../../src/raft/core/message.ts';
 import { localAppendThread, type Message } from '../../src/raft/core/types.ts';
 import { AppendThread } from '../../src/raft/driver/log/append-thread.ts';
-import { MemoryLogStore } from '../../src/raft/driver/log-store-memory.ts';
+import { MemoryLogStore } from '../doubles/raft/log-store-memory.ts';
 import type { LogChange } from '../../src/raft/driver/log/log-store.ts';
 import { changed, createdLog, lastOf, type LogModel, logStep, type LogStep, toChange } from '../contract/log-model.ts';
 import { creation } from '../contract/log-store.ts';

@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../src/base/errors.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { MemoryFileIo } from '../support/memory-file-io.ts';
 import { RaftCluster } from '../support/raft-cluster.ts';
 

@@ -10,7 +10,7 @@ import type { Entry } from '../../src/raft/core/types.ts';
 import { LevelLogStore } from '../../src/raft/driver/log/log-store-level.ts';
 import type { LogChange } from '../../src/raft/driver/log/log-store.ts';
 import type { Kv, KvWrite } from '../../src/storage/kv/kv.ts';
-import { memoryKv } from '../../src/storage/kv/kv-memory.ts';
+import { memoryKv } from '../doubles/storage/kv-memory.ts';
 import { assertHolds, changed, createdLog, type LogModel, logStep, toChange } from '../contract/log-model.ts';
 import { creation } from '../contract/log-store.ts';
 import { runs, sequence } from '../support/properties.ts';

@@ -1,6 +1,6 @@
 // One node of a script's group: its options, its storage, and the work that waits for its local threads.
 
-import { MemoryStorage } from '../../src/raft/core/memory-storage.ts';
+import { MemoryStorage } from '../doubles/raft/memory-storage.ts';
 import type { RawNode } from '../../src/raft/core/raw-node.ts';
 import type { Message, RaftConfig, Snapshot } from '../../src/raft/core/types.ts';
 import { noLimit } from '../../src/raft/core/types.ts';

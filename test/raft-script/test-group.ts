@@ -5,7 +5,7 @@ import { emptyBytes } from '../../src/base/bytes.ts';
 import { seededRng } from '../../src/base/rng.ts';
 import { encodeUtf8, decodeUtf8 } from '../../src/base/utf8.ts';
 import { confChangeOf } from '../../src/raft/core/conf-change-codec.ts';
-import { MemoryStorage } from '../../src/raft/core/memory-storage.ts';
+import { MemoryStorage } from '../doubles/raft/memory-storage.ts';
 import { RawNode } from '../../src/raft/core/raw-node.ts';
 import type { ConfState, Entry, Message, MessageType, RaftConfig, ReadState, Ready, Snapshot } from '../../src/raft/core/types.ts';
 import { localAppendThread, localApplyThread, noLimit, noNode } from '../../src/raft/core/types.ts';

@@ -3,7 +3,7 @@
 
 import { assert } from '../../src/base/assert.ts';
 import type { Rng } from '../../src/base/rng.ts';
-import { mapAscending, mapDelete, mapDescending, mapGet, mapPut, type OrderedMap } from '../../src/storage/kv/core/ordered-map.ts';
+import { mapAscending, mapDelete, mapDescending, mapGet, mapPut, type OrderedMap } from '../doubles/storage/ordered-map.ts';
 import type { KvDurability, KvEntry, KvPageLimit, KvRange, KvWrite } from '../../src/storage/kv/kv.ts';
 
 interface LooseBatch {

@@ -10,7 +10,7 @@ import { nodeFileIo } from '../../src/platform/node-file-io.ts';
 import { checkedOpen } from '../../src/storage/kv/check-level-files.ts';
 import { openGuardedKv } from '../../src/storage/kv/kv-guarded.ts';
 import { openLevelKv } from '../../src/storage/kv/kv-level.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import type { Kv, KvWrite } from '../../src/storage/kv/kv.ts';
 import { levelFiles, loseRotatedTail } from '../support/level-damage.ts';
 import { withTempFolder } from '../support/temp-folder.ts';

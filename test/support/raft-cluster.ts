@@ -11,7 +11,7 @@ import { RaftNode } from '../../src/raft/driver/raft-node.ts';
 import type { LogTail, RaftOptions, RaftTiming } from '../../src/raft/driver/raft-options.ts';
 import type { TrackerAddress } from '../../src/raft/driver/members/members.ts';
 import type { Kv, OpenKv } from '../../src/storage/kv/kv.ts';
-import { MemoryKvDisk } from '../../src/storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../doubles/storage/kv-memory.ts';
 import { AppendListFolders, type ListResult } from './append-list-machine.ts';
 import { ManualClock, settle } from './manual-clock.ts';
 import { MemoryFileIo } from './memory-file-io.ts';

@@ -13,7 +13,7 @@ import { Pace } from '../../src/roles/seeder/pace.ts';
 import { PartitionLedger } from '../../src/roles/seeder/partition-ledger.ts';
 import type { Trackers } from '../../src/roles/seeder/trackers.ts';
 import { Upkeep } from '../../src/roles/seeder/upkeep.ts';
-import { MemoryChunkStore } from '../../src/storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../doubles/storage/memory-chunk-store.ts';
 import { chunkNamed, clusterId, copies3, sha256 } from '../meta/state-world.ts';
 import type { FeedWorld } from './feed-world.ts';
 import { ManualClock } from './manual-clock.ts';

@@ -25,7 +25,7 @@ import { UnnamedChunks } from '../../src/roles/seeder/unnamed-chunks.ts';
 import { Coordinator } from '../../src/roles/seeder/coordinator.ts';
 import { LayoutView, shardToHold } from '../../src/roles/seeder/layout-view.ts';
 import type { ChunkStore, ChunkToStore, ShardOf } from '../../src/storage/chunks/chunk-store.ts';
-import { MemoryChunkStore } from '../../src/storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../doubles/storage/memory-chunk-store.ts';
 import { InProcessNetwork } from './in-process-send.ts';
 import { ManualClock } from './manual-clock.ts';
 

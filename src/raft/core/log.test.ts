@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { emptyBytes } from '../../base/bytes.ts';
 import { RaftLog } from './log.ts';
-import { MemoryStorage } from './memory-storage.ts';
+import { MemoryStorage } from '../../../test/doubles/raft/memory-storage.ts';
 import type { Entry, Snapshot } from './types.ts';
 import { noLimit } from './types.ts';
 import { Unstable } from './unstable.ts';

@@ -9,8 +9,8 @@ import { randomInt, seededRng } from '../../base/rng.ts';
 import type { Rng } from '../../base/rng.ts';
 import { TestGroup } from '../../../test/raft-script/test-group.ts';
 import type { GroupMember } from '../../../test/raft-script/test-group.ts';
-import { InvariantChecker } from './invariants.ts';
-import { observeNode } from './observed-node.ts';
+import { InvariantChecker } from '../../../test/doubles/raft/invariants.ts';
+import { observeNode } from '../../../test/doubles/raft/observed-node.ts';
 import type { ConfChangeSingle } from './types.ts';
 import { noLimit } from './types.ts';
 

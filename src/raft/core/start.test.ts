@@ -4,7 +4,7 @@ import { emptyBytes } from '../../base/bytes.ts';
 import { seededRng } from '../../base/rng.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import { StoredStateError } from './errors.ts';
-import { MemoryStorage } from './memory-storage.ts';
+import { MemoryStorage } from '../../../test/doubles/raft/memory-storage.ts';
 import { RawNode } from './raw-node.ts';
 import type { ConfState, Entry, HardState, RaftConfig } from './types.ts';
 import { noLimit } from './types.ts';

@@ -14,7 +14,7 @@ import { LogMemory } from '../../observe/log-memory.ts';
 import { noMetrics } from '../../observe/metrics.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
 import type { Send } from '../../protocol/send.ts';
-import { MemoryKvDisk } from '../../storage/kv/kv-memory.ts';
+import { MemoryKvDisk } from '../../../test/doubles/storage/kv-memory.ts';
 import { SeederIdentity } from './identity.ts';
 import { Seeder } from './seeder.ts';
 

@@ -8,7 +8,7 @@ import { mustExist } from '../../base/assert.ts';
 import { hour, KiB, limits } from '../../base/limits.ts';
 import { randomInt, seededRng, type Rng } from '../../base/rng.ts';
 import type { ChunkInfo, ChunkStore } from './chunk-store.ts';
-import { MemoryChunkStore } from './memory-chunk-store.ts';
+import { MemoryChunkStore } from '../../../test/doubles/storage/memory-chunk-store.ts';
 import type { SegmentChunkStore } from './segment-chunk-store.ts';
 
 const whole = { classCode: copies3, partition: 0, of: 1 } as const;

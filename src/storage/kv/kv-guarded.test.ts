@@ -5,7 +5,7 @@ import { toHex } from '../../base/bytes.ts';
 import { isOffshoreError } from '../../base/errors.ts';
 import { chainKey, chainRowsKept } from './core/batch-chain.ts';
 import { openGuardedKv, type GuardedKv } from './kv-guarded.ts';
-import { MemoryKvDisk } from './kv-memory.ts';
+import { MemoryKvDisk } from '../../../test/doubles/storage/kv-memory.ts';
 import type { Kv, KvPin, KvReader, KvWrite } from './kv.ts';
 
 const one = Uint8Array.of(1);

@@ -7,7 +7,7 @@ import { ManualClock, settle } from '../../../../test/support/manual-clock.ts';
 import { makeMessage, type MessageFields } from '../../core/message.ts';
 import { localAppendThread, type Entry, type Message } from '../../core/types.ts';
 import { AppendThread } from './append-thread.ts';
-import { MemoryLogStore } from '../log-store-memory.ts';
+import { MemoryLogStore } from '../../../../test/doubles/raft/log-store-memory.ts';
 import { logStart } from './log-start.ts';
 import type { LogChange } from './log-store.ts';
 

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../base/limits.ts';
 import type { LogIndex, Term } from '../../../base/ids.ts';
-import { memoryKv } from '../../../storage/kv/kv-memory.ts';
+import { memoryKv } from '../../../../test/doubles/storage/kv-memory.ts';
 import { AppendListMachine } from '../../../../test/support/append-list-machine.ts';
 import { ManualClock, settle } from '../../../../test/support/manual-clock.ts';
 import { makeMessage } from '../../core/message.ts';

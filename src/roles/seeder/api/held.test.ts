@@ -11,7 +11,7 @@ import { encodeJson } from '../../../protocol/json-body.ts';
 import { type HeldAnswer, heldAnswer } from '../../../protocol/seeder-api.ts';
 import type { Answer } from '../../../protocol/send.ts';
 import { fits } from '../../../protocol/schema/fits.ts';
-import { MemoryChunkStore } from '../../../storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { InProcessNetwork } from '../../../../test/support/in-process-send.ts';
 import { ManualClock, settle } from '../../../../test/support/manual-clock.ts';
 import { bodyOf, cluster, keyOf, never, sha256, toStore, type Body } from '../../../../test/support/seeder-world.ts';

@@ -8,7 +8,7 @@ import { randomInt, seededRng } from '../../../base/rng.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import { partitionOf } from '../../../model/chunk.ts';
 import { silentLog } from '../../../observe/log.ts';
-import { MemoryChunkStore } from '../../../storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { FeedWorld, type FeedWorldOptions } from '../../../../test/support/feed-world.ts';
 import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { MemoryFileIo } from '../../../../test/support/memory-file-io.ts';

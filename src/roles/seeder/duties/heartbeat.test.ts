@@ -8,7 +8,7 @@ import { limits } from '../../../base/limits.ts';
 import type { InventoryReport } from '../../../model/feed.ts';
 import { classCode } from '../../../model/storage-class.ts';
 import { type HeartbeatAnswer, type HeartbeatRequest, heartbeatRequest, type PartitionRef } from '../../../protocol/heartbeat-api.ts';
-import { MemoryChunkStore } from '../../../storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { bodyOf, cluster, codeOf, copies3, index, never, sha256, toStore } from '../../../../test/support/seeder-world.ts';
 import { Upkeep } from '../upkeep.ts';

@@ -6,7 +6,7 @@ import type { Incarnation, SeederId } from '../../../base/ids.ts';
 import type { Layout } from '../../../model/layout.ts';
 import { classCode } from '../../../model/storage-class.ts';
 import { silentLog } from '../../../observe/log.ts';
-import { MemoryChunkStore } from '../../../storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { bodyOf, cluster, codeOf, index, keyOf, layoutOf, never, sha256, toStore } from '../../../../test/support/seeder-world.ts';
 import { LayoutView } from '../layout-view.ts';

@@ -6,7 +6,7 @@ import type { JobId } from '../../../base/ids.ts';
 import { limits, second } from '../../../base/limits.ts';
 import { openLog, type LogRecord } from '../../../observe/log.ts';
 import { noMetrics } from '../../../observe/metrics.ts';
-import { MemoryChunkStore } from '../../../storage/chunks/memory-chunk-store.ts';
+import { MemoryChunkStore } from '../../../../test/doubles/storage/memory-chunk-store.ts';
 import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { MemoryFileIo } from '../../../../test/support/memory-file-io.ts';
 import { bodyOf, cluster, keyOf, never, sha256, toStore, type Body } from '../../../../test/support/seeder-world.ts';

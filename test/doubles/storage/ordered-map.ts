@@ -1,8 +1,8 @@
 // An immutable map from byte keys to byte values in key order: a treap whose priorities are hashes of the keys, so that its
 // shape depends on the contents alone. Every change returns a new root and shares the rest: a pinned view costs nothing.
 
-import { compareBytes } from '../../../base/bytes.ts';
-import { crc32c } from '../../../base/crc32c.ts';
+import { compareBytes } from '../../../src/base/bytes.ts';
+import { crc32c } from '../../../src/base/crc32c.ts';
 
 interface MapNode {
   readonly key: Uint8Array;

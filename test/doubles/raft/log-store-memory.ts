@@ -1,9 +1,9 @@
 // The log store without a disk, for tests and the simulator: what a write changed is "durable" as soon as it resolves.
 
-import { assert } from '../../base/assert.ts';
-import { LogBlocks } from './log/log-blocks.ts';
-import { BlockLogStore } from './log/log-store-blocks.ts';
-import { emptyHardState, logStart } from './log/log-start.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { LogBlocks } from '../../../src/raft/driver/log/log-blocks.ts';
+import { BlockLogStore } from '../../../src/raft/driver/log/log-store-blocks.ts';
+import { emptyHardState, logStart } from '../../../src/raft/driver/log/log-start.ts';
 
 export class MemoryLogStore extends BlockLogStore {
   #failNext: unknown;

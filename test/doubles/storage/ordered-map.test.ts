@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runs, sequence } from '../../../../test/support/properties.ts';
-import { compareBytes, toHex } from '../../../base/bytes.ts';
+import { runs, sequence } from '../../support/properties.ts';
+import { compareBytes, toHex } from '../../../src/base/bytes.ts';
 import { mapAscending, mapDelete, mapDescending, mapGet, mapPut, type OrderedMap } from './ordered-map.ts';
 
 const key = fc.uint8Array({ maxLength: 2, max: 7 });

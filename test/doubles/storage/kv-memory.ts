@@ -1,11 +1,11 @@
 // The key-value port in memory, for tests and the simulator. A MemoryKvDisk outlives its stores and can lose what was not
 // durable, the way LevelDB does: not the last writes, but any (src/storage/kv/DESIGN.md, L3).
 
-import { assert } from '../../base/assert.ts';
-import { OffshoreError } from '../../base/errors.ts';
-import type { Rng } from '../../base/rng.ts';
-import { mapAscending, mapDelete, mapDescending, mapGet, mapPut, type OrderedMap } from './core/ordered-map.ts';
-import type { Kv, KvDurability, KvEntry, KvPageLimit, KvPin, KvRange, KvReader, KvWrite, OpenKv } from './kv.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { OffshoreError } from '../../../src/base/errors.ts';
+import type { Rng } from '../../../src/base/rng.ts';
+import { mapAscending, mapDelete, mapDescending, mapGet, mapPut, type OrderedMap } from './ordered-map.ts';
+import type { Kv, KvDurability, KvEntry, KvPageLimit, KvPin, KvRange, KvReader, KvWrite, OpenKv } from '../../../src/storage/kv/kv.ts';
 
 /** A store on a disk of its own. */
 export function memoryKv(): Kv {

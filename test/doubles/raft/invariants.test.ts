@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { emptyBytes } from '../../base/bytes.ts';
+import { emptyBytes } from '../../../src/base/bytes.ts';
 import { checkPromise, InvariantChecker } from './invariants.ts';
-import { makeMessage } from './message.ts';
+import { makeMessage } from '../../../src/raft/core/message.ts';
 import type { ObservedNode } from './observed-node.ts';
-import type { Entry } from './types.ts';
+import type { Entry } from '../../../src/raft/core/types.ts';
 
 /** A follower in term 1 whose log, all of it durable, holds entries of these terms from index 1 on. */
 function node(id: number, terms: readonly number[], fields: Partial<ObservedNode> = {}): ObservedNode {

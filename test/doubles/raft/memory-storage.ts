@@ -1,11 +1,11 @@
 // Storage in memory, for tests and simulations: a snapshot's place, then entries without holes.
 // Never shares its arrays with a caller.
 
-import { assert } from '../../base/assert.ts';
-import { emptyBytes } from '../../base/bytes.ts';
-import { limitEntries } from './entries.ts';
-import { CompactedError, SnapshotOutOfDateError, UnavailableError } from './errors.ts';
-import type { ConfState, Entry, HardState, Snapshot, Storage } from './types.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { emptyBytes } from '../../../src/base/bytes.ts';
+import { limitEntries } from '../../../src/raft/core/entries.ts';
+import { CompactedError, SnapshotOutOfDateError, UnavailableError } from '../../../src/raft/core/errors.ts';
+import type { ConfState, Entry, HardState, Snapshot, Storage } from '../../../src/raft/core/types.ts';
 
 const emptyConfState: ConfState = { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 

@@ -1,23 +1,23 @@
 // The chunk store in memory, for tests and the simulator: the contract in its shortest form, and the model that the segment
 // store is compared with. Nothing in it survives the process.
 
-import { concatBytes } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
-import { OffshoreError } from '../../base/errors.ts';
-import type { ChunkId, ClusterId, LogIndex } from '../../base/ids.ts';
-import { limits } from '../../base/limits.ts';
-import { sliceOf, slicesOf, type ChunkKey, type Sha256 } from '../../model/chunk.ts';
-import type { FeedPage, InventoryReport } from '../../model/feed.ts';
-import { addToDigest, digestSalt, digestTerm, formatDigest, zeroDigest } from '../../model/inventory-digest.ts';
-import { isNamed } from './chunk-name.ts';
-import type { ChunkInfo, ChunkStore, ChunkToStore, DeletionReason, PartitionRef, QuarantineOrders, ScrubStep, ShardOf, StoreCondition, StoreSpace, StoreTally, WholeListing } from './chunk-store.ts';
-import { sameCrcs } from './chunk-tasks.ts';
-import { keyText } from './core/chunk-key-codec.ts';
-import { restamped, type Mark } from './core/mark.ts';
-import { changeWanted, nothingWanted, toWantedSums } from './core/wanted-table.ts';
-import type { PartitionOf } from './liveness.ts';
-import { blocksMatch } from './segment-reader.ts';
-import { fromClassCode, slotsOf } from '../../model/storage-class.ts';
+import { concatBytes } from '../../../src/base/bytes.ts';
+import type { Clock } from '../../../src/base/clock.ts';
+import { OffshoreError } from '../../../src/base/errors.ts';
+import type { ChunkId, ClusterId, LogIndex } from '../../../src/base/ids.ts';
+import { limits } from '../../../src/base/limits.ts';
+import { sliceOf, slicesOf, type ChunkKey, type Sha256 } from '../../../src/model/chunk.ts';
+import type { FeedPage, InventoryReport } from '../../../src/model/feed.ts';
+import { addToDigest, digestSalt, digestTerm, formatDigest, zeroDigest } from '../../../src/model/inventory-digest.ts';
+import { isNamed } from '../../../src/storage/chunks/chunk-name.ts';
+import type { ChunkInfo, ChunkStore, ChunkToStore, DeletionReason, PartitionRef, QuarantineOrders, ScrubStep, ShardOf, StoreCondition, StoreSpace, StoreTally, WholeListing } from '../../../src/storage/chunks/chunk-store.ts';
+import { sameCrcs } from '../../../src/storage/chunks/chunk-tasks.ts';
+import { keyText } from '../../../src/storage/chunks/core/chunk-key-codec.ts';
+import { restamped, type Mark } from '../../../src/storage/chunks/core/mark.ts';
+import { changeWanted, nothingWanted, toWantedSums } from '../../../src/storage/chunks/core/wanted-table.ts';
+import type { PartitionOf } from '../../../src/storage/chunks/liveness.ts';
+import { blocksMatch } from '../../../src/storage/chunks/segment-reader.ts';
+import { fromClassCode, slotsOf } from '../../../src/model/storage-class.ts';
 
 export interface MemoryChunkStoreOptions {
   readonly cluster: ClusterId;

@@ -2,14 +2,14 @@
 // Each is a function of its own, so that a search over states can ask them one by one; `InvariantChecker` asks all of them
 // along one run. They throw AssertionError with the name of the property that is broken.
 
-import { assert } from '../../base/assert.ts';
-import { equalBytes } from '../../base/bytes.ts';
-import type { LogPlace } from './log.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { equalBytes } from '../../../src/base/bytes.ts';
+import type { LogPlace } from '../../../src/raft/core/log.ts';
 import { entryAt, lastIndexOf, lastPlaceOf } from './observed-node.ts';
 import type { DurableState, ObservedLog, ObservedNode } from './observed-node.ts';
-import { allVoters, jointVote } from './quorum.ts';
-import type { Entry, Message, RaftId } from './types.ts';
-import { noNode } from './types.ts';
+import { allVoters, jointVote } from '../../../src/raft/core/quorum.ts';
+import type { Entry, Message, RaftId } from '../../../src/raft/core/types.ts';
+import { noNode } from '../../../src/raft/core/types.ts';
 
 export interface CommittedEntry {
   readonly entry: Entry;

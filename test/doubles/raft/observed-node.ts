@@ -1,11 +1,11 @@
 // What the safety properties look at in one node: its cursors, its log as it sees it, and what a crash would leave of both.
 // For tests; observes only.
 
-import type { LogPlace } from './log.ts';
-import type { VoterHalves } from './quorum.ts';
-import type { RawNode } from './raw-node.ts';
-import type { Entry, HardState, RaftId, Role, Storage } from './types.ts';
-import { noLimit } from './types.ts';
+import type { LogPlace } from '../../../src/raft/core/log.ts';
+import type { VoterHalves } from '../../../src/raft/core/quorum.ts';
+import type { RawNode } from '../../../src/raft/core/raw-node.ts';
+import type { Entry, HardState, RaftId, Role, Storage } from '../../../src/raft/core/types.ts';
+import { noLimit } from '../../../src/raft/core/types.ts';
 
 export interface ObservedLog {
   /** The place before the first entry. */
