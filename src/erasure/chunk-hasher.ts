@@ -1,4 +1,4 @@
-// Port: naming a chunk by its bytes. Implementations: platform/hash-pool and platform/hashing, which compute off the main thread.
+// Port: computes chunk ids. Implementations: platform/hash-pool and platform/hashing, which hash off the main thread.
 // Except in `nameOwned`, an implementation must not keep, change or detach the bytes: the caller sends them afterwards.
 
 import type { ChunkId } from '../base/ids.ts';
@@ -11,14 +11,20 @@ export interface HashedChunk {
 }
 
 export interface ChunkHasher {
-  /** Answers in any order; the caller bounds how many it asks for at once. */
+  /** Calls may resolve in any order. The caller limits their concurrency. */
   name(bytes: Uint8Array): Promise<ChunkId>;
-  /** Spares a copy where the caller has the only view of a buffer. That view may be detached; the returned one replaces it. `expected` only saves time. */
+  /**
+   * Avoids a copy when the caller has the only view of a buffer. That view may be detached; the returned view replaces
+   * it. `expected` is only an optimization.
+   */
   nameOwned?(bytes: Uint8Array, expected?: ChunkId): Promise<{ readonly chunk: ChunkId; readonly bytes: Uint8Array }>;
-  /** The checksums too, for a caller that stores the chunk; a third more work. `midstates` only save time, and may be wrong. */
+  /**
+   * Also computes the block checksums, for a caller that stores the chunk; a third more work. `midstates` are only an
+   * optimization, and may be wrong.
+   */
   hash(bytes: Uint8Array, midstates?: Uint8Array): Promise<HashedChunk>;
-  /** Of a chunk that was just hashed here. With them, its receiver can hash it in parallel (docs/decisions/0295). */
+  /** The midstates of a recently hashed chunk. They let its receiver hash it in parallel (docs/decisions/0295). */
   midstatesOf?(chunk: ChunkId): Uint8Array | undefined;
-  /** Only the checksums, which cost a fraction of the name. */
+  /** Computes only the block checksums, at a fraction of the cost of the chunk id. */
   checksums?(bytes: Uint8Array): Promise<Uint32Array>;
 }

@@ -1,4 +1,5 @@
-// Uploads from a browser: a link for uploads shows a form, and says of each file that it sends whether it is stored. Plain HTML, no script.
+// Browser uploads: an upload link serves a form, and reports for each file whether it was stored. Plain HTML without
+// scripts.
 
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { baseName, joinPath } from '../base/fs-path.ts';
@@ -18,16 +19,16 @@ import { mustBeOpen, ownTarget, publish, type Target, type UploadShare } from '.
 
 export interface FormDeps {
   readonly files: RemoteFiles;
-  /** Notes an error that the cluster is to blame for, and answers what a client may see of it. */
+  /** Logs an error that the cluster caused, and returns the version of it that a client may see. */
   readonly told: (error: unknown) => OffshoreError;
 }
 
-/** What became of one file of a form. */
+/** The result for one file of a form. */
 export type Sent =
   | { readonly name: string; readonly kind: 'stored'; readonly bytes: number; readonly contentId: string }
   | { readonly name: string; readonly kind: 'refused'; readonly error: OffshoreError };
 
-/** The form. Throws when the link allows nothing more. */
+/** Serves the form. Throws if the link accepts no more uploads. */
 export async function showForm(
   request: SharedRequest,
   share: UploadShare,
@@ -39,7 +40,7 @@ export async function showForm(
   return page(200, uploadPage({ takes: takenBy(share), sent: undefined }));
 }
 
-/** Stores the files of the form one after the other, each in one step: what came before a broken connection stays. */
+/** Stores the files of the form in order, each atomically. If the connection breaks, the completed files are kept. */
 export async function takeForm(
   request: SharedRequest,
   share: UploadShare,
@@ -97,13 +98,13 @@ async function store(
     const { bytes, contentId } = await publish(share, target, { stream: content }, files, signal);
     return { name: baseName(target.path), kind: 'stored', bytes, contentId };
   } catch (error) {
-    // Nobody is there any more, or the rest of the form makes no sense.
+    // The client has disconnected, or the rest of the form is malformed.
     if (signal.aborted || isOffshoreError(error, 'aborted') || isOffshoreError(error, 'bad-request')) throw error;
     return { name: fileName, kind: 'refused', error: toldToStranger(told(error)) };
   }
 }
 
-/** A link for one file has its name already, whatever the file is called where it comes from. */
+/** A single-file link fixes the file's name, so the name that the client sent is ignored. */
 function targetOf(share: UploadShare, fileName: string, before: readonly Sent[]): Target {
   if (share.kind === 'write') {
     if (before.length > 0) throw new OffshoreError('link-over', {}, { message: 'This link is for one file' });
@@ -130,15 +131,16 @@ function recordOf(sent: Sent): object {
   return { name: sent.name, error: { code: sent.error.code, message: sent.error.message } };
 }
 
-/** The form is at the link itself. */
+/** The form is served only at the root of the link. */
 function mustBePlaceOfForm({ place: { names } }: SharedRequest, share: UploadShare): void {
   if (share.kind === 'write') mustMean(share.path, names);
   else if (names.length > 0) throw new OffshoreError('not-found');
 }
 
 /**
- * Only the form that this gateway showed may send files: a page of another site could do it too, without seeing the answer. Browsers say where a request
- * comes from, and no page can change that; older ones, and all of them without TLS, say it by `Origin` alone. Other programs say nothing.
+ * Guards against cross-site request forgery: a page of another site could submit the form, even though it cannot read
+ * the response. Browsers report the source of a request in headers that a page cannot change. Older browsers, and all
+ * browsers without TLS, send only `Origin`. Other clients send neither header.
  */
 function mustBeOwnPage(header: Header): void {
   const site = header('sec-fetch-site');
@@ -163,9 +165,9 @@ function page(status: number, html: string): HttpReply {
 const pageHeaders = {
   [headerNames.contentType]: 'text/html; charset=utf-8',
   vary: 'accept',
-  // Without it browsers would send `Origin: null` with the form. Other sites still hear nothing of the link.
+  // Otherwise browsers would send `Origin: null` with the form. The link is still not disclosed to other sites.
   'referrer-policy': 'same-origin',
-  // No script runs, the form leads nowhere else, and no other page can lay itself over it.
+  // Forbids scripts, submitting the form to another site, and framing (clickjacking).
   'content-security-policy':
     "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
 };

@@ -1,4 +1,4 @@
-// A moment of the past as a URL names it: an index of the log, a time in ISO 8601 (UTC unless it has a zone), or the name of a snapshot.
+// Parses a point in time from a URL: a log index, an ISO 8601 time (UTC unless it has a zone), or a snapshot name.
 
 import type { WallMillis, LogIndex } from '../base/ids.ts';
 import type { When } from '../model/when.ts';

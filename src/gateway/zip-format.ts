@@ -7,7 +7,7 @@ import type { NodeInfo } from '../model/node-info.ts';
 export interface ZipEntry {
   readonly name: string;
   readonly node: Pick<NodeInfo, 'kind' | 'bytes' | 'mode' | 'mtimeMs'>;
-  /** Of its local header. */
+  /** The offset of the entry's local header. */
   readonly offset: number;
   crc: number;
 }
@@ -18,10 +18,10 @@ const most = 0xffff_ffff;
 const blockBytes = 0xffff;
 const blockHeadBytes = 5;
 const [utf8Flag, descriptorFlag, deflated] = [0x0800, 0x0008, 8];
-/** From 1601, where the times of NTFS begin, to 1970. */
+/** From the NTFS epoch (1601) to the Unix epoch. */
 const ntfsEpochMs = 11_644_473_600_000;
 
-/** From its local header to the end of its descriptor. */
+/** The length of an entry, from its local header to the end of its data descriptor. */
 export function entryBytes(entry: ZipEntry): number {
   return localHead(entry).length + packedBytes(entry) + descriptor(entry).length;
 }
@@ -51,7 +51,7 @@ export function localHead(entry: ZipEntry): Buffer {
   return Buffer.concat([head, name, extra]);
 }
 
-/** A part of a file that begins at `start`, with the headers of the blocks that begin in it. */
+/** Inserts deflate block headers into a part of a file that begins at offset `start`. */
 export function inBlocks(
   part: Uint8Array,
   { start, fileBytes }: { readonly start: number; readonly fileBytes: number },
@@ -138,7 +138,7 @@ function packedBytes({ node: { bytes } }: ZipEntry): number {
   return bytes + blockHeadBytes * Math.ceil(bytes / blockBytes);
 }
 
-/** Version, flags, method and time. Folders and empty files are stored, and need no descriptor. */
+/** Version, flags, method and time. Directories and empty files use the method "stored", and need no descriptor. */
 function commonFields({ node }: ZipEntry): readonly Field[] {
   const [flags, method] = node.bytes === 0 ? [utf8Flag, 0] : [utf8Flag | descriptorFlag, deflated];
   return [
@@ -149,7 +149,10 @@ function commonFields({ node }: ZipEntry): readonly Field[] {
   ];
 }
 
-/** The DOS time has no zone, so the time in UTC goes into an extra field: Info-ZIP's, and NTFS's where readers disagree about that one's sign. */
+/**
+ * The DOS time has no zone, so the UTC time goes into Info-ZIP's extra field. The NTFS field is added for times where
+ * readers disagree about the sign of Info-ZIP's.
+ */
 function exactTime(ms: number): Buffer {
   const seconds = Math.floor(ms / 1000);
   const unix =
@@ -160,7 +163,7 @@ function exactTime(ms: number): Buffer {
   return Buffer.concat([unix, fields([2, 0x000a], [2, 32], [4, 0], [2, 1], [2, 24]), ticks, ticks, ticks]);
 }
 
-/** Numbers of so many bytes each, the lowest byte first. */
+/** Encodes little-endian integers of the given widths. */
 function fields(...all: readonly Field[]): Buffer {
   const buffer = Buffer.alloc(all.reduce((sum, [bytes]) => sum + bytes, 0));
   let at = 0;

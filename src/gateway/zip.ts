@@ -1,5 +1,6 @@
-// Files and folders as one uncompressed zip. One walk gives its length, so that a browser shows how long it takes; then the bytes follow.
-// Symbolic links, and what the user may not read, are left out. Every refusal comes before the first byte.
+// Streams files and directories as one uncompressed zip. A first walk computes its length, so that a browser can show
+// progress. Symbolic links and entries that the user may not read are skipped. A request is rejected only before the
+// first byte is sent.
 
 import { crc32 } from 'node:zlib';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
@@ -19,7 +20,7 @@ interface Entry extends ZipEntry {
 
 interface Wanted {
   readonly folder: string;
-  /** The entries of the folder to include; none means all. */
+  /** The directory entries to include; empty means all. */
   readonly names: readonly string[];
   readonly title: string;
 }
@@ -27,7 +28,7 @@ interface Wanted {
 type Files = Pick<RemoteFiles, 'list' | 'open' | 'stat'>;
 type ZipRequest = Pick<HttpRequest, 'signal' | 'reserve' | 'read'>;
 
-/** Memory of an entry besides its name and path. */
+/** The memory that an entry uses, excluding its name and path. */
 const entryMemoryBytes = 200;
 const reserveStepBytes = 256 * KiB;
 
@@ -105,7 +106,10 @@ async function isReadable(files: Files, path: string, node: NodeInfo, signal: Ab
   return (await files.open(path, signal).catch(unlessClosed)) !== undefined;
 }
 
-/** Windows takes a backslash for a slash, and could be led out of its folder. The name that replaces it must not be another entry's. */
+/**
+ * Windows treats a backslash as a separator, which would allow path traversal on extraction. The replacement name must
+ * not collide with another entry.
+ */
 async function safeName(
   files: Files,
   { directory, name, renamed }: { readonly directory: string; readonly name: string; readonly renamed: Set<string> },
@@ -117,14 +121,14 @@ async function safeName(
     (Buffer.byteLength(tried) <= limits.nameBytesMax &&
       (await files.stat(joinPath(directory, tried), 'never', signal).catch(unlessClosed)) !== undefined);
   let tried = plain;
-  // Numbers begin above those already given, so that many such names take linear time.
+  // Start above the numbers already assigned, so that many such names take linear time.
   for (let number = renamed.size + 2; await isTaken(tried); number += 1)
     tried = plain.replace(/(?<=.)(\.[^.]*)?$/s, ` (${number})$1`);
   renamed.add(tried);
   return tried;
 }
 
-/** The length of the zip is already sent, so a file with another size can only fail the download. */
+/** The length of the zip has already been sent, so the download must fail if the file's size has changed. */
 async function openListed(files: Files, { path, node }: Entry, signal: AbortSignal): Promise<RemoteFile> {
   const file = await files.open(path, signal);
   if (file.node.ino !== node.ino || file.node.bytes !== node.bytes) throw new OffshoreError('changed');

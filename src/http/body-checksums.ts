@@ -16,7 +16,7 @@ interface Claim {
   readonly digest: Buffer;
 }
 
-/** By their names in lower case and without hyphens: the name in Node, and the length of a digest. */
+/** Keyed by lower-case name without hyphens. Each value is the name in Node and the digest length. */
 const algorithms = new Map<string, readonly [string, number]>([
   ['md5', ['md5', 16]],
   ['sha', ['sha1', 20]],

@@ -1,24 +1,26 @@
-// Whether a request is carried out, by the version that its sender knows (RFC 9110, section 13). The entity tag is the content id, so equal files
-// have equal tags wherever they are.
+// Evaluates conditional requests (RFC 9110, section 13). The entity tag is the content id, so identical files have the
+// same tag at any path.
 
 import { formatHttpDate, parseHttpDate } from './http-date.ts';
 
 export type Header = (name: string) => string | undefined;
 
-/** What a URL stands for now. */
+/** The current representation of a resource. */
 export interface Representation {
-  /** Quoted; undefined for what has none, such as a list. */
+  /** Quoted. Undefined for a resource without an entity tag, such as a listing. */
   readonly tag?: string;
-  /** When its bytes were made, as their owner says: what `Last-Modified` tells. */
+  /** The modification time, which the owner can set. Sent as `Last-Modified`. */
   readonly modifiedMs?: number;
-  /** When anything of it last changed here. Owners may turn back the other time, and not this one. */
+  /** The time of the last change to content or metadata. Unlike `modifiedMs`, the owner cannot set it back. */
   readonly changedMs?: number;
 }
 
-/** `unchanged`: answer 304; `failed`: answer 412 and do nothing. */
+/** `unchanged`: respond with 304. `failed`: respond with 412 and change nothing. */
 export type Judgement = 'go-on' | 'unchanged' | 'failed';
 
-/** In the order of section 13.2.2. `present` is undefined when there is nothing at the URL. */
+/**
+ * Evaluates the preconditions in the order of section 13.2.2. `present` is undefined if the resource does not exist.
+ */
 export function judge(
   header: Header,
   method: 'read' | 'write',
@@ -40,14 +42,14 @@ export function judge(
     : 'go-on';
 }
 
-/** `Last-Modified`: never later than the answer itself (section 8.8.2.1). */
+/** The value of `Last-Modified`, which must not be later than the response itself (section 8.8.2.1). */
 export function lastModified({ modifiedMs }: Representation, nowMs: number): string | undefined {
   return modifiedMs === undefined ? undefined : formatHttpDate(Math.min(modifiedMs, nowMs));
 }
 
 /**
- * Whether a range of the version that the sender knows is a range of this one (`If-Range`). A date never proves it: two versions may be of one second, and
- * owners set times as they like.
+ * Evaluates `If-Range`. A date never matches: two versions may fall in the same second, and owners can set any
+ * modification time.
  */
 export function isRangeOf(ifRange: string | undefined, { tag }: Representation): boolean {
   return ifRange === undefined || ifRange === tag;
@@ -56,12 +58,12 @@ export function isRangeOf(ifRange: string | undefined, { tag }: Representation):
 function names(list: string, present: Representation | undefined, comparison: 'strong' | 'weak'): boolean {
   if (present === undefined) return false;
   if (list.trim() === '*') return true;
-  // A tag may have a comma inside.
+  // A tag may contain a comma.
   const tags = list.match(/(?:W\/)?"[^"]*"/g) ?? [];
   return tags.some((tag) => (comparison === 'weak' ? tag.replace(/^W\//, '') : tag) === present.tag);
 }
 
-/** Undefined when there is nothing to compare: such a condition does not count. */
+/** Undefined if there is nothing to compare, in which case the condition is ignored. */
 function isUnmodified(
   since: string | undefined,
   present: Representation | undefined,
@@ -69,7 +71,7 @@ function isUnmodified(
 ): boolean | undefined {
   const sinceMs = since === undefined ? undefined : parseHttpDate(since, nowMs);
   if (sinceMs === undefined || present?.modifiedMs === undefined) return undefined;
-  // The very date that we told of it, or one after everything that happened to it.
+  // The date must be exactly the `Last-Modified` that we sent, or later than every change to the file.
   const told = Math.floor(Math.min(present.modifiedMs, nowMs) / 1000) * 1000;
   return told === sinceMs || Math.max(present.modifiedMs, present.changedMs ?? 0) < sinceMs + 1000;
 }

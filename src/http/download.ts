@@ -16,7 +16,7 @@ import { selectParts } from './core/ranges.ts';
 import type { HttpReply } from './reply.ts';
 import type { HttpRequest } from './request.ts';
 
-/** Pieces of a generated text are at least this long, except the last. */
+/** The minimum length of each piece of a generated text, except the last. */
 const listPieceChars = 16_384;
 
 export function download(
@@ -90,7 +90,7 @@ async function* inParts(
   yield frame.end;
 }
 
-/** The version of a file as conditional requests name it. */
+/** The validators of a file, for conditional requests. */
 export function representationOf({ contentId, version, mtimeMs, ctimeMs }: NodeInfo): Required<Representation> {
   return { tag: `"${contentId ?? version}"`, modifiedMs: mtimeMs, changedMs: ctimeMs };
 }

@@ -1,14 +1,14 @@
-// The files that a browser sends with a form (`multipart/form-data`, RFC 7578 and the HTML standard), one after the other as they arrive. What it holds
-// of them is one piece of the body. A form that ends too early throws: its last file is not whole.
+// A streaming parser for browser forms (`multipart/form-data`, RFC 7578 and the HTML standard). It buffers only one
+// piece of the body at a time. A truncated form throws, because its last file is incomplete.
 
 import { limits } from '../base/limits.ts';
 import { BodyRefusal } from './sent-body.ts';
 
 export interface FormPart {
   readonly name: string;
-  /** Of a file, as its sender calls it; empty where the person chose none, undefined for what is no file. */
+  /** The file name that the client sent. Empty if the user selected no file; undefined if the part is not a file. */
   readonly fileName: string | undefined;
-  /** Read it before the next part is asked for: what is left is passed over. */
+  /** Must be read before the next part is requested: unread bytes are skipped. */
   readonly content: AsyncIterable<Uint8Array>;
 }
 
@@ -26,7 +26,7 @@ export function readForm(
 }
 
 async function* partsOf(body: FormBody): AsyncGenerator<FormPart, void, undefined> {
-  // What comes before the first part means nothing.
+  // Skip the preamble.
   await body.passOver();
   while (!(await body.isOver())) {
     const head = await body.head();
@@ -36,7 +36,10 @@ async function* partsOf(body: FormBody): AsyncGenerator<FormPart, void, undefine
   }
 }
 
-/** Browsers write three characters in another way, and the rest, backslashes too, as it is ("multipart/form-data encoding algorithm"). */
+/**
+ * Browsers percent-encode three characters and leave all others unchanged, including backslashes ("multipart/form-data
+ * encoding algorithm").
+ */
 function fileNameIn(head: string): string | undefined {
   const [, name] = /^content-disposition: *form-data\b.*; *filename="([^"]*)"/im.exec(head) ?? [];
   return name?.replace(/%22/g, '"').replace(/%0D/gi, '\r').replace(/%0A/gi, '\n');
@@ -46,11 +49,11 @@ function refusal(message: string): BodyRefusal {
   return new BodyRefusal('bad-request', {}, { message });
 }
 
-/** Cuts a body at its boundaries. */
+/** Splits a body at its boundaries. */
 class FormBody {
   readonly #pieces: AsyncIterator<Uint8Array>;
   readonly #delimiter: Buffer;
-  /** A delimiter begins with the end of a line, which the first one does not have before it. */
+  /** A delimiter begins with CRLF. The first one lacks it, so the buffer starts with one. */
   #held: Buffer = Buffer.from('\r\n');
   #place: 'content' | 'behind a delimiter' = 'content';
 
@@ -59,7 +62,7 @@ class FormBody {
     this.#delimiter = Buffer.from(`\r\n--${boundary}`, 'latin1');
   }
 
-  /** Up to the next delimiter. Asked again in the middle, it goes on from there. */
+  /** Yields the bytes up to the next delimiter. A second call resumes where the first stopped. */
   async *content(): AsyncGenerator<Uint8Array, void, undefined> {
     while (this.#place === 'content') {
       const end = this.#held.indexOf(this.#delimiter);
@@ -78,13 +81,13 @@ class FormBody {
     for await (const _ of this.content());
   }
 
-  /** Behind a delimiter: whether it was the last one. */
+  /** Whether the delimiter just read was the closing delimiter. */
   async isOver(): Promise<boolean> {
     while (this.#held.length < 2) await this.#more();
     return this.#held.subarray(0, 2).toString('latin1') === '--';
   }
 
-  /** The lines before the content. */
+  /** Reads the headers of a part. */
   async head(): Promise<string> {
     for (;;) {
       const end = this.#held.indexOf('\r\n\r\n');
@@ -99,7 +102,7 @@ class FormBody {
     }
   }
 
-  /** Takes bytes from the front, and drops some behind them. */
+  /** Removes and returns the first `bytes` of the buffer, and discards the `dropped` bytes after them. */
   #take(bytes: number, dropped = 0): Buffer {
     const taken = this.#held.subarray(0, bytes);
     this.#held = this.#held.subarray(bytes + dropped);

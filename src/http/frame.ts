@@ -16,7 +16,10 @@ export interface Transport extends Pick<HttpRequest, 'method' | 'target' | 'head
   readonly status: number;
   readonly bytesIn: number;
   readonly bytesOut: number;
-  /** Resolves when the response has left the process. A second call, after the head has been sent, cuts the connection. */
+  /**
+   * Resolves when the response has left the process. A second call after the headers have been sent closes the
+   * connection.
+   */
   send(reply: HttpReply): Promise<void>;
 }
 
@@ -46,7 +49,7 @@ export class HttpFrame {
     const beganMs = this.#deps.clock.monotonicMs();
     const releases: (() => void)[] = [];
     let isOver = false;
-    // Work that the client has abandoned can still take something after the response has ended.
+    // Work that the client has abandoned can still acquire a resource after the response has ended.
     const exchange = this.#open(transport, service, (release) => void (isOver ? release() : releases.push(release)));
     try {
       await transport.send(completed(await service.answer(exchange), exchange, service));

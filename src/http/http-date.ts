@@ -1,4 +1,4 @@
-// Dates as HTTP writes them (RFC 9110, section 5.6.7): one form to send, and the two old ones that must still be read.
+// HTTP dates (RFC 9110, section 5.6.7): the preferred format, and the two obsolete formats that must still be accepted.
 
 import { withLastResult } from '../base/last-result.ts';
 
@@ -13,7 +13,7 @@ const forms = [
   new RegExp(String.raw`^[A-Z][a-z]{2} (?<month>[A-Z][a-z]{2}) (?<day>[ \d]\d) ${time} (?<year>\d{4})$`),
 ];
 
-/** Undefined for years that the form has no digits for. */
+/** Undefined if the year does not fit in four digits. */
 export function formatHttpDate(ms: number): string | undefined {
   return formatSecond(Math.floor(Math.trunc(ms) / 1000));
 }
@@ -24,7 +24,7 @@ const formatSecond = withLastResult((second: number) => {
   return year >= 0 && year <= 9999 ? date.toUTCString() : undefined;
 });
 
-/** Milliseconds since 1970; undefined for a text that is no date, which counts as no header. */
+/** Returns milliseconds since 1970, or undefined for an invalid date, which is treated as a missing header. */
 export function parseHttpDate(text: string, nowMs: number): number | undefined {
   const groups = forms.map((form) => form.exec(text)?.groups).find((found) => found !== undefined);
   if (groups === undefined) return undefined;
@@ -39,7 +39,7 @@ export function parseHttpDate(text: string, nowMs: number): number | undefined {
   return months.includes(month) ? at.getTime() : undefined;
 }
 
-/** Two digits mean the last such year that is not more than 50 years ahead. */
+/** A two-digit year means the latest matching year that is at most 50 years in the future. */
 function wholeYear(digits: number, nowMs: number): number {
   const latest = new Date(nowMs).getUTCFullYear() + 50;
   return latest - ((latest - digits) % 100);

@@ -1,4 +1,4 @@
-// How much memory a transfer holds. Any transfer may hold one step; more than that comes from its caller's share.
+// Limits the memory of a transfer. Every transfer may buffer one step; anything more is charged to the caller's share.
 
 import type { Release } from '../async/semaphore.ts';
 import type { ByteRange } from '../base/byte-range.ts';
@@ -55,7 +55,7 @@ export async function* pacedRead(
     } finally {
       release?.();
     }
-    // The range goes beyond the end of the file.
+    // The range extends beyond the end of the file.
     if (at === from) return;
   }
 }

@@ -2,7 +2,7 @@
 
 export interface HttpReply {
   readonly status: number;
-  /** Headers without a value are left out. */
+  /** Headers with an undefined value are omitted. */
   readonly headers?: Readonly<Record<string, string | undefined>>;
   readonly body?: string | AsyncIterable<Uint8Array> | Iterable<Uint8Array> | undefined;
 }

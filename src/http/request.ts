@@ -22,11 +22,11 @@ export interface HttpRequest {
   readonly origin: string;
   /** The prefix that a proxy has removed from the path, such as `/files`; else empty. Every path in a response starts with it. */
   readonly base: string;
-  /** Of the peer, which may be a proxy. */
+  /** The address of the peer, which may be a proxy. */
   readonly address: string;
-  /** When it arrived, in milliseconds since 1970. */
+  /** The arrival time, in milliseconds since 1970. */
   readonly atMs: number;
-  /** Can be read once; throws when it breaks off. The first read sends `100 Continue`. */
+  /** Can be read once, and throws if the upload is interrupted. The first read sends `100 Continue`. */
   readonly body: AsyncIterable<Uint8Array>;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;

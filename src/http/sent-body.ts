@@ -1,14 +1,14 @@
-// What the headers of an upload say about its body, where storing the body as the file would be wrong.
+// Rejects uploads whose headers show that the body is not the whole, unencoded file.
 
 import { OffshoreError } from '../base/errors.ts';
 import type { Header } from './conditions.ts';
 
-/** Its message is written for strangers and names nothing of the cluster. */
+/** Its message is safe to show to anonymous clients: it reveals nothing about the cluster. */
 export class BodyRefusal extends OffshoreError {}
 
 /**
- * Throws unless the body is the file itself, whole. A part cannot be put behind what an earlier try sent, as `curl -C` asks, because uploads that break off
- * leave nothing: what is at the path is another file, or an older version (RFC 9110, section 14.5).
+ * Throws unless the body is the whole, unencoded file. An upload cannot be resumed as `curl -C` requests, because an
+ * interrupted upload stores nothing: the path holds another file or an older version (RFC 9110, section 14.5).
  */
 export function mustSendFile(header: Header): void {
   const range = header('content-range');
@@ -26,10 +26,10 @@ export function mustSendFile(header: Header): void {
   if (codings.some((coding) => !plainCodings.has(coding.trim()))) throw new BodyRefusal('coding-unsupported');
 }
 
-/** Those that leave the bytes of a file as they are. */
+/** Codings that leave the bytes of a file unchanged. */
 const plainCodings = new Set(['', 'identity', 'chunked']);
 
-/** `bytes 0-99/100`, of a body of 100 bytes. */
+/** Whether the range covers the whole file, such as `bytes 0-99/100` with a body of 100 bytes. */
 function isWhole(range: string, length: string | undefined): boolean {
   const [, last, bytes] = /^bytes 0-(\d+)\/(\d+)$/i.exec(range) ?? [];
   return last !== undefined && bytes === length && Number(last) + 1 === Number(bytes);

@@ -1,4 +1,4 @@
-// What the frame and an interface (S3, WebDAV, the console, links) know of each other.
+// The contract between the frame and an interface (S3, WebDAV, the console, links).
 
 import type { FairPool } from '../async/fair-pool.ts';
 import type { HttpReply } from './reply.ts';
@@ -7,7 +7,7 @@ import type { HttpRequest } from './request.ts';
 export interface HttpService {
   /** For `Allow`, when a 405 response does not set it. */
   readonly methods: readonly string[];
-  /** The most memory that one request body takes while it arrives. */
+  /** The maximum memory that one request body uses while it is received. */
   readonly bodyBytesHeld: number;
   /** Authenticates the caller, calls `exchange.admit`, and does the work. */
   answer(exchange: HttpExchange): Promise<HttpReply>;
@@ -36,7 +36,7 @@ export interface Peer {
   readonly address: string;
   readonly protocol: 'tls' | 'http';
   readonly httpVersion: string;
-  /** The port of this server. */
+  /** The port on which this server accepted the connection. */
   readonly localPort: number;
   /** Exempts the connection from the limit on unauthenticated ones. */
   prove(): void;
@@ -47,7 +47,7 @@ export interface AccessLine {
   time: string;
   address: string;
   method: string;
-  /** The id that `share --list` shows; absent for a signed link, and for a wrong one. */
+  /** The id that `share --list` shows. Absent for a signed link and for an invalid link. */
   link?: string | undefined;
   user?: string | undefined;
   /** For a link, the path below it. For S3, it starts with the bucket. */

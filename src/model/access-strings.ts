@@ -1,5 +1,5 @@
-// The strings that people copy: the secret of a cluster, invitations, and keys (docs/formats.md, "Strings of access").
-// Each names the trackers and their certificate authority, so that its holder trusts no other machine.
+// The strings that users copy: the cluster secret, invitations and keys (docs/formats.md, "Strings of access").
+// Invitations and keys name the trackers and their certificate authority, so that their holder trusts no other machine.
 
 import { fromBase64Url, toBase64Url } from '../base/base64.ts';
 import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
@@ -25,7 +25,7 @@ export interface KeyPair {
   readonly secret: string;
 }
 
-/** All that a client needs to get into a closed cluster. */
+/** Everything that a client needs to connect and authenticate to a closed cluster. */
 export interface Credential extends KeyPair {
   readonly trackers: readonly string[];
   readonly authority: Authority;
@@ -35,13 +35,16 @@ export const keyIdForm = /^[A-Z2-7]{20}$/;
 
 export interface StringForm<Value> {
   format(value: Value): string;
-  /** Finds the string in a text such as a mail. Undefined if the text has none, or several different ones. */
+  /** Finds the string in a text such as an email. Undefined if the text contains none, or several different ones. */
   parse(given: string): Value | undefined;
   /** One entry for each occurrence of the prefix; undefined for a string that is incomplete or damaged. */
   parseAll(given: string): readonly (Value | undefined)[];
 }
 
-/** What mail programs insert into a long word: line breaks with quote marks, the soft breaks of quoted-printable, invisible break points. */
+/**
+ * Sequences that mail programs insert into a long word: line breaks with quote marks, quoted-printable soft breaks, and
+ * invisible break characters.
+ */
 const gap = String.raw`(?:=?\s[\s>|]*|[\u00ad\u200b]+)`;
 const piecesMax = 256;
 const occurrencesMax = 64;
@@ -99,7 +102,10 @@ function stringForm<Value>(prefix: string, shape: Shape<Value>): StringForm<Valu
   };
 }
 
-/** Joins words until they decode. The encoding is self-delimiting, so the text that follows is not taken for a part of it. */
+/**
+ * Joins words until they decode. The encoding is self-delimiting, so the text that follows is not mistaken for a part
+ * of the string.
+ */
 function readWrapped<Value>(rest: string, shape: Shape<Value>): Value | undefined {
   let digits = '';
   for (const piece of rest.split(new RegExp(gap), piecesMax)) {

@@ -1,18 +1,18 @@
-// The words of access: users, keys, their scopes, and the nodes that a cluster trusts (docs/security.md).
-// Data only. No type here holds a secret.
+// The types of access control: users, keys, their scopes, and the nodes that a cluster trusts (docs/security.md). Data
+// only. No type here holds a secret.
 
 import type { ClusterAge, Ino, LogIndex, WallMillis } from '../base/ids.ts';
 
-/** A closed cluster asks for keys, an open one does not. */
+/** A closed cluster requires authentication; an open cluster does not. */
 export type Access = 'open' | 'closed';
 
-/** How chunks travel: by TLS, or by HTTP on 127.0.0.1 with a ticket. */
+/** How chunks are transferred: over TLS, or over HTTP on 127.0.0.1 with a ticket. */
 export type ChunkTransport = 'tls' | 'local';
 
 export const nodeRoles = ['tracker', 'seeder', 'gateway', 's3'] as const;
 export type NodeRole = (typeof nodeRoles)[number];
 
-/** Gateways and S3 roles store nothing, and no other node sends to them: their addresses may be any. */
+/** Gateways and S3 roles store nothing, and no other node connects to them, so they may have any address. */
 export function isFront(role: string): boolean {
   return role === 'gateway' || role === 's3';
 }
@@ -27,32 +27,32 @@ export interface Scope {
   readonly rights: readonly Right[];
 }
 
-/** The credential of a request, as the log names it. `as`: root's key asks for the user with this uid. */
+/** The credential of a request, as recorded in the log. `as`: root's key acts on behalf of the user with this uid. */
 export type Asker =
   | { readonly kind: 'key'; readonly id: string; readonly as?: number }
   | { readonly kind: 'link'; readonly id: string }
   /**
-   * The S3 role, for the key `id`; that is empty for a request without a signature. `owner`: by the policy of the bucket. `upkeep`: the leader itself, as
-   * the owner of the bucket, or without a bucket as root.
+   * The S3 role, acting for the key `id`, which is empty for an unsigned request. `owner`: acts as the bucket's owner
+   * under the bucket policy. `upkeep`: the leader itself acts, as the bucket's owner or, without a bucket, as root.
    */
   | { readonly kind: 's3'; readonly id: string; readonly as: 'caller' | 'owner' | 'upkeep'; readonly bucket?: Ino };
 
-/** The user that a request acts for, and what narrows that user's rights. */
+/** The user that a request acts for, and the restrictions on that user's rights. */
 export interface Actor {
   readonly name: string;
   readonly uid: number;
   readonly gid: number;
-  /** All groups, `gid` among them. */
+  /** All groups, including `gid`. */
   readonly groups: readonly number[];
-  /** Empty: the key narrows nothing. */
+  /** Empty if the key is unrestricted. */
   readonly scopes: readonly Scope[];
-  /** A link narrows further. */
+  /** The further restriction that a link imposes. */
   readonly link?: Scope;
   /** When the link was created. */
   readonly linkMade?: LogIndex;
 }
 
-/** A moment by both clocks of a leader. Something ends as soon as either clock has reached its end. */
+/** A time on both of the leader's clocks. A deadline expires as soon as either clock reaches it. */
 export interface Moment {
   readonly age: ClusterAge;
   readonly wallMs: WallMillis;
@@ -66,7 +66,10 @@ export function later(now: Moment, ms: number): Moment {
   return { age: (now.age + ms) as ClusterAge, wallMs: (now.wallMs + ms) as WallMillis };
 }
 
-/** The certificate authority that secret number `number` makes. `key`: its compressed P-256 public key, 66 hex digits. */
+/**
+ * The certificate authority derived from secret number `number`. `key` is its compressed P-256 public key, 66 hex
+ * digits.
+ */
 export interface Authority {
   readonly number: number;
   readonly key: string;
@@ -77,7 +80,7 @@ export interface TrustedNode {
   readonly key: string;
   readonly role: NodeRole;
   readonly name: string;
-  /** Of its data folder; empty for a gateway. */
+  /** The incarnation of its data directory; empty for a gateway. */
   readonly incarnation: string;
   /** Empty when another node has taken its address. */
   readonly url: string;
@@ -85,7 +88,10 @@ export interface TrustedNode {
   readonly state: 'joined' | 'seated' | 'erased' | 'removed';
 }
 
-/** What nodes and clients judge their peers by. Of two, the one with the larger `changed` counts. */
+/**
+ * The data with which nodes and clients authenticate their peers. Of two copies, the one with the larger `changed`
+ * wins.
+ */
 export interface Trust {
   readonly changed: LogIndex;
   readonly access: Access;
@@ -98,7 +104,7 @@ export const rootUser = { name: 'root', uid: 0 } as const;
 export const nobody = { name: 'nobody', uid: 65_534 } as const;
 /** Members may restart and drain nodes, run jobs and change settings. */
 export const operators = { name: 'operators', gid: 19_999 } as const;
-/** Above the numbers that Linux gives out, so that no new user owns files that were stored with a local uid. */
+/** Above the uids that Linux allocates, so that no new user owns files that were stored with a local uid. */
 export const firstUid = 20_000;
 
 export const userNameForm = /^[a-z_][a-z0-9_-]{0,31}$/;
@@ -108,7 +114,7 @@ export function isLoopbackUrl(url: string): boolean {
   return /^http:\/\/127\.\d{1,3}\.\d{1,3}\.\d{1,3}:\d+$/.test(url);
 }
 
-/** Names a credential in sessions and changes. */
+/** Identifies a credential in sessions and changes. */
 export function askerName(asker: Asker): string {
   if (asker.kind === 'link') return `link-${asker.id}`;
   return asker.kind === 's3' && asker.id === '' ? `s3-${asker.as}-${asker.bucket ?? 0}` : asker.id;

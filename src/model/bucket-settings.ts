@@ -19,13 +19,13 @@ export function blocksPublic(bucket: Labelled, block: 'BlockPublicAcls' | 'Ignor
   return textIn(recordField(bucket, s3Attributes.bucket, 'publicBlock'), block)?.toLowerCase() === 'true';
 }
 
-/** Whether new files must be closed to users outside the bucket's group. */
+/** Whether new files must be inaccessible to users outside the bucket's group. */
 export function isPrivate(bucket: Labelled & { readonly mode: number }): boolean {
   const isPublic = (bucket.mode & 0o004) !== 0 || recordField(bucket, s3Attributes.bucket, 'open') === true;
   return !isPublic || blocksPublic(bucket, 'BlockPublicAcls');
 }
 
-/** The lock of an object that arrives now; undefined if the bucket has no default retention. */
+/** The lock for an object created at `nowMs`; undefined if the bucket has no default retention. */
 export function defaultLock(bucket: Labelled, nowMs: number): ObjectLock | undefined {
   const rule = childIn(childIn(recordField(bucket, s3Attributes.bucket, 'lock'), 'Rule'), 'DefaultRetention');
   const mode = textIn(rule, 'Mode');
@@ -34,7 +34,7 @@ export function defaultLock(bucket: Labelled, nowMs: number): ObjectLock | undef
   return isValid ? { mode, untilMs: Math.floor(nowMs + days * day), hold: 'NONE' } : undefined;
 }
 
-/** The first 12 digits of a version name. They fall as `count` grows, so that the newest version sorts first. */
+/** The first 12 digits of a version name. They decrease as `count` grows, so that the newest version sorts first. */
 export function versionStamp(count: number): string {
   return Math.max(0, 2 ** 48 - 1 - count)
     .toString(16)

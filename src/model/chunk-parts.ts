@@ -1,4 +1,4 @@
-// Parts of chunks: what is read of one that small files share, and what a new one is made of.
+// Byte ranges of chunks, used to read small files from a bundle and to build a new bundle.
 
 import type { ChunkId } from '../base/ids.ts';
 
@@ -7,10 +7,10 @@ export interface ChunkPart {
   readonly bytes: number;
 }
 
-/** Parts of one chunk, in the order in which they are wanted. */
+/** Parts of one chunk, in the requested order. */
 export interface PartedChunk {
   readonly chunk: ChunkId;
-  /** Its whole length. */
+  /** The length of the whole chunk. */
   readonly bytes: number;
   readonly parts: readonly ChunkPart[];
 }

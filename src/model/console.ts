@@ -1,12 +1,17 @@
-// Where the console keeps the pieces of uploads and its thumbnails, and the code that logs a browser in. Data only.
+// The paths where the console stores upload pieces and thumbnails, and the format of login codes. Data only.
 
 export const systemPath = '/.offshore';
-/** Like `/tmp`. An upload is a directory in it, and its pieces are files. */
+/** Shared by all users, like `/tmp`. Each upload is a subdirectory, and its pieces are files. */
 export const piecesPath = `${systemPath}/uploads`;
-/** `UID/CONTENT-ID` in it. `UID` is closed to other users; trackers let a reader of the picture open its thumbnail. */
+/**
+ * Thumbnails are stored as `UID/CONTENT-ID`. Other users cannot access `UID`, but trackers let any reader of a picture
+ * open its thumbnail.
+ */
 export const thumbnailsPath = `${systemPath}/thumbnails`;
 
-/** What stands behind `#`: a user's invitation, without the addresses that a browser has no use for. */
+/**
+ * The URL fragment of a login link: a user's invitation without the tracker addresses, which a browser does not need.
+ */
 export function toLoginCode({ name, token }: { readonly name: string; readonly token: string }): string {
   return `${name}.${token}`;
 }
@@ -21,7 +26,7 @@ export function findLoginCode(pasted: string): string | undefined {
   return /(?:^|#)([a-z_][a-z0-9_-]{0,31}\.[0-9a-f]{64})/.exec(pasted.replace(/[\s>]/g, ''))?.[1];
 }
 
-/** Files that Finder and Explorer put beside those of their users. */
+/** Metadata files that Finder and Explorer create next to their users' files. */
 export function isExtraFile(name: string): boolean {
   return /^(?:\._.*|\.DS_Store|\.Spotlight-V100|\.Trashes|\.fseventsd|\.TemporaryItems|Thumbs\.db|desktop\.ini)$/s.test(
     name,

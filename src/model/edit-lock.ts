@@ -1,5 +1,5 @@
-// Locks of programs that edit files by WebDAV. They last as long as was asked for, may cover a tree, and bind only the changes that ask to heed them.
-// Format level 4.
+// WebDAV edit locks. A lock lasts for the requested time, may cover a subtree, and blocks only changes that ask for a
+// lock check. Format level 4.
 
 import type { LockMode } from './lock.ts';
 
@@ -9,27 +9,33 @@ export interface EditLockWish {
   readonly mode: LockMode;
   readonly depth: 'itself' | 'tree';
   readonly lastsMs: number;
-  /** What the program says about its user. */
+  /** The client's description of the lock's owner. */
   readonly note: string;
 }
 
 export type EditLockStep =
-  /** Takes a lock, or renews it. */
+  /** Acquires or renews a lock. */
   | ({ readonly kind: 'take' } & EditLockWish)
   | { readonly kind: 'drop'; readonly token: string }
-  /** Ends all locks on the path; for the owner of the file. */
+  /** Removes all locks on the path. Intended for the file's owner. */
   | { readonly kind: 'break' }
-  /** Refused with `locked` unless the user has one of these tokens for each lock in the way. `name`: the name comes or goes, so a lock on its directory counts too. */
+  /**
+   * Checks the locks: fails with `locked` unless the user has one of these tokens for each conflicting lock. `name`:
+   * the name is created or removed, so a lock on its directory applies too.
+   */
   | { readonly kind: 'heed'; readonly change: 'node' | 'name'; readonly tokens: readonly string[] };
 
-/** One that has ended, with `leftMs` 0, counts again for its holder while no other client has locked or changed the file. */
+/**
+ * An expired lock (`leftMs` is 0) remains usable by its holder as long as no other client has locked or changed the
+ * file.
+ */
 export interface EditLock extends EditLockWish {
   readonly path: string;
   readonly user: string;
   readonly leftMs: number;
 }
 
-/** From the root down to the directory that the path is in. */
+/** The ancestors of a path, from the root down to its parent. */
 export function pathsAbove(path: string): readonly string[] {
   const names = path.split('/').slice(1, -1);
   return path === '/' ? [] : ['/', ...names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)];

@@ -1,10 +1,11 @@
-// How the parts of a multipart upload are cut into chunks. The content id of the object depends on it, so a restore cuts the same way.
+// How the parts of a multipart upload are split into chunks. The object's content id depends on it, so a restore splits
+// them the same way.
 
 import { KiB, limits, MiB } from '../base/limits.ts';
 
 /**
- * All chunks of a file but the last have one length. So a part is cut into equal chunks where that is possible: equal parts then join without a copy,
- * although they arrive at different processes.
+ * All chunks of a file except the last have the same length. A part is therefore split into equal chunks where
+ * possible, so that equal parts can be joined without a copy even if different processes received them.
  */
 export function chunkBytesOfPart(bytes: number): number {
   const usual = limits.chunkBytesDefault;

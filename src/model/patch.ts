@@ -53,7 +53,7 @@ export function patchBetween({ before, after }: Readonly<Record<'before' | 'afte
   return steps;
 }
 
-/** Behind its end, `older` counts as zeros. */
+/** `older` is treated as zeros beyond its end. */
 function differsInBlock(older: DataView, newer: DataView, start: number): boolean {
   const olderBytes = older.byteLength;
   const end = Math.min(start + limits.journalBlockBytes, newer.byteLength);

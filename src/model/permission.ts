@@ -1,5 +1,6 @@
-// What owner, group and mode allow a user, as POSIX says (path_resolution(7), inode(7)). Trackers judge every change and read by these functions, and a
-// mount that answers from its own memory asks them too. Scopes and paths are the trackers' matter (`storage/meta/core/access/may.ts`).
+// POSIX permission checks by owner, group and mode (path_resolution(7), inode(7)). Trackers authorize every change and
+// read with these functions, and so does a mount that serves requests from its own memory. Only trackers check scopes
+// and paths (`storage/meta/core/access/may.ts`).
 
 import { limits } from '../base/limits.ts';
 import { type Actor, operators } from './access.ts';
@@ -23,7 +24,7 @@ const setGidBit = 0o2000;
 const stickyBit = 0o1000;
 const groupRunBit = 0o010;
 
-/** Root may do anything. For other users exactly one class of the mode counts: owner, else group, else others. */
+/** Root may do anything. For other users, exactly one class of the mode applies: owner, else group, else others. */
 export function permits(user: User, node: Owned, need: Need): boolean {
   if (user.uid === 0) return true;
   const shift = node.uid === user.uid ? 6 : user.groups.includes(node.gid) ? 3 : 0;
@@ -34,12 +35,15 @@ export function owns(user: User, node: Pick<Owned, 'uid'>): boolean {
   return user.uid === 0 || node.uid === user.uid;
 }
 
-/** In a directory with the sticky bit only the owner of a node, or of the directory, takes the node's name away. */
+/** In a directory with the sticky bit, only the owner of a node or of the directory may unlink or rename the node. */
 export function passesSticky(user: User, directory: Owned, node: Owned): boolean {
   return (directory.mode & stickyBit) === 0 || owns(user, directory) || owns(user, node);
 }
 
-/** chmod(2), chown(2) and utimensat(2). A user who may write may also set the time to now, and take a file's set-id bits away as a write does. */
+/**
+ * The rules of chmod(2), chown(2) and utimensat(2). A user with write permission may also set the time to the current
+ * time, and clear a file's set-id bits as a write does.
+ */
 export function mayChange(user: User, node: Owned, change: AttributeChange, nowMs: number): boolean {
   if (user.uid === 0) return true;
   const { mode, uid = node.uid, gid = node.gid, mtimeMs = nowMs } = change;
@@ -51,36 +55,44 @@ export function mayChange(user: User, node: Owned, change: AttributeChange, nowM
   return change.uid === undefined && change.gid === undefined && keepsMode && isNow && permits(user, node, 'w');
 }
 
-/** Like Linux with `fs.protected_hardlinks`: a user pins no file that this user cannot use. */
+/**
+ * Like Linux with `fs.protected_hardlinks`: a user cannot pin another user's file without read and write access to it.
+ */
 export function mayLink(user: User, node: Owned): boolean {
   return (
     owns(user, node) || (node.kind === 'file' && node.mode === withoutSetIds(node.mode) && permits(user, node, 'rw'))
   );
 }
 
-/** After a change by a user who may not keep them. Without the right to run, the set-gid bit of a file stands for something else, and stays. */
+/**
+ * The mode after a change by a user who may not keep the set-id bits. Without group execute permission, a file's
+ * set-gid bit has another meaning and is kept.
+ */
 export function withoutSetIds(mode: number): number {
   return mode & ~setUidBit & ((mode & groupRunBit) === 0 ? ~0 : ~setGidBit);
 }
 
-/** A user cannot make a program run as a group that this user is not in. */
+/** Clears the set-gid bit unless the user is root or a member of the group. */
 export function modeGiven(user: User, mode: number, gid: number): number {
   return user.uid === 0 || user.groups.includes(gid) ? mode : mode & ~setGidBit;
 }
 
-/** The mode without the bits by which it would give other users more than `before` does. */
+/** Clears the bits of `mode` that would grant other users more than `before` does. */
 export function withoutWidening(mode: number, before: number): number {
   return (mode & (before | stickyBit | 0o700)) | (before & stickyBit);
 }
 
-/** Whether other users may get rights from the change. */
+/** Whether the change could grant rights to other users. */
 export function widensAccess(before: Owned, after: Pick<Owned, 'mode' | 'uid' | 'gid'>): boolean {
   return (
     after.uid !== before.uid || after.gid !== before.gid || after.mode !== withoutWidening(after.mode, before.mode)
   );
 }
 
-/** Like Linux with `fs.protected_symlinks`, which binds root too: in a directory such as /tmp, anyone could have planted the link. */
+/**
+ * Like Linux with `fs.protected_symlinks`, which applies to root too: in a directory such as /tmp, anyone could have
+ * planted the link.
+ */
 export function mayFollow(
   uid: number,
   { directory, link }: { readonly directory: Owned; readonly link: Owned },
@@ -89,13 +101,16 @@ export function mayFollow(
   return !isPublic || link.uid === uid || link.uid === directory.uid;
 }
 
-/** The mode of a node whose creator gave none: a group-writable set-gid directory passes its group's rights on. */
+/**
+ * The mode of a node created without an explicit mode: it inherits the group permissions of a group-writable set-gid
+ * directory.
+ */
 export function inheritedMode(node: Pick<Owned, 'kind' | 'mode'>, directoryMode: number): number {
   const isShared = (directoryMode & (setGidBit | 0o020)) === (setGidBit | 0o020);
   return isShared ? node.mode | (directoryMode & (node.kind === 'directory' ? 0o070 : 0o060)) : node.mode;
 }
 
-/** Root, with a key that narrows nothing. */
+/** Whether the actor is root with an unrestricted key. */
 export function isAlmighty({ uid, scopes, link }: Actor): boolean {
   return uid === 0 && scopes.length === 0 && link === undefined;
 }

@@ -1,5 +1,5 @@
-// One number of 8 bytes over all reports that a leader has of a seeder. Both sides keep it, and when the two differ the leader lacks a report, or has an
-// old one. It guards against loss, not against anybody: reports prove nothing by it.
+// An 8-byte checksum over all of a seeder's reports. The seeder and the leader each maintain it; if the two differ, the
+// leader is missing a report or has a stale one. It detects loss, not tampering.
 
 import type { InventoryReport } from './feed.ts';
 
@@ -7,7 +7,7 @@ export class ReportSum {
   #high = 0;
   #low = 0;
 
-  /** Puts a report in; one that is in goes out. */
+  /** Adds a report, or removes it if it is already included. */
   toggle(report: InventoryReport): void {
     const { classCode, partition, of, index, count, digest, others, deletionsPending, wanted } = report;
     const named = [classCode, partition, of].join('/');
@@ -23,7 +23,7 @@ export class ReportSum {
   }
 }
 
-/** Not a CRC: those of equal changes in two reports would cancel each other out. */
+/** Not a CRC, which is linear: identical changes in two reports would cancel out. */
 function mixed(text: string, seed: number): number {
   let hash = seed;
   for (let at = 0; at < text.length; at += 1) {

@@ -1,5 +1,5 @@
-// How buckets and objects lie in the tree (docs/s3.md): the names and extended attributes that trackers, the S3 role and the shell agree on.
-// Data only.
+// How buckets and objects map to the tree (docs/s3.md): the names and extended attributes that trackers, the S3 role
+// and the shell agree on. Data only.
 
 import type { ExtendedAttribute } from './extended-attribute.ts';
 import { textFromBase64, toBase64 } from '../base/base64.ts';
@@ -8,26 +8,26 @@ import { encodeUtf8 } from '../base/utf8.ts';
 export const bucketsName = 's3';
 export const bucketsPath = `/${bucketsName}`;
 
-/** Names that begin so are never keys. */
+/** Names with this prefix are never object keys. */
 export const reservedPrefix = '.s3~';
 
 export const reserved = {
   /** In the directory `a`: the object `a`. In the tree of versions: the directory with the older versions of `a`. */
   self: '.s3~self',
-  /** Stands for the empty segment of `a//b`. */
+  /** Represents the empty segment of `a//b`. */
   empty: '.s3~empty',
   versions: '.s3~versions',
   uploads: '.s3~uploads',
 } as const;
 
 export const s3Attributes = {
-  /** Of an object, a part or an upload: JSON. */
+  /** JSON, on an object, a part or an upload. */
   object: 'offshore.s3',
-  /** Of a bucket: JSON. Only its owner changes it. */
+  /** JSON, on a bucket. Only the bucket's owner may change it. */
   bucket: 'offshore.bucket',
-  /** Of a directory that S3 made on the way to a key. */
+  /** Marks a directory that S3 created implicitly as a parent of a key. */
   implied: 'offshore.implied',
-  /** Of a locked object, of a bucket with object lock, and of `/s3` once it has held such a bucket. */
+  /** Set on a locked object, on a bucket with object lock, and on `/s3` once it has held such a bucket. */
   lock: 'offshore.lock',
 } as const;
 
@@ -48,10 +48,10 @@ export interface Checksum {
 
 export type Pairs = readonly (readonly [string, string])[];
 
-/** An element with its text, or with the elements in it. */
+/** An XML element with either text or child elements. */
 export type Xml = readonly [name: string, content: string | readonly Xml[]];
 
-/** What the writer of an object said about it. It stays when a program changes the file. */
+/** The metadata that the object's writer supplied. It is preserved when a program changes the file. */
 export interface ObjectLabels {
   /** Content type and the like, and `x-amz-meta-*`; names in lower case. */
   readonly headers?: Pairs | undefined;
@@ -59,26 +59,26 @@ export interface ObjectLabels {
   readonly acl?: CannedAcl | undefined;
 }
 
-/** The fields beside the labels count only while the file has the content that `content` names. */
+/** The fields other than the labels are valid only while the file has the content that `content` identifies. */
 export interface ObjectRecord extends ObjectLabels {
   readonly content?: string | undefined;
   /** Without quotes. */
   readonly etag?: string | undefined;
   readonly checksum?: Checksum | undefined;
-  /** Runs of parts: their length, and how many have it. */
+  /** Run-length encoded part sizes: pairs of length and count. */
   readonly parts?: readonly (readonly [number, number])[] | undefined;
   readonly partChecksums?: readonly string[] | undefined;
-  /** The multipart upload, or the SDK's request, that wrote it: a repeat of that gets the same answer. */
+  /** The multipart upload or SDK request that wrote the object, so that a retry gets the same response. */
   readonly writer?: string | undefined;
-  /** Its name among the versions of its key. */
+  /** The object's version name. */
   readonly version?: string | undefined;
-  /** Of a key that ends with a slash: its bytes in base64, and when they were written. */
+  /** For a key that ends with a slash: its content in base64, and the time it was written. */
   readonly body?: string | undefined;
   readonly writtenMs?: number | undefined;
-  /** Of an open upload: the key, and the lock of the object to be. */
+  /** For an upload in progress: the key and the lock of the future object. */
   readonly key?: string | undefined;
   readonly lock?: string | undefined;
-  /** Of an open upload: the `If-Match` and `If-None-Match` that it was created with. */
+  /** For an upload in progress: the `If-Match` and `If-None-Match` that it was created with. */
   readonly conditions?: Pairs | undefined;
 }
 
@@ -90,7 +90,7 @@ export function toStoredRecord(record: ObjectRecord): object {
     : { ...record, checksum: undefined, otherChecksum: checksum };
 }
 
-/** The class is only a label. The folder's storage policy decides how the bytes are stored. */
+/** The class is only a label. The directory's storage policy decides how the bytes are stored. */
 export function storageClassOf({ headers = [] }: ObjectLabels): string {
   return headers.find(([name]) => name === 'x-amz-storage-class')?.[1] ?? 'STANDARD';
 }
@@ -99,10 +99,10 @@ export interface BucketRecord {
   readonly createdMs?: number | undefined;
   readonly region?: string | undefined;
   readonly acl?: CannedAcl | undefined;
-  /** Requests without a signature are the user `nobody` here. */
+  /** Unsigned requests to this bucket act as the user `nobody`. */
   readonly open?: true | undefined;
   readonly etag?: 'fast' | undefined;
-  /** `since`: files of this entry of the log and earlier ones have the version id `null`. */
+  /** `since`: files written at or before this log index have the version id `null`. */
   readonly versioning?: { readonly status: 'Enabled' | 'Suspended'; readonly since: number } | undefined;
   readonly policy?: string | undefined;
   /** The users that the policy names, or `*`. Trackers let them act as the bucket's owner in it. */
@@ -132,7 +132,7 @@ export function attributeText({ extended }: Labelled, name: string): string | un
   return value === undefined ? undefined : textFromBase64(value);
 }
 
-/** Undefined also for a value that is no JSON. */
+/** Undefined if the attribute is missing or is not valid JSON. */
 export function attributeJson(node: Labelled, name: string): unknown {
   const text = attributeText(node, name);
   try {
@@ -171,12 +171,12 @@ export function isLocked(lock: ObjectLock, nowMs: number): boolean {
   return lock.hold === 'ON' || isRetained(lock, nowMs);
 }
 
-/** Whether the second lock ends earlier, or is of another mode, while the first one holds. */
+/** Whether `after` expires earlier or has another mode, while the retention of `before` is still in effect. */
 export function isWeakened(before: ObjectLock, after: ObjectLock, nowMs: number): boolean {
   return isRetained(before, nowMs) && (after.mode !== before.mode || after.untilMs < before.untilMs);
 }
 
-/** S3's rules. */
+/** Applies S3's bucket naming rules. */
 export function isBucketName(name: string): boolean {
   return /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/.test(name) && !/\.\.|\.-|-\.|^\d+\.\d+\.\d+\.\d+$/.test(name);
 }

@@ -1,4 +1,4 @@
-// A version of a large file as the holder of a lease has it before the trackers do.
+// A version of a large file that a lease holder has stored but not yet committed to the trackers.
 
 import type { ManifestEntry } from './manifest.ts';
 import type { FileContent } from './operation.ts';
@@ -9,13 +9,13 @@ export interface KnownManifest {
   readonly chunkBytes: number;
   readonly storageClass: string;
   readonly entries: readonly ManifestEntry[];
-  /** When the file last had this class for certain, on the wall clock. */
+  /** The wall-clock time at which the file was last known to have this storage class. */
   readonly knownMs: number;
 }
 
 export type StoredContent = Extract<FileContent, { kind: 'chunked' }>;
 
-/** A version whose chunks are durable, and that no name leads to yet. */
+/** A version whose chunks are durable, but that no path refers to yet. */
 export interface StoredVersion {
   readonly content: StoredContent;
   readonly manifest: KnownManifest;

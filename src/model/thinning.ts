@@ -1,8 +1,9 @@
-// How versions are thinned as they age: from a certain age on only those stay that were there at a mark, and marks lie evenly apart.
+// Thinning of old versions: beyond a given age, only versions that were current at one of a series of evenly spaced
+// marks are kept.
 
 import { parseStoredMillis } from '../base/units.ts';
 
-/** Versions replaced longer ago than `afterMs` stay when they were there at a multiple of `everyMs`. */
+/** A version replaced more than `afterMs` ago is kept only if it was current at a multiple of `everyMs`. */
 export interface ThinningStep {
   readonly afterMs: number;
   readonly everyMs: number;
@@ -12,8 +13,8 @@ export const noThinning = 'off';
 const stepsMax = 8;
 
 /**
- * `10m/1m,1h/1h`: after ten minutes one a minute, after an hour one an hour. `off` has no steps. Undefined for anything else: ages and distances have to
- * grow, and no step may begin before its first mark can have passed.
+ * `10m/1m,1h/1h` keeps one version a minute after ten minutes, and one an hour after an hour. `off` has no steps.
+ * Returns undefined for invalid text: ages and intervals must increase, and a step's interval must not exceed its age.
  */
 export function parseThinning(text: string): readonly ThinningStep[] | undefined {
   if (text === noThinning) return [];

@@ -1,19 +1,26 @@
-// A lease on a tree: one client changes the directory and all below it alone, and tells the trackers later, in order. When another client looks there, the
-// trackers recall the lease and wait until it is given back.
+// A lease on a tree: one client has exclusive access to a directory and its subtree, and flushes its changes to the
+// trackers later, in order. When another client accesses the subtree, the trackers recall the lease and wait until it
+// is released.
 
 import type { Ino, LogIndex, WallMillis } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
 
-/** Numbers of inodes that come with a lease, for what its holder makes. Part of format level 3. */
+/** How many inode numbers a lease reserves for the nodes that its holder creates. Part of format level 3. */
 export const leasedInos = 65_536;
 
-/** When an operation of a group was done, which others learn of later; and the number that its holder gave to the node that it made. */
+/**
+ * The time at which the lease holder performed an operation of a group, and the inode number that it assigned to the
+ * new node.
+ */
 export interface DoneBefore {
   readonly wallMs: WallMillis;
   readonly ino?: Ino;
 }
 
-/** As its holder asks about it. `recalled`: another client waits. `gone`: it was given back, or is over. */
+/**
+ * The state as reported to the holder. `recalled`: another client is waiting. `gone`: the lease was released or has
+ * expired.
+ */
 export type LeaseState = 'held' | 'recalled' | 'gone';
 
 /** The version of a file that the records of its journal stream change. */
@@ -28,11 +35,11 @@ export interface WitnessedStream {
   readonly top: Ino;
   /** Zero for the stream of the holder's next group. */
   readonly file: Ino;
-  /** The entry with its first record. */
+  /** The log entry that holds its first record. */
   readonly opened: LogIndex;
 }
 
-/** The longest file with chunks of this size that can have a stream. */
+/** The maximum size of a file with this chunk size that can have a journal stream. */
 export function journalFileBytesMax(chunkBytes: number): number {
   return limits.journalFilePagesMax * limits.pageEntriesMax * chunkBytes;
 }

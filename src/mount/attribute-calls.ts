@@ -1,5 +1,5 @@
-// Requests that change attributes: modes, owners, times, and the extended ones. What the namespace has no field for is kept beside it
-// (`core/posix-facts.ts`), in the same step.
+// FUSE requests that change modes, owners, times and extended attributes. Metadata that the namespace has no field for
+// is stored in an extended attribute (`core/posix-facts.ts`) in the same step.
 
 import { fromBase64, toBase64 } from '../base/base64.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
@@ -25,7 +25,7 @@ export class AttributeCalls {
     this.#files = files;
   }
 
-  /** What there is to see of a node from here. */
+  /** The node's attributes as this mount sees them, including uncommitted changes. */
   infoOf(node: KernelNode): NodeInfo {
     return this.#files.of(node)?.info ?? node.info;
   }
@@ -81,7 +81,7 @@ export class AttributeCalls {
     return (await this.#context.deps.remote.stat(this.#context.pathOf(node), 'never', signal)).extended ?? [];
   }
 
-  /** Answers the new version. Without a name the node is known to those who have it open only. */
+  /** Returns the new version. Stores nothing for an unlinked node, which only its open handles can see. */
   async #store(
     node: KernelNode,
     change: AttributeChange,
@@ -96,13 +96,13 @@ export class AttributeCalls {
     try {
       return (await this.#context.run(...plain, ...fine)).version;
     } catch (error) {
-      // The user's own attributes fill all the room: then times have milliseconds.
+      // The user's own attributes use all the space, so times fall back to millisecond precision.
       if (!isOffshoreError(error, 'attributes-full')) throw error;
       return undefined;
     }
   }
 
-  /** Without what is so already: programs that copy say everything they know. */
+  /** Omits values that are unchanged: programs that copy files set every attribute they know. */
   #changeOf(wish: AttributeWish, info: NodeInfo, nowMs: WallMillis): AttributeChange {
     const { uid, gid, mtime } = wish;
     const mode = wish.mode ?? (wish.privileges === 'killed' ? withoutSetIds(info.mode) : undefined);
@@ -124,7 +124,7 @@ export class AttributeCalls {
   }
 }
 
-/** Others are the kernel's and have no meaning here. */
+/** Attributes in other namespaces belong to the kernel and have no meaning here. */
 export function isUsersAttribute(name: string): boolean {
   return name.startsWith('user.') || name.startsWith('trusted.');
 }

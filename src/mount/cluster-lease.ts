@@ -1,5 +1,6 @@
-// This machine's part in one lock of the cluster, which all its programs share. It is kept while no other mount waits for it, so that a program that
-// locks a file again and again asks the cluster once. Mounts that wait say so by a second lock, `NAME/wanted`, and take turns in its order.
+// This machine's hold on one cluster lock, shared by all local programs. The lock is cached while no other mount waits
+// for it, so that a program that locks a file repeatedly sends only one request. Waiting mounts queue on a second lock,
+// `NAME/wanted`, and take turns in the order in which they acquired it.
 
 import { onAbort, orAborted } from '../async/abort.ts';
 import { Mutex } from '../async/mutex.ts';
@@ -18,17 +19,17 @@ export interface LeaseDeps {
   readonly warn: (text: string) => void;
 }
 
-/** What the programs of this machine do with it. */
+/** How local programs use the lock. */
 export interface LeaseUse {
-  /** The strictest lock that one of them holds now. */
+  /** The strongest mode that a local program currently holds. */
   needed(): LockMode | undefined;
-  /** Others had it: what is known here may be old. */
+  /** Called on acquisition: other machines may have held the lock, so cached data may be stale. */
   begin(signal: AbortSignal): Promise<void>;
-  /** Others are about to get it: they must see what was written here. */
+  /** Called before release: other machines must see local writes. */
   publish(): Promise<void>;
-  /** It could not be renewed: by now others may have it. */
+  /** Called when renewal has failed: another machine may already hold the lock. */
   lose(): void;
-  /** Nothing of it is held any more. */
+  /** Called when the lock has been fully released. */
   ended(): void;
 }
 
@@ -36,10 +37,10 @@ export class ClusterLease {
   readonly #name: string;
   readonly #use: LeaseUse;
   readonly #deps: LeaseDeps;
-  /** Requests about it go one by one. */
+  /** Serializes the requests for this lock. */
   readonly #turns = new Mutex({ waitersMax: limits.mountWaitersMax });
   readonly #ending = new AbortController();
-  /** Own places among those that wait. */
+  /** This mount's positions in the wait queue. */
   readonly #tickets = new Set<LogIndex>();
   #held: { readonly lock: HeldLock; readonly mode: LockMode } | undefined;
   #isWanted = false;
@@ -55,29 +56,29 @@ export class ClusterLease {
     this.#deps = deps;
   }
 
-  /** Nothing of it is held, nor about to be, nor known of others. */
+  /** Whether the lock is neither held, nor being acquired, nor known to be held elsewhere. */
   get isOver(): boolean {
     const isKnown = this.#deps.clock.monotonicMs() < this.#refusedMs + limits.mountLockIdleMs;
     return this.#held === undefined && !this.#turns.locked && !isKnown;
   }
 
-  /** Whether programs here may lock the file so without asking the cluster. */
+  /** Whether local programs may lock the file in this mode without a request to the cluster. */
   covers(mode: LockMode): boolean {
-    // When another mount waits, only those programs go on that share it with one that has it.
+    // While another mount waits, a program may only join a lock that a local program still holds.
     const isLeaving = this.#isWanted && this.#use.needed() === undefined;
     return !isLeaving && this.#held !== undefined && covers(this.#held.mode, mode);
   }
 
   /**
-   * Afterwards it covers the mode, for a moment at least. With `refuse` it waits only as long as a mount that does not need the lock takes to give it
-   * back; EAGAIN means that a program of another machine has it.
+   * On return the lock covers `mode`, at least briefly. With `refuse`, it waits only as long as an idle mount needs to
+   * release the lock; EAGAIN means that a program on another machine holds it.
    */
   async gain(mode: LockMode, conflict: 'refuse' | 'wait', signal: AbortSignal): Promise<void> {
     const { clock } = this.#deps;
     const beganMs = clock.monotonicMs();
     const refusedAgoMs = beganMs - this.#refusedMs;
     if (conflict === 'refuse' && refusedAgoMs < limits.mountLockRefusedMs) throw new Refused('EAGAIN');
-    // Programs try again and again. Once another machine is known to need the lock, they learn sooner that it still does.
+    // Programs retry in a loop. Once another machine is known to need the lock, fail sooner.
     const isKnown = refusedAgoMs < limits.mountLockIdleMs;
     const patienceMs = isKnown ? 2 * limits.mountLockRefusedMs : limits.mountLockPatienceMs;
     if (this.#isWanted) await this.#yield();
@@ -89,14 +90,14 @@ export class ClusterLease {
         if (!isFree) freeMs = 0;
         const isTurn = isFirst || this.#use.needed() !== undefined || freeMs >= limits.mountLockCourtesyMs;
         if (isFree && isTurn && (await this.#take(mode, signal))) return;
-        // Two that want more than they share would wait for each other: the later one gives way.
+        // Two mounts that both upgrade a shared lock would deadlock, so the later one backs off.
         const isStuck = !isFree && !isFirst && this.#use.needed() !== undefined;
         const isOver = isStuck || clock.monotonicMs() >= beganMs + patienceMs;
         if (conflict === 'refuse' && isOver) {
           this.#refusedMs = clock.monotonicMs();
           throw new Refused('EAGAIN');
         }
-        // What it has may be what others wait for.
+        // Other mounts may be waiting for the mode that this mount holds.
         if (!isFree) await this.#yield();
         await sleep(limits.mountLockPollMs, clock, signal);
       }
@@ -105,7 +106,7 @@ export class ClusterLease {
     }
   }
 
-  /** A program unlocked something. With `now` the lock is not kept for the next one. */
+  /** Called when a program unlocks. With `now`, the lock is not cached for the next program. */
   free(when: 'later' | 'now'): void {
     if (this.#held === undefined) return;
     this.#usedMs = this.#deps.clock.monotonicMs();
@@ -116,7 +117,7 @@ export class ClusterLease {
     });
   }
 
-  /** Gives it back as it is; the caller has published everything. */
+  /** Releases the lock without publishing: the caller has already published everything. */
   async end(): Promise<void> {
     this.#ending.abort(new OffshoreError('aborted'));
     const held = this.#held;
@@ -138,8 +139,8 @@ export class ClusterLease {
   }
 
   /**
-   * Takes what is free, or makes more of what is held. False: others have it. A program that is interrupted meanwhile leaves the lock to this machine:
-   * whether the cluster has given it is not known yet.
+   * Acquires or upgrades the lock. Returns false if another machine holds it. If the program is interrupted, the
+   * request continues and this machine keeps the lock, because the cluster may already have granted it.
    */
   #take(mode: LockMode, interrupted: AbortSignal): Promise<boolean> {
     const { signal } = this.#ending;
@@ -155,7 +156,7 @@ export class ClusterLease {
         return this.covers(mode);
       } catch (error) {
         if (isOffshoreError(error, 'locked')) return false;
-        // The cluster has as many locks as it can have.
+        // The cluster has reached its limit on locks.
         if (isOffshoreError(error, 'overloaded')) throw new Refused('ENOLCK');
         throw error;
       }
@@ -178,19 +179,22 @@ export class ClusterLease {
       if (this.#held?.lock === lock) this.#held = undefined;
       this.#use.lose();
     });
-    // Programs here get some work done before others are let in.
+    // Let local programs make progress before checking for waiters.
     this.#lookedMs = this.#deps.clock.monotonicMs();
     this.free('later');
   }
 
-  /** Gives back what programs here do not need. False: it is kept, because not everything could be published. */
+  /**
+   * Releases or downgrades the lock as far as local programs allow. Returns false if it is kept because publishing
+   * failed.
+   */
   #yield(): Promise<boolean> {
     return this.#turns
       .run(this.#ending.signal, async () => {
         const held = this.#held;
         const needed = this.#use.needed();
         if (held === undefined || (needed !== undefined && covers(needed, held.mode))) return true;
-        // From here on programs that lock the file have to ask again.
+        // From here on, programs that lock the file must acquire the cluster lock again.
         this.#held = needed === undefined ? undefined : { lock: held.lock, mode: needed };
         try {
           await this.#use.publish();
@@ -213,7 +217,7 @@ export class ClusterLease {
       });
   }
 
-  /** While it is used now and then: does another mount wait for it? */
+  /** While the lock is cached, polls for other mounts that wait for it. */
   async #lookOften(): Promise<void> {
     const { clock } = this.#deps;
     const { signal } = this.#ending;
@@ -224,7 +228,7 @@ export class ClusterLease {
       this.#lookedMs = clock.monotonicMs();
       const isIdle = clock.monotonicMs() >= this.#usedMs + limits.mountLockIdleMs;
       if (isIdle || (await this.#isWantedElsewhere(signal))) this.#isWanted = true;
-      // What is needed now is given back by whoever unlocks it.
+      // A mode that is still in use is released when its holder unlocks.
       if (this.#isWanted && (await this.#yield())) return;
     }
   }

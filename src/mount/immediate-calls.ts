@@ -1,6 +1,6 @@
-// Answers the requests that need no wait, within the call that received them. Four of five requests of a database are
-// such, and the promises of the usual way cost more than their work. A shortcut never decides otherwise than the usual
-// way would: when in doubt it answers nothing.
+// A synchronous fast path for FUSE requests that need no wait. Four in five requests of a database qualify, and on the
+// asynchronous path their promises cost more than their work. The fast path must never give a different result from the
+// asynchronous path: when in doubt, it declines the request.
 
 import { limits } from '../base/limits.ts';
 import { isUsersAttribute } from './attribute-calls.ts';
@@ -29,12 +29,12 @@ export class ImmediateCalls {
     this.#deps = deps;
   }
 
-  /** Undefined: the request must take the usual way. */
+  /** Undefined if the request must take the asynchronous path. */
   maybeAnswer(request: KernelRequest): Answer | undefined {
     const { node, thread, call } = request;
     const { context, files, names } = this.#deps;
     switch (call.kind) {
-      // `ls` asks for labels and access lists, and for those of no other file once it hears this.
+      // `ls` requests security labels and ACLs, and stops doing so for other files after this error.
       case 'get-extended':
         return isUsersAttribute(call.name) ? undefined : 'EOPNOTSUPP';
       case 'lookup':
@@ -64,7 +64,7 @@ export class ImmediateCalls {
     const { context, names } = this.#deps;
     const place = { parent: context.nodeOf(parent), name };
     const absentMs = Math.min(context.cacheMs, limits.mountAbsentMs);
-    // The kernel's time begins only when the program runs again, and is rounded up.
+    // The kernel's timeout starts only when the program runs again, and is rounded up.
     if (names.isKnownAbsent(place, 2 * absentMs)) return absentMs === 0 ? 'ENOENT' : [absentAnswer(absentMs)];
     const sight = names.maybeLookupAtOnce(place);
     return sight === undefined ? undefined : [sightAnswer(context.shown(sight))];
@@ -78,7 +78,7 @@ export class ImmediateCalls {
 
   #maybeOpen(node: number, { open, privileges }: Call<'open'>): Answer | undefined {
     const { context, files } = this.#deps;
-    // The usual way checks whether the user of the mount's key may write.
+    // The asynchronous path checks whether the user of the mount's key has write permission.
     if (privileges === 'killed' || (open.access === 'write' && context.own !== undefined)) return undefined;
     const opened = files.maybeOpenAtOnce(context.nodeOf(node), open);
     return opened === undefined ? undefined : [openAnswer(opened)];

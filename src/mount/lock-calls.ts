@@ -1,5 +1,5 @@
-// Requests about locks: who holds what among the programs of this machine, who waits, and who would wait for ever. A program that waits may be
-// interrupted by a signal, and then has no lock.
+// FUSE lock requests: tracks the local holders and waiters, and detects deadlocks. A waiting program may be interrupted
+// by a signal, and then does not get the lock.
 
 import { mustNotBeAborted, onAbort } from '../async/abort.ts';
 import { OffshoreError } from '../base/errors.ts';
@@ -20,28 +20,31 @@ type SetLock = Pick<Extract<KernelCall, { kind: 'set-lock' }>, 'lock' | 'conflic
 interface LockedFile {
   readonly ino: Ino;
   locks: RangeLocks;
-  /** Programs believe that they hold these, which others may have by now. */
+  /** Locks that programs believe they hold, but that another machine may have acquired. */
   lost: RangeLocks;
-  /** Processes that do not know yet that what they wrote is lost too. */
+  /** Processes that have not yet received an error for their lost writes. */
   readonly untold: Set<number>;
   readonly lease: ClusterLease;
   readonly waits: Set<Wait>;
-  /** Through which it was locked since the cluster gave the lock: several when its content was replaced while it was read. */
+  /**
+   * The nodes through which the file was locked since the cluster granted the lock. There are several if its content
+   * was replaced while it was being read.
+   */
   readonly nodes: Set<KernelNode>;
-  /** That locked it since then. */
+  /** The processes that have locked the file since then. */
   readonly processes: Set<number>;
-  /** Calls of `set` under way. */
+  /** The number of `set` and `test` calls in progress. */
   callers: number;
 }
 
 interface Wait {
   readonly wish: LockRequest;
   readonly file: LockedFile;
-  /** Something was unlocked: look again. */
+  /** Called after an unlock, so that the waiter checks again. */
   readonly wake: () => void;
 }
 
-/** Calls that change the bytes of a file, or promise that they are kept. */
+/** Calls that change a file's content or promise that it is stored. */
 const writing: ReadonlySet<KernelCall['kind']> = new Set(['write', 'sync', 'flush', 'allocate']);
 
 export class LockCalls {
@@ -56,7 +59,7 @@ export class LockCalls {
     this.#sight = new LockSight(context, opened);
   }
 
-  /** The first lock that is in the way. Of another machine it is only known that there is one. */
+  /** Returns the first conflicting lock. For a lock on another machine, only its existence is known. */
   async test(node: number, wish: LockRequest, signal: AbortSignal): Promise<LockRequest | undefined> {
     return this.#while(node, async (file) => {
       const [first] = file.locks.conflicts(wish);
@@ -71,13 +74,13 @@ export class LockCalls {
     });
   }
 
-  /** The signal interrupts it while it waits. */
+  /** The signal interrupts a wait for the lock. */
   async set(node: number, call: SetLock, signal: AbortSignal): Promise<void> {
     await this.#while(node, async (file, at) => {
       const isNew = !file.nodes.has(at);
       file.nodes.add(at);
       await this.#take(file, call, signal);
-      // What was exclusive may be shared now.
+      // An exclusive lock may have been downgraded to shared.
       this.#changed(file);
       if (isNew && file.nodes.size > 1) await this.#meet(file, at, signal);
     });
@@ -92,7 +95,7 @@ export class LockCalls {
     this.#change(node, (locks) => locks.clearRecords(owner));
   }
 
-  /** Nobody has a descriptor of this handle any more. */
+  /** The last descriptor of this handle was closed. */
   released(node: number, handle: number): void {
     this.#change(node, (locks) => locks.clearHandle(handle));
   }
@@ -101,7 +104,7 @@ export class LockCalls {
     return this.#fileOf(node)?.locks.mode !== undefined;
   }
 
-  /** A program that lost its lock gets EIO, once at least, until it unlocks or closes the file. */
+  /** A program that lost its lock gets EIO at least once, and until it unlocks or closes the file. */
   mustNotBeLost({ node, thread, call }: Pick<KernelRequest, 'node' | 'thread' | 'call'>): void {
     if (!writing.has(call.kind)) return;
     const file = this.#fileOf(node);
@@ -109,12 +112,12 @@ export class LockCalls {
     const process = this.#context.deps.device.processOf(thread);
     const isLost = file.untold.delete(process) || (call.kind !== 'flush' && file.lost.processes.has(process));
     if (!isLost) return;
-    // It is closed whatever the answer says.
+    // The descriptor is closed regardless of the response.
     if (call.kind === 'flush') this.closed(node, call.owner);
     throw new Refused('EIO');
   }
 
-  /** Other mounts need not wait for the leases to end. */
+  /** Releases all cluster locks, so that other mounts need not wait for them to expire. */
   async end(): Promise<void> {
     await Promise.all([...this.#files.values()].map(({ lease }) => lease.end()));
   }
@@ -123,12 +126,12 @@ export class LockCalls {
     for (;;) {
       mustNotBeAborted(signal);
       const blockers = file.locks.conflicts(lock);
-      // Nothing may happen between looking and taking.
+      // Nothing may be awaited between the check and taking the lock.
       if (blockers.length === 0 && file.lease.covers(lock.mode)) {
         file.processes.add(lock.process);
         return file.locks.set(lock);
       }
-      // flock(2) gives the old lock back before it waits for the new one.
+      // flock(2) releases the old lock before it waits for the new one.
       if (lock.family === 'flock') this.#clear(file, (locks) => locks.clear(lock));
       if (blockers.length === 0) {
         await file.lease.gain(lock.mode, conflict, signal);
@@ -140,7 +143,7 @@ export class LockCalls {
     }
   }
 
-  /** The file has several nodes here, and each may have been written. */
+  /** The file has several kernel nodes, and each may have unpublished writes. */
   async #meet(file: LockedFile, node: KernelNode, signal: AbortSignal): Promise<void> {
     for (const other of file.nodes) if (other !== node) await this.#opened.of(other)?.publish();
     await this.#sight.renew(node, signal);
@@ -189,7 +192,7 @@ export class LockCalls {
 
   #newFile(ino: Ino): LockedFile {
     const { remote, clock, warn } = this.#context.deps;
-    // What was refused lately was kept for the next try.
+    // Drop the entries that were kept only to remember a recent refusal.
     for (const other of this.#files.values()) this.#settle(other);
     const lease = new ClusterLease(
       `${mountLockFolder}/${ino}`,
@@ -221,7 +224,7 @@ export class LockCalls {
     return file;
   }
 
-  /** What was written under the lock and is not published must not go over what others wrote since. */
+  /** Unpublished writes made under the lock must not overwrite what other clients have written since. */
   #lose(file: LockedFile): void {
     this.#context.deps.warn(`locks of ${this.#pathOf(file)} are lost: the cluster did not answer for too long`);
     file.lost = file.locks;
@@ -258,7 +261,7 @@ export class LockCalls {
   }
 }
 
-/** Settles when a lock of the file was given back, or the signal aborts. */
+/** Resolves when a lock on the file is released, or the signal aborts. */
 function unlocked(file: LockedFile, wish: LockRequest, signal: AbortSignal): Promise<void> {
   return new Promise((settle) => {
     const end = (): void => {

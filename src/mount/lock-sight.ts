@@ -1,5 +1,5 @@
-// What a lock between machines promises about bytes: who gets it sees everything that was published before it was given back, and what was written under
-// it is published before others get it.
+// The cache coherence that a cluster lock guarantees: a new holder sees everything that was published before the lock
+// was released, and writes made under the lock are published before another machine acquires it.
 
 import { sleep } from '../async/sleep.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
@@ -17,12 +17,12 @@ export class LockSight {
     this.#files = files;
   }
 
-  /** Names, attributes, the locked file and every file that is open for writing are as others left them. */
+  /** Refreshes names, attributes, the locked file and every file that is open for writing. */
   async catchUp(locked: ReadonlySet<KernelNode>, signal: AbortSignal): Promise<void> {
     // If the last holder has died, this read makes the leader replay its journal.
     await Promise.all([...locked].map((node) => this.#reach(node, signal)));
     await this.#hear(signal);
-    // What a program is writing without a lock stays its own until it is complete.
+    // A file that a program is writing without a lock keeps its local state until the write is complete.
     const written = [...this.#files.all].filter(({ writers, isAhead }) => writers > 0 && !isAhead);
     await Promise.all(
       [...new Set([...locked, ...written.map(({ node }) => node)])].map((node) => this.renew(node, signal)),
@@ -30,12 +30,12 @@ export class LockSight {
     await this.#context.told;
   }
 
-  /** Its readers go on with the newest version. */
+  /** Switches the node's readers to the newest version. */
   async renew(node: KernelNode, signal: AbortSignal): Promise<void> {
     const { table, deps } = this.#context;
     const file = this.#files.of(node);
     if (file === undefined) return;
-    // Written without a lock: it belongs over what others wrote.
+    // Writes made without a lock are applied on top of other clients' writes.
     if (file.isAhead) await file.publish();
     const path = table.pathOf(node);
     if (path === undefined) return;
@@ -47,13 +47,13 @@ export class LockSight {
     void this.#context.forgetPages(node, 0);
   }
 
-  /** The locked file, and whatever else these processes wrote. */
+  /** Publishes the locked file, and every other file that these processes wrote. */
   async publish(locked: ReadonlySet<KernelNode>, processes: ReadonlySet<number>): Promise<void> {
     for (const file of [...this.#files.all]) {
       if (locked.has(file.node)) await file.publish();
       for (const process of processes) await file.flush(process);
     }
-    // Others hear of it from the trackers.
+    // Other clients see the changes only once they are committed.
     await this.#context.held?.settle();
   }
 
@@ -65,7 +65,7 @@ export class LockSight {
     });
   }
 
-  /** Until the kernel was told of every change that the cluster has now. */
+  /** Waits until the kernel has been notified of every change committed so far. */
   async #hear(signal: AbortSignal): Promise<void> {
     const { remote, clock } = this.#context.deps;
     let newest = 0;

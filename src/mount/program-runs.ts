@@ -1,5 +1,5 @@
-// Names what each program on the mount changes, so that `undo` and `trash restore` take back all that `rm -r` removed, not
-// one file of it. A run of changes is over when the program has changed nothing for a while: file managers never end.
+// Gives each program's changes one operation id, so that `undo` and `trash restore` restore everything that `rm -r`
+// removed, not just one file. A run of changes ends after a pause, because programs such as file managers never exit.
 
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -12,7 +12,7 @@ export interface ProgramRunsDeps {
   readonly device: Pick<KernelDevice, 'processOf'>;
   readonly clock: Clock;
   readonly rng: Rng;
-  /** Names a user on this machine, as the shell does. */
+  /** Identifies a user on this machine, as the shell does. */
   readonly machineOf: (uid: number) => string;
 }
 
@@ -24,7 +24,7 @@ interface Run {
 export class ProgramRuns {
   readonly #deps: ProgramRunsDeps;
   readonly #session: string;
-  /** By process, the one that changed something last at the end. */
+  /** Keyed by process, in LRU order. */
   readonly #runs = new Map<number, Run>();
 
   constructor(deps: ProgramRunsDeps) {

@@ -1,4 +1,4 @@
-// An answer with an error number that no error of the cluster stands for.
+// An error that carries an errno for which the cluster has no error code.
 
 import type { Errno } from './core/errno.ts';
 

@@ -1,5 +1,5 @@
-// A database's checkpoint writes many files and then syncs one after the other. Once a thread is seen to do that, its
-// other edited files are synced with the present one, so that all of them take one round trip (docs/decisions/0294).
+// A database checkpoint writes many files and then syncs them one by one. Once a thread shows this pattern, its other
+// edited files are synced with the current one, so that all of them take one round trip (docs/decisions/0294).
 
 import { ignoreOffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
@@ -7,7 +7,7 @@ import type { OpenFile } from './open-file.ts';
 
 export interface SyncRunsDeps {
   readonly files: () => Iterable<OpenFile>;
-  /** A lock decides itself when its file is published. */
+  /** The lock logic decides when a locked file is published. */
   readonly isLocked: (file: OpenFile) => boolean;
 }
 

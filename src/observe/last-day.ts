@@ -1,4 +1,5 @@
-// A few of a process's metrics for each minute of the last day, for the console's charts. It needs no timer: a minute without an event has no row.
+// Per-minute values of a few metrics over the last day, for the console's charts. It needs no timer: a minute without
+// events has no row.
 
 import type { Clock } from '../base/clock.ts';
 import { day, minute } from '../base/limits.ts';
@@ -7,7 +8,7 @@ import type { OpenMetrics } from './metrics.ts';
 export interface Minute {
   readonly minute: number;
   requests: number;
-  /** That requests took together; those that wait for news are left out. */
+  /** The total duration of the requests, excluding long polls. */
   seconds: number;
   bytesIn: number;
   bytesOut: number;

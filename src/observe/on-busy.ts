@@ -27,7 +27,10 @@ export function countUpTo(busyCount: number, onBusy: () => void): () => void {
   };
 }
 
-/** Calls `onBusy`, maybe often, when a tracker has served many requests, or syncs its log often or for many clients at once. */
+/**
+ * Calls `onBusy`, possibly repeatedly, when a tracker has served many requests, or syncs its log often or for many
+ * clients at once.
+ */
 export function withOnBusy(metrics: OpenMetrics, clock: Pick<Clock, 'monotonicMs'>, onBusy: () => void): OpenMetrics {
   const countRequest = countUpTo(limits.busyRequests, onBusy);
   const countAppend = countSyncs(clock, onBusy);

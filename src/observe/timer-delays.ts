@@ -1,5 +1,5 @@
-// How late the timers of this process fire: the delay of its event loop, measured without a timer of its own. A busy loop, or a machine that is too
-// small for its nodes, shows here first.
+// Measures event loop delay by how late this process's timers fire, without a timer of its own. It is the first sign of
+// a busy loop, or of a machine that is too small for its nodes.
 
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -17,7 +17,7 @@ export interface DelaySummary {
 export class TimerDelays {
   /** The clock whose timers are measured. */
   readonly clock: Clock;
-  /** The latest ones, in milliseconds. */
+  /** A ring buffer of the latest delays, in milliseconds. */
   readonly #delaysMs: number[] = [];
   #next = 0;
 
@@ -35,7 +35,7 @@ export class TimerDelays {
     };
   }
 
-  /** Of the latest timers, in seconds; all 0 before one fired. */
+  /** Statistics of the latest delays, in seconds. All are 0 until a timer has fired. */
   summary(): DelaySummary {
     const sorted = [...this.#delaysMs].sort((a, b) => a - b);
     const at = (share: number): number =>

@@ -1,9 +1,9 @@
-// The page of a link for uploads: what became of the files that were sent with it, and the form that sends some. Files may be dropped on its field, which
-// browsers do by themselves. Names are always text.
+// The page of an upload link: the result for each uploaded file, and the upload form. Browsers support drag and drop on
+// the file field natively. File names are always escaped.
 
 import { escapeHtml, pageHead, pageTop } from './page.ts';
 
-/** What a link still allows: one file, which has its name already, or any number of new ones. */
+/** The uploads that a link still accepts: one file with a fixed name, or any number of new files. */
 export type Takes =
   { readonly kind: 'one'; readonly name: string; readonly replaces: boolean } | { readonly kind: 'many' };
 
@@ -14,7 +14,7 @@ export type SentLine =
 const style =
   '<style>input{border:2px dashed var(--edge);box-sizing:border-box;font:inherit;margin-top:8px;padding:3rem 1rem;width:100%}</style>';
 
-/** `sent` is undefined before the form was used; empty when it came without a file. */
+/** `sent` is undefined before the form is submitted, and empty if it was submitted without a file. */
 export function uploadPage(page: { readonly takes: Takes; readonly sent: readonly SentLine[] | undefined }): string {
   const { takes, sent } = page;
   const isUsedUp = takes.kind === 'one' && sent?.some(({ kind }) => kind === 'stored') === true;

@@ -1,4 +1,4 @@
-// Several parts of a file in one answer (`multipart/byteranges`, RFC 9110, section 14.6).
+// Several ranges of a file in one response (`multipart/byteranges`, RFC 9110, section 14.6).
 
 import { type ByteRange, formatContentRange } from '../../base/byte-range.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
@@ -6,12 +6,12 @@ import { encodeUtf8 } from '../../base/utf8.ts';
 export interface Multipart {
   readonly type: string;
   readonly length: number;
-  /** What stands before each part, in their order, and after the last one. */
+  /** The boundary and headers that precede each part, in order. `end` follows the last part. */
   readonly heads: readonly Uint8Array[];
   readonly end: Uint8Array;
 }
 
-/** `boundary` is in no part: the content id of the file serves, since no file contains its own hash. */
+/** `boundary` must not occur in any part. The file's content id qualifies, since no file contains its own hash. */
 export function multipartOf(
   parts: readonly ByteRange[],
   file: { readonly type: string; readonly bytes: number; readonly boundary: string },

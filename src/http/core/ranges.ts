@@ -1,8 +1,8 @@
-// Which bytes of a file a `Range` asks for (RFC 9110, section 14): one part, several, or all of it.
+// Resolves a `Range` header (RFC 9110, section 14) to one range, several ranges, or the whole file.
 
 import type { ByteRange } from '../../base/byte-range.ts';
 
-/** `unsatisfiable`: answer 416. */
+/** `unsatisfiable`: respond with 416. */
 export type Selection =
   | { readonly kind: 'whole' }
   | { readonly kind: 'unsatisfiable' }
@@ -11,8 +11,9 @@ export type Selection =
 const whole: Selection = { kind: 'whole' };
 
 /**
- * A header that is malformed, in another unit, or asks for more than the file has (`partsMax` parts, or bytes twice) counts as none. So does any for an empty
- * file: it has no part, and a program that puts the header on every request wants the file.
+ * The header is ignored if it is malformed, uses another unit, has more than `partsMax` ranges, or requests more bytes
+ * in total than the file has. It is also ignored for an empty file: no range is satisfiable, and a client that sends
+ * the header with every request wants the file.
  */
 export function selectParts(range: string | undefined, bytes: number, partsMax: number): Selection {
   const list = /^bytes=(.*)$/i.exec(range ?? '')?.[1];
@@ -32,7 +33,7 @@ export function selectParts(range: string | undefined, bytes: number, partsMax: 
   return parts.reduce((sum, { start, end }) => sum + end - start, 0) > bytes ? whole : { kind: 'parts', parts };
 }
 
-/** Empty when the file has none of it; undefined when it is no range. */
+/** Returns an empty range if it is outside the file, and undefined if the text is not a valid range. */
 function parsePart(text: string, bytes: number): ByteRange | undefined {
   const match = /^(\d*)-(\d*)$/.exec(text);
   const [first, last] = [match?.[1] ?? '', match?.[2] ?? ''];

@@ -1,4 +1,5 @@
-// The Condition element of a policy statement. Unknown operators and keys are refused by name: ignoring one would widen an Allow.
+// The Condition element of a policy statement. Unknown operators and keys are rejected with an error that names them:
+// ignoring one would widen an Allow.
 
 import { isInRange, parseRange } from './address-range.ts';
 import { fieldsOf, PolicyError, textsOf } from './syntax.ts';

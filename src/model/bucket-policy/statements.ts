@@ -1,5 +1,6 @@
-// Parses a bucket policy into statements, and tests a statement against a request. Whatever is not understood is refused by name.
-// `apply` obeys Deny statements from format level 5 on, so accepting more syntax, or changing a match, requires a new level.
+// Parses a bucket policy into statements, and tests a statement against a request. Unsupported syntax is rejected with
+// an error that names it. `apply` enforces Deny statements from format level 5 on, so accepting more syntax, or
+// changing a match, requires a new level.
 
 import { limits } from '../../base/limits.ts';
 import { userNameForm } from '../access.ts';
@@ -17,14 +18,14 @@ export interface Statement {
   readonly effect: Effect;
   /** User names, or `*`. */
   readonly users: readonly string[];
-  /** NotPrincipal: the statement is about everybody else. */
+  /** NotPrincipal: the statement applies to all other users. */
   readonly exceptUsers: boolean;
   readonly actions: ReadonlySet<Action>;
   /** The bucket part of each resource, as a pattern. */
   readonly buckets: readonly string[];
   readonly onBucket: boolean;
   readonly keyPatterns: readonly string[];
-  /** NotResource: the statement is about all other keys. */
+  /** NotResource: the statement applies to all other keys. */
   readonly exceptKeys: boolean;
   readonly conditions: readonly Condition[];
 }
@@ -32,7 +33,7 @@ export interface Statement {
 export interface PolicyRequest {
   readonly action: Action;
   readonly key: string;
-  /** The request is about any key that begins with `key`. */
+  /** The request covers any key that begins with `key`. */
   readonly isPrefix?: true;
   readonly context: RequestContext;
 }

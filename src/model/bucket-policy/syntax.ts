@@ -1,4 +1,4 @@
-// The JSON forms that all parts of a bucket policy share, and the error for a policy that is refused.
+// JSON helpers shared by all parts of a bucket policy, and the error for an invalid policy.
 
 export class PolicyError extends Error {}
 

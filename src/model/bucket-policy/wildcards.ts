@@ -51,7 +51,7 @@ export function matchesAllBelow(pattern: string, prefix: string): boolean {
   return pattern.endsWith('*') && matches(pattern, prefix);
 }
 
-/** The length of the start of the text that a pattern without `*` matches. */
+/** Matches a pattern without `*` against the start of the text, and returns the length of the match. */
 function matchStart(pattern: string, text: string): number | undefined {
   let at = 0;
   for (const sign of pattern) {

@@ -1,5 +1,6 @@
-// A mount with the key of a user: every program on it acts as that user, whose files it shows as the mounter's own. The kernel compares local ids,
-// so ids are turned at the border, both ways. A cluster's id that only happens to be the mounter's is shown as nobody.
+// Id mapping for a mount with a user's key. Every program on the mount acts as that user, whose files appear to belong
+// to the local user who mounted it. The kernel compares local ids, so ids are translated in both directions. A cluster
+// id that merely equals the local user's id is shown as `nobody`.
 
 import { nobody } from '../../model/access.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
@@ -16,12 +17,12 @@ export function shownToKernel(info: NodeInfo, own: MountUser | undefined): NodeI
   const { user, mounter } = own;
   const isOwn = info.uid === user.uid;
   const uid = isOwn ? mounter.uid : info.uid === mounter.uid ? nobody.uid : info.uid;
-  // Where the group decides, the kernel must find the mounter in it.
+  // Where group permissions apply, the kernel must see a group that the local user belongs to.
   const isMembers = info.gid === user.gid || (!isOwn && user.groups.includes(info.gid));
   return { ...info, uid, gid: isMembers ? mounter.gid : info.gid === mounter.gid ? nobody.uid : info.gid };
 }
 
-/** The owner and group that a program asks for, as the cluster knows them. */
+/** Translates the owner and group that a program requests into cluster ids. */
 export function wishedOfCluster<Wish extends { readonly uid?: number; readonly gid?: number }>(
   wish: Wish,
   own: MountUser | undefined,

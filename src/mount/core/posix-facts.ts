@@ -1,6 +1,7 @@
-// What programs know of a file and the namespace has no field for: whether it is a pipe, a socket or a device, when it was read, and times finer than
-// milliseconds. It is kept in one extended attribute of the system, as words such as `p a=1766427600123.456789`. Unknown words are passed over.
-// What others write over such a file counts: with bytes it is a file, and with another time the finer one is void.
+// POSIX metadata that the namespace has no field for: the type of a pipe, socket or device, the access time, and times
+// finer than milliseconds. It is stored in one system extended attribute, as words such as `p a=1766427600123.456789`.
+// Unknown words are ignored. Writes by other clients take precedence: a special file with content is a regular file,
+// and a new modification time invalidates the finer one.
 
 import { fromBase64, toBase64 } from '../../base/base64.ts';
 import { decodeUtf8, encodeUtf8 } from '../../base/utf8.ts';
@@ -17,32 +18,32 @@ export interface FineTime {
 
 export type SpecialFile =
   | { readonly kind: 'pipe' | 'socket' }
-  /** `number`: major and minor in the form that the kernel gave. */
+  /** `number`: the major and minor numbers, in the kernel's encoding. */
   | { readonly kind: 'character-device' | 'block-device'; readonly number: number };
 
 export interface PosixFacts {
   readonly special?: SpecialFile | undefined;
-  /** Absent: when it was modified. */
+  /** Defaults to the modification time. */
   readonly accessed?: FineTime | undefined;
   readonly modified?: FineTime | undefined;
 }
 
-/** What utimensat(2) sets; absent: that time stays. */
+/** The arguments of utimensat(2). An absent time stays unchanged. */
 export interface TimesWish {
   readonly atime?: FineTime | 'now';
   readonly mtime?: FineTime | 'now';
 }
 
-/** The state's times are those of a JavaScript Date. */
+/** Times in the state are limited to the range of a JavaScript Date. */
 const secondsMax = 8.64e12 - 1;
 const letters = { pipe: 'p', socket: 's', 'character-device': 'c', 'block-device': 'b' } as const;
 
 type FactsSource = Pick<NodeInfo, 'kind' | 'bytes' | 'mtimeMs' | 'extended'>;
 
-/** The kernel asks about one file several times in a row. */
+/** Cached, because the kernel queries the same file several times in a row. */
 let lastParsed: { readonly value: string; readonly facts: PosixFacts } = { value: '', facts: {} };
 
-/** What holds for this version of the node. */
+/** The facts that are valid for this version of the node. */
 export function factsOf({ kind, bytes, mtimeMs, extended }: FactsSource): PosixFacts {
   const { value } = storedFacts(extended);
   if (value === undefined) return {};
@@ -55,13 +56,13 @@ export function factsOf({ kind, bytes, mtimeMs, extended }: FactsSource): PosixF
   };
 }
 
-/** What holds for the node once a program set its times. */
+/** The node's facts after a program has set its times. */
 export function factsAfter(info: FactsSource, { atime, mtime }: TimesWish, nowMs: number): PosixFacts {
   const { special, accessed, modified } = factsOf(info);
-  // touch(1): it was modified, and that is all there is to say.
+  // As in touch(1): the modification time alone records this.
   if (atime === 'now' && mtime === 'now' && accessed === undefined) return { special };
   const before = accessed ?? modified ?? { ms: info.mtimeMs, ns: 0 };
-  // Of a directory a later time must be known as one that was set (`answer.ts`).
+  // A directory's future time must be recognizable as explicitly set (`answer.ts`).
   const isFine = (time: FineTime): boolean => time.ns > 0 || (info.kind === 'directory' && time.ms > nowMs);
   return {
     special,
@@ -70,7 +71,7 @@ export function factsAfter(info: FactsSource, { atime, mtime }: TimesWish, nowMs
   };
 }
 
-/** The value of the attribute; undefined when there is nothing to keep. */
+/** The value of the attribute; undefined if there is nothing to store. */
 export function factsValue({ special, accessed, modified }: PosixFacts): string | undefined {
   const words = [
     ...(special === undefined ? [] : [`${letters[special.kind]}${'number' in special ? `=${special.number}` : ''}`]),
@@ -80,7 +81,7 @@ export function factsValue({ special, accessed, modified }: PosixFacts): string 
   return words.length === 0 ? undefined : toBase64(encodeUtf8(words.join(' ')));
 }
 
-/** The attributes of a node once its facts are these. */
+/** A node's extended attributes with its facts replaced. */
 export function withFacts(
   extended: readonly ExtendedAttribute[] = [],
   facts: PosixFacts,
@@ -90,7 +91,7 @@ export function withFacts(
   return value === undefined ? others : [...others, { name: factsAttribute, value }];
 }
 
-/** The attribute as it is stored; without a value there is none. */
+/** The stored attribute. `value` is absent if the node has none. */
 export function storedFacts(extended: NodeInfo['extended']): { readonly name: string; readonly value?: string } {
   return extended?.find(({ name }) => name === factsAttribute) ?? { name: factsAttribute };
 }
@@ -123,7 +124,7 @@ function parseTime(text: string): FineTime | undefined {
   return ms === undefined ? undefined : { ms: Number(ms), ns: Number(ns) };
 }
 
-/** What a program gave; times that the state cannot hold become the nearest that it can, as on a disk. */
+/** Converts a time that a program supplied. Times out of range are clamped, as on a local file system. */
 export function toFineTime(seconds: number, nanoseconds: number): FineTime {
   const whole = Math.max(-secondsMax, Math.min(secondsMax, seconds));
   return { ms: whole * 1000 + Math.floor(nanoseconds / 1e6), ns: nanoseconds % 1e6 };

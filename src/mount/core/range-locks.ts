@@ -1,18 +1,19 @@
-// The locks that programs of this machine hold on one file, and which of them exclude each other. Record locks (fcntl) and flock locks do not see each
-// other, as on a disk. Offsets are 64 bits wide: programs lock bytes far behind the end of a file.
+// The locks that local programs hold on one file, and their conflicts. Record locks (fcntl) and flock locks are
+// independent, as on a local file system. Offsets are 64 bits wide, because programs lock bytes far beyond the end of a
+// file.
 
 import type { LockMode } from '../../model/lock.ts';
 
-/** The kernel's name for a process, or for an open file with flock(2) and open file description locks. */
+/** The kernel's id for a process or, with flock(2) and open file description locks, for an open file. */
 export type LockOwner = bigint;
 
 export interface LockPlace {
   readonly family: 'record' | 'flock';
-  /** The open file that it was asked through. */
+  /** The file handle through which the lock was requested. */
   readonly handle: number;
   readonly owner: LockOwner;
   readonly start: bigint;
-  /** The last byte that belongs to it. */
+  /** The last byte of the range, inclusive. */
   readonly last: bigint;
 }
 
@@ -24,7 +25,7 @@ export interface LockRequest extends LockPlace {
 export class RangeLocks {
   #held: readonly LockRequest[] = [];
 
-  /** What the file as a whole is locked for. */
+  /** The strongest mode held on any part of the file. */
   get mode(): LockMode | undefined {
     if (this.#held.length === 0) return undefined;
     return this.#held.some((lock) => lock.mode === 'exclusive') ? 'exclusive' : 'shared';
@@ -34,7 +35,7 @@ export class RangeLocks {
     return new Set(this.#held.map((lock) => lock.process));
   }
 
-  /** Locks of others that exclude this one, the first byte first. */
+  /** The locks of other owners that conflict with this request, ordered by start offset. */
   conflicts(wish: LockRequest): readonly LockRequest[] {
     return this.#held.filter(
       (lock) =>
@@ -45,7 +46,7 @@ export class RangeLocks {
     );
   }
 
-  /** Takes the place of what the owner had there. The caller has seen that nothing conflicts. */
+  /** Replaces the owner's locks in the range. The caller has checked for conflicts. */
   set(lock: LockRequest): void {
     const rest = without(this.#held, lock);
     const touching = rest.filter(
@@ -74,13 +75,16 @@ export class RangeLocks {
     this.#held = this.#held.filter((lock) => lock.family !== 'record' || lock.owner !== owner);
   }
 
-  /** Locks that belong to an open file end with it. */
+  /** Locks that belong to an open file are released when it is closed. */
   clearHandle(handle: number): void {
     this.#held = this.#held.filter((lock) => lock.handle !== handle);
   }
 }
 
-/** Whether an owner that waits for `blockers` would wait for itself. `blockersOf` answers whom an owner waits for now. */
+/**
+ * Whether an owner that waits for `blockers` would wait for itself. `blockersOf` returns the owners that an owner is
+ * waiting for.
+ */
 export function isDeadlock(
   owner: LockOwner,
   blockers: Iterable<LockOwner>,
@@ -97,7 +101,7 @@ export function isDeadlock(
   return false;
 }
 
-/** What is left when an owner has nothing in a range any more: a lock may lose its middle. */
+/** The locks that remain after an owner unlocks a range. A lock may be split in two. */
 function without(held: readonly LockRequest[], place: LockPlace): readonly LockRequest[] {
   return held.flatMap((lock) => {
     if (!isSameHolder(lock, place) || !overlaps(lock, place)) return [lock];

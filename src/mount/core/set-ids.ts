@@ -1,3 +1,3 @@
-// The set-gid bit of a mode: a program that has it runs as its group, and what is made in a directory that has it gets the directory's group.
+// The set-gid bit. A program that has it runs as its group; a directory that has it passes its group on to new nodes.
 
 export const setGidBit = 0o2000;

@@ -1,5 +1,7 @@
-// Tells the trackers what was changed in a held tree: in order, one group after the other. While one is told, the bytes of the next become durable and others
-// gather. What fails is tried again as long as the lease holds, and those who wait hear why. While the trackers are silent they wait as long as for any request.
+// The write-back queue of a leased tree. It commits groups of changes to the trackers in order. While one group is
+// being committed, the content of the next is stored and new changes accumulate. A failed commit is reported to
+// waiters, and retried as long as the lease is held. If the trackers are unreachable, waiters time out like any
+// request.
 
 import { onAbort, toAbortError } from '../../async/abort.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -22,19 +24,19 @@ export interface QueueDeps {
   readonly contents: ContentStore;
   readonly manifests: KnownManifests | undefined;
   readonly clock: Clock;
-  /** The directory that decides about the storage class of a file. */
+  /** The directory that determines a file's storage class. */
   readonly classDirectoryOf: (path: string) => string;
-  /** The lease is lost, or `abandoned`: what was not told by then never happened, as far as this mount can know. */
+  /** Aborts when the lease is lost or `abandoned` aborts. The mount then treats uncommitted changes as lost. */
   readonly ended: AbortSignal;
-  /** Nobody waits for the trackers any more. */
+  /** Aborts when the mount stops waiting for the trackers. */
   readonly abandoned: AbortSignal;
-  /** These happened, in this entry of the log. */
+  /** Called when changes have been committed in this log entry. */
   readonly told: (changes: readonly GroupedChange[], index: LogIndex) => void;
-  /** Everything up to a change was told. */
+  /** Called when everything up to the end of the group has been committed. */
   readonly reached: (group: ChangeGroup) => void;
-  /** The trackers do not take a change that was possible here. */
+  /** Called when the trackers reject a change that the mount had accepted. */
   readonly refused: (change: GroupedChange, error: OffshoreError) => void;
-  /** The lease is over, and these will never happen. */
+  /** Called with the changes that are discarded because the lease was lost. */
   readonly lost: (changes: readonly GroupedChange[]) => void;
 }
 
@@ -42,10 +44,10 @@ interface ClosedGroup {
   readonly group: ChangeGroup;
   readonly journal: GroupJournal;
   left: readonly GroupedChange[];
-  /** Bytes that are durable, and how they are named. */
+  /** References to content that is already durable. */
   readonly stored: Map<GroupedChange, FileContent>;
   storing: Promise<void>;
-  /** At most so many are told at once. */
+  /** The maximum number of changes in one commit. */
   partSize: number;
 }
 
@@ -65,7 +67,7 @@ export class ChangeQueue {
   #telling = false;
   #answered: Promise<void> = Promise.resolve();
   #told = 0;
-  /** Since when, and how often, changes of another command came. */
+  /** The start of the current interval, and how often the command has changed in it. */
   #turnsMs = 0;
   #turns = 0;
   /** How many nodes each recent command has removed. */
@@ -78,12 +80,12 @@ export class ChangeQueue {
     onAbort(deps.ended, () => void this.#lose());
   }
 
-  /** The trackers know all changes up to this one. */
+  /** The number of the last committed change. */
   get told(): number {
     return this.#told;
   }
 
-  /** What became of the group that is on its way is known. */
+  /** Resolves when the outcome of the commit in flight is known. */
   get answered(): Promise<void> {
     return this.#answered;
   }
@@ -101,13 +103,13 @@ export class ChangeQueue {
     else this.#cancel ??= this.#deps.clock.schedule(limits.mountTellMsMax, () => this.#close());
   }
 
-  /** The attributes of a node for a program: telling the trackers will not change them. */
+  /** Returns a node's attributes for a program, and ensures that the commit will not change them. */
   show(node: KnownNode): NodeInfo {
     this.#open.pinTime(node);
     return node.info;
   }
 
-  /** Until there is room for more. Throws why nothing goes on. */
+  /** Waits until the queue is not full. Throws if a commit fails meanwhile. */
   async room(signal: AbortSignal): Promise<void> {
     await this.#wait(() => !this.isFull, signal);
   }
@@ -126,7 +128,9 @@ export class ChangeQueue {
     );
   }
 
-  /** Until the trackers know everything up to a change. Throws what went wrong meanwhile; it is tried again all the same. */
+  /**
+   * Waits until all changes up to `upTo` are committed. Throws if a commit fails, though the commit is still retried.
+   */
   async settle(upTo: number, signal: AbortSignal): Promise<void> {
     if (this.#told >= upTo) return;
     if (this.#closed.every(({ group }) => group.last < upTo)) this.#close();
@@ -137,10 +141,10 @@ export class ChangeQueue {
     return this.#told >= upTo || this.#journal.synced >= upTo;
   }
 
-  /** Until everything up to a change is durable: in the journal if possible, or else committed. */
+  /** Waits until all changes up to `upTo` are durable: in the journal if possible, or else committed. */
   async sync(upTo: number, signal: AbortSignal): Promise<void> {
     while (!this.isDurable(upTo)) {
-      // The journal has one stream for groups, and that belongs to the next one.
+      // The journal has one stream for groups, which belongs to the next group to be committed.
       const last = this.#closed.at(-1)?.group.last;
       if (last !== undefined) {
         await this.settle(Math.min(upTo, last), signal);
@@ -159,16 +163,22 @@ export class ChangeQueue {
     }
   }
 
-  /** A group with a large file waits only for the groups before it. So the journal, which has no form for one, never sees it. */
+  /**
+   * A group with a large file is closed once earlier groups are committed, so the journal, which cannot represent such
+   * a file, never sees it.
+   */
   get #isDue(): boolean {
     return this.#open.largeFiles > 0 && this.#closed.length === 0;
   }
 
-  /** What belongs to a command is told by itself, so that it can be taken back; unless commands take turns so often that each change would be an entry of its own. */
+  /**
+   * Each command gets its own group so that it can be undone, unless commands interleave so often that each change
+   * would become a log entry.
+   */
   #beginsAnother({ operation, node }: Change, { operationId }: Turn): boolean {
     const { changes } = this.#open;
     if (changes.size === 0 || this.#open.operationId === operationId) return false;
-    // A synced file goes to the trash, unless its remover was at work before it was made: a database removes its
+    // A synced file goes to the trash, unless its remover was active before it was created: a database removes its
     // rollback file at every commit, and each new group would delay an `fsync`.
     if (operation.kind === 'remove' && this.#journal.hasRecords && this.#open.hasMade(node))
       return !this.#removals.has(operationId);
@@ -206,7 +216,7 @@ export class ChangeQueue {
       storing: Promise.resolve(),
       partSize: limits.togetherOperationsMax,
     };
-    // Whoever tells it hears of a failure.
+    // `#tell` stores the content again and reports a failure.
     closed.storing = this.#store(closed, allShortcuts).catch(() => undefined);
     this.#closed.push(closed);
     if (!this.#telling) void this.#tellAll();
@@ -226,7 +236,7 @@ export class ChangeQueue {
       } catch (error) {
         if (!isOffshoreError(error)) throw error;
         if (ended.aborted) break;
-        // Silence says nothing about the changes: whoever waits has a time limit for that.
+        // Unreachable trackers have not rejected the changes. Waiters have their own timeout for this case.
         if (!lease.isSilent) this.#fail(error);
         await sleep(limits.mountTellRestMs, clock, ended).catch(() => undefined);
       }
@@ -271,7 +281,10 @@ export class ChangeQueue {
     await closed.journal.clear();
   }
 
-  /** The bytes of large files are not in memory. One whose chunks cannot be read keeps its stamp, and is refused in the end. */
+  /**
+   * The bytes of large files are not in memory. A file whose chunks cannot be read keeps its stamp, and is eventually
+   * rejected.
+   */
   async #renew({ left, stored }: ClosedGroup): Promise<void> {
     const { manifests, ended } = this.#deps;
     for (const change of left) {
@@ -285,7 +298,7 @@ export class ChangeQueue {
     }
   }
 
-  /** One change that the trackers do not take must not hold up all others. Which one it is they say, or halves of the group do. */
+  /** One rejected change must not block the others. Unless the error identifies it, bisection finds it. */
   async #leaveOut(closed: ClosedGroup, part: readonly GroupedChange[], error: OffshoreError): Promise<void> {
     const { refused: at } = error.details;
     const change = part.length === 1 ? part[0] : typeof at === 'number' ? part[at] : undefined;
@@ -348,7 +361,7 @@ export class ChangeQueue {
     });
   }
 
-  /** The trackers are told all the same once they are heard again. */
+  /** Only the waiter fails: the changes are still committed once the trackers respond again. */
   #whenSilentTooLong(fail: (error: OffshoreError) => void): CancelTimer {
     const { clock, lease } = this.#deps;
     const timeoutMs = limits.requestTimeoutMs;
@@ -363,7 +376,7 @@ export class ChangeQueue {
     return () => cancel();
   }
 
-  /** Whether the group that is on its way happened is known only when the trackers answer. */
+  /** Waits for the commit in flight: only the response shows whether it succeeded. */
   async #lose(): Promise<void> {
     const { ended, lost } = this.#deps;
     this.#cancel?.();

@@ -1,5 +1,5 @@
-// A version of a small file that is being written, in memory. What was published lives on in the held tree. Once it is too long, or another client works there,
-// the draft goes on at the cluster, with what was written since.
+// An in-memory draft of a small file. It publishes into the leased tree. If the file grows too large, or another client
+// works in the tree, the draft moves to the cluster together with its unpublished writes.
 
 import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -9,12 +9,15 @@ import type { HeldContent } from './core/write-nodes.ts';
 import type { MountDraft, MountPublishOptions, SyncRequest } from './mount-draft.ts';
 
 export interface DraftHome {
-  /** Bytes that all drafts hold. */
+  /** The memory that all drafts use. */
   readonly memory: { bytes: number };
   contentOf(bytes: Uint8Array): Promise<ContentId>;
-  /** `elsewhere`: others work there, or have changed the file. */
+  /** `elsewhere`: other clients work in the tree, or have changed the file. */
   publish(path: string, content: HeldContent, options: DraftPublishOptions): Promise<Receipt | 'elsewhere'>;
-  /** Begins one at the cluster: with the bytes that the file has there, or with none when it has no name any more, or no content that counts. */
+  /**
+   * Starts a draft at the cluster. It has the file's current content, or is empty if the file is unlinked or its
+   * content is being replaced.
+   */
   begin(
     ino: DraftStart['ino'],
     over: ContentId | undefined,
@@ -26,7 +29,7 @@ export interface HeldStart {
   readonly ino: DraftStart['ino'];
   readonly path: string;
   readonly bytes: Uint8Array;
-  /** What the bytes are a version of; absent when nothing of the file counts any more. */
+  /** The content that the bytes are based on; absent if they replace the file's content entirely. */
   readonly over?: ContentId | undefined;
 }
 
@@ -35,16 +38,16 @@ export class HeldDraft implements MountDraft {
   readonly #home: DraftHome;
   #buffer: Uint8Array;
   #length: number;
-  /** `shown`: others have the buffer, which must not change any more. */
+  /** `shown`: the buffer is shared, so it must be copied before a write. */
   #standing: 'own' | 'shown' = 'shown';
   #over: ContentId | undefined;
   #written: WrittenPart = nothingWritten;
-  /** Where it was last. */
+  /** The last known path of the file. */
   #path: string;
   #merges = 0;
-  /** What was written here stands over bytes that nobody here has seen, from the next publish on. */
+  /** Added to `#merges` at the next publish: 1 if the writes were reapplied to another client's version. */
   #mergesNext = 0;
-  /** Takes over for good. */
+  /** Once set, all calls are permanently delegated to this draft. */
   #cluster: MountDraft | undefined;
 
   constructor({ ino, path, bytes, over }: HeldStart, home: DraftHome) {
@@ -99,7 +102,7 @@ export class HeldDraft implements MountDraft {
     const cluster = this.#cluster ?? (this.#fits(bytes) ? undefined : await this.#leave());
     if (cluster !== undefined) return cluster.resize(bytes);
     this.#own(bytes);
-    // What is behind the end is zero when the file grows again.
+    // Bytes beyond the end must read as zeros if the file grows again.
     if (bytes < this.#length) this.#buffer.fill(0, bytes, this.#length);
     this.#written = afterResize(this.#written, this.#length, bytes);
     this.#length = bytes;
@@ -136,7 +139,7 @@ export class HeldDraft implements MountDraft {
     return bytes <= limits.mountHeldFileBytesMax && this.#home.memory.bytes + bytes <= limits.mountDraftBytesMax;
   }
 
-  /** The buffer may be written to, and takes so many bytes. */
+  /** Ensures that the buffer is writable and holds at least `bytes`. */
   #own(bytes: number): void {
     if (this.#standing === 'own' && bytes <= this.#buffer.length) return;
     const room =

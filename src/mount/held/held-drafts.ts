@@ -1,5 +1,5 @@
-// Starts the drafts of a mount that takes leases: in memory for small files, at the cluster for others. What they publish
-// becomes a change of the leased tree where that is possible.
+// Starts the drafts of a mount that takes leases: in memory for small files, at the cluster for others. Where possible,
+// a publish becomes a change of the leased tree.
 
 import { concatBytes, emptyBytes } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -33,11 +33,11 @@ export interface HeldDraftsDeps {
   readonly wholeStores: WholeStores;
   readonly recent: RecentFiles;
   readonly pathOf: (ino: Ino) => string | undefined;
-  /** Writes to the file were lost with a lease. */
+  /** Called when writes to the file were lost with a lease. */
   readonly lost: (ino: Ino) => void;
 }
 
-/** Copies and losses are for commands that tell them. */
+/** Placeholders for receipt fields that only shell commands report. */
 const noReach = { copies: 0, lossesSurvived: 0, bytesShared: 0 } as const;
 
 export class HeldDrafts {
@@ -65,7 +65,7 @@ export class HeldDrafts {
     }
   }
 
-  /** A shortcut of `start`, for a change of the bytes that the file has. */
+  /** The fast path of `start`, for an edit of the file's current content. */
   maybeStartAtOnce(path: string, ino: Ino): MountDraft | undefined {
     const tree = this.#deps.trees.over(path);
     const node = tree?.standing === 'held' ? tree.maybeKnown(path) : undefined;
@@ -79,7 +79,7 @@ export class HeldDrafts {
     if (operation.kind !== 'publish' || operation.content.kind !== 'inline') return undefined;
     const { bytes } = operation.content;
     if (bytes.length > 0) return { body: bytes, contentId: await this.#deps.contents.idOf(bytes) };
-    // Every file begins so.
+    // Cached, because every file starts empty.
     this.#emptyContent ??= await this.#deps.contents.idOf(bytes);
     return { body: bytes, contentId: this.#emptyContent };
   }
@@ -123,7 +123,7 @@ export class HeldDrafts {
         { signal: this.#forever },
         content,
       );
-      // They do not decide about the file.
+      // The labels are optional, and must not make the publish fail.
       if (typeof outcome !== 'string' && !outcome.ok && outcome.code === 'attributes-full')
         outcome = await tree.change(operation, { signal: this.#forever }, content);
       if (outcome === 'over') continue;
@@ -162,7 +162,7 @@ export class HeldDrafts {
     return new JournaledDraft(draft, { ino, from }, deps);
   }
 
-  /** Where the mount knows the whole version, a draft need not wait until the trackers know it too. */
+  /** If the mount has the version's whole manifest, a draft need not wait until that version is committed. */
   async #maybeKnownStart(path: string, ino: Ino, signal: AbortSignal): Promise<DraftStart['from'] | undefined> {
     const tree = this.#deps.trees.over(path);
     const node = tree?.maybeKnown(path);

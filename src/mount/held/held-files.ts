@@ -1,5 +1,5 @@
-// The files of the cluster for a mount, most of them from its own memory: where the mount works alone, names, attributes and small files are answered and
-// changed here, and the trackers are told soon afterwards. Everything else passes on as it is.
+// The mount's view of the cluster's files, with a write-back cache. In a leased tree, names, attributes and small files
+// are read and changed in memory, and flushed to the trackers soon afterwards. All other requests pass through.
 
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -41,13 +41,13 @@ export interface HeldFilesDeps {
   readonly contents: ContentStore;
   readonly clock: Clock;
   readonly warn: (text: string) => void;
-  /** Of the mount's key; absent for root, and in an open cluster. */
+  /** The user of the mount's key; absent for root, and in an open cluster. */
   readonly user?: User | undefined;
-  /** Where a file is now, as programs see it. */
+  /** The current path of a file, as programs see it. */
   readonly pathOf: (ino: Ino) => string | undefined;
-  /** These nodes are now as this entry of the log made them. */
+  /** Called when changes to these nodes have been committed in this log entry. */
   readonly told: (changes: readonly ToldChange[], index: LogIndex) => void;
-  /** The kernel has to ask for these again: changes did not happen. */
+  /** Called when changes were lost: the kernel's cache of these paths and nodes must be invalidated. */
   readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
 }
 
@@ -55,9 +55,9 @@ export class HeldFiles implements MountFiles {
   readonly #deps: HeldFilesDeps;
   readonly #trees: OwnTrees;
   readonly #versions = new Versions();
-  /** Entries of the log that are changes of this mount. */
+  /** The log entries that hold this mount's own changes. */
   readonly #own = new Set<LogIndex>();
-  /** Nodes of which changes were lost, until a program that relies on them was told. */
+  /** Nodes with lost changes, kept until the loss has been reported to a program. */
   readonly #lost = new Map<Ino, number>();
   readonly #recent: RecentFiles;
   readonly #siblings: SiblingReads;
@@ -114,7 +114,7 @@ export class HeldFiles implements MountFiles {
     }
   }
 
-  /** A shortcut of `stat`: false says nothing. If true, no other client creates the name for `keptMs`. */
+  /** A fast path of `stat`; false is inconclusive. If true, no other client creates the name for `keptMs`. */
   isKnownAbsent(path: string, keptMs = 0): boolean {
     const tree = this.#trees.over(path);
     if (tree?.isKnownAbsent(path) !== true) return false;
@@ -122,25 +122,25 @@ export class HeldFiles implements MountFiles {
     return true;
   }
 
-  /** A shortcut of `stat`: undefined says nothing. */
+  /** A fast path of `stat`; undefined is inconclusive. */
   maybeStatAtOnce(path: string): NodeInfo | undefined {
     const tree = this.#trees.over(path);
     const node = tree?.maybeKnown(path);
     return node === undefined ? undefined : tree?.show(node);
   }
 
-  /** A shortcut of `open`. */
+  /** The fast path of `open`. */
   maybeOpenAtOnce(path: string): RemoteFile | undefined {
     const node = this.#trees.over(path)?.maybeKnown(path);
     return node === undefined ? undefined : this.#maybeOpenHere(path, node);
   }
 
-  /** A shortcut of `draft`, for a change of the bytes that the file has. */
+  /** The fast path of `draft`, for an edit of the file's current content. */
   maybeDraftAtOnce(path: string, ino: Ino): MountDraft | undefined {
     return this.#drafts.maybeStartAtOnce(path, ino);
   }
 
-  /** A shortcut of `run`. Undefined: nothing was changed. */
+  /** A fast path of `run`. Undefined means that nothing was changed. */
   maybeRemoveAtOnce(removal: Of<'remove'>, operationId: string | undefined): Outcome | undefined {
     const tree = this.#trees.over(removal.path);
     return tree?.path === removal.path ? undefined : tree?.maybeChangeAtOnce(removal, operationId);
@@ -150,7 +150,7 @@ export class HeldFiles implements MountFiles {
     yield* await this.entries(path, signal);
   }
 
-  /** As `list`, but entries that are in memory cost no promise each. */
+  /** Like `list`, but avoids a promise for each cached entry. */
   async entries(path: string, signal: AbortSignal): Promise<Entries> {
     for (;;) {
       const tree = this.#trees.over(path);
@@ -195,7 +195,7 @@ export class HeldFiles implements MountFiles {
       await (node === 'elsewhere' ? tree.settle(signal) : tree.settlePath(path, signal));
       const file = await this.#deps.remote.open(path, signal);
       if (node === 'elsewhere') return file;
-      // It was changed while the trackers were asked.
+      // The file was changed locally while the request was in flight.
       if (node.body !== undefined) continue;
       if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) {
         this.#recent.keepOpened(path, file);
@@ -210,10 +210,10 @@ export class HeldFiles implements MountFiles {
     return this.#drafts.start(path, start, signal);
   }
 
-  /** What others changed. */
+  /** Yields the changes of other clients. */
   async *watch(path: string, options: WatchOptions): AsyncGenerator<WatchAnswer, void, undefined> {
     for await (const { index, changes } of this.#deps.remote.watch(path, { ...options, whose: 'others' })) {
-      // A change of this mount may be heard of before the trackers answered it.
+      // The watch may deliver this mount's own change before the response to its commit arrives.
       for (const tree of this.#trees.all) {
         if (changes.some(({ paths }) => paths.some((each) => isWithin(each, tree.path)))) await tree.answered;
       }
@@ -223,7 +223,7 @@ export class HeldFiles implements MountFiles {
     }
   }
 
-  /** Until the trackers know everything that was done here. */
+  /** Waits until all local changes are committed. */
   settle(): Promise<void> {
     return this.#trees.settle();
   }
@@ -234,13 +234,13 @@ export class HeldFiles implements MountFiles {
     return true;
   }
 
-  /** Until everything that was done here is durable. Throws if changes of the node were lost. */
+  /** Waits until all local changes are durable. Throws if changes to the node were lost. */
   async sync(ino: Ino): Promise<void> {
     await this.#trees.sync();
     this.mustBeKept(ino);
   }
 
-  /** Tells one program that changes of the node were lost. */
+  /** Throws if changes to the node were lost. The loss is reported only once. */
   mustBeKept(ino: Ino): void {
     const lostMs = this.#lost.get(ino);
     this.#lost.delete(ino);
@@ -248,7 +248,7 @@ export class HeldFiles implements MountFiles {
       throw new OffshoreError('local-io', { ino });
   }
 
-  /** Tells the trackers everything, and gives all leases back. */
+  /** Flushes all changes and releases all leases. */
   async end(): Promise<void> {
     await this.#trees.end();
   }
@@ -275,7 +275,10 @@ export class HeldFiles implements MountFiles {
     await this.#siblings.opening(directory, { path, name: baseName(file), lost: tree.lost }, signal);
   }
 
-  /** Other clients see the directory above, and the trackers tell its size and time as they were. */
+  /**
+   * A lease does not cover the parent of its top, and the trackers' listing of that parent has a stale size and time
+   * for the top.
+   */
   #topOf(ino: Ino): NodeInfo | undefined {
     for (const { top, standing } of this.#trees.all) if (top.ino === ino && standing !== 'over') return top;
     return undefined;

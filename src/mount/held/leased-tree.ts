@@ -1,6 +1,6 @@
-// One tree that this mount changes alone: what programs ask is answered from memory, and what is not known there is asked of the trackers once. Nothing is
-// changed here after the lease is being given back: whoever comes then is sent to wait (`over`) and begins again. While the trackers are silent they may let
-// another client in, so nothing is answered or changed here until they are heard.
+// One tree that this mount has leased. Requests are served from memory, and cache misses go to the trackers. Once the
+// release has begun, changes are rejected with `over`, and the caller waits and retries. Unreachable trackers may grant
+// another client access, so nothing is read or changed locally until they respond again.
 
 import { anySignal, onAbort } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
@@ -34,22 +34,24 @@ export interface LeasedTreeDeps {
   readonly versions: Versions;
   readonly wholeStores: WholeStores;
   readonly user?: User | undefined;
-  /** These nodes are now as this entry of the log made them. */
+  /** Called when changes to these nodes have been committed in this log entry. */
   readonly told: (changes: readonly ToldChange[], index: LogIndex) => void;
   readonly refused: (change: GroupedChange, error: OffshoreError) => void;
-  /** The lease is over, and these will never happen. */
+  /** Called with the changes that are discarded because the lease was lost. */
   readonly lost: (changes: readonly GroupedChange[]) => void;
-  /** The trackers are changing something there themselves; resolves when they are done. */
+  /** If a direct request to the trackers overlaps the operation, resolves when that request completes. */
   readonly claimed: (operation: Operation) => Promise<void> | undefined;
 }
 
 export interface ToldChange {
   readonly ino: Ino;
-  /** Its version until then. */
+  /** The node's provisional version before the commit. */
   readonly before: LogIndex;
 }
 
-/** `telling`: nothing is changed any more, and the trackers are told of the rest. `over`: others may change it. */
+/**
+ * `telling`: no new changes are accepted, and the rest are being flushed. `over`: other clients may change the tree.
+ */
 type Standing = 'held' | 'telling' | 'over';
 
 export class LeasedTree {
@@ -66,7 +68,7 @@ export class LeasedTree {
   #patience: 'as-long-as-it-takes' | 'one-request' = 'as-long-as-it-takes';
   #ending: Promise<void> | undefined;
   #number = 0;
-  /** Drawn for the next nodes that are made, the smallest first. */
+  /** Inode numbers reserved for the next new nodes, in ascending order. */
   #inos: readonly Ino[] = [];
   #lastIno = 0;
   #usedMs: number;
@@ -105,7 +107,7 @@ export class LeasedTree {
     });
   }
 
-  /** Aborts when another client was let in, or nobody waits for the trackers any more: what they were not told of did not happen. */
+  /** Aborts when the lease is lost, or the mount stops waiting for the trackers. Uncommitted changes are discarded. */
   get lost(): AbortSignal {
     return this.#lost;
   }
@@ -114,12 +116,12 @@ export class LeasedTree {
     return this.#standing;
   }
 
-  /** When a program needed it last. */
+  /** When a program last used the tree. */
   get usedMs(): number {
     return this.#usedMs;
   }
 
-  /** What became of the changes that are being told is known. */
+  /** Resolves when the outcome of the commit in flight is known. */
   get answered(): Promise<void> {
     return this.#queue.answered;
   }
@@ -136,7 +138,7 @@ export class LeasedTree {
     return this.#known.classDirectoryOf(path);
   }
 
-  /** The node that a path leads to. `elsewhere`: only the trackers can say it. */
+  /** Looks up a path. `elsewhere`: only the trackers can resolve it. */
   async look(path: string, signal: AbortSignal): Promise<KnownNode | 'elsewhere' | 'over'> {
     if (path === this.path) {
       if (this.lease.isSilent) await this.#while(() => this.#heard(signal));
@@ -145,23 +147,23 @@ export class LeasedTree {
     const spot = await this.#find(path, signal);
     if (typeof spot === 'string') return spot;
     if (spot.node === undefined) throw new OffshoreError('not-found', { path });
-    // Of a file with names elsewhere they know more, once they know what was done here.
+    // For a file with hard links elsewhere, the trackers are authoritative once local changes are flushed.
     return isShared(spot.node) ? 'elsewhere' : spot.node;
   }
 
-  /** True when the path leads nowhere, and no question or wait is needed to know that. */
+  /** Whether the path is known not to exist, without a request or a wait. */
   isKnownAbsent(path: string): boolean {
     const spot = this.#maybeKnownSpot(path);
     return spot !== undefined && spot.node === undefined;
   }
 
-  /** The node that `look` would find without a question or a wait. */
+  /** The node that `look` would find without a request or a wait. */
   maybeKnown(path: string): KnownNode | undefined {
     const node = this.#maybeKnownSpot(path)?.node;
     return node === undefined || isShared(node) ? undefined : node;
   }
 
-  /** Does it here, and tells the trackers later. `elsewhere`: they have to do it themselves. */
+  /** Applies a change locally and flushes it later. `elsewhere`: it must be sent to the trackers directly. */
   async change(
     operation: Operation,
     { signal, operationId }: { readonly signal: AbortSignal; readonly operationId?: string },
@@ -174,7 +176,7 @@ export class LeasedTree {
         await (claimed ?? this.#while(() => this.#queue.room(signal)));
         continue;
       }
-      // The last question before the change: nothing else may happen between the two.
+      // The last check before the change: nothing may be awaited between the two.
       if (this.lease.isSilent) {
         await this.#while(() => this.#heard(signal));
         continue;
@@ -186,14 +188,14 @@ export class LeasedTree {
     }
   }
 
-  /** The outcome that `change` would have without a question or a wait. Undefined: nothing was changed. */
+  /** The outcome that `change` would have without a request or a wait. Undefined means that nothing was changed. */
   maybeChangeAtOnce(operation: Operation, operationId: string | undefined): Outcome | undefined {
     if (!this.#is('held') || this.#deps.claimed(operation) !== undefined || this.#queue.isFull) return undefined;
     const performed = this.lease.isSilent ? undefined : this.#perform(operation, operationId);
     return performed && 'ok' in performed ? performed : undefined;
   }
 
-  /** Names of a directory, each as it is when it is asked for. `elsewhere`: they are too many to know. */
+  /** A directory's entries, each evaluated as it is iterated. `elsewhere`: only the trackers can list it. */
   async entries(path: string, signal: AbortSignal): Promise<Iterable<DirectoryEntry> | 'elsewhere' | 'over'> {
     const node = await this.look(path, signal);
     if (typeof node === 'string') return node;
@@ -207,7 +209,7 @@ export class LeasedTree {
     return isWhole(node) && !hasShared(node) ? entriesOf(node, (each) => this.show(each)) : 'elsewhere';
   }
 
-  /** Until the trackers know everything that was done here, so that they can go on. */
+  /** Waits until all local changes are committed, so that the trackers can serve requests for the tree. */
   async settle(signal: AbortSignal): Promise<void> {
     await this.#queue.settle(this.#number, signal);
   }
@@ -216,7 +218,7 @@ export class LeasedTree {
     return this.#queue.isDurable(this.#number);
   }
 
-  /** Until everything that was done here is durable. */
+  /** Waits until all local changes are durable. */
   sync(signal: AbortSignal): Promise<void> {
     return this.#queue.sync(this.#number, signal);
   }
@@ -231,29 +233,29 @@ export class LeasedTree {
     return node.info;
   }
 
-  /** Until a path leads to the same node there as here. */
+  /** Waits until the trackers resolve the path to the same node as the mount does. */
   async settlePath(path: string, signal: AbortSignal): Promise<void> {
     await this.#queue.settle(this.#changedOn(path), signal);
   }
 
-  /** The same, and until that node is the same. */
+  /** Like `settlePath`, but also waits until the node's own changes are committed. */
   async settleNode(path: string, signal: AbortSignal): Promise<void> {
     const node = this.#nodeAt(path);
     await this.#queue.settle(node === undefined ? this.#number : Math.max(node.changed, this.#changedOn(path)), signal);
   }
 
-  /** The trackers were asked to change this, not the tree. */
+  /** Invalidates a path that was changed directly at the trackers. */
   doubt(path: string, what: 'node' | 'name'): void {
     if (isWithin(path, this.path)) this.#known.doubt(path, what);
   }
 
-  /** Gives the lease back once everything was told, or is lost. */
+  /** Releases the lease once all changes are committed or lost. */
   end(): Promise<void> {
     this.#ending ??= this.#end();
     return this.#ending;
   }
 
-  /** The same for a mount that ends: what silent trackers do not hear within the time of one request is lost. */
+  /** Like `end`, for unmounting: changes are lost if the trackers stay unreachable for one request timeout. */
   endForGood(): Promise<void> {
     this.#patience = 'one-request';
     return this.end();
@@ -268,24 +270,24 @@ export class LeasedTree {
         if (this.files.isForfeited) await this.#heard(this.lost);
         this.#standing = 'over';
       } catch (error) {
-        // It is tried again until the lease is lost.
+        // Retry until the lease is lost.
         if (!isOffshoreError(error)) throw error;
         if (this.#patience === 'one-request' && isOffshoreError(error, 'timeout')) this.#abandoned.abort(error);
         if (!this.files.isEmpty && this.lease.recalled.aborted && this.lease.isSilent) this.files.forfeit(error);
         if (!this.files.isEmpty) await sleep(limits.changePollMs, this.#deps.clock, this.lost).catch(() => undefined);
       }
     }
-    // One that cannot be given back ends by itself.
+    // A lease that cannot be released expires.
     const released = this.lease.release().catch(ignoreOffshoreError);
     if (!this.#abandoned.signal.aborted) await released;
   }
 
-  /** Waits for silent trackers as long as for any request. */
+  /** Waits until the trackers respond again, for at most one request timeout. */
   async #heard(signal: AbortSignal): Promise<void> {
     await within(signal, limits.requestTimeoutMs, this.#deps.clock, (inner) => this.lease.heard(inner));
   }
 
-  /** False when the answer is, or when the lease was lost meanwhile: then nothing that went wrong matters. */
+  /** Returns false if `work` does, or if it fails after the lease is over, when the error no longer matters. */
   async #while(work: () => Promise<unknown>): Promise<boolean> {
     try {
       return (await work()) !== false;
@@ -314,13 +316,13 @@ export class LeasedTree {
       this.#number = turn.number;
       this.#queue.add(performed.change, turn);
     }
-    // What was told can be asked for again.
+    // Committed entries can be fetched again.
     if (this.#known.names > limits.mountKnownNamesMax) this.#known.forgetTold(this.#queue.told);
     return performed.outcome;
   }
 
   #turn(operationId: string | undefined, doneMs = this.#nowMs): Turn {
-    // The trackers let nothing happen before the lease was given.
+    // The trackers allow no change to be dated before the lease was granted.
     const wallMs = Math.max(this.#beganMs, doneMs) as WallMillis;
     return { number: this.#number + 1, version: this.#deps.versions.next(), wallMs, ino: this.#inos[0], operationId };
   }
@@ -362,12 +364,12 @@ export class LeasedTree {
     return spot !== undefined && 'changed' in spot ? spot.changed : 0;
   }
 
-  /** False when only the trackers can judge. */
+  /** Fetches the missing information. Returns false if only the trackers can handle the request. */
   async #learn(unknown: Unknown, signal: AbortSignal): Promise<boolean> {
     if (unknown.unknown === 'elsewhere') return false;
     if (!('directory' in unknown)) {
       const drawn = await this.lease.nextIno(signal);
-      // They have to rise in the order of what is made. One that comes behind a larger one is not used.
+      // Inode numbers must increase in creation order, so one that arrives after a larger one is skipped.
       if (drawn > (this.#inos.at(-1) ?? this.#lastIno)) this.#inos = [...this.#inos, drawn];
       return true;
     }
@@ -383,7 +385,7 @@ export class LeasedTree {
       if (operation.kind === 'publish' && operation.content.kind === 'inline')
         wholeStores.note(node.ino, operation.content.bytes.length);
     }
-    // What changed again meanwhile keeps the version of that, which lies below this index.
+    // A node that has changed again keeps the provisional version of that change, which is below this index.
     const latest = changes.filter(({ node, version }) => node.info.version === version);
     for (const { node } of latest) node.info = { ...node.info, version: index };
     told(

@@ -1,4 +1,4 @@
-// An open version of a file whose bytes are in this process.
+// An open file version whose content is in memory.
 
 import type { RemoteFile } from '../../client/remote-files.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
@@ -17,7 +17,7 @@ export function memoryFile(node: NodeInfo, bytes: Uint8Array): RemoteFile {
   };
 }
 
-/** The same version with attributes that the trackers have not been told of. */
+/** The same file version with uncommitted attributes. */
 export function withInfo(file: RemoteFile, node: NodeInfo): RemoteFile {
   return {
     node,

@@ -4,7 +4,7 @@ import type { WallMillis } from '../../base/ids.ts';
 import type { DraftPublishOptions, FileDraft, Receipt } from '../../client/remote-files.ts';
 
 export interface MountPublishOptions extends DraftPublishOptions {
-  /** When the program made the change. Under a lease the times of the file follow it. */
+  /** When the program made the change. Under a lease, the file's times are set from it. */
   readonly doneMs?: WallMillis | undefined;
 }
 

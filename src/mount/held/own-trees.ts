@@ -1,5 +1,5 @@
-// Which directories this mount has leases on: takes them where programs change something, gives them back when nobody needs them or another client looks there,
-// and keeps apart what is changed here from what the trackers are asked to change themselves.
+// Manages this mount's leases. It acquires a lease where programs make changes, and releases it when it is idle or
+// recalled. It also serializes local changes with the changes that are sent directly to the trackers.
 
 import { onAbort } from '../../async/abort.ts';
 import { Mutex } from '../../async/mutex.ts';
@@ -18,11 +18,14 @@ export interface OwnTreesDeps extends Omit<LeasedTreeDeps, 'refused' | 'lost' | 
   readonly leases: TreeLeases;
   readonly clock: Clock;
   readonly warn: (text: string) => void;
-  /** These names and nodes are not what programs were told: the changes did not happen. */
+  /** Called when acknowledged changes to these paths and nodes were lost. */
   readonly lost: (paths: readonly string[], inos: ReadonlySet<Ino>) => void;
 }
 
-/** `node`: what the paths lead to changes. `name`: where they lead. `nothing`: they only must not change. */
+/**
+ * `node`: the nodes at the paths change. `name`: their directory entries change. `nothing`: they are only read, and
+ * must not change meanwhile.
+ */
 export type ClaimedPart = 'node' | 'name' | 'nothing';
 
 interface Claim {
@@ -36,7 +39,7 @@ export class OwnTrees {
   readonly #rests = new LeaseRests();
   readonly #misses = new RepeatedMisses();
   readonly #turns = new Mutex({ waitersMax: limits.mountWaitersMax });
-  /** What the trackers are changing for this mount now. */
+  /** The direct requests to the trackers that are in flight. */
   readonly #claims = new Set<Claim>();
   readonly #idle = new Map<LeasedTree, CancelTimer>();
   readonly #forever = new AbortController().signal;
@@ -49,13 +52,13 @@ export class OwnTrees {
     return this.#trees;
   }
 
-  /** The tree that knows what a path leads to. */
+  /** The leased tree that covers a path. */
   over(path: string): LeasedTree | undefined {
     for (const tree of this.#trees) if (tree.standing !== 'over' && isWithin(path, tree.path)) return tree;
     return undefined;
   }
 
-  /** The tree in which all these places can be changed; if need be, the mount tries to get a lease first. */
+  /** The tree in which all these paths can be changed. Tries to acquire a lease if necessary. */
   async toChange(paths: readonly string[]): Promise<LeasedTree | undefined> {
     for (;;) {
       const tree = [...this.#trees].find(({ path: top }) => paths.every((path) => path !== top && isWithin(path, top)));
@@ -76,7 +79,10 @@ export class OwnTrees {
     if (isRepeated && this.#trees.size === 0) await this.#take(parentOf(path)).catch(ignoreOffshoreError);
   }
 
-  /** While the trackers do something themselves: they know of everything that was done here before, and nothing is changed here meanwhile. */
+  /**
+   * Runs a direct request to the trackers. Earlier local changes are flushed first, and overlapping local changes wait
+   * until it completes.
+   */
   async claiming<T>(paths: readonly string[], part: ClaimedPart, work: () => Promise<T>): Promise<T> {
     let settle = (): void => undefined;
     const over = new Promise<void>((resolve) => {
@@ -90,7 +96,8 @@ export class OwnTrees {
       for (const tree of [...this.#trees]) {
         if (changesTop(tree)) await this.#end(tree);
         else if (paths.some((path) => isWithin(path, tree.path))) {
-          // Neither a file with journal records must leave the tree, nor a directory whose missing names the kernel has cached.
+          // A file with journal records must not leave the tree, nor may a directory whose negative entries the kernel
+          // has cached.
           if (part === 'name') await Promise.all([tree.files.flush(), tree.lease.kept()]);
           // A caller that only reads needs just these paths committed.
           if (part !== 'nothing') await this.#settle(tree);
@@ -102,22 +109,24 @@ export class OwnTrees {
       if (part !== 'nothing') for (const tree of this.#trees) for (const path of paths) tree.doubt(path, part);
       this.#claims.delete(claim);
       settle();
-      // A lease that was taken meanwhile may know its top as it was before.
+      // A lease that was acquired meanwhile may have cached stale attributes of its top.
       for (const tree of [...this.#trees]) if (changesTop(tree)) await this.#end(tree);
     }
   }
 
-  /** Until the trackers know everything that was done here. Throws why they do not. */
+  /** Waits until all local changes are committed. Throws if a commit fails. */
   async settle(): Promise<void> {
     await Promise.all([...this.#trees].map((tree) => tree.files.flush().then(() => this.#settle(tree))));
   }
 
-  /** The same without the journaled writes of large files, so a caller may be in the middle of writing one. */
+  /**
+   * Like `settle`, but skips the journaled writes of large files, so the caller may be in the middle of writing one.
+   */
   async settleGroups(): Promise<void> {
     await Promise.all([...this.#trees].map((tree) => this.#settle(tree)));
   }
 
-  /** Until everything that was done here is durable. */
+  /** Waits until all local changes are durable. */
   async sync(): Promise<void> {
     await Promise.all([...this.#trees].map((tree) => this.#settle(tree, tree.sync(this.#forever))));
   }
@@ -131,7 +140,7 @@ export class OwnTrees {
     return undefined;
   }
 
-  /** For good: silent trackers are not waited for longer than one request takes. */
+  /** Releases all leases for unmounting. Waits at most one request timeout for unreachable trackers. */
   async end(): Promise<void> {
     await Promise.all(
       [...this.#trees].map(async (tree) => {
@@ -143,7 +152,7 @@ export class OwnTrees {
 
   async #settle(tree: LeasedTree, settling = tree.settle(this.#forever)): Promise<void> {
     await settling.catch((error: unknown) => {
-      // What was lost is told where it matters.
+      // Lost changes are reported separately, on the affected nodes.
       if (!tree.lost.aborted) throw error;
     });
   }
@@ -163,7 +172,7 @@ export class OwnTrees {
       const held = [...this.#trees].map(({ path }) => path);
       for (const top of this.#rests.wishes(directory, held, clock.monotonicMs())) {
         const lease = await leases.take(top, this.#forever).catch((error: unknown) => {
-          // Such as one that there is no such directory: the change itself gets the same answer.
+          // For example, the directory does not exist. The change itself will get the same error.
           if (isOffshoreError(error) && error.row.retry === 'never' && error.code !== 'no-tracker')
             return 'impossible' as const;
           throw error;
@@ -176,11 +185,11 @@ export class OwnTrees {
     });
   }
 
-  /** False when the directory is another one by now. */
+  /** Returns false if the path has come to refer to another directory. */
   async #enter(path: string, lease: HeldTree): Promise<boolean> {
     const { remote, clock } = this.#deps;
     try {
-      // What is held below it becomes a part of it.
+      // The new lease absorbs the leases below it.
       for (const tree of [...this.#trees]) if (isWithin(tree.path, path)) await this.#end(tree);
       const top = await remote.stat(path, 'never', lease.lost);
       if (top.ino !== lease.top) {
@@ -226,7 +235,10 @@ export class OwnTrees {
     this.#forget(changes);
   }
 
-  /** Programs were told that it is done. What follows from it here may be wrong too, so the trackers are asked for everything again. */
+  /**
+   * The change was already acknowledged to a program. State that depends on it may be wrong too, so the whole cache is
+   * dropped.
+   */
   #refuse(tree: LeasedTree, change: GroupedChange, error: OffshoreError): void {
     const [path] = pathsOf(change.operation);
     this.#deps.warn(`a change of ${path ?? tree.path} could not be stored: ${messageOf(error)}`);

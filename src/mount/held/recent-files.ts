@@ -1,5 +1,5 @@
-// Files that programs wrote, opened or are about to open under a lease, so that opening them again asks no node. The caller
-// says which version it needs: nothing here can be out of date. Bounded; the entry that was unused longest goes first.
+// An LRU cache of files that programs wrote, opened or are about to open under a lease, so that reopening them needs no
+// request. The caller specifies the version it needs, so an entry is never stale.
 
 import { emptyBytes } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -17,13 +17,16 @@ type Entry = { readonly memoryBytes: number } & (
   | { readonly kind: 'opened'; readonly file: RemoteFile; readonly untilMs: number }
 );
 
-/** Memory of an entry beside the bytes of its file, about. */
+/** The approximate memory of an entry, excluding the file's bytes. */
 const entryBytes = KiB;
 const manifestEntryBytes = 128;
 
 export class RecentFiles {
   readonly #clock: Clock;
-  /** Bytes by content id. Manifests also by inode, as each file has its class. Opened files by path: they ask for further pages under it. */
+  /**
+   * Bytes are keyed by content id. Manifests are also keyed by inode, because each file has its own storage class. Open
+   * files are keyed by path, which they use to request further pages.
+   */
   readonly #entries = new Map<string, Entry>();
   #memoryBytes = 0;
 
@@ -31,7 +34,7 @@ export class RecentFiles {
     this.#clock = clock;
   }
 
-  /** Also those that are not committed yet, which the node has. */
+  /** Includes uncommitted content, which the node holds. */
   maybeBytesOf({ info: { kind, bytes, contentId }, body }: KnownNode): Uint8Array | undefined {
     if (kind !== 'file') return undefined;
     if (bytes === 0) return emptyBytes;
@@ -43,7 +46,7 @@ export class RecentFiles {
     return held.bytes;
   }
 
-  /** Likewise. */
+  /** Includes the manifest of an uncommitted version, which the node holds. */
   maybeManifestOf({ ino, info, body }: KnownNode): KnownManifest | undefined {
     if (body !== undefined && !(body instanceof Uint8Array)) return body.manifest;
     const kept = this.#entries.get(`${ino}/${info.contentId}`);
@@ -84,7 +87,7 @@ export class RecentFiles {
     this.#entries.set(key, entry);
     this.#memoryBytes += entry.memoryBytes;
     if (this.#memoryBytes <= limits.mountRecentBytesMax) return;
-    // Several at once: a map steps over all of its deleted keys to find the first one.
+    // Evict several at once: a Map iterates over all of its deleted keys to find the first live one.
     for (const oldest of this.#entries.keys()) {
       if (this.#memoryBytes <= 0.9 * limits.mountRecentBytesMax) break;
       this.#drop(oldest);

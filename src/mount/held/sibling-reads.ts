@@ -32,7 +32,7 @@ export class SiblingReads {
     this.#deps = deps;
   }
 
-  /** A program opens a file whose bytes are not in memory. They may be afterwards. */
+  /** Called when a program opens a file whose bytes are not cached. They may be cached afterwards. */
   async opening(
     directory: KnownNode,
     { path, name, lost }: { readonly path: string; readonly name: string; readonly lost: AbortSignal },
@@ -60,7 +60,7 @@ export class SiblingReads {
     }
   }
 
-  /** Only the trackers' own versions are whole numbers. */
+  /** Only committed versions are integers. */
   #isWanted(info: NodeInfo): boolean {
     const isSmall = info.kind === 'file' && info.bytes > 0 && info.bytes <= limits.mountSiblingBytesMax;
     return isSmall && Number.isInteger(info.version) && !this.#deps.recent.hasBytes(info);
@@ -79,7 +79,7 @@ export class SiblingReads {
           this.#deps.recent.keepBytes(node.contentId, new Uint8Array(bytes));
       }
     } catch (error) {
-      // The files are opened one by one, which reports what is wrong.
+      // The files are then opened individually, which reports the error.
       if (!isOffshoreError(error)) throw error;
     }
   }

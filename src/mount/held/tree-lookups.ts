@@ -1,4 +1,4 @@
-// Requests the names that a leased tree does not know yet from the trackers, and adds them to it.
+// Fetches directory entries that a leased tree has not cached from the trackers, and adds them to the tree.
 
 import { orAborted } from '../../async/abort.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -19,7 +19,7 @@ export interface TreeLookupsDeps {
   readonly versions: Versions;
   readonly known: KnownTree;
   readonly lost: AbortSignal;
-  /** The number of the last change that the trackers have. */
+  /** The number of the last committed change. */
   readonly committed: () => number;
 }
 
@@ -32,12 +32,15 @@ export class TreeLookups {
     this.#deps = deps;
   }
 
-  /** A program lists this directory. If it walks the tree, the next directories are requested ahead. */
+  /** Called when a program lists this directory. If it is walking the tree, the next directories are prefetched. */
   visit(directory: KnownNode, path: string): void {
     for (const name of this.#walk.visit(directory)) this.#prefetch(joinPath(parentOf(path), name));
   }
 
-  /** Requests one name, or the whole directory where that is cheaper. False: it has too many names to know. */
+  /**
+   * Fetches one name, or the whole directory where that is cheaper. Returns false if the directory is too large to
+   * cache.
+   */
   async learn(unknown: UnknownName, signal: AbortSignal): Promise<boolean> {
     const { directory, path } = unknown;
     const { children = 0 } = directory.info;
@@ -56,7 +59,7 @@ export class TreeLookups {
       if (isOffshoreError(error, 'not-found')) return undefined;
       throw error;
     });
-    // What moved meanwhile is asked for again.
+    // If the tree has changed meanwhile, the response may be stale, and the caller retries.
     if (this.#deps.known.state !== state) return;
     directory.asked += 1;
     if (info !== undefined) this.#deps.versions.heard(info.version);
@@ -73,7 +76,7 @@ export class TreeLookups {
     this.#all(node, path, this.#deps.lost).catch(() => undefined);
   }
 
-  /** Everybody who needs the directory waits for the same answer. */
+  /** Concurrent callers share one request for the directory. */
   async #all(directory: KnownNode, path: string, signal: AbortSignal): Promise<void> {
     const listing =
       this.#listing.get(directory) ??

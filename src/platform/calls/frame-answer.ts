@@ -1,4 +1,4 @@
-// Reads the response frames of one connection. As with HTTP, a large body is received where it stays.
+// Reads the response frames of one connection. As with HTTP, a large body is received directly into its final buffer.
 
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { limits } from '../../base/limits.ts';
@@ -13,18 +13,18 @@ export class FrameAnswerReader {
   #filled = 0;
   #body: { readonly head: ResponseHead; readonly bytes: Uint8Array; at: number } | undefined;
 
-  /** `buffer`: where the socket is reading to. */
+  /** `buffer` is the socket's read buffer. */
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
   }
 
-  /** Where the next bytes belong; never empty. */
+  /** The buffer for the next read; never empty. */
   get room(): Uint8Array {
     if (this.#body !== undefined) return this.#body.bytes.subarray(this.#body.at);
     return this.#filled === 0 ? this.#buffer : this.#buffer.subarray(this.#filled);
   }
 
-  /** So many bytes came into `room`. */
+  /** Processes `length` bytes that were read into `room`. */
   take(length: number): Progress {
     if (this.#body !== undefined) {
       this.#body.at += length;
@@ -40,7 +40,7 @@ export class FrameAnswerReader {
     const head = parseResponseHead(buffer.toString('utf8', framePrefixBytes, headEnd));
     if (head === undefined || this.#filled > headEnd + bodyBytes)
       return { kind: 'wrong', reason: 'it is not one frame' };
-    // Nobody keeps JSON, so it may share its memory.
+    // A JSON body is not retained, so it may use pooled memory.
     const allocate = head.headers[headerNames.contentType] === jsonType ? Buffer.allocUnsafe : Buffer.allocUnsafeSlow;
     const bytes = chunkBuffers.take(bodyBytes) ?? allocate(bodyBytes);
     this.#body = { head, bytes, at: buffer.copy(bytes, 0, headEnd, this.#filled) };

@@ -1,44 +1,45 @@
-// How much of a file is fetched for a read: its own blocks when a program reads here and there, more and more when it reads on. Pure.
+// The read-ahead policy: random reads fetch only their own blocks, and sequential reads fetch a growing window. Pure.
 
 import { limits } from '../../../base/limits.ts';
 
-/** Blocks of a file from `first` on, up to `next`, which does not belong to them. */
+/** The blocks of a file from `first` (inclusive) to `next` (exclusive). */
 export interface BlockRange {
   readonly first: number;
   readonly next: number;
 }
 
-/** A place where a program reads on. */
+/** A run of sequential reads. */
 export interface Run {
-  /** The block behind those that it read. */
+  /** The block after the last one read. */
   readonly next: number;
-  /** How often it went on where it was. */
+  /** How many reads have continued the run. */
   readonly steps: number;
 }
 
 const blocksPerUnit = limits.chunkBytesMax / limits.blockBytes;
 
-/** The runs of a file after a read, its own first. */
+/** The runs of a file after a read. The run that contains the read comes first. */
 export function afterRead(runs: readonly Run[], read: BlockRange): readonly [Run, ...Run[]] {
   // The last block may not have been read to its end.
   const before = runs.find(({ next }) => read.first === next || read.first === next - 1);
   const others = runs.filter((run) => run !== before).slice(0, limits.mountRunsPerFileMax - 1);
   if (before === undefined) {
-    // Linux asks for more than a block at the beginning of a file when a program reads it through: small files then come at once.
+    // Linux requests more than one block at the start of a file that is read sequentially. Counting that as a step
+    // fetches small files in one request.
     return [{ next: read.next, steps: read.first === 0 && read.next > 1 ? 1 : 0 }, ...others];
   }
   return [read.next <= before.next ? before : { next: read.next, steps: before.steps + 1 }, ...others];
 }
 
-/** Up to which block to fetch after this read of a file that has so many of them. */
+/** The block up to which to fetch after this read. `blocks` is the length of the file. */
 export function fetchTo({ next, steps }: Run, blocks: number): number {
   if (steps === 0) return next;
   if (steps === 1) return Math.min(blocks, next + limits.mountBlocksAheadFirst);
-  // Whole chunks: these are compared with their ids, and travel best.
+  // Fetch whole chunks: they are verified against their ids, and transfer most efficiently.
   return Math.min(blocks, (Math.ceil(next / blocksPerUnit) + limits.mountBlocksAhead) * blocksPerUnit);
 }
 
-/** What is missing between two blocks, in pieces that no request for one chunk exceeds. */
+/** The missing blocks in a range, split so that no piece exceeds a request for one chunk. */
 export function missingRanges({ first, next }: BlockRange, isHere: (block: number) => boolean): readonly BlockRange[] {
   const ranges: BlockRange[] = [];
   let begin: number | undefined;

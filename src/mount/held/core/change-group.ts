@@ -1,5 +1,6 @@
-// Changes that the trackers are told of together. For everybody else they are one step, so those that nobody could have seen are left out: a file that is
-// made, written and closed is published once, and one that is removed again never was. What was told before keeps every change of its name.
+// A group of changes that is committed as one transaction. Other clients cannot see its intermediate states, so changes
+// are coalesced: a file that is created, written and closed is published once, and a file that is removed again is
+// never published. For a node that is already committed, every change of its name is kept.
 
 import type { LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
@@ -13,32 +14,35 @@ export interface GroupedChange {
   operation: GroupedOperation;
   readonly node: KnownNode;
   readonly what: Change['what'];
-  /** Directories whose names it changes. */
+  /** The directories whose entries it changes. */
   readonly directories: readonly KnownNode[];
   wallMs: WallMillis;
   version: LogIndex;
 }
 
-/** What an operation takes beside its texts. */
+/** The size of an operation, excluding its strings. */
 const operationBytes = 100;
 const manifestEntryBytes = 40;
 
 export class ChangeGroup {
   readonly #changes = new Set<GroupedChange>();
-  /** By node: what made it here, and all that concerned only the node since. */
+  /** For each node: the change that created it in this group, if any, and the changes that affect only that node. */
   readonly #own = new Map<KnownNode, GroupedChange[]>();
-  /** Changes that need the node, or its path, beside its own. */
+  /** For each node: how many changes other than its own depend on it or on its path. */
   readonly #ties = new Map<KnownNode, number>();
-  /** By directory: the changes of it and of its names, in order. Also those that were left out since. */
+  /** For each directory: the changes to it and to its entries, in order, including those that were later elided. */
   readonly #byDirectory = new Map<KnownNode, GroupedChange[]>();
-  /** When the names of a directory changed last before this group. */
+  /** The modification time of each directory before this group. */
   readonly #times = new Map<KnownNode, WallMillis>();
-  /** Changes whose time a program saw as that of a directory: they are not left out. */
+  /** Changes whose time a program has seen as a directory's modification time. They cannot be elided. */
   readonly #pinned = new Set<GroupedChange>();
-  /** By directory: the pinned change that still gives it its time. Joining it with a later one would move that time. */
+  /**
+   * For each directory: the pinned change that still determines its time. Merging it with a later change would alter
+   * that time.
+   */
   readonly #shown = new Map<KnownNode, GroupedChange | undefined>();
   readonly #spots: Pick<Spot, 'directory' | 'name'>[] = [];
-  /** The command that all of it is a part of, for whoever takes that back. */
+  /** The command that all changes belong to, for `undo`. */
   #operationId: string | undefined;
   #contentBytes = 0;
   #entryBytes = 0;
@@ -58,22 +62,22 @@ export class ChangeGroup {
     return this.#last;
   }
 
-  /** Bytes of files. */
+  /** The total size of the file content held in memory. */
   get contentBytes(): number {
     return this.#contentBytes;
   }
 
-  /** Versions whose chunks are stored already. */
+  /** The number of file versions whose chunks are already stored. */
   get largeFiles(): number {
     return this.#largeFiles;
   }
 
-  /** What it takes in the log, about. */
+  /** The approximate size of its log entry. */
   get entryBytes(): number {
     return this.#entryBytes;
   }
 
-  /** Names that lead elsewhere since this group. */
+  /** The directory entries that this group changes. */
   get spots(): readonly Pick<Spot, 'directory' | 'name'>[] {
     return this.#spots;
   }
@@ -86,7 +90,7 @@ export class ChangeGroup {
     if (this.#changes.size === 0) this.#operationId = operationId;
     else if (this.#operationId !== operationId) this.#operationId = undefined;
     const own = this.#own.get(node);
-    // Such a version is never left out: its chunks would count against the user until they are collected.
+    // Such a version is never elided: its chunks would count against the user until they are collected.
     if (isStored(operation)) {
       this.#largeFiles += 1;
       this.#tie(node, 1);
@@ -115,7 +119,7 @@ export class ChangeGroup {
       if (earlier === undefined) this.#byDirectory.set(directory, [change]);
       else earlier.push(change);
     }
-    // Who exchanges names needs both nodes.
+    // An exchange of names depends on both nodes.
     if (what === 'names')
       for (const each of new Set([node, ...spots.map((spot) => spot.node)])) if (each !== undefined) this.#tie(each, 1);
     if (what === 'names') return;
@@ -142,14 +146,16 @@ export class ChangeGroup {
     return this.#own.get(node)?.[0]?.what === 'makes';
   }
 
-  /** Whether the operation removes what nobody else can have seen. */
+  /** Whether the operation removes a node that no other client can have seen. */
   isUnmade({ kind }: GroupedOperation, node: KnownNode): boolean {
     const first = this.#own.get(node)?.[0];
     const isUnseen = first?.what === 'makes' && !this.#pinned.has(first);
     return kind === 'remove' && isUnseen && node.names === 0 && this.#tiesOf(node) === 0;
   }
 
-  /** A program is about to see the time of a directory. Gives it the time that the trackers will have, for good. */
+  /**
+   * Called before a program sees a directory's modification time. Fixes it at the value that the trackers will record.
+   */
   pinTime(directory: KnownNode): void {
     if (!this.#times.has(directory) || this.#shown.has(directory)) return;
     const all = this.#byDirectory.get(directory) ?? [];
@@ -162,7 +168,7 @@ export class ChangeGroup {
     if (mtimeMs !== directory.info.mtimeMs) directory.info = { ...directory.info, mtimeMs };
   }
 
-  /** When the names of directories changed last, as the trackers will have it. */
+  /** The modification times of directories, as the trackers will record them. */
   times(): ReadonlyMap<KnownNode, WallMillis> {
     return timesAfter(this.#changes, new Map(this.#times));
   }
@@ -212,17 +218,17 @@ function timesAfter(
   return times;
 }
 
-/** Other names, retention rules and the rules of buckets apply to each removal by itself. */
+/** Hard links, retention rules and bucket rules require each removal to be applied separately. */
 function isPlainRemoval({ operation, node: { info } }: GroupedChange): boolean {
   return (
     operation.kind === 'remove' && info.links === 0 && info.retention === undefined && !isInBuckets(operation.path)
   );
 }
 
-/** One operation that does what both do, the later one last; undefined when there is none. */
+/** Merges two operations into one with the same effect; undefined if that is not possible. */
 function join(first: GroupedOperation, next: GroupedOperation): GroupedOperation | undefined {
   if (first.kind === 'set-attributes' && next.kind === 'set-attributes') {
-    // The time of a directory counts from where it was set: names may have changed between the two.
+    // A directory's time cannot be set earlier in the order: its entries may have changed between the two operations.
     return next.change.mtimeMs === undefined ? { ...first, change: { ...first.change, ...next.change } } : undefined;
   }
   if (first.kind !== 'publish') return undefined;

@@ -1,4 +1,5 @@
-// What operations on a known tree have in common: where they happen, and what refuses them. The rules and their order are those of `storage/meta/core`.
+// Helpers shared by the operations on a known tree: path resolution and validation. The rules and their order must
+// match `storage/meta/core`.
 
 import { unreachable } from '../../../base/assert.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
@@ -7,37 +8,37 @@ import { exceedsUtf8 } from '../../../base/utf8.ts';
 import type { Expect, GroupedOperation, Operation, Outcome } from '../../../model/operation.ts';
 import { type KnownNode, type KnownTree, type Refused, refused, type Spot, type Unknown } from './known-tree.ts';
 
-/** One change, and when. */
+/** The sequence number and time of one change. */
 export interface Turn {
   readonly number: number;
-  /** Of what it changes, until the trackers say which one it is. */
+  /** The provisional version of the changed node, until the trackers assign the real one. */
   readonly version: LogIndex;
   readonly wallMs: WallMillis;
-  /** For a node that it makes. */
+  /** The inode number to use if the change creates a node. */
   readonly ino: Ino | undefined;
-  /** The command that it is a part of; absent: one of its own. */
+  /** The command that the change belongs to; absent if it belongs to none. */
   readonly operationId?: string | undefined;
 }
 
-/** What the trackers are to be told. */
+/** A change to be committed to the trackers. */
 export interface Change {
   readonly operation: GroupedOperation;
-  /** What it makes, writes, or gives another place. */
+  /** The node that it creates, writes or moves. */
   readonly node: KnownNode;
-  /** `writes`: attributes or bytes of a node that is there. `names`: only where names lead. */
+  /** `writes`: changes the attributes or content of an existing node. `names`: changes only directory entries. */
   readonly what: 'makes' | 'writes' | 'names';
-  /** Names that lead elsewhere now. */
+  /** The directory entries that it changes. */
   readonly spots: readonly Spot[];
-  /** When the names of their directories changed last before. */
+  /** The previous modification times of their directories. */
   readonly times: readonly (readonly [KnownNode, WallMillis])[];
 }
 
-/** With `unknown` nothing has changed: the same again once it is known. */
+/** `unknown` means that nothing was changed: fetch the missing information and retry. */
 export type Performed = Done | Refused | Unknown;
 
 export interface Done {
   readonly outcome: Extract<Outcome, { ok: true }>;
-  /** Absent: everything is as it was. */
+  /** Absent if the operation changed nothing. */
   readonly change?: Change;
 }
 
@@ -84,7 +85,7 @@ export function unexpected(expect: Expect | undefined, node: KnownNode | undefin
   }
 }
 
-/** Their names change now. Answers when they did before. */
+/** Updates the modification times of the directories, and returns the previous times. */
 export function touch(directories: readonly KnownNode[], { wallMs, number }: Turn): Change['times'] {
   const times = directories.map((directory) => [directory, directory.info.mtimeMs] as const);
   for (const directory of directories) {

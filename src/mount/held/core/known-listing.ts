@@ -1,15 +1,15 @@
-// Lists a directory from what a mount knows of it, and says when that is not enough.
+// Lists a directory from the mount's cache, and detects when the cache is not sufficient.
 
 import { compareUtf8 } from '../../../base/utf8.ts';
 import type { DirectoryEntry, NodeInfo } from '../../../model/node-info.ts';
 import { isDoubtful, isShared, type KnownNode } from './known-tree.ts';
 
-/** All names are known, and what they lead to. */
+/** Whether all entries and their attributes are cached. */
 export function isWhole({ standing, entries }: KnownNode): boolean {
   return standing === 'whole' && ![...entries.values()].some(({ node }) => isDoubtful(node));
 }
 
-/** What became of such files under their other names only the trackers know. */
+/** Whether a file has hard links that the cache does not cover. Only the trackers know its current state. */
 export function hasShared({ entries }: KnownNode): boolean {
   return [...entries.values()].some(({ node }) => node !== undefined && isShared(node));
 }

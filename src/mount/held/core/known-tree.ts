@@ -1,5 +1,6 @@
-// What a mount knows of a tree that it changes alone: nodes, names, and which directories it knows whole. Data only. It stays true as long as nobody else
-// may change the tree. Changes have numbers; the trackers are told of them later, in their order.
+// The mount's cache of a leased tree: nodes, directory entries, and which directories are cached completely. Data only.
+// It stays valid as long as no other client may change the tree. Changes are numbered, and are committed to the
+// trackers later in that order.
 
 import { assert } from '../../../base/assert.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
@@ -18,41 +19,49 @@ export type HeldBody = Uint8Array | StoredVersion;
 export interface KnownNode {
   readonly ino: Ino;
   info: NodeInfo;
-  /** Names here that lead to it. */
+  /** The number of cached entries that refer to the node. */
   names: number;
-  /** Of a file that the trackers have not been told of. */
+  /** The content of a file with an uncommitted write. */
   body: HeldBody | undefined;
-  /** The last change of it. */
+  /** The number of the last change to the node. */
   changed: number;
-  /** Of a directory: the last change of its time. */
+  /** For a directory: the number of the last change to its modification time. */
   timed: number;
-  /** Of a directory: what is known of its names. */
+  /** For a directory: its cached entries. */
   readonly entries: Map<string, KnownEntry>;
-  /** A name that is not among the entries of a `whole` directory leads nowhere. The attributes of a file that is not `whole` have to be asked for again. */
+  /**
+   * In a `whole` directory, a name that is not cached does not exist. The attributes of a file that is not `whole` must
+   * be fetched again.
+   */
   standing: 'part' | 'whole';
-  /** Names that the trackers were asked about one by one. */
+  /** How many names have been looked up individually at the trackers. */
   asked: number;
 }
 
 export interface KnownEntry {
-  /** Undefined: the name leads nowhere. */
+  /** Undefined for a negative entry: the name does not exist. */
   readonly node: KnownNode | undefined;
-  /** The change that made it so; 0: the trackers said it. */
+  /** The number of the change that set this entry; 0 if it came from the trackers. */
   readonly changed: number;
 }
 
-/** A place for a node, and what is there. */
+/** A name in a directory, and the node that it refers to, if any. */
 export interface Spot {
   readonly directory: KnownNode;
   readonly name: string;
   readonly node: KnownNode | undefined;
-  /** The last change of any name on the way: once the trackers have been told of it, the path leads to the same node there. */
+  /**
+   * The last change to any component of the path. Once it is committed, the trackers resolve the path to the same node.
+   */
   readonly changed: number;
 }
 
 export type Refused = Extract<Outcome, { ok: false }>;
 
-/** What has to be found out before the tree can answer: one name or all names of a directory, or what only the trackers can say. */
+/**
+ * What must be fetched before the tree can respond: one name, all names of a directory, or an inode number.
+ * `elsewhere`: only the trackers can handle the request.
+ */
 export type Unknown =
   | {
       readonly unknown: 'name' | 'names';
@@ -70,10 +79,10 @@ export class KnownTree {
   readonly #byIno = new Map<Ino, KnownNode>();
   #names = 0;
   #state = 1;
-  /** Making a file looks for its path half a dozen times. */
+  /** Cached, because creating a file resolves its path about six times. */
   #lastSplit: { readonly path: string; readonly names: readonly string[] } = { path: '', names: [] };
 
-  /** `user`: of the mount's key; absent for root, and without a key. */
+  /** `user` is the user of the mount's key; absent for root, and for a mount without a key. */
   constructor(path: string, top: NodeInfo, user?: User) {
     this.user = user;
     this.path = path;
@@ -82,12 +91,12 @@ export class KnownTree {
     this.#byIno.set(top.ino, this.top);
   }
 
-  /** Names that are remembered. */
+  /** The number of cached entries. */
   get names(): number {
     return this.#names;
   }
 
-  /** Another number means: what the trackers said before may not fit any more. */
+  /** A generation number. When it changes, responses to earlier requests may be stale. */
   get state(): number {
     return this.#state;
   }
@@ -96,7 +105,7 @@ export class KnownTree {
     return this.#byIno.get(ino);
   }
 
-  /** What a path below the top leads to. */
+  /** Resolves a path below the top. */
   find(path: string): Spot | Refused | Unknown {
     const names = this.#namesTo(path);
     const last = names.at(-1);
@@ -110,7 +119,7 @@ export class KnownTree {
         return { unknown: 'name', directory, path: this.#pathTo(names, depth), name, changed };
       if (entry?.node === undefined) return refused('not-found', path);
       const { node } = entry;
-      // Programs never come here by a link: the kernel follows those.
+      // A program's path never goes through a symbolic link: the kernel resolves those.
       if (node.info.kind === 'symlink') return { unknown: 'elsewhere' };
       if (node.info.kind !== 'directory') return refused('not-a-directory', path);
       changed = Math.max(changed, entry.changed);
@@ -124,7 +133,7 @@ export class KnownTree {
     return { directory, name: last, node: entry?.node, changed };
   }
 
-  /** The top, when no directory between it and the file has a storage class of its own; else the file's directory. */
+  /** The top, if no directory between it and the file has its own storage class; otherwise the file's directory. */
   classDirectoryOf(path: string): string {
     let directory: KnownNode | undefined = this.top;
     for (const name of this.#namesTo(path).slice(0, -1)) {
@@ -134,12 +143,12 @@ export class KnownTree {
     return this.path;
   }
 
-  /** What the trackers said of a name. What is known already is newer. */
+  /** Caches the trackers' response for a name. A valid cached entry is newer, and is kept. */
   learn(directory: KnownNode, name: string, info: NodeInfo | undefined): void {
     const entry = directory.entries.get(name);
     if (entry !== undefined && !isDoubtful(entry.node)) return;
     const known = info === undefined ? undefined : this.#byIno.get(info.ino);
-    // Of a file with names elsewhere the trackers know more, above all how many names it has.
+    // For a file with hard links elsewhere, the trackers' attributes are authoritative, especially the link count.
     if (known !== undefined && info !== undefined && (isDoubtful(known) || isShared(known))) {
       known.info = info;
       known.standing = 'whole';
@@ -149,7 +158,7 @@ export class KnownTree {
     this.put(directory, name, node, entry?.changed ?? 0);
   }
 
-  /** A node that has no name yet. */
+  /** Creates a node that has no name yet. */
   make(info: NodeInfo, standing: KnownNode['standing']): KnownNode {
     const node = newNode(info, standing);
     this.#byIno.set(info.ino, node);
@@ -165,18 +174,20 @@ export class KnownTree {
     if (before?.node !== undefined) this.#loseName(before.node, changed);
   }
 
-  /** Each of two names leads to the node of the other. */
+  /** Exchanges the nodes of two names. */
   swap(left: Spot, right: Spot, changed: number): void {
     left.directory.entries.set(left.name, { node: right.node, changed });
     right.directory.entries.set(right.name, { node: left.node, changed });
   }
 
-  /** Directories moved: what the trackers say of a path now may be about another one. */
+  /** Called when a directory has moved: a response in flight may describe a different node than its path has now. */
   moved(): void {
     this.#state += 1;
   }
 
-  /** Not this tree changed it: `node` what the path leads to, `name` where it leads. */
+  /**
+   * Invalidates what was changed outside this cache: the node at the path (`node`), or its directory entry (`name`).
+   */
   doubt(path: string, what: 'node' | 'name'): void {
     this.#state += 1;
     const spot = path === this.path ? undefined : this.find(path);
@@ -184,13 +195,13 @@ export class KnownTree {
     const { directory, name } = spot;
     const node = directory.entries.get(name)?.node;
     if (node !== undefined && node.info.kind !== 'directory') node.standing = 'part';
-    // A name that led nowhere may have been taken. A directory gets new attributes only by being looked up again.
+    // A name that did not exist may have been created. A directory gets new attributes only from another lookup.
     if (what === 'node' && isDoubtful(node)) return;
     directory.standing = 'part';
     this.#drop(directory, name);
   }
 
-  /** That a name leads nowhere needs no memory once the trackers know it, in a directory that is known whole. */
+  /** Drops a negative entry once it is committed, if its directory is cached completely. */
   settle(directory: KnownNode, name: string, told: number): void {
     const entry = directory.entries.get(name);
     if (entry === undefined || entry.node !== undefined || entry.changed > told || directory.standing === 'part')
@@ -198,7 +209,7 @@ export class KnownTree {
     this.#drop(directory, name);
   }
 
-  /** Lets go of everything that the trackers can be asked for. */
+  /** Evicts everything that can be fetched from the trackers again. */
   forgetTold(told: number): void {
     this.#state += 1;
     this.#forgetIn(this.top, told);
@@ -224,7 +235,7 @@ export class KnownTree {
     return names;
   }
 
-  /** True when everything in it is gone. */
+  /** Returns true if all of the directory's entries were evicted. */
   #forgetIn(directory: KnownNode, told: number): boolean {
     directory.standing = 'part';
     for (const [name, { node, changed }] of directory.entries) {
@@ -257,12 +268,12 @@ export class KnownTree {
   }
 }
 
-/** Other names of the file may be outside of the tree, where others can change it. */
+/** Whether the file may have hard links outside the tree, through which other clients can change it. */
 export function isShared({ info, names }: KnownNode): boolean {
   return info.kind !== 'directory' && info.links > names;
 }
 
-/** The trackers changed it, and have not been asked since. */
+/** Whether the file was changed at the trackers and has not been fetched since. */
 export function isDoubtful(node: KnownNode | undefined): boolean {
   return node !== undefined && node.info.kind !== 'directory' && node.standing === 'part';
 }

@@ -1,5 +1,5 @@
-// Where a mount tries to get a lease, and where not for now. A place where others work is left to them for a while, each time for longer; so mounts that
-// compete do as if there were no leases, and one that was only looked at goes on soon.
+// Chooses where a mount requests a lease, with exponential backoff for contended directories. Competing mounts
+// therefore behave as if there were no leases, while a mount whose tree was only read once soon gets its lease back.
 
 import { limits } from '../../../base/limits.ts';
 import { commonTop, isWithin } from './paths.ts';
@@ -9,7 +9,7 @@ interface Rest {
   readonly lengthMs: number;
 }
 
-/** `refused`: another client had it. `recalled`: another client looked there. */
+/** `refused`: another client held the lease. `recalled`: another client accessed the tree. */
 export type RestCause = 'refused' | 'recalled';
 
 const firstMs: Readonly<Record<RestCause, number>> = {
@@ -23,7 +23,7 @@ export class LeaseRests {
   note(top: string, cause: RestCause, nowMs: number): void {
     const before = this.#rests.get(top);
     this.#rests.delete(top);
-    // Who was left alone for as long again as the last rest begins anew.
+    // The backoff resets after a further period without conflict, at least as long as the last delay.
     const isAgain = before !== undefined && nowMs < before.untilMs + Math.max(before.lengthMs, limits.mountLeaseIdleMs);
     const lengthMs = Math.min(limits.mountLeaseRestMsMax, isAgain ? 2 * before.lengthMs : firstMs[cause]);
     this.#rests.set(top, { untilMs: nowMs + lengthMs, lengthMs });
@@ -33,7 +33,10 @@ export class LeaseRests {
     }
   }
 
-  /** Directories to ask for, the best first: one that holds what this mount has already, then the one that is needed. */
+  /**
+   * The directories to request a lease on, best first: a common ancestor with a tree that is already leased, then
+   * `directory` itself.
+   */
   wishes(directory: string, held: readonly string[], nowMs: number): readonly string[] {
     const tops = held.map((top) => commonTop(top, directory)).sort((left, right) => right.length - left.length);
     const wishes = [...new Set([...tops.slice(0, 1), directory])];

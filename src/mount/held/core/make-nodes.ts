@@ -1,4 +1,5 @@
-// Makes nodes in the known tree: directories, symbolic links, and the files that `write-nodes` publishes for the first time.
+// Creates nodes in the known tree: directories, symbolic links, and files that `write-nodes` publishes for the first
+// time.
 
 import { limits } from '../../../base/limits.ts';
 import { encodeUtf8 } from '../../../base/utf8.ts';
@@ -49,7 +50,7 @@ export function makeNode(tree: KnownTree, spot: Spot, { operation, info }: NewNo
   return { outcome: { ok: true, index: version, ino, version }, change };
 }
 
-/** What is made in a directory with the set-gid bit gets its group. */
+/** A node created in a set-gid directory inherits the directory's group. */
 export function ownerIn({ user }: KnownTree, { info }: KnownNode): Pick<NodeInfo, 'uid' | 'gid'> {
   return { uid: user?.uid ?? 0, gid: (info.mode & setGidBit) === 0 ? (user?.gid ?? 0) : info.gid };
 }

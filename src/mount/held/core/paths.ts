@@ -1,33 +1,33 @@
-// Paths as texts: what is in what.
+// String operations on paths: parents, ancestors and containment.
 
 import type { Operation } from '../../../model/operation.ts';
 import { bucketsName } from '../../../model/s3.ts';
 
-/** The directory that a path is in. */
+/** The parent directory of a path. */
 export function parentOf(path: string): string {
   const end = path.lastIndexOf('/');
   return end <= 0 ? '/' : path.slice(0, end);
 }
 
-/** Whether a path is the other one, or below it. */
+/** Whether `path` equals `top` or is below it. */
 export function isWithin(path: string, top: string): boolean {
   return top === '/' || (path.startsWith(top) && (path.length === top.length || path[top.length] === '/'));
 }
 
-/** The last directory on the way to both. */
+/** The deepest common ancestor of two paths. */
 export function commonTop(left: string, right: string): string {
   let top = left;
   while (!isWithin(right, top)) top = parentOf(top);
   return top;
 }
 
-/** Where an operation happens. */
+/** The paths that an operation affects. */
 export function pathsOf(operation: Operation): readonly string[] {
   if ('from' in operation) return [operation.from, operation.to];
   return 'path' in operation ? [operation.path] : [];
 }
 
-/** There the trackers can refuse a change that the mount allows. */
+/** In buckets, the trackers can reject a change that the mount allows. */
 export function isInBuckets(path: string): boolean {
   return isWithin(path, `/${bucketsName}`);
 }

@@ -1,4 +1,4 @@
-// Judges changes of names as the trackers would, and makes them in the known tree.
+// Validates namespace operations as the trackers would, and applies them to the known tree.
 
 import { limits } from '../../../base/limits.ts';
 import type { Operation } from '../../../model/operation.ts';
@@ -30,7 +30,7 @@ import { type HeldContent, publish, setAttributes, setExtended } from './write-n
 import { isPlainlyAllowed } from './plainly-allowed.ts';
 
 export function perform(tree: KnownTree, operation: Operation, turn: Turn, content?: HeldContent): Performed {
-  // Operations that say how links are followed come from no mount.
+  // A mount never sends operations that follow symbolic links.
   if ('follow' in operation && operation.follow !== 'never') return elsewhere;
   if (tree.user !== undefined && !isPlainlyAllowed(tree, operation, tree.user)) return elsewhere;
   switch (operation.kind) {
@@ -97,7 +97,7 @@ function rename(tree: KnownTree, { from, to, replace, expect }: Of<'rename'>, tu
   };
 }
 
-/** In the order of the trackers, so that the same mistake gets the same error. */
+/** Checks in the same order as the trackers, so that the same mistake gets the same error. */
 function whyNotTo(
   {
     source,
@@ -142,7 +142,7 @@ function link(tree: KnownTree, { from, to, replace }: Of<'link'>, turn: Turn): P
   return { outcome: { ok: true, index: turn.version, ino: node.ino }, change };
 }
 
-/** The name leads nowhere; the node may have others. */
+/** Unlinks a name. The node may have other names. */
 function lose(tree: KnownTree, { directory, name, node }: Spot, { number }: Turn): void {
   if (node !== undefined) node.info = { ...node.info, links: node.info.links - 1 };
   tree.put(directory, name, undefined, number);

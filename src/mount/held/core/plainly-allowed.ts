@@ -1,5 +1,6 @@
-// Which changes a mount with a user's key answers from its own memory: those on the user's own nodes, where the modes allow them beyond doubt.
-// The trackers judge all others before the program hears an answer, so that none is refused after it was acknowledged.
+// Decides which changes a mount with a user's key may apply locally: changes to the user's own nodes that the modes
+// clearly allow. The trackers authorize all other changes before the program gets a response, so that no change is
+// denied after it was acknowledged.
 
 import type { Operation } from '../../../model/operation.ts';
 import { mayChange, modeGiven, owns, permits, type User } from '../../../model/permission.ts';
@@ -7,7 +8,7 @@ import { reservedPrefix } from '../../../model/s3.ts';
 import { isSpot, placeOf } from './judge.ts';
 import type { KnownTree, Spot } from './known-tree.ts';
 
-/** True also where the tree cannot tell yet: the operation itself then says what has to be found out. */
+/** Also true if the path is not cached yet: the operation itself then reports what must be fetched. */
 export function isPlainlyAllowed(tree: KnownTree, operation: Operation, user: User): boolean {
   const paths = 'from' in operation ? [operation.from, operation.to] : 'path' in operation ? [operation.path] : [];
   if (paths.some((path) => path.includes(`/${reservedPrefix}`))) return false;

@@ -1,5 +1,5 @@
-// Notices a program that asks for one missing name again and again, as `npm ci` does before it makes `node_modules`.
-// Each question costs a round trip, unless the mount has a lease on the directory.
+// Detects a program that repeatedly looks up one missing name, as `npm ci` does before it creates `node_modules`. Each
+// lookup costs a round trip, unless the mount has a lease on the directory.
 
 import { limits } from '../../../base/limits.ts';
 
@@ -8,7 +8,7 @@ export class RepeatedMisses {
   #count = 0;
   #lastMs = 0;
 
-  /** True once in a series, so that a refused lease is not asked for again. */
+  /** True only once in a series, so that a refused lease is not requested again. */
   note(path: string, nowMs: number): boolean {
     const goesOn = path === this.#path && nowMs - this.#lastMs <= limits.mountMissesApartMsMax;
     this.#count = goesOn ? this.#count + 1 : 1;

@@ -1,5 +1,5 @@
-// Versions of what changed here and is not told yet: above every index that was heard of, and below the next one. So whoever compares versions finds them in
-// the order in which things happened.
+// Provisional versions for uncommitted changes. They are fractions between the highest known log index and the next, so
+// comparing versions gives the order in which the changes happened.
 
 import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
@@ -9,9 +9,9 @@ const step = 2 ** -20;
 
 export class Versions {
   #last = 0;
-  /** What became of those that were told. */
+  /** The log index at which each provisional version was committed. */
   readonly #told = new Map<LogIndex, LogIndex>();
-  /** Versions that open drafts build on, by draft. They are not forgotten. */
+  /** The base version of each open draft. These are never evicted from `#told`. */
   readonly #bases = new Map<object, LogIndex>();
 
   heard(index: LogIndex): void {
@@ -20,7 +20,7 @@ export class Versions {
 
   next(): LogIndex {
     const next = this.#last + step;
-    // A million changes within one index: the last ones have the same.
+    // After a million changes within one index, further changes share a version.
     if (Math.floor(next) === Math.floor(this.#last)) this.#last = next;
     return this.#last as LogIndex;
   }
@@ -34,28 +34,31 @@ export class Versions {
     }
   }
 
-  /** Undefined: the draft has ended, or has no base. */
+  /** `version` is undefined if the draft is closed or has no base. */
   noteBase(draft: object, version: LogIndex | undefined): void {
     if (version === undefined) this.#bases.delete(draft);
     else this.#bases.set(draft, version);
   }
 
-  /** The version that the trackers know. One that was forgotten, or lost, is none of theirs. */
+  /**
+   * The version as the trackers know it. For an evicted or lost version, the result is not the node's version at the
+   * trackers.
+   */
   realOf(version: LogIndex): LogIndex {
     return this.maybeRealOf(version) ?? (Math.floor(version) as LogIndex);
   }
 
-  /** Undefined if it is not committed yet, or was forgotten or lost. */
+  /** Undefined if the version is not committed yet, or was evicted or lost. */
   maybeRealOf(version: LogIndex): LogIndex | undefined {
     return Number.isInteger(version) ? version : this.#told.get(version);
   }
 
-  /** An operation as it is sent to them. */
+  /** Rewrites an operation's expected version for sending to the trackers. */
   real(operation: Operation): Operation {
     return expecting(operation, (version) => this.realOf(version));
   }
 
-  /** An operation as it is judged here: what it expects may have been told since. */
+  /** Rewrites an operation's expected version for local validation: that version may have been committed since. */
   known(operation: Operation): Operation {
     return expecting(operation, (version) => this.#told.get(version) ?? version);
   }

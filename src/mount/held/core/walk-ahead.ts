@@ -1,4 +1,4 @@
-// Detects a program that lists the subdirectories of a directory in order, as `rm -r` does, and names the next ones.
+// Detects a program that lists the subdirectories of a directory in order, as `rm -r` does, and predicts the next ones.
 
 import { limits } from '../../../base/limits.ts';
 import type { KnownNode } from './known-tree.ts';
@@ -24,7 +24,7 @@ export class WalkAhead {
     }
   }
 
-  /** A program lists this directory. Returns the names beside it that are worth prefetching. */
+  /** Called when a program lists this directory. Returns the names of the siblings that are worth prefetching. */
   visit(directory: KnownNode): readonly string[] {
     const sibling = this.#siblings.get(directory);
     if (sibling?.next === undefined) return [];

@@ -6,7 +6,7 @@ import { limits } from '../../../base/limits.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 
 export class WholeStores {
-  /** Bytes by file, the one that was stored longest ago first. */
+  /** The bytes stored for each file, least recently stored first. */
   readonly #stored = new Map<Ino, number>();
 
   /** A version of this length was stored whole. */

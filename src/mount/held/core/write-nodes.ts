@@ -1,4 +1,4 @@
-// Bytes and attributes of nodes, judged and changed in the known tree as the trackers would.
+// Validates changes to content and attributes as the trackers would, and applies them to the known tree.
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
@@ -24,11 +24,11 @@ import { makeNode, ownerIn } from './make-nodes.ts';
 export interface HeldContent {
   readonly body: HeldBody;
   readonly contentId: ContentId;
-  /** The path must lead to this file. */
+  /** The path must resolve to this inode. */
   readonly ino?: Ino | undefined;
-  /** The file must still have this content: the bytes are a change of it. */
+  /** The content that the write is based on. The file must still have it. */
   readonly over?: ContentId | undefined;
-  /** When the program wrote them; absent: now. */
+  /** When the program wrote the bytes. Defaults to the current time. */
   readonly doneMs?: WallMillis | undefined;
 }
 
@@ -49,7 +49,7 @@ export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, c
   const after = extendedAfter(node?.info.extended, extended, path);
   if ('ok' in after) return after;
   const body = withOlderStamp(content.body, node?.body);
-  // The time is said here: a later change of the same group may take the place of this one, and has another.
+  // Set the time explicitly: this change may be merged with a later change of the group, which has a different time.
   const facts = { mtimeMs: turn.wallMs, ...attributes };
   const told: GroupedOperation = {
     kind: 'publish',
@@ -83,7 +83,7 @@ export function contentOf(body: HeldBody): FileContent {
   return body instanceof Uint8Array ? { kind: 'inline', bytes: body } : body.content;
 }
 
-/** A version may share chunks with an uncommitted one, and only the older stamp vouches for those. */
+/** A version may share chunks with an uncommitted version, and only the older stamp covers those chunks. */
 function withOlderStamp(body: HeldBody, before: HeldBody | undefined): HeldBody {
   if (body instanceof Uint8Array || before === undefined || before instanceof Uint8Array) return body;
   const stamp = Math.min(body.content.stamp, before.content.stamp) as LogIndex;

@@ -1,4 +1,4 @@
-// What was written of a file since it was published last, so that it can be written again over the version of another client.
+// Tracks the ranges written since a file was last published, so that they can be reapplied to another client's version.
 
 export interface ByteSpan {
   readonly start: number;
@@ -7,17 +7,17 @@ export interface ByteSpan {
 
 export interface WrittenPart {
   readonly spans: readonly ByteSpan[];
-  /** The shortest that it was made; nothing behind it is from the version before. */
+  /** The smallest size that the file was truncated to. Nothing beyond it comes from the previous version. */
   readonly cutTo?: number | undefined;
-  /** It was made at least so long. */
+  /** The size set by the last resize. The file must be at least this long. */
   readonly bytesMin: number;
-  /** `end`: everything was written to the end, wherever that is. */
+  /** `end`: all writes were appends. */
   readonly at: 'nowhere' | 'end' | 'places';
 }
 
 export const nothingWritten: WrittenPart = { spans: [], bytesMin: 0, at: 'nowhere' };
 
-/** More spans than these become one, with what is between them. */
+/** Beyond this count, the spans are merged into one that includes the gaps. */
 const spansMax = 256;
 
 export function afterWrite(before: WrittenPart, span: ByteSpan, at: number | 'end'): WrittenPart {

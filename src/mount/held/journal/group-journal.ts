@@ -1,5 +1,5 @@
-// Keeps a copy of one open group in the journal of its lease. Each record has the difference from the record before.
-// After a failure it appends no more, and `fsync` waits for the commit of the group.
+// Keeps a copy of one open group in the journal of its lease. Each record is a delta from the previous record. After a
+// failure it stops appending, and `fsync` waits for the group to be committed.
 
 import { emptyBytes } from '../../../base/bytes.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
@@ -16,7 +16,7 @@ export interface GroupJournalDeps {
   readonly abandoned: AbortSignal;
 }
 
-/** A change as the journal has it. */
+/** A change as recorded in the journal. */
 interface Copy {
   readonly id: number;
   readonly operation: GroupedOperation;
@@ -69,7 +69,7 @@ export class GroupJournal {
     ];
   }
 
-  /** Joins an append that is under way. `synced` and `isUsable` show the result. */
+  /** Joins an append that is in flight, if any. `synced` and `isUsable` show the result. */
   append(): Promise<void> {
     this.#appending ??= this.#append().then((isDurable) => {
       this.#hasFailed = !isDurable;

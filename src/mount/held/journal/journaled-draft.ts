@@ -26,13 +26,13 @@ export interface JournaledDraftDeps {
   readonly trees: OwnTrees;
   readonly versions: Versions;
   readonly signal: AbortSignal;
-  /** Makes a version a change of the leased tree, if there is one. */
+  /** Publishes a version as a change of the leased tree, if there is one. */
   readonly publishHere: DraftHome['publish'];
-  /** Writes that were not synced are lost with the lease. */
+  /** Called when unsynced writes were lost with the lease. */
   readonly lost: () => void;
 }
 
-/** More than a step takes in a record beside its bytes. */
+/** An upper bound on the size of a step in a record, excluding its data. */
 const stepBytes = 32;
 const noVersion = 0 as LogIndex;
 
@@ -41,9 +41,9 @@ export class JournaledDraft implements MountDraft {
   readonly #ino: Ino;
   readonly #deps: JournaledDraftDeps;
   #base: FileDraft['base'];
-  /** Since the last record. Undefined: the next `fsync` must publish. */
+  /** The steps since the last record. Undefined if the next `fsync` must publish. */
   #unsynced: { readonly steps: PatchStep[]; bytes: number } | undefined = { steps: [], bytes: 0 };
-  /** Since the last publish. */
+  /** The number of steps since the last publish. */
   #steps = 0;
   #stepsSynced = 0;
   /** The tree whose journal may have records of this draft. */
@@ -94,7 +94,7 @@ export class JournaledDraft implements MountDraft {
     const { trees, versions, signal } = this.#deps;
     const [base, steps, ino] = [this.#base, this.#unsynced?.steps, this.#ino];
     if (steps?.length === 0) return this.hasRecords;
-    // The other changes of the tree are committed while the chunks travel. The same `fsync` reports their failure later.
+    // Commit the tree's other changes while the chunks are uploaded. The same `fsync` reports their failure later.
     if (steps === undefined) trees.over(path)?.settle(signal).catch(ignoreOffshoreError);
     if (steps === undefined || base === undefined || isInBuckets(path)) return false;
     if (this.bytes > journalFileBytesMax(base.chunkBytes)) return false;
@@ -161,12 +161,12 @@ export class JournaledDraft implements MountDraft {
 
   async #publishAtTrackers(path: string, options: DraftPublishOptions): Promise<Receipt> {
     const { trees, versions } = this.#deps;
-    // The chunks travel while the changes before this one are committed.
+    // Upload the chunks while earlier changes are being committed.
     const storing = this.#draft.store?.();
     const settled = storing?.catch(() => undefined);
     const publishing = trees.claiming([path], 'node', async () => {
       await storing;
-      // Any publish supersedes the records of the file, also those of another draft.
+      // Any publish supersedes the records of the file, including the records of another draft.
       if (!this.hasRecords) await trees.over(path)?.files.flushOne(this.#ino);
       // A base that was lost must match no version, because its chunks may have been collected.
       const { base } = this.#draft;
@@ -178,7 +178,7 @@ export class JournaledDraft implements MountDraft {
     return receipt;
   }
 
-  /** The trackers judge the quota, and may not know yet of files that were removed here. */
+  /** The trackers enforce the quota, and may not yet know about files that were removed locally. */
   async #writeWithinQuota(at: number | 'end', bytes: Uint8Array): Promise<void> {
     try {
       await this.#draft.write(at, bytes);
@@ -204,7 +204,7 @@ export class JournaledDraft implements MountDraft {
     unsynced.bytes += stepBytes + (step.kind === 'write' ? step.bytes.length : 0);
     if (unsynced.bytes > limits.journalRecordBytesMax || this.#steps > limits.journalStepsMax)
       this.#unsynced = undefined;
-    // A copy, because the buffer of a request is used again.
+    // Copy the bytes, because the request buffer is reused.
     else unsynced.steps.push(step.kind === 'write' ? { ...step, bytes: new Uint8Array(step.bytes) } : step);
   }
 

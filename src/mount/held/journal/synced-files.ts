@@ -65,7 +65,7 @@ export class SyncedFiles {
     return this.#files.has(ino);
   }
 
-  /** The file has a stream from now on, also if this throws. */
+  /** After this call the file has a stream, even if the call throws. */
   append(file: JournaledFile, record: Uint8Array, owner: DraftOwner): Promise<void> {
     const { lease, clock, lost } = this.#deps;
     const { ino } = file;
@@ -88,7 +88,7 @@ export class SyncedFiles {
     this.remove(ino);
   }
 
-  /** Ends the lease, and leaves the records to the leader. */
+  /** Gives up the lease, and leaves the records for the leader to replay. */
   forfeit(reason: OffshoreError): void {
     if (this.#isForfeited) return;
     this.#isForfeited = true;
