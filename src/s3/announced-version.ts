@@ -1,4 +1,4 @@
-// The version id of a slow write, whose response headers leave before the object is published. Once an id has been
+// The version id of a slow write, whose response headers are sent before the object is published. Once an id has been
 // announced, the object gets that id or the write fails.
 
 import type { Change } from './core/changes.ts';
@@ -9,7 +9,9 @@ import { newVersionName, versionIdOf } from './core/versions.ts';
 
 export class AnnouncedVersion {
   readonly #entered: { readonly state: KeyState };
-  /** The inputs of the version's name. Until it is announced, they are those of the last plan, which may be committing. */
+  /**
+   * The inputs of the version's name. Until the id is announced, they come from the last plan, which may be committing.
+   */
   #seed: { readonly index: number; readonly random: string };
   #id: string | undefined;
 
@@ -39,7 +41,7 @@ export class AnnouncedVersion {
       return write(state, random);
     }
     const newest = state.current ?? state.older[0];
-    // The first 12 digits of a name fall as the log grows.
+    // The first 12 digits of a name decrease as the log grows.
     const isOvertaken = newest !== undefined && newest.name.slice(0, 12) <= this.#id.slice(0, 12);
     if (isOvertaken || state.settings.versioning?.status !== 'Enabled') throw new S3Error('OperationAborted');
     return write({ ...state, place: { ...state.place, index: this.#seed.index } }, this.#seed.random);

@@ -1,4 +1,5 @@
-// One request on its way through an operation: who asks, what it has taken, and the small things that all operations do with it.
+// The context of one request in an operation: its caller, the resources that it holds, and helpers that all operations
+// use.
 
 import { sleep } from '../async/sleep.ts';
 import type { Clock } from '../base/clock.ts';
@@ -20,7 +21,7 @@ import type { KnownFolders } from './known-folders.ts';
 import { readXml } from './read-xml.ts';
 import type { Signatures } from './signatures.ts';
 
-/** What all requests of a role share. */
+/** State shared by all requests of a role. */
 export interface Shared {
   readonly cluster: S3Cluster;
   readonly signatures: Signatures;
@@ -37,12 +38,12 @@ export interface Call extends Shared {
   readonly sent: SentBody;
   /** Absent for a request without a signature. */
   readonly ticket: S3Ticket | undefined;
-  /** 32 hex digits; names the request in its answer, and its changes in the log. */
+  /** 32 hex digits that identify the request in its response, and its changes in the log. */
   readonly id: string;
   readonly signal: AbortSignal;
-  /** Runs when the answer has been sent. */
+  /** Registers a callback that runs after the response is sent. */
   readonly atEnd: (release: () => void) => void;
-  /** Of an error: the document that tells it. */
+  /** Renders an error as an XML document. */
   readonly describe: (error: unknown) => string;
 }
 
@@ -65,7 +66,7 @@ export function clientFor(call: Call, { as, bucket }: Pick<Acting, 'as' | 'bucke
   return client;
 }
 
-/** `other`: the checksum in the headers is not that of this body. */
+/** `other`: the checksum in the headers does not refer to this body. */
 export async function smallBody(call: Call, checksum?: 'other'): Promise<Buffer> {
   try {
     return await new Payload(call.sent, { bytesMax: limits.s3XmlBytesMax, checksum }).whole();
@@ -79,8 +80,8 @@ export async function xmlBody(call: Call, ...names: readonly string[]): Promise<
 }
 
 /**
- * Slow work gets its 200 early, then spaces, and at the end its document or that of its error, as on AWS. `earlyHeaders`
- * is called only then, since the headers of the finished work come too late.
+ * As on AWS, slow work gets an early 200, then keep-alive spaces, and finally its result or error document.
+ * `earlyHeaders` is called only in that case, because the headers of the finished work come too late.
  */
 export async function patiently(
   call: Call,
@@ -98,7 +99,8 @@ export async function patiently(
   const headers = earlyHeaders();
   const documentOf = (end: Awaited<typeof ended>): string => {
     if ('error' in end) return call.describe(end.error);
-    // A repeated request can find its object stored under another version id. The next try is quick, and names that id.
+    // A retried request can find its object stored under another version id. The next retry is fast and returns that
+    // id.
     const isAsAnnounced = Object.entries(headers).every(([name, value]) => end.headers?.[name] === value);
     return isAsAnnounced && typeof end.body === 'string' ? end.body : call.describe(new S3Error('SlowDown'));
   };

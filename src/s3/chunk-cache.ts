@@ -1,5 +1,6 @@
-// An LRU cache of verified bytes, by the id of their chunk. It keeps what is read for the second time, until the role is idle. A request finds a chunk here only after a tracker has
-// given it the chunk's id, so users can share them.
+// An LRU cache of verified bytes, keyed by chunk id. It admits a chunk on its second read, and is cleared when the role
+// is idle. A request can look up a chunk only after a tracker has given it the chunk's id, so users can share the
+// cache.
 
 import { registerSpareMemory } from '../async/spare-memory.ts';
 import type { ByteRange } from '../base/byte-range.ts';
@@ -37,7 +38,7 @@ export class ChunkCache implements BlockCache {
     return kept.bytes.subarray(start - kept.start, end - kept.start);
   }
 
-  /** One range of each chunk: the one that came last. */
+  /** Keeps one range per chunk, the most recent one. */
   keep(id: string, start: number, bytes: Uint8Array): void {
     if (!this.#wasSeen(id)) return;
     this.#drop(id);

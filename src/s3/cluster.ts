@@ -1,4 +1,5 @@
-// Port: the cluster as the S3 role uses it. Implementation: roles/s3/s3-cluster.ts. The role's own key reads the settings of buckets, and no file.
+// Port: the cluster as the S3 role uses it. Implementation: roles/s3/s3-cluster.ts. The role's own key can read bucket
+// settings, but no files.
 
 import type { Ino } from '../base/ids.ts';
 import type { ServingFiles } from '../client/shared/serving-files.ts';
@@ -12,16 +13,19 @@ import type {
   S3TicketRequest,
 } from '../protocol/s3-api.ts';
 
-/** `proof`: of the caller's key, absent without a signature. `owner`: by the policy of the bucket. */
+/**
+ * `proof`: authenticates the caller's key; absent for an unsigned request. `owner`: acts as the bucket's owner, as its
+ * policy allows.
+ */
 export interface Acting {
   readonly proof: string | undefined;
   readonly as: 'caller' | 'owner';
   readonly bucket?: Ino | undefined;
-  /** Whose share of the idle clients it counts against. */
+  /** The user whose share of idle clients is charged. */
   readonly user?: string | undefined;
 }
 
-/** `content`: of the current object, if the query asked to open it and a tracker has done so. */
+/** `content`: the current object's content, if the query asked to open it and a tracker did so. */
 export type FoundPlace = S3Place & { readonly content?: ManifestAnswer['content'] };
 
 export interface S3Client {
@@ -34,7 +38,7 @@ export interface S3Cluster {
   /** Undefined when the signature is wrong. Throws `key-refused`. */
   ticket(request: S3TicketRequest, signal: AbortSignal): Promise<S3Ticket | undefined>;
   bucket(name: string, signal: AbortSignal): Promise<S3Place>;
-  /** The number as text where no user has it. */
+  /** Returns the uid as text if no user has it. */
   userName(uid: number, signal: AbortSignal): Promise<string>;
   /** The client stays open until it is released. */
   take(acting: Acting): { readonly client: S3Client; readonly release: () => void };

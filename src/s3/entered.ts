@@ -1,5 +1,6 @@
-// A request that has been let into a bucket: as its own user, as `nobody`, or by the bucket's policy as the owner. Every operation on a bucket or key begins
-// here and names what it needs, so that a refusal comes before a body is sent. Trackers judge the modes again with every read and change.
+// A request that is authorized for a bucket: as its own user, as `nobody`, or as the owner through the bucket policy.
+// Every operation on a bucket or key starts here and declares the access that it needs, so that it is refused before
+// the body is sent. Trackers check the modes again on every read and change.
 
 import { sleep } from '../async/sleep.ts';
 import type { ErrorCodeName } from '../base/error-codes.ts';
@@ -27,19 +28,22 @@ import { contextOf, evaluate, isPublic, settingActionOf, statementsOf } from './
 import { isDeleteMarker, versionIdOf } from './core/versions.ts';
 
 export interface Wish {
-  /** Those of the request where absent. */
+  /** Bucket and key default to the values in the request. */
   readonly bucket?: string;
   readonly key?: string;
   readonly version?: string | undefined;
-  /** Of a list: the scopes must cover it. */
+  /** For a listing: the scopes must cover this prefix. */
   readonly prefix?: string;
-  /** Of the key that signed. */
+  /** The right that the signing key needs. */
   readonly right: Needed;
-  /** Of the user. `member`: the owner or the group of the bucket. `object`: the operation asks the mode of the object itself. */
+  /**
+   * The access that the user needs. `member`: the bucket's owner or group. `object`: the operation checks the object's
+   * own mode.
+   */
   readonly need: 'list' | 'write' | 'object' | 'member' | 'owner';
-  /** The request's name in a policy. For the settings of a bucket it follows from the request. */
+  /** The request's action in a policy. For bucket settings it is derived from the request. */
   readonly action?: Action;
-  /** Further actions that the request's headers amount to. */
+  /** Further actions that the request's headers imply. */
   readonly also?: readonly Action[];
   /** The request is going to read the bytes of the current object. */
   readonly opens?: boolean;
@@ -65,7 +69,10 @@ export async function enter(call: Call, wish: Wish): Promise<Entered> {
   return (await enterWays(call, wish, 'first'))[0];
 }
 
-/** `all`: as the owner if the policy allows that, and as the caller if the modes do. Each may see folders that the other does not. */
+/**
+ * `all`: as the owner if the policy allows that, and as the caller if the modes do. Each may see directories that the
+ * other does not.
+ */
 export async function enterWays(
   call: Call,
   wish: Wish,
@@ -89,7 +96,7 @@ export async function enterWays(
   const own = ticket && clientFor(call, { as: 'caller' });
   const first: FoundPlace = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal)).catch(
     (error: unknown) => {
-      // A key is not told which buckets exist outside its folders.
+      // A scoped key must not learn which buckets exist outside its directories.
       if (error instanceof S3Error) checkScopes(ticket?.scopes ?? []);
       throw error;
     },
@@ -180,9 +187,9 @@ export class Entered {
   /** The caller owns the bucket, or is root. */
   readonly isOwner: boolean;
   readonly storageClass: string;
-  /** Whose modes count. */
+  /** The user against whom modes are checked. */
   readonly user: User;
-  /** As of the last look. */
+  /** As of the last lookup. */
   state: KeyState;
   readonly #call: Call;
   readonly #way: Way;
@@ -202,7 +209,7 @@ export class Entered {
     return this.state.settings;
   }
 
-  /** The current object as the first look has opened it, if it did. */
+  /** The current object, if the first lookup opened it. */
   opened(version: Version): RemoteFile | undefined {
     const { content, way } = this.#way.place;
     const isOpened = content !== undefined && way.includes(version.node) && version === this.state.current;
@@ -218,7 +225,7 @@ export class Entered {
     return levelOf(this.#way.place);
   }
 
-  /** Whether the folders and rights of the caller's key allow that on a key of this bucket. */
+  /** Whether the scopes of the caller's access key grant `right` on a key of this bucket. */
   keyAllows(right: Needed, key = this.state.key): boolean {
     return keyAllows(this.#way.scopes, right, `${pathIn(this.state.bucket)}/${key}`);
   }
@@ -236,14 +243,17 @@ export class Entered {
     return this.may(above.findLast(({ kind }) => kind === 'directory') ?? bucket, 'wx', this.settings.acl);
   }
 
-  /** What the mode gives to others counts only as far as S3's settings let it. */
+  /** Checks the mode. Its bits for others apply only as far as the S3 settings allow. */
   may(node: NodeInfo, need: Need, acl: CannedAcl | undefined): boolean {
     const isShut =
       blocks(this.settings, 'IgnorePublicAcls') || (this.#call.ticket === undefined && acl === 'authenticated-read');
     return permits(this.user, isShut ? { ...node, mode: node.mode & ~0o6 } : node, need);
   }
 
-  /** The version that the request names, or the newest one. A caller that may not list the bucket is not told what is missing. */
+  /**
+   * The version that the request names, or the newest one. A caller that may not list the bucket gets AccessDenied for
+   * a missing object.
+   */
   mustVersion(need: 'r' | 'w', state = this.state): Version {
     const id = this.#way.query.version;
     const version = id === undefined ? (state.current ?? state.older[0]) : versionWith(state, id);
@@ -274,7 +284,10 @@ export class Entered {
     return this.state;
   }
 
-  /** Runs what `plan` makes of the key as it is, and plans again when another request was faster. Only `reupload` is answered as a refusal. */
+  /**
+   * Commits the change that `plan` builds from the key's current state, and plans again after a conflict. Only
+   * `reupload` is returned as a failed outcome.
+   */
   async change(
     plan: (state: KeyState, random: string) => Change | Promise<Change>,
   ): Promise<{ readonly change: Change; readonly outcome: Outcome | undefined }> {

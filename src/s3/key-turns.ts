@@ -1,4 +1,4 @@
-// Changes of one key that have met each other take turns within a role, so that each of them needs few tries.
+// Serializes conflicting changes to one key within a role, so that each needs few retries.
 
 import { Mutex } from '../async/mutex.ts';
 import { limits } from '../base/limits.ts';

@@ -1,5 +1,6 @@
-// Folders in which a user has just written or deleted a plain object. The next such request there needs no look at its key:
-// the leader checks that the folders have not changed, which covers all that the request was authorized by.
+// Caches the directories in which a user has just written or deleted a plain object. The next such request there skips
+// the lookup of its key: the leader checks that the directories have not changed, which covers everything that
+// authorized the request.
 
 import type { Clock } from '../base/clock.ts';
 import type { LogIndex } from '../base/ids.ts';
@@ -22,7 +23,7 @@ interface Asking {
   readonly signal: AbortSignal;
 }
 
-/** What authorized an earlier request. */
+/** The state that authorized an earlier request. */
 interface Seen {
   readonly state: KeyState;
   readonly level: number;
@@ -53,7 +54,10 @@ export class KnownFolders {
       : undefined;
   }
 
-  /** After a request that was authorized to write there, and that the leader would have let through without a look. */
+  /**
+   * Call this after a request that was authorized to write there. It is cached if the leader could accept it without a
+   * lookup.
+   */
   learn(call: Asking, { state, level, storageClass, isOwner, isUnlimited }: Seen): void {
     const { bucket, key, place, settings } = state;
     if (call.ticket === undefined || level < 5 || !isUnlimited || settings.versioning !== undefined || isMarker(key))
@@ -68,7 +72,7 @@ export class KnownFolders {
     this.#folders.set(nameOf(call), { settings, storageClass, directories, untilMs }, call.ticket.user.name);
   }
 
-  /** After a refusal the request must look at its key, which tells why. */
+  /** After a refusal, the request must look up its key to find the reason. */
   async run(
     call: Asking,
     { client, folder }: { readonly client: S3Client; readonly folder: KnownFolder },

@@ -1,4 +1,4 @@
-// Which operation a request means: by what it names, its first parameter that chooses one, and its method.
+// Routes a request to its operation by its resource, the query parameter that selects an operation, and its method.
 
 import type { Operation } from './call.ts';
 import { OtherServiceError, S3Error } from './core/errors.ts';
@@ -68,7 +68,7 @@ const onObjects: Table = {
   '': { GET: getObject, HEAD: getObject, PUT: orCopy(putObject, copyObject), DELETE: deleteObject },
 };
 
-/** Without a table of their own these would be taken for a plain request: `DELETE /b?metrics` would delete the bucket. */
+/** Unless listed here, these would be treated as plain requests: `DELETE /b?metrics` would delete the bucket. */
 const unsupported = [
   'abac',
   'analytics',
@@ -91,7 +91,7 @@ const choosing = new Set([...Object.keys(onBuckets), ...Object.keys(onObjects), 
 const listParameters =
   /^(?:prefix|delimiter|marker|start-after|continuation-token|encoding-type|max-keys|fetch-owner)$/;
 
-/** `name` is for metrics: there are few of them. */
+/** `name` labels metrics, so it has few distinct values. */
 export function operationOf(request: S3Request): {
   readonly name: string;
   readonly run: Operation;

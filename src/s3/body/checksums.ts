@@ -1,4 +1,4 @@
-// The checksums of S3: over a body as it comes, and of an object out of those of its parts.
+// S3 checksums: computed over a streaming body, or combined from the checksums of an object's parts.
 
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
@@ -62,7 +62,7 @@ export async function digestOf(
   return digest.digest().toString('base64');
 }
 
-/** The checksum that the headers give a value for. Throws `InvalidRequest` for more than one. */
+/** The checksum given in the headers. Throws `InvalidRequest` if there is more than one. */
 export function claimedChecksum(
   headers: ReadonlyMap<string, string>,
 ): Pick<Checksum, 'algorithm' | 'value'> | undefined {
@@ -71,7 +71,7 @@ export function claimedChecksum(
   return algorithm && { algorithm, value: headers.get(checksumHeader(algorithm)) ?? '' };
 }
 
-/** Undefined for no name. Throws `InvalidRequest` for an unknown one. */
+/** Undefined if no name is given. Throws `InvalidRequest` for an unknown name. */
 export function algorithmNamed(name: string | undefined): ChecksumAlgorithm | undefined {
   const algorithm = checksumAlgorithms.find((each) => each === name?.toUpperCase());
   if (name !== undefined && algorithm === undefined)
@@ -92,7 +92,7 @@ export function checksumHeaders(checksum: Checksum | undefined): Readonly<Record
     : { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type };
 }
 
-/** A CRC of the whole follows from those of the parts; a composite checksum is that of the parts' checksums. */
+/** A full-object CRC is derived from the parts' CRCs; a composite checksum is a checksum of the parts' checksums. */
 export async function joinChecksums(
   { algorithm, type }: Pick<Checksum, 'algorithm' | 'type'>,
   parts: readonly { readonly value: string; readonly bytes: number }[],
@@ -115,7 +115,7 @@ export async function joinChecksums(
   return { algorithm, type, value: toBuffer(whole, crc).toString('base64') };
 }
 
-/** x to the power of 8 × `bytes`. In a reflected polynomial the highest bit stands for 1. */
+/** x to the power of 8 × `bytes`. In a reflected polynomial the highest bit represents 1. */
 function shiftBy(bytes: number, crc: Crc): bigint {
   const one = 1n << BigInt(crc.bits - 1);
   let result = one;

@@ -1,4 +1,4 @@
-// CRC-64/NVME, the checksum that aws-cli sends by default. It runs in WebAssembly, which has numbers of 64 bits.
+// CRC-64/NVME, the checksum that aws-cli sends by default. It runs in WebAssembly, which has 64-bit integers.
 
 import { mustExist } from '../../base/assert.ts';
 import { KiB } from '../../base/limits.ts';
@@ -10,14 +10,14 @@ interface Kernel {
   update(crc: bigint, at: number, end: number): bigint;
 }
 
-/** Reflected. */
+/** In reflected form. */
 export const crc64Polynomial = 0x9a6c9329ac4bc9b5n;
 const inputAt = 16 * KiB;
 const inputBytes = 64 * KiB;
 
 let kernel: Kernel | undefined;
 
-/** `seed` is the result over the bytes before. */
+/** `seed` is the CRC of the preceding bytes. */
 export function crc64(bytes: Uint8Array, seed = 0n): bigint {
   kernel ??= start();
   const input = new Uint8Array(kernel.memory.buffer, inputAt, inputBytes);

@@ -1,5 +1,6 @@
-// Takes the frames of `aws-chunked` off a body, and checks their signatures and that of the trailer. The bytes of a frame are passed on before its
-// signature is checked: nothing is published until the whole body has come without an error.
+// Decodes an `aws-chunked` body, and verifies the signatures of its frames and trailer. A frame's bytes are passed on
+// before its signature is verified, which is safe because nothing is published until the whole body has arrived without
+// an error.
 
 import { createHash, hash } from 'node:crypto';
 import { KiB } from '../../base/limits.ts';
@@ -7,7 +8,7 @@ import { isSameSecret, signV4 } from '../../security/s3-signature.ts';
 import { S3Error } from '../core/errors.ts';
 import { splitAt } from '../core/request.ts';
 
-/** Each signature signs the one before it, beginning with that of the request. */
+/** Each signature covers the previous one, starting with the request's signature. */
 export interface FrameSigning {
   readonly signingKey: string;
   readonly stamp: string;
@@ -17,7 +18,7 @@ export interface FrameSigning {
 const lineBytesMax = 4 * KiB;
 const emptyHash = hash('sha256', '');
 
-/** `trailer` is filled when the body has ended. */
+/** `trailer` is filled in at the end of the body. */
 export async function* unframed(
   body: AsyncIterable<Uint8Array>,
   signing: FrameSigning | undefined,

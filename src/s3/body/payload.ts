@@ -1,4 +1,5 @@
-// The body of a request, without its frames. It throws at its end when its length or a checksum is not what the request said, before anything is published.
+// The decoded body of a request. If its length or a checksum does not match the request, it throws at the end of the
+// body, before anything is published.
 
 import { createHash } from 'node:crypto';
 import { type Checksum, type ChecksumAlgorithm, checksumAlgorithms } from '../../model/s3.ts';
@@ -16,14 +17,14 @@ export interface SentBody {
 export interface PayloadOptions {
   readonly bytesMax: number;
   readonly md5?: 'always';
-  /** Computed also when the request sends none. `other`: the checksum in the headers is not that of the body. */
+  /** Computed even if the request sends none. `other`: the checksum in the headers does not refer to the body. */
   readonly checksum?: ChecksumAlgorithm | 'other' | undefined;
 }
 
 export class Payload {
-  /** Absent where the request does not say. */
+  /** Absent if the request declares no length. */
   readonly bytes: number | undefined;
-  /** These two are there when the body has ended. */
+  /** These two are set once the body has been read. */
   md5: string | undefined;
   checksum: Checksum | undefined;
   readonly #sent: SentBody;

@@ -1,4 +1,5 @@
-// Canned ACLs as modes, and modes as ACLs. The owner and the group may always read and write; an ACL only says what others may.
+// Maps canned ACLs to modes and back. The owner and the group may always read and write; an ACL controls only the
+// access of others.
 
 import type { NodeInfo } from '../../model/node-info.ts';
 import { type BucketRecord, type CannedAcl, cannedAcls, type Xml } from '../../model/s3.ts';
@@ -19,12 +20,15 @@ export function objectMode(acl: CannedAcl = 'private'): number {
   return 0o660 | others[acl];
 }
 
-/** Others may always pass through, as S3 lets them read a public object in a private bucket. New nodes get the bucket's group. */
+/**
+ * Others may always traverse it, because S3 lets them read a public object in a private bucket. New nodes get the
+ * bucket's group.
+ */
 export function directoryMode(acl: CannedAcl = 'private'): number {
   return 0o2771 | others[acl];
 }
 
-/** `said`: by S3, when it set the mode. */
+/** `said`: the ACL that S3 recorded when it set the mode. */
 export function aclOf({ mode }: Pick<NodeInfo, 'mode'>, said: CannedAcl | undefined): CannedAcl {
   if ((mode & 4) === 0) return 'private';
   if ((mode & 2) !== 0) return 'public-read-write';
@@ -50,7 +54,7 @@ export function aclInHeaders(headers: ReadonlyMap<string, string>): CannedAcl | 
 export function aclInXml(policy: Xml, owner: string): CannedAcl {
   const all = childrenOf(childOf(policy, 'AccessControlList'), 'Grant');
   const isOwners = (grant: Xml): boolean => textOf(childOf(grant, 'Grantee'), 'ID') === owner;
-  // The owner keeps all rights, so a list that gives it fewer would promise too much.
+  // The owner keeps all rights, so a list that grants it fewer could not be enforced.
   if (all.some(isOwners) && !all.some((grant) => isOwners(grant) && textOf(grant, 'Permission') === 'FULL_CONTROL'))
     throw new S3Error('AccessControlListNotSupported');
   const grants = all

@@ -1,5 +1,6 @@
-// What writing and deleting a key are as operations on the tree. Each list is one `together`, and is refused when the key is not as it was seen: then the
-// caller looks again. Every change among the older versions of a key also changes their directory, so that two of them never pass each other.
+// Translates writes and deletes of a key into operations on the tree. Each list is one transaction (`together`), which
+// is refused if the key has changed since it was read; the caller then reads it again. Every change to a key's older
+// versions also changes their directory, so that two concurrent changes always conflict.
 
 import { limits } from '../../base/limits.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
@@ -19,9 +20,9 @@ import { asDeleteMarker, isDeleteMarker, newVersionName } from './versions.ts';
 
 export interface Change {
   readonly operations: readonly GroupedOperation[];
-  /** The name of the version that it writes or deletes; absent in a bucket without versions. */
+  /** The name of the version that it writes or deletes; absent in an unversioned bucket. */
   readonly version?: string | undefined;
-  /** The operations only make some of the directories on a long way. */
+  /** The operations only create some of the directories of a long path. */
   readonly isPartial?: true;
 }
 
@@ -30,7 +31,7 @@ export interface NewObject {
   readonly record: ObjectRecord;
   readonly mode: number;
   readonly lock: string | undefined;
-  /** Of the writer. */
+  /** The writer's uid. */
   readonly uid: number;
 }
 
@@ -77,7 +78,7 @@ export function writeMarker(state: KeyState, record: ObjectRecord): Change {
     : { operations: [...way.operations, label(pathIn(bucket, names), recordAttribute(record), there)] };
 }
 
-/** Without a version id. */
+/** A delete without a version id. */
 export function deleteKey(state: KeyState, random: string): Change {
   const { bucket, key, place, settings, current } = state;
   if (settings.versioning === undefined || isMarker(key))
@@ -96,7 +97,10 @@ export function deleteKey(state: KeyState, random: string): Change {
   };
 }
 
-/** When the newest version goes, the next one moves to the key's own place, unless it is a delete marker. `lifted`: the version's lock is taken off first. */
+/**
+ * When the newest version is deleted, the next one moves to the key's own path, unless it is a delete marker. `lifted`:
+ * the version's lock is removed first.
+ */
 export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifted' = 'kept'): Change {
   const { bucket, key, place, current, older } = state;
   const version = versionWith(state, id);
@@ -134,7 +138,7 @@ export function deleteVersion(state: KeyState, id: string, lock: 'kept' | 'lifte
   };
 }
 
-/** Changes the record of a version, and nothing else. It keeps its version id, although its file gets a new entry in the log. */
+/** Changes only the record of a version. The version keeps its id, although its file gets a new log entry. */
 export function relabel(
   { settings }: KeyState,
   version: Version,
@@ -159,7 +163,10 @@ export function same({ version, ino }: NodeInfo): Expect {
   return { kind: 'version', version, ino };
 }
 
-/** Makes the directories of these names that `seen` lacks. An object that is in the way moves into the directory that takes its name. */
+/**
+ * Creates the directories of this path that `seen` lacks. An object at one of these names moves into the directory that
+ * replaces it.
+ */
 export function makeWay(
   { bucket, place }: { readonly bucket: string; readonly place: Pick<SeenPlace, 'level'> },
   names: readonly string[],
@@ -171,7 +178,7 @@ export function makeWay(
     if (node?.kind === 'directory') continue;
     if (operations.length >= limits.s3WayOperationsMax) return { operations, isPartial: true };
     const path = pathIn(bucket, names.slice(0, depth + 1));
-    // Trackers give it the owner and mode of the directory above.
+    // Trackers give it the owner and mode of its parent.
     const directory = { kind: 'make-directory', path, mode: 0o700, parents: 'must-exist', follow } as const;
     const made = levelOf(place) >= 5 ? [{ ...directory, implied: true } as const] : [directory, label(path, implied)];
     if (node !== undefined && (node.kind !== 'file' || !hasAttribute(node, s3Attributes.object))) throw obstacle(path);
@@ -191,7 +198,10 @@ export function makeWay(
 
 const implied = toAttribute(s3Attributes.implied, '');
 
-/** An object belongs to its writer, and the other names of a file keep their bytes. */
+/**
+ * Overwrites in place only the writer's own file with one link: an object belongs to its writer, and a file's other
+ * hard links must keep their content.
+ */
 function replaceAlone(current: Version | undefined, { uid }: NewObject): Change {
   return {
     operations:
@@ -199,7 +209,10 @@ function replaceAlone(current: Version | undefined, { uid }: NewObject): Change 
   };
 }
 
-/** For a new version: the present one joins the older ones. While versioning is suspended, the version with the id `null` goes. */
+/**
+ * Prepares for a new version by moving the current one to the older versions. While versioning is suspended, the
+ * version with the id `null` is removed.
+ */
 function makeRoom(state: KeyState, shelf: 'if-needed' | 'always' = 'if-needed'): Change {
   const { bucket, key, place, settings, current } = state;
   const names = olderNames(key);
@@ -236,7 +249,7 @@ function touch(path: string, directory: NodeInfo): GroupedOperation {
   return label(path, implied, directory);
 }
 
-/** A directory that has entries stays, and is no key any more. */
+/** A non-empty directory stays, but is no longer a key. */
 function removal({ path, node }: Version): GroupedOperation {
   if (node.kind === 'directory' && node.children !== 0) return label(path, { name: s3Attributes.object }, node);
   return { kind: 'remove', path, what: node.kind === 'file' ? 'file' : 'empty-directory', follow, expect: same(node) };

@@ -1,11 +1,13 @@
-// The conditions of requests that read, write and delete an object.
+// Evaluates the preconditions of requests that read, write and delete an object.
 
 import { S3Error } from './errors.ts';
 import { bytesOf, etagOf, modifiedMsOf, type Version } from './key-state.ts';
 
 type Headers = ReadonlyMap<string, string>;
 
-/** `prefix`: `x-amz-copy-source-` for the source of a copy. A condition on the ETag goes before one on the time. */
+/**
+ * `prefix`: `x-amz-copy-source-` for the source of a copy. An ETag condition takes precedence over a time condition.
+ */
 export function judgeRead(headers: Headers, version: Version, prefix = ''): 'go' | 'unchanged' {
   const [match, noneMatch, since, unmodified] = [
     'if-match',

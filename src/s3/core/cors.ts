@@ -1,4 +1,4 @@
-// CORS rules of a bucket, and the headers that they give an answer.
+// The CORS rules of a bucket, and the response headers that they produce.
 
 import type { Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';

@@ -7,7 +7,7 @@ import { S3Error } from './errors.ts';
 import { bucketTagsMax, tagsOf } from './labels.ts';
 import { childOf, textOf } from './xml.ts';
 
-/** Any text, one of some words, or child elements. A child whose name ends with `*` can repeat. */
+/** Any text, one of a list of words, or child elements. A child whose name ends with `*` can repeat. */
 type Schema = 'text' | readonly string[] | { readonly [child: string]: Schema };
 
 const text = 'text';

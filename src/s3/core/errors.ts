@@ -1,4 +1,5 @@
-// S3's errors: their codes, statuses and usual messages, and what each of our own codes becomes. What cannot succeed is a 4xx, because clients repeat a 5xx.
+// S3 errors: their codes, statuses and default messages, and the mapping from OFFSHORE's error codes. Permanent
+// failures are 4xx, because clients retry a 5xx.
 
 import type { ErrorCodeName } from '../../base/error-codes.ts';
 import { hintOf, isOffshoreError } from '../../base/errors.ts';

@@ -1,4 +1,5 @@
-// The policy of a browser's form: what the signer allows its fields and its file to be. Every field must be named by a condition.
+// The policy of a browser form upload: the signer's constraints on its fields and its file. Every field must be covered
+// by a condition.
 
 import { fromBase64 } from '../../base/base64.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
@@ -12,7 +13,7 @@ export interface SizeRange {
 
 const unnamed = /^(?:policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*)$/;
 
-/** `fields`: by names in lower case, with `bucket`. Answers the lengths that the file may have. */
+/** `fields`: keyed by lower-case name, including `bucket`. Returns the allowed range of file sizes. */
 export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: number): SizeRange {
   const { expiration, conditions } = Object(parse(fields.get('policy') ?? '')) as Record<string, unknown>;
   const endsMs = typeof expiration === 'string' ? parseTime(expiration) : undefined;

@@ -1,4 +1,5 @@
-// What the scopes of a key allow in S3. Trackers bound the role by whole buckets only, so this is where a folder and its rights count.
+// Evaluates the scopes of an access key for S3. Trackers restrict the role only by whole buckets, so directories and
+// their rights are enforced here.
 
 import { type Right, rights } from '../../model/access.ts';
 
@@ -11,7 +12,7 @@ export interface PathScope {
 /** `all`: every right on the whole bucket. `any`: some right somewhere in it. */
 export type Needed = Right | 'all' | 'any';
 
-/** `path`: of the bucket, with a slash and the key or prefix behind it. */
+/** `path`: the bucket's path, followed by a slash and the key or prefix. */
 export function keyAllows(scopes: readonly PathScope[], needed: Needed, path: string): boolean {
   if (scopes.length === 0) return true;
   const within = (scope: PathScope): string => (scope.path === '/' ? '/' : `${scope.path}/`);

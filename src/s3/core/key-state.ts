@@ -1,4 +1,4 @@
-// One key as a tracker saw it at one moment: its object, and the older versions that matter for a request.
+// One key as a tracker read it at one point in time: its object, and the older versions that matter for a request.
 
 import type { NodeInfo } from '../../model/node-info.ts';
 import type { BucketRecord, ObjectRecord } from '../../model/s3.ts';
@@ -29,9 +29,9 @@ export interface KeyState {
   readonly key: string;
   readonly place: SeenPlace;
   readonly settings: BucketRecord;
-  /** Absent where the key has no object, or its newest version is a delete marker. */
+  /** Absent if the key has no object, or its newest version is a delete marker. */
   readonly current: Version | undefined;
-  /** Newest first; not all of them. */
+  /** Newest first; may be incomplete. */
   readonly older: readonly Version[];
 }
 
@@ -55,7 +55,7 @@ export function keyStateOf(
     path: pathIn(bucket, [...olderNames(key), each.name]),
     record: recordOf(each.node) ?? {},
   }));
-  // Versions that were restored from another cluster are named after a longer log, and a new version must still sort first.
+  // Versions restored from another cluster can have names from a longer log, and a new version must still sort first.
   const newest = current ?? older[0];
   const index = Math.max(place.index, newest === undefined ? 0 : indexAfter(newest.name));
   return { bucket, key, settings, place: index === place.index ? place : { ...place, index }, current, older };
@@ -70,7 +70,7 @@ export function versionWith({ current, older }: KeyState, id: string): Version |
   return [...(current === undefined ? [] : [current]), ...older].find(({ name }) => versionIdOf(name) === id);
 }
 
-/** Without a record, 32 digits of the content id and `-1`, which clients do not take for an MD5. */
+/** Without a record, the ETag is 32 digits of the content id and `-1`, which clients do not mistake for an MD5. */
 export function etagOf({ node, record }: Pick<Version, 'node' | 'record'>): string {
   return record.etag ?? (node.contentId === undefined ? emptyEtag : fastEtag(node.contentId));
 }
@@ -83,7 +83,7 @@ export function bytesOf({ node, record }: Pick<Version, 'node' | 'record'>): num
   return node.kind === 'file' ? node.bytes : Math.floor(((record.body ?? '').replace(/=+$/, '').length * 3) / 4);
 }
 
-/** Other interfaces store any time, and S3's clients parse only years of four digits. */
+/** Clamped, because other interfaces can store any time and S3 clients parse only four-digit years. */
 export function modifiedMsOf({ node, record }: Pick<Version, 'node' | 'record'>): number {
   const ms = node.kind === 'file' ? node.mtimeMs : (record.writtenMs ?? node.mtimeMs);
   return Math.min(Math.max(ms, firstMs), lastMs);

@@ -1,4 +1,4 @@
-// From an S3 key to the names of its path, and what stands at that path. Pure: the nodes come from a tracker's answer.
+// Maps an S3 key to the names of its path and to the node at that path. Pure: the nodes come from a tracker's response.
 
 import { withLastResult } from '../../base/last-result.ts';
 import { limits } from '../../base/limits.ts';
@@ -8,12 +8,12 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import { bucketsPath, hasAttribute, reserved, reservedPrefix, s3Attributes } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 
-/** A key that ends with a slash is the directory of these names. */
+/** A key that ends with a slash represents a directory. */
 export function isMarker(key: string): boolean {
   return key.endsWith('/');
 }
 
-/** Throws for a key that has no place in the tree. */
+/** Throws for a key that cannot be mapped to a path. */
 export const namesOf = withLastResult(splitKey);
 
 function splitKey(key: string): readonly string[] {
@@ -52,7 +52,7 @@ export interface Spot {
   readonly node: NodeInfo | undefined;
 }
 
-/** `way`: the nodes on the key's path and then `.s3~self`, as far as there are any. */
+/** `way`: the nodes on the key's path and then `.s3~self`, as far as they exist. */
 export function spotOf(key: string, way: readonly NodeInfo[]): Spot {
   const names = namesOf(key);
   const last = way[names.length - 1];
@@ -62,7 +62,7 @@ export function spotOf(key: string, way: readonly NodeInfo[]): Spot {
   return { names: isBelow ? [...names, reserved.self] : names, node: node?.kind === 'file' ? node : undefined };
 }
 
-/** One that S3 wrote as a key, or one that a user made and that is empty. */
+/** True for a directory that S3 wrote as a key, or an empty directory that a user created. */
 export function isKeyDirectory(node: NodeInfo): boolean {
   return (
     node.kind === 'directory' &&

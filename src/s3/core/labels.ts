@@ -1,4 +1,4 @@
-// What a request says about an object besides its bytes: the headers to keep, tags, and the ACL.
+// The object metadata in a request: the headers to store, tags, and the ACL.
 
 import { limits } from '../../base/limits.ts';
 import type { ObjectLabels, Pairs, Xml } from '../../model/s3.ts';

@@ -1,4 +1,5 @@
-// The lifecycle rules of a bucket: reads them, and says when a version or an upload falls due. Days end at midnight UTC, as on AWS.
+// Parses the lifecycle rules of a bucket, and computes when a version or an upload expires. Days end at midnight UTC,
+// as on AWS.
 
 import { day } from '../../base/limits.ts';
 import type { Pairs, Xml } from '../../model/s3.ts';
@@ -23,13 +24,13 @@ export interface Aging {
   readonly key: string;
   readonly bytes: number;
   readonly tags: Pairs;
-  /** When it arrived in the bucket; of an older version, when it became noncurrent. */
+  /** When it arrived in the bucket or, for an older version, when it became noncurrent. */
   readonly sinceMs: number;
 }
 
 const filters = ['Prefix', 'Tag', 'ObjectSizeGreaterThan', 'ObjectSizeLessThan'];
 
-/** Those that are enabled. Throws for a configuration that is wrong, and for transitions. */
+/** Returns the enabled rules. Throws for an invalid configuration, and for transitions. */
 export function readLifecycle(xml: Xml | undefined): readonly LifecycleRule[] {
   const all = childrenOf(xml, 'Rule');
   if (xml !== undefined && all.length === 0) throw new S3Error('MalformedXML');
@@ -72,7 +73,7 @@ export function checkLifecycle(xml: Xml): void {
   readLifecycle(xml);
 }
 
-/** The earliest end that a rule gives the newest version. */
+/** The earliest expiry that any rule sets for the current version. */
 export function expiryOf(
   rules: readonly LifecycleRule[],
   object: Aging,
@@ -98,7 +99,7 @@ export function isOlderDue(
   );
 }
 
-/** Of a delete marker that is the only version of its key. */
+/** For a delete marker that is the only version of its key. */
 export function isMarkerDue(rules: readonly LifecycleRule[], marker: Aging, nowMs: number): boolean {
   return rules.some(
     (rule) =>

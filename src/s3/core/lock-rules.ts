@@ -1,4 +1,5 @@
-// Object lock as requests name it: the default of a bucket, the headers of a new object, and the retention of a version. Trackers enforce it.
+// Parses Object Lock settings: a bucket's default, the headers of a new object, and a version's retention. Trackers
+// enforce the locks.
 
 import { day } from '../../base/limits.ts';
 import { formatLock, hasAttribute, noLock, type ObjectLock, s3Attributes, type Xml } from '../../model/s3.ts';
@@ -8,7 +9,7 @@ import { childOf, numberOf, parseTime, textOf, timeText } from './xml.ts';
 
 type Retention = Pick<ObjectLock, 'mode' | 'untilMs'>;
 
-/** Throws for a configuration that is wrong. Undefined when it has no default. */
+/** Throws for an invalid configuration. Undefined if it has no default retention. */
 export function defaultRetention(configuration: Xml | undefined, nowMs: number): Retention | undefined {
   if (configuration !== undefined && textOf(configuration, 'ObjectLockEnabled') !== 'Enabled')
     throw new S3Error('MalformedXML');
@@ -26,7 +27,7 @@ export function mustHaveLock({ place }: Pick<KeyState, 'place'>): void {
     throw new S3Error('InvalidRequest', 'Bucket is missing Object Lock Configuration');
 }
 
-/** As the value of the attribute; undefined for an object without one. */
+/** The value of a new object's lock attribute; undefined if it has no lock. */
 export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState, nowMs: number): string | undefined {
   const [mode, until, hold] = ['mode', 'retain-until-date', 'legal-hold'].map((name) =>
     headers.get(`x-amz-object-lock-${name}`),
@@ -43,7 +44,7 @@ export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState,
     : formatLock({ ...noLock, ...retention, hold: hold ?? 'NONE' });
 }
 
-/** An empty one takes the retention off. */
+/** An empty document removes the retention. */
 export function retentionIn(xml: Xml, nowMs: number): Retention {
   const [mode, until] = [textOf(xml, 'Mode'), textOf(xml, 'RetainUntilDate')];
   if ((mode ?? until) === undefined) return { mode: 'NONE', untilMs: 0 };

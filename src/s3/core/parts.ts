@@ -1,9 +1,9 @@
-// How an object remembers the lengths of its parts.
+// Run-length encoding of an object's part lengths.
 
 import { limits } from '../../base/limits.ts';
 import type { ObjectRecord } from '../../model/s3.ts';
 
-/** Undefined when they are too irregular to be remembered. */
+/** Undefined if the lengths need too many runs to be stored. */
 export function toRuns(lengths: readonly number[]): ObjectRecord['parts'] {
   const runs: [number, number][] = [];
   for (const bytes of lengths) {
@@ -14,7 +14,7 @@ export function toRuns(lengths: readonly number[]): ObjectRecord['parts'] {
   return runs.length > limits.s3PartsKeptMax ? undefined : runs;
 }
 
-/** None for an object that was not uploaded in parts. */
+/** Empty for an object that was not uploaded in parts. */
 export function partLengths({ parts = [] }: ObjectRecord): readonly number[] {
   if (parts.reduce((sum, [, count]) => sum + count, 0) > limits.s3PartsMax) return [];
   return parts.flatMap(([bytes, count]) => new Array<number>(count).fill(bytes));

@@ -40,7 +40,7 @@ export function statementsOf(policy: string | undefined, bucket: string): readon
   return storedStatements(policy).filter((each) => isDeny(each) || each.buckets.every((name) => matches(name, bucket)));
 }
 
-/** Undefined where the policy says nothing, and the modes decide. */
+/** Undefined if no statement applies; the modes then decide. */
 export function evaluate(
   statements: readonly Statement[],
   request: { readonly action: Action; readonly key: string; readonly context: RequestContext },
@@ -57,7 +57,7 @@ export function isPublic({ effect, users }: Statement): boolean {
   return effect === 'Allow' && users.includes('*');
 }
 
-/** For the bucket's record, by which trackers bound what an Allow can grant. */
+/** Stored in the bucket's record, which trackers use to limit what an Allow can grant. */
 export function usersOf(statements: readonly Statement[]): {
   readonly readers: readonly string[];
   readonly writers: readonly string[];

@@ -1,4 +1,5 @@
-// An S3 request as the operations see it, and how bucket, key and parameters are read from its target. Headers have one character a byte, as Node gives them.
+// An S3 request as the operations see it, with bucket, key and parameters parsed from its target. Header values have
+// one character per byte, as Node delivers them.
 
 import { fromBinary } from '../../base/bytes.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
@@ -7,26 +8,26 @@ import { S3Error } from './errors.ts';
 
 export interface RequestHead {
   readonly method: string;
-  /** Path and query, as they came. */
+  /** Path and query, as received. */
   readonly target: string;
-  /** By names in lower case; the values of a repeated one have commas between them. */
+  /** Keyed by lower-case name; the values of a repeated header are joined with commas. */
   readonly headers: ReadonlyMap<string, string>;
   readonly nowMs: number;
 }
 
 export interface S3Request extends RequestHead {
-  /** As it came. */
+  /** As received, not decoded. */
   readonly path: string;
   /** Decoded, in their order. */
   readonly parameters: Pairs;
   readonly query: ReadonlyMap<string, string>;
-  /** Empty where the request names none. */
+  /** Empty if the request names no bucket. */
   readonly bucket: string;
   readonly key: string;
   readonly style: 'path' | 'host';
 }
 
-/** `domain`: below it, the first part of the host name is the bucket. */
+/** For a host name below `domain`, the part before the domain is the bucket. */
 export function readRequest(head: RequestHead, domain: string | undefined): S3Request {
   const { method, target, headers, nowMs } = head;
   if (!target.startsWith('/')) throw new S3Error('InvalidURI');
@@ -42,7 +43,8 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
   const hosted = domain !== undefined && host.endsWith(`.${domain}`) ? host.slice(0, -domain.length - 1) : undefined;
   const [bucket, key] = hosted === undefined ? splitAt(path.slice(1), '/') : [hosted, path.slice(1)];
   const query = new Map(parameters);
-  // A signature of version 2 does not cover repeats as this map does. MinIO's `events` repeats, and is refused by name later.
+  // Signature version 2 treats repeated parameters differently from this map. MinIO's `events` repeats, and is refused
+  // by name later.
   if (query.size < parameters.length && !query.has('events'))
     throw new S3Error('InvalidArgument', 'A parameter is given twice');
   return {
@@ -80,7 +82,7 @@ export function splitAt(text: string, sign: string): readonly [string, string] {
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + sign.length)];
 }
 
-/** Throws `InvalidURI` for what is not UTF-8. */
+/** Throws `InvalidURI` for invalid UTF-8. */
 export function decode(encoded: string): string {
   if (/^[ -$&-~]*$/.test(encoded)) return encoded;
   const text = decodeUtf8(
@@ -90,7 +92,7 @@ export function decode(encoded: string): string {
   return text;
 }
 
-/** All but the unreserved characters of RFC 3986. */
+/** Percent-encodes all but the unreserved characters of RFC 3986. */
 export function encode(text: string): string {
   return encodeURIComponent(text).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
 }
@@ -99,7 +101,7 @@ export function encodePath(text: string): string {
   return encode(text).replaceAll('%2F', '/');
 }
 
-/** A whole number from 0 on. Throws `InvalidArgument`. */
+/** Parses a non-negative integer. Throws `InvalidArgument`. */
 export function countIn(text: string | undefined, name: string): number | undefined {
   if (text !== undefined && !/^\d{1,15}$/.test(text))
     throw new S3Error('InvalidArgument', `${name} must be a non-negative integer`);

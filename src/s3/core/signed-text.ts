@@ -1,5 +1,5 @@
-// What a request claims about its signature, and the text that it must have signed: version 4 and version 2, by header or in the query.
-// It checks forms and times, and no signature.
+// Parses the signature of a request and builds its string to sign, for versions 4 and 2, from the header or the query.
+// It validates formats and times, but does not verify the signature.
 
 import { textOfCodes } from '../../base/bytes.ts';
 import { withLastResult } from '../../base/last-result.ts';
@@ -14,9 +14,9 @@ export interface Claim {
   readonly signature: string;
   /** Absent in version 2. */
   readonly day?: { readonly date: string; readonly region: string };
-  /** One of them was signed: clients differ in how they write a path. */
+  /** Candidate strings to sign: clients differ in how they encode a path. */
   readonly texts: readonly string[];
-  /** Of version 4: the two lines with time and scope, which the signatures of a body's frames repeat. */
+  /** Version 4 only: the time and scope lines, which the signatures of a body's frames repeat. */
   readonly stamp?: string;
 }
 
@@ -38,7 +38,10 @@ export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefine
   return query.has('AWSAccessKeyId') || query.has('Signature') ? byOldQuery(request) : undefined;
 }
 
-/** The checksums of no bytes, which SDKs put into a URL that they sign before the body is known. A CRC of no bytes is zero. */
+/**
+ * The checksums of an empty body, which SDKs put into a URL that they sign before the body is known. The CRC of an
+ * empty body is zero.
+ */
 const emptyChecksums = [
   'AAAAAA==',
   'AAAAAAAAAAA=',
@@ -146,7 +149,7 @@ function claimV4(
   if (!time.startsWith(day.date))
     throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
   const names = signedNames(signed);
-  // Else the holder of a presigned URL could add an ACL, or a source to copy.
+  // Otherwise the holder of a presigned URL could add an ACL or a copy source.
   for (const name of ['host', ...headers.keys()]) {
     const mustBeSigned = name === 'host' || (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name));
     if (mustBeSigned && !names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} is not signed`);
@@ -201,7 +204,7 @@ function byOldQuery(request: S3Request): Claim {
   return { id, signature, texts: oldTexts(request, expires) };
 }
 
-/** Every parameter that chooses an operation is among them, so that none can be added to a signed request. */
+/** Includes every parameter that selects an operation, so that none can be added to a signed request. */
 const oldSigned =
   /^(?:acl|attributes|cors|delete|encryption|legal-hold|lifecycle|location|logging|notification|object-lock|ownershipControls|partNumber|policy|policyStatus|publicAccessBlock|replication|requestPayment|response-.*|retention|tagging|torrent|uploadId|uploads|versionId|versioning|versions|website)$/;
 
@@ -233,7 +236,7 @@ function mustBeNow({ nowMs }: S3Request, text: string | undefined): number {
   return timeMs;
 }
 
-/** As `20261226T013000Z`. */
+/** Formats a time as `20261226T013000Z`. */
 const signingTimeOf = withLastResult((ms: number) => new Date(ms).toISOString().replace(/[-:]|\.\d+/g, ''));
 
 const parseSigningTime = withLastResult((text: string | undefined): number | undefined => {

@@ -1,4 +1,5 @@
-// Request headers that ask for something that is not implemented. They are refused by name in every operation, so that none is silently ignored.
+// Request headers for features that are not implemented. Every operation refuses them by name, so that none is silently
+// ignored.
 
 import { checksumAlgorithms } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
@@ -6,7 +7,7 @@ import type { S3Request } from './request.ts';
 
 const checksumWords = [...checksumAlgorithms.map((each) => each.toLowerCase()), 'algorithm', 'mode', 'type'];
 
-/** The only value of each header that describes what the cluster does. */
+/** For each header, the only value that matches the cluster's behaviour. */
 const onlyValues = new Map([
   ['x-amz-bucket-namespace', 'global'],
   ['x-amz-object-ownership', 'ObjectWriter'],

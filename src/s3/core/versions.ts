@@ -1,5 +1,6 @@
-// The names of versions. Older versions of a key are files in one directory, and their names sort from the newest to the oldest:
-// 12 hex digits that fall as the log grows, 8 that keep equal ones apart, then `.null` for the version with that id and `.deleted` for a delete marker.
+// Version names. The older versions of a key are files in one directory, whose names sort from newest to oldest: 12 hex
+// digits that decrease as the log grows, 8 that break ties, then `.null` for the version with that id and `.deleted`
+// for a delete marker.
 
 import { inodeDigits, versionAttribute, versionStamp } from '../../model/bucket-settings.ts';
 import type { NodeInfo } from '../../model/node-info.ts';
@@ -9,7 +10,10 @@ const nullMark = '.null';
 const deletedMark = '.deleted';
 export const versionNameForm = /^[0-9a-f]{20}(?:\.null)?(?:\.deleted)?$/;
 
-/** `index`: of the read that the write builds on. Every version that the read saw was written no later, so no clock is needed. */
+/**
+ * `index`: the log index of the read that the write is based on. No version that the read saw is newer, so no clock is
+ * needed.
+ */
 export function newVersionName(index: number, random: string, status: 'Enabled' | 'Suspended'): string {
   return versionStamp(2 * index + 1) + random.slice(0, 8) + (status === 'Suspended' ? nullMark : '');
 }
@@ -20,8 +24,9 @@ export function indexAfter(name: string): number {
 }
 
 /**
- * Of the file at the key itself. A file that the shell or a mount wrote has a name that follows from its entry in the log; so has a copy of an older version,
- * whose record names that one. In a bucket with object lock, `apply` has named it. `newestOlder`: the first name among the older versions.
+ * The version name of the file at the key itself. For a file written by the shell or a mount, it is derived from the
+ * file's log entry. The same holds for a copy of an older version, whose record still names the original. In a bucket
+ * with Object Lock, `apply` has assigned the name. `newestOlder`: the first name among the older versions.
  */
 export function currentVersionName(
   node: NodeInfo,

@@ -1,12 +1,13 @@
-// XML as S3 speaks it: elements with text or with elements, and nothing else. Writes it, and finds things in what was read.
+// The XML subset that S3 uses: each element contains either text or other elements. Serializes documents and queries
+// parsed ones.
 
 import { withLastResult } from '../../base/last-result.ts';
 import type { Xml } from '../../model/s3.ts';
 import { S3Error } from './errors.ts';
 
-/** `xml`: content that is written already, and escaped. */
+/** `xml`: content that is already serialized and escaped. */
 type Content = string | number | boolean | undefined | { readonly xml: string } | readonly (Element | undefined)[];
-/** An element whose content is undefined is left out. Its name may have attributes behind it. */
+/** An element with undefined content is omitted. Attributes may follow its name. */
 export type Element = readonly [name: string, content: Content];
 
 const namespace = 'http://s3.amazonaws.com/doc/2006-03-01/';
@@ -56,14 +57,14 @@ export function textOf(parent: Xml | undefined, name: string): string | undefine
   return textsOf(parent, name)[0];
 }
 
-/** Throws `MalformedXML` for text that is no whole number. */
+/** Throws `MalformedXML` if the text is not an integer. */
 export function numberOf(parent: Xml | undefined, name: string): number | undefined {
   const text = textOf(parent, name)?.trim();
   if (text !== undefined && !/^-?\d{1,15}$/.test(text)) throw new S3Error('MalformedXML', `${name} must be an integer`);
   return text === undefined ? undefined : Number(text);
 }
 
-/** Throws `MalformedXML` for an element of another name: what is not understood is never passed over. */
+/** Throws `MalformedXML` for a child with any other name, so that unknown elements are never ignored. */
 export function mustKnow(parent: Xml | undefined, names: readonly string[]): void {
   const other = childrenOf(parent).find(([name]) => !names.includes(name));
   if (other !== undefined) throw new S3Error('MalformedXML', `${other[0]} is not supported in ${parent?.[0]}`);
@@ -78,7 +79,7 @@ export function timeText(ms: number): string {
 
 const secondText = withLastResult((second: number) => new Date(1000 * second).toISOString().slice(0, -4));
 
-/** Undefined for text that is no ISO 8601 time with its zone. */
+/** Undefined unless the text is an ISO 8601 time with a zone. */
 export function parseTime(text: string): number | undefined {
   const ms = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(ms) ? undefined : ms;
