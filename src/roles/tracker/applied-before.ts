@@ -1,4 +1,4 @@
-// How requests that wait for news wait: for the log to go on, and not for ever.
+// The wait of a long poll: until the log advances or a deadline passes.
 
 import { within } from '../../async/deadline.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -11,7 +11,7 @@ export interface AppliedBeforeDeps {
   readonly clock: Clock;
 }
 
-/** Waits for an entry behind `index`. It may be one that the client heard of from another tracker. */
+/** Waits for an entry after `index`, which the client may have learned from another tracker. */
 export async function isAppliedBefore(
   endMs: number,
   index: LogIndex,

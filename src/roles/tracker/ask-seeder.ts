@@ -1,4 +1,4 @@
-// A request of the leader, or of a tracker for an old program, to one seeder: sent once, answered or thrown.
+// A request to one seeder from the leader, or from a tracker on behalf of an old client. It is not retried.
 
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -51,7 +51,10 @@ export async function sendToSeeder(
   return mustSucceed(await sendWithin(message, timeoutMs, deps, signal), seeder.name);
 }
 
-/** For chunks that are stored as an upload would, under a layout that was read at `stamp`. `everywhere`: each place of the list must have them. */
+/**
+ * Headers for storing chunks as an upload does, with a layout read at `stamp`. `everywhere`: every seeder of the
+ * partition must store them.
+ */
 export function storingHeaders({
   layout,
   stamp,

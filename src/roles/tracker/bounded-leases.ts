@@ -1,6 +1,7 @@
-// A lease on a tree is granted by the log, which cannot look for quotas below the directory: that could take any time. So the leader looks once nobody else can set
-// one there any more, and gives the lease back before its holder hears of it. The holder itself may bring one there later, with a directory that it moves: then it has
-// to give the lease back.
+// Keeps quotas out of leased trees. `apply` grants a lease but cannot search the tree for quotas, which could take
+// unbounded time. So the leader searches after the grant, when no other client can set a quota there, and drops the
+// lease before its holder learns of it. If the holder later moves a directory with a quota into the tree, the lease is
+// recalled.
 
 import type { Ino } from '../../base/ids.ts';
 import type { Operation, Outcome } from '../../model/operation.ts';
@@ -13,10 +14,10 @@ export interface BoundedLeasesDeps {
   readonly proposer: Pick<Proposer, 'one'>;
 }
 
-/** They may bring a quota into a tree. */
+/** Operations that can introduce a quota into a tree. */
 const bringing: ReadonlySet<Operation['kind']> = new Set(['rename', 'attach', 'take-back', 'set-quota']);
 
-/** What the client is told. An outcome that is remembered from before is looked at like a new one. */
+/** Returns the outcomes to report to the client. The cached outcome of a retried batch is checked like a new one. */
 export async function refuseBounded(
   batch: BatchCommand,
   outcomes: readonly Outcome[],
@@ -33,7 +34,9 @@ export async function refuseBounded(
   return told;
 }
 
-/** Before the client hears that its changes are done. What it told under its leases brought nothing from elsewhere. */
+/**
+ * Runs before the batch is acknowledged. Changes flushed under a lease are skipped: they move nothing into the tree.
+ */
 export async function recallBounded(
   { holder, operations }: BatchCommand,
   { raft, proposer }: BoundedLeasesDeps,
@@ -71,7 +74,7 @@ async function isFree(
   return false;
 }
 
-/** Those below which a quota counts. */
+/** The trees that contain a quota. */
 async function boundedOf(tops: readonly Ino[], raft: BoundedLeasesDeps['raft']): Promise<readonly Ino[]> {
   const bounded = await readLocal(raft, (queries) => Promise.all(tops.map((top) => queries.isBoundedBelow(top))));
   return tops.filter((_, at) => bounded[at]);

@@ -1,5 +1,6 @@
-// Has a seeder make a chunk of small files, stored everywhere and read back, and only then proposes that the files lie there. What changed meanwhile is left as it is:
-// apply looks at the stamp and at each file again.
+// Has a seeder build a bundle from small files, store it everywhere and read it back, and only then proposes to
+// relocate the files into it. Files that changed in the meantime stay where they are: `apply` checks the stamp and each
+// file again.
 
 import type { Clock } from '../../base/clock.ts';
 import type { ErrorCodeName } from '../../base/error-codes.ts';
@@ -48,7 +49,10 @@ export class BundleMaker {
     this.#deps = deps;
   }
 
-  /** As many of the files, all of one class, as fit one chunk. Throws why a seeder could not make it. */
+  /**
+   * Moves as many of the files, all of one class, as fit in one chunk. Throws the seeder's error if it cannot build the
+   * bundle.
+   */
   async move(files: readonly SmallFile[], signal: AbortSignal): Promise<Moved> {
     const [first] = files;
     if (first === undefined) return { files: 0, bytes: 0 };
@@ -83,7 +87,7 @@ export class BundleMaker {
     };
   }
 
-  /** A place of the list that is down, full or hung keeps new copies from being everywhere; then as many as an upload needs must do. */
+  /** If a seeder of the partition is down, full or hung, falls back to the number of copies that an upload needs. */
   async #make(request: BundleRequest, file: SmallFile, standing: Standing, signal: AbortSignal): Promise<BundleAnswer> {
     try {
       return await this.#ask(request, file, standing, 'everywhere', signal);
@@ -93,7 +97,7 @@ export class BundleMaker {
     }
   }
 
-  /** Seeders that have the first file come first; the next one when one fails. */
+  /** Tries the seeders that hold the first file, one after another. */
   async #ask(
     request: BundleRequest,
     file: SmallFile,
@@ -114,7 +118,7 @@ export class BundleMaker {
         return mustParse(await askSeeder(seeder, question, this.#deps, signal), bundleAnswer, seeder.name);
       } catch (error) {
         if (!isOffshoreError(error) || signal.aborted) throw error;
-        // The next one would wait for the same hung place.
+        // The next coordinator would wait for the same hung seeder.
         if (reach === 'everywhere' && error.code === 'timeout') throw error;
         failure = error;
       }

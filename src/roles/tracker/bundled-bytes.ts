@@ -1,5 +1,5 @@
-// Bytes of small files for clients that do not read them out of the chunks that files share: programs of the first release. The tracker asks seeders for a part of
-// the chunk and compares it with the content id.
+// Reads small files for clients of the first release, which cannot read bundles. The tracker requests the file's part
+// of the bundle from seeders and verifies it against the content id.
 
 import type { Clock } from '../../base/clock.ts';
 import { concatBytes, toHex } from '../../base/bytes.ts';
@@ -34,7 +34,10 @@ export class BundledBytes {
     this.#deps = deps;
   }
 
-  /** Throws `chunk-corrupt` when the last seeder had other bytes, and otherwise what makes the program ask again: the leader may just have moved them. */
+  /**
+   * Throws `chunk-corrupt` if the last seeder returned wrong bytes. Any other failure becomes an error that the client
+   * retries, because the leader may just have moved the file.
+   */
   async read(
     { node }: Pick<FileManifest, 'node'>,
     { chunkBytes, bundle, offset }: BundledBody,
@@ -63,7 +66,7 @@ export class BundledBytes {
     throw new OffshoreError('chunk-unreachable', { chunk: bundle.chunk }, { cause: failure });
   }
 
-  /** Those that are up first; a seeder that is down as far as the log knows may be back. */
+  /** Seeders that are up come first. The others follow, because a seeder that the log marks as down may be back. */
   async #seedersOf(storageClass: string, chunk: ChunkId): Promise<readonly SeederInfo[]> {
     const { raft, layouts } = this.#deps;
     const layout = await readLocal(raft, (queries) => layouts.read(queries));

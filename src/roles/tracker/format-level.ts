@@ -1,4 +1,5 @@
-// The format level as a setting that only rises, and only to what every tracker applies: one that meets a newer level in the log has to stop.
+// The format level as a setting. It can only be raised, and only to a level that every tracker supports: a tracker that
+// finds a newer level in the log must stop.
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { Setting, SettingChangeAnswer } from '../../protocol/settings-api.ts';
@@ -24,7 +25,7 @@ export function describeLevel(level: number): Setting {
   };
 }
 
-/** Throws `unsafe-change`, naming the trackers that do not apply the level. */
+/** Throws `unsafe-change`, naming the trackers that do not support the level. */
 export async function changeLevel(
   { value, mode }: { readonly value: string; readonly mode: 'run' | 'plan' },
   deps: LevelDeps,

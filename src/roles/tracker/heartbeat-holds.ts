@@ -1,5 +1,6 @@
-// In quiet mode the leader holds its response to a seeder's heartbeat, so that the seeder sends few of them and still
-// hears of a change at once. A seeder's silence counts from the end of the hold; the hold of a killed seeder ends with its connection.
+// In quiet mode the leader holds its response to a seeder's heartbeat (a long poll), so that the seeder sends few
+// heartbeats and still learns of a change at once. A seeder's silence is measured from the end of the hold. If the
+// seeder is killed, the hold ends when its connection closes.
 
 import { notNeeded, orAborted } from '../../async/abort.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -13,14 +14,14 @@ interface Hold {
 
 export class HeartbeatHolds {
   readonly #clock: Clock;
-  /** The last one of each seeder. */
+  /** The latest hold of each seeder. */
   readonly #holds = new Map<SeederId, Hold>();
 
   constructor(deps: { readonly clock: Clock }) {
     this.#clock = deps.clock;
   }
 
-  /** Resolves after `ms`, when it is released, or when the seeder hangs up. */
+  /** Resolves after `ms`, when the hold is released, or when the seeder disconnects. */
   async hold(seeder: SeederId, ms: number, signal: AbortSignal): Promise<void> {
     this.release(seeder);
     const hold = { untilMs: this.#clock.monotonicMs() + ms, released: new AbortController() };
@@ -29,7 +30,7 @@ export class HeartbeatHolds {
     this.#end(hold);
   }
 
-  /** When its last hold ended; the present while it lasts. */
+  /** When the seeder's last hold ended; the current time during a hold. */
   heldUntilMs(seeder: SeederId): number {
     return Math.min(this.#holds.get(seeder)?.untilMs ?? 0, this.#clock.monotonicMs());
   }

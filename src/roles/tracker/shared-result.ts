@@ -1,10 +1,13 @@
-// The result of one request within a shared call: its own value or its own error.
+// The result of one request in a batched call: its own value or its own error.
 
 import { isOffshoreError } from '../../base/errors.ts';
 import { toProblem } from '../../protocol/problem.ts';
 import type { SharedResult } from '../../protocol/shared-api.ts';
 
-/** A request without a result is sent again alone. So are refusals of access: they are logged there. */
+/**
+ * The client resends a request without a result on its own. Access errors yield no result either, so that the separate
+ * request logs them.
+ */
 export async function resultOf<Value>(work: () => Promise<Value | undefined>): Promise<SharedResult<Value>> {
   try {
     const value = await work();

@@ -1,5 +1,5 @@
-// Requests that come into a tree on which another client has a lease: the leader recalls the lease, waits until it is given back or over, and then goes on. A request
-// that waits holds no state. Other trackers point to the leader.
+// Handles requests that touch a tree leased to another client: the leader recalls the lease, waits until it is released
+// or expires, and then continues. A waiting request pins no state. Other trackers redirect to the leader.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -24,7 +24,7 @@ export interface TreeRecallsDeps {
   readonly clock: Clock;
 }
 
-/** The client that looks, and where. Its own leases are not in its way. */
+/** The reading client and the paths that it reads. Its own leases do not block it. */
 export interface Looking {
   readonly holder: string | undefined;
   readonly reach: Reach;
@@ -32,7 +32,7 @@ export interface Looking {
 
 type SharedQuery<T> = (view: PinnedView, isFree: (look: () => Look) => boolean, queries: MetaQueries) => Promise<T>;
 
-/** What the query answered, or the trees that are in its way. */
+/** The query's result, or the leased trees that block it. */
 type Answer<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
 
 const recalled = 'Another client works there, and was told to finish';
@@ -43,14 +43,14 @@ export class TreeRecalls {
   /** However many requests wait for a lease, it is recalled once. */
   readonly #proposing = new Coalesce<string, void>();
   #waiting = 0;
-  /** The last barrier found nothing to apply first. */
+  /** The state was already up to date at the last barrier. */
   #wasCurrent = false;
 
   constructor(deps: TreeRecallsDeps) {
     this.#deps = deps;
   }
 
-  /** A linearizable read that misses nothing of what other clients did in their trees. */
+  /** A linearizable read that sees all changes that other clients made in their leased trees. */
   async read<T>(
     { holder, reach }: Looking,
     signal: AbortSignal,
@@ -80,7 +80,8 @@ export class TreeRecalls {
     barrier.catch(() => undefined);
     return async (query) => {
       const applied = metaMachine(raft).progress().index;
-      // The query runs while the barrier's messages are under way. Its result counts only if the barrier confirms its state.
+      // The query runs while the barrier's messages are in flight. Its result is used only if the barrier confirms its
+      // state.
       const early = this.#wasCurrent ? this.#readFree(holder, query) : undefined;
       early?.catch(() => undefined);
       const isCurrent = applied >= (await barrier);
@@ -89,7 +90,7 @@ export class TreeRecalls {
     };
   }
 
-  /** The batch is proposed again, under the same sequence numbers, until nobody's lease is in its way. */
+  /** Proposes the batch again, with the same sequence numbers, until no lease blocks it. */
   async change(batch: BatchCommand, signal: AbortSignal, urgency: ProposalUrgency): Promise<Committed<CommandResult>> {
     const endMs = this.#deps.clock.monotonicMs() + limits.leaseChangeWaitMs;
     for (;;) {
@@ -115,7 +116,7 @@ export class TreeRecalls {
     return readLocal(this.#deps.raft, (queries) => queries.pointReads(read));
   }
 
-  /** Until the leases that there are now on these trees have ended; others may have been granted by then. */
+  /** Waits until the current leases on these trees are gone. New leases may have been granted by then. */
   async #untilFree(trees: readonly Ino[], endMs: number, signal: AbortSignal): Promise<void> {
     if (this.#waiting >= limits.leaseWaitersMax) throw new OffshoreError('overloaded', { waiting: this.#waiting });
     this.#waiting += 1;
@@ -131,7 +132,7 @@ export class TreeRecalls {
     }
   }
 
-  /** One step on the way to their end. */
+  /** Takes one step: expires the leases, recalls them, or waits for a change. */
   async #wait(isMeant: (lease: TreeLease) => boolean, endMs: number, signal: AbortSignal): Promise<'some' | 'none'> {
     const { raft, proposer, wakeUps, clock } = this.#deps;
     const changes = wakeUps.countOf([treeLeasesFact]);
@@ -140,11 +141,11 @@ export class TreeRecalls {
     const leftMs = endMs - clock.monotonicMs();
     if (leftMs <= 0) throw askAgain(raft, left.some(isSealed) ? replaying : recalled);
     const age = proposer.clusterAge();
-    // Sealed leases end with their replay.
+    // Sealed leases are released by their replay.
     const held = left.filter((lease) => !isSealed(lease));
     const over = held.filter((lease) => endOf(lease) <= age);
     const unheard = held.filter((lease) => lease.recalled === undefined);
-    // So that its holder, if it comes back, learns that other clients were let in.
+    // The expiry is logged, so that a holder that returns learns that other clients had access.
     if (over.length > 0) await this.#propose('expire-leases', over, signal);
     else if (unheard.length > 0) await this.#propose('recall-leases', unheard, signal);
     else {
@@ -170,7 +171,7 @@ export class TreeRecalls {
         await this.#deps.proposer.one({ kind, tops }, inner, 'frees');
       });
     } catch (error) {
-      // The next look tells whether it was done.
+      // The next check shows whether the entry was committed.
       if (!isOffshoreError(error, 'outcome-unknown')) throw error;
     }
   }
@@ -181,8 +182,8 @@ export class TreeRecalls {
 }
 
 /**
- * Before the client takes this tracker for dead. Clients of every release ask again when a tracker says that it does not lead, and ask the one that it names,
- * without thinking ill of either; they show the message when their time is up.
+ * Responds before the client considers this tracker dead. On `not-leader`, clients of every release retry at the
+ * tracker named in the error without penalizing either tracker, and show the message when they time out.
  */
 function askAgain(raft: TrackerRaft, message: string): OffshoreError {
   const { id, members } = raft.status();

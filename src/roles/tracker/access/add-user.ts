@@ -1,4 +1,4 @@
-// Adds a user: chooses a number that owns no files, or adopts the owner of an existing home, and creates the home.
+// Adds a user: chooses a uid that owns no files, or adopts the uid of an existing home directory, and creates the home.
 // It never changes a node that is already at /home/NAME.
 
 import type { Context } from 'hono';
@@ -56,14 +56,20 @@ export async function addUser(
   };
 }
 
-/** The owner of the home, if that is a number of the cluster's range without a user or group, and only root can have put the directory there. */
+/**
+ * The uid that owns the home directory, if it is in the cluster's range, belongs to no user or group, and only root can
+ * have created the directory.
+ */
 function orphanedOwner(rows: Rows, path: string): number | undefined {
   const [parent, uid] = [directoryAt(rows, homes), directoryAt(rows, path)?.uid];
   if (parent?.uid !== 0 || (parent.mode & 0o022) !== 0 || uid === undefined || uid < firstUid) return undefined;
   return rows.get(peopleFact, 'only')?.groups.some(({ id }) => id === uid) === true ? undefined : uid;
 }
 
-/** The start of a range that owns no files and has room for all users and groups, and its first unused number. Undefined if the current range is one. */
+/**
+ * The start of an id range that owns no files and is large enough for all users and groups, and its first unused id.
+ * Undefined if the current range qualifies.
+ */
 function freeIds(
   rows: Rows,
   owners: ReadonlySet<number>,

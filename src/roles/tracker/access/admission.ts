@@ -1,4 +1,5 @@
-// The leader's first look at a guest's token. Strangers may call the routes for guests, so a wrong token must cost no entry of the log.
+// The leader's preliminary check of an invitation token. The routes that take one need no authentication, so an invalid
+// token must not cost a log entry.
 
 import type { Context } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -23,7 +24,7 @@ export interface Guest {
   readonly role: GuestRole;
   readonly name: string;
   readonly token: string;
-  /** The guest has its row already, and lost the answer. */
+  /** The guest is already registered, and is retrying after a lost response. */
   readonly isRepeated: boolean;
 }
 
@@ -34,7 +35,7 @@ export function mustBeTls(c: Context): Connection {
   return connection;
 }
 
-/** Throws `invitation-refused`. Apply looks at the admission again, and uses it up. */
+/** Throws `invitation-refused`. Applying the entry validates the admission again and consumes it. */
 export function admissionOf({ role, name, token, isRepeated }: Guest, { raft, custodian }: GuestDeps): Admission {
   mustLead(raft);
   const secret = custodian.mustSecret();

@@ -1,4 +1,4 @@
-// How chunks travel, shown and changed as the setting `chunks`. Only clusters with a secret have it.
+// The `chunks` setting, which controls whether chunks are encrypted in transit. Only clusters with a secret have it.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import type { ChunkTransport } from '../../../model/access.ts';

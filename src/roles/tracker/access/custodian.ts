@@ -1,5 +1,6 @@
-// Duty of the leader: gives the state its first secret once every tracker has it, ends the keys of trackers that have left, rotates a secret that such a tracker
-// has, and forgets links that have ended. A new secret is on a majority of the trackers' disks before the log names it.
+// Duty of the leader: commits the first secret once every tracker has it, revokes the keys of trackers that have left,
+// rotates a secret that such a tracker knows, and deletes expired and revoked links. A new secret is on a majority of
+// the trackers' disks before the log refers to it.
 
 import { resolve } from 'node:path';
 import { Mutex } from '../../../async/mutex.ts';
@@ -44,13 +45,13 @@ export class Custodian implements Duty {
   readonly #chunks: ChunkTransport;
   readonly #deps: CustodianDeps;
   readonly #alone = new Mutex({ waitersMax: limits.changeWaitersMax });
-  /** Where the search for links that have ended goes on, and when. */
+  /** Where and when the sweep for expired and revoked links resumes. */
   #sweep: { readonly after?: string; readonly atMs: number } = { atMs: 0 };
   /** The format level and the revocations that the last sweep began with. */
   #swept = '';
   #keysRemoved = 0;
 
-  /** `chunks`: for a cluster that gets its first secret. */
+  /** `chunks`: the initial transport setting, used when the cluster gets its first secret. */
   constructor({ chunks, data }: { readonly chunks: ChunkTransport; readonly data: string }, deps: CustodianDeps) {
     this.secretFile = deps.identity?.secrets.newest === undefined ? resolve(data, 'secrets/1') : undefined;
     this.#chunks = chunks;
@@ -74,7 +75,7 @@ export class Custodian implements Duty {
     return this.#fact() !== undefined;
   }
 
-  /** Brings the list of nodes and the secret in line with who the trackers are. */
+  /** Reconciles the list of nodes and the secret with the Raft membership. */
   tidy(signal: AbortSignal): Promise<void> {
     return this.#alone.run(signal, async () => {
       const { raft, identity } = this.#deps;
@@ -89,13 +90,16 @@ export class Custodian implements Duty {
       const fact = this.#fact();
       const newest = identity?.secrets.newest;
       if (fact === undefined || newest === undefined) return;
-      // Trackers that began with a backup may have a later secret than the backup knows of.
+      // Trackers restored from a backup may have a later secret than the backup records.
       if (newest.authority.number > fact.authority.number) await this.#name(newest, { fact, why: 'planned' }, signal);
       else if (fact.secret === 'exposed') await this.#rotate({ fact, why: 'planned' }, signal);
     });
   }
 
-  /** Answers the secret that counts afterwards. When `replaces` is not the present one any more, an earlier request has done it. */
+  /**
+   * Returns the secret in effect afterwards. If `replaces` is no longer current, an earlier request has already rotated
+   * it.
+   */
   rotate(
     {
       replaces,
@@ -107,14 +111,14 @@ export class Custodian implements Duty {
     return this.#alone.run(signal, async () => {
       const fact = this.#fact();
       if (fact === undefined) throw new OffshoreError('no-secret');
-      // After a theft another rotation is not enough: it ended no key.
+      // After a theft, an earlier rotation is not enough, because it revoked no keys.
       return fact.authority.number === replaces || why === 'stolen'
         ? this.#rotate({ fact, why, by }, signal)
         : this.mustSecret();
     });
   }
 
-  /** Encrypts the secret of a key for S3. The first one draws the key for that. */
+  /** Encrypts the secret of an S3 key. The first call generates the encryption key. */
   sealS3Secret(id: string, secret: string, signal: AbortSignal): Promise<string> {
     const { s3Secrets, drawSecret } = this.#deps;
     return this.#alone.run(signal, async () => {
@@ -129,7 +133,7 @@ export class Custodian implements Duty {
     });
   }
 
-  /** Throws `starting` while this tracker is fetching it. */
+  /** Throws `starting` while this tracker is still fetching the secret. */
   mustSecret(): ClusterSecret {
     const fact = this.#fact();
     if (fact === undefined)
@@ -145,7 +149,7 @@ export class Custodian implements Duty {
     const { authority } = secret;
     const access = identity?.node.isClosed === true ? 'closed' : 'open';
     const seen = await seeTrackers(this.#deps, signal);
-    // Founders of a closed cluster have shown each other the secret already.
+    // The initial trackers of a closed cluster have already proved to each other that they have the secret.
     const isReady =
       access === 'closed' ||
       seen.every(
@@ -165,7 +169,7 @@ export class Custodian implements Duty {
     const { raft, identity } = this.#deps;
     const old = this.mustSecret();
     const number = old.authority.number + 1;
-    // The secret of a try that failed is used again, unless a thief may have it.
+    // Reuses the secret of a failed attempt, unless it may be compromised.
     const tried =
       wish.why === 'planned' && wish.fact.secret !== 'exposed'
         ? identity?.secrets.all.find(({ authority }) => authority.number === number)
@@ -188,7 +192,7 @@ export class Custodian implements Duty {
     return next;
   }
 
-  /** The keys for S3 go on only where the old secret vouches for the new one. */
+  /** S3 keys survive the rotation only if the old secret endorses the new one. */
   async #name(
     next: ClusterSecret,
     { fact, by, ...rest }: Rotation & { readonly endorsement?: string },
@@ -206,7 +210,7 @@ export class Custodian implements Duty {
     await changeAll(proposer, { by, changes: kept === undefined ? [change] : [change, kept] }, signal);
   }
 
-  /** The tracker fetches the secret itself, so that only a key on the list gets it. */
+  /** The tracker fetches the secret itself, so that only a listed key can obtain it. */
   async #hand({ url }: Member, signal: AbortSignal): Promise<boolean> {
     const message = { to: url, method: 'POST', path: pathTo('fetchSecrets'), headers: {}, body: [] } as const;
     return sendWithin(message, limits.trackerReadMs, this.#deps, signal).then(

@@ -1,4 +1,4 @@
-// What the routes about access share: proposing a change for the caller, reading rows, and the leader's two clocks.
+// Helpers for the access routes: proposing a change for the caller, reading rows, and the leader's two clocks.
 
 import type { Context } from 'hono';
 import type { Clock } from '../../../base/clock.ts';
@@ -20,7 +20,7 @@ export interface DeskDeps {
   readonly clock: Clock;
 }
 
-/** Access can be taken away on a full disk too. */
+/** Proposes a change for the caller. Access can be revoked even when the disk is full. */
 export async function change(
   c: Context,
   { proposer }: { readonly proposer: Pick<Proposer, 'one'> },
@@ -35,7 +35,7 @@ export async function change(
   );
 }
 
-/** In one entry of the log. Throws when one of them is refused. */
+/** Proposes the changes in one log entry. Throws if any of them is refused. */
 export async function changeAll(
   proposer: Pick<Proposer, 'propose'>,
   { by, changes }: { readonly by: Asker | undefined; readonly changes: readonly AccessChange[] },
@@ -48,7 +48,10 @@ export async function changeAll(
     if (result.kind === 'refused') throw new OffshoreError(result.code, result.details);
 }
 
-/** Before a command of an administrator runs, so that none runs unrecorded. Callers without a key leave no deed. */
+/**
+ * Writes the audit record before an administrator's command runs, so that none runs unrecorded. Unauthenticated callers
+ * get no audit record.
+ */
 export async function noteDeed(
   c: Context,
   deps: { readonly proposer: Pick<Proposer, 'one'> },
@@ -73,7 +76,7 @@ export function seenBy(c: Context, queries: MetaQueries): UserQueries {
   return new UserQueries(queries, { by: caller.by, wallMs: wallMs() as WallMillis });
 }
 
-/** A follower knows the age of the newest entry only. */
+/** A follower knows only the cluster age of its newest entry. */
 export function nowOf({ raft, proposer, clock }: DeskDeps): Moment {
   const age = raft.leadership() === undefined ? metaMachine(raft).clusterAge() : proposer.clusterAge();
   return { age, wallMs: Math.max(0, Math.floor(clock.wallMs())) as WallMillis };
@@ -85,7 +88,7 @@ export function mustActorOf(c: Context): Actor {
   return actor;
 }
 
-/** A seeder speaks for itself alone. */
+/** A seeder may act only on its own behalf. */
 export function mustSpeakFor(c: Context, seeder: { readonly name: string; readonly incarnation: string }): void {
   const { peer } = frameOf(c).caller;
   if (

@@ -1,5 +1,6 @@
-// The user and group ids that own files, so that a new user never gets another person's files. Files that root restored from another cluster keep their
-// numeric owners, and the state has no index of them: the leader reads all inodes once, and then only the changes since.
+// The user and group ids that own files, so that a new user never gets another person's files. Files that root restored
+// from another cluster keep their numeric owners, and the state has no index of owners, so the leader scans all inodes
+// once and then reads only the changes.
 
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
@@ -26,7 +27,7 @@ interface Census {
 export class FileOwners {
   readonly #deps: FileOwnersDeps;
   #census: Census | undefined;
-  /** It outlives a request that times out, so that the client's next attempt finds it done. */
+  /** The scan outlives a request that times out, so that the client's retry finds it finished. */
   #counting: Promise<Census> | undefined;
 
   constructor(deps: FileOwnersDeps) {

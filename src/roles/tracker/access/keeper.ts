@@ -1,5 +1,5 @@
-// What every tracker does for its own access, leader or not: it takes the list of nodes from its state, gets a row for its key, fetches a secret that it
-// lacks, renews its certificate, and tells the leader which keys and links were used.
+// Maintains the credentials of every tracker, leader or not: loads the list of nodes from the state, registers the
+// tracker's key, fetches a missing secret, renews the certificate, and reports used keys and links to the leader.
 
 import { Rests } from '../../../async/rests.ts';
 import { sleep } from '../../../async/sleep.ts';
@@ -44,7 +44,9 @@ export class Keeper {
     this.#rests = new Rests(deps);
   }
 
-  /** After entries were applied. It works at once, so that the request after an entry is judged by it. */
+  /**
+   * Called after entries are applied. It is synchronous, so that the next request is authorized against the new state.
+   */
   look(): void {
     const { raft, identity, fail } = this.#deps;
     const fact = this.#deps.fact();
@@ -64,12 +66,12 @@ export class Keeper {
     this.#rests.look();
   }
 
-  /** Backups are read from followers, and only the leader writes deeds. */
+  /** Backups are read from followers, but only the leader writes audit records. */
   async noteBackup({ id }: Asker, signal: AbortSignal): Promise<void> {
     await this.#deps.trackers().ask('noteUse', { kind: 'backup', id }, empty, signal);
   }
 
-  /** A tracker of a closed cluster serves clients once it has its row and the secret. */
+  /** A tracker of a closed cluster serves clients once its key is listed and it has the secret. */
   health(): Health {
     const { identity } = this.#deps;
     if (identity?.node.isClosed !== true) return healthy;
@@ -99,7 +101,7 @@ export class Keeper {
     }
   }
 
-  /** Stores what another tracker has. Only the log says which of them counts. */
+  /** Stores another tracker's secrets as candidates. Only the log decides which is current. */
   async fetchSecrets(from: TrackerClient, signal: AbortSignal): Promise<void> {
     const { identity } = this.#deps;
     if (identity === undefined) return;
@@ -122,7 +124,7 @@ export class Keeper {
     }
     for (const [name, { kind, id }] of this.#uses) {
       await trackers.ask('noteUse', { kind, id }, empty, signal);
-      // Until this tracker has applied the entry, it would ask again.
+      // Waits until this tracker has applied the entry; otherwise it would report the use again.
       await this.#deps.raft.readBarrier(signal);
       this.#uses.delete(name);
     }
@@ -143,7 +145,10 @@ export class Keeper {
     this.#hasJoined = true;
   }
 
-  /** A founder waits until the state has begun with the secret. A move is reported once a run: below format level 5 the row keeps its address. */
+  /**
+   * An initial tracker waits until the first secret is committed. A new address is reported once per process, because
+   * below format level 5 the row keeps the old address.
+   */
   #needsRow({ node, isNewcomer }: TrackerIdentity): boolean {
     if (!this.#hasJoined && node.hasMovedTo(this.#options.advertise)) return true;
     return node.list.peers.withKey(node.key).standing === 'unknown' && (isNewcomer() || node.list.trust.changed > 0);

@@ -1,4 +1,5 @@
-// The callers of recent credentials. Each is found once a second, and again when any key, user or secret has changed.
+// Caches the caller of each recent credential. The cache is cleared every second, and when any key, user or secret
+// changes.
 
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
@@ -38,7 +39,7 @@ export class KnownCallers {
     return undefined;
   }
 
-  /** After a `get` that found nothing, and before the next `await`. */
+  /** Call this after a `get` that missed, and before the next `await`. */
   set(credential: string, caller: Caller): void {
     if (this.#callers.size < limits.s3TicketsMax) this.#callers.set(credential, caller);
   }

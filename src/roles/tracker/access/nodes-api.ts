@@ -60,7 +60,7 @@ export function mountNodesApi(app: Hono, deps: NodesApiDeps): void {
     await readJson(c, empty, limits.jsonBodyBytesMax, signal);
     const { name, scopes } = mustActorOf(c);
     const { by } = frameOf(c).caller;
-    // The key that comes of it would be able to do more than this one.
+    // The resulting key would have more rights than this one.
     if (
       by?.kind !== 'key' ||
       by.as !== undefined ||
@@ -154,7 +154,8 @@ async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
   const trust = presentTrust(deps);
   const now = nowOf(deps);
   const ticket = formatTicket(ticketFor(caller, now, deps));
-  // A gateway itself reads no file, and seeders show each other their certificates unless chunks travel without TLS.
+  // Only users need proofs, and seeders when chunks are sent without TLS. Otherwise seeders authenticate each other by
+  // certificate, and a gateway reads no files as itself.
   const needsProofs = caller.peer === undefined || (caller.peer.role === 'seeder' && trust.chunks === 'local');
   const nodes = needsProofs ? trust.nodes.filter(({ role, state }) => role !== 'tracker' && state !== 'removed') : [];
   const proofs = nodes.map(({ key }) => ({ node: key, proof: proofOf(ticket, secret.ticketKey(key, dayOf(now.age))) }));
@@ -163,7 +164,7 @@ async function pass(c: Context, deps: NodesApiDeps, signal: AbortSignal): Promis
   return answerJson(c, { ...(trust.changed === known ? {} : { trust }), ticket, proofs, ...own } satisfies PassAnswer);
 }
 
-/** A ticket ends no later than its key. */
+/** A ticket expires no later than its key. */
 function ticketFor({ peer, actor, by, parties }: Caller, now: Moment, { raft }: NodesApiDeps): Ticket {
   const key = by !== undefined && by.kind !== 'link' ? metaMachine(raft).rows.get(keyTable, by.id) : undefined;
   const leftMs =

@@ -1,4 +1,4 @@
-// Routes about users and their keys, and the deeds of administrators. Changes go through the leader.
+// Routes for users, their keys and the audit log. Changes go through the leader.
 
 import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';

@@ -1,5 +1,6 @@
-// The secrets of keys for S3. Its signatures cannot be checked with a hash, so the state has these secrets themselves: encrypted by one random key, which the
-// cluster's secret encrypts in turn. A rotation encrypts that one key anew; after a theft it does not, and all keys for S3 end.
+// The secrets of S3 keys. An S3 signature cannot be verified with a hash of the secret, so the state stores the secrets
+// themselves, encrypted with one random key that the cluster secret encrypts in turn. A planned rotation re-encrypts
+// that key. A rotation after a theft does not, which revokes all S3 keys.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { day } from '../../../base/limits.ts';
@@ -21,20 +22,22 @@ export class S3Secrets {
     this.#secrets = deps.secrets;
   }
 
-  /** Undefined for a key that is not for S3. Throws `starting` while this tracker lacks the cluster's secret. */
+  /** Undefined unless it is an S3 key. Throws `starting` while this tracker lacks the cluster secret. */
   secretOf(rows: Rows, id: string): string | undefined {
     const sealed = rows.get(s3SecretTable, id);
     const key = sealed === undefined ? undefined : this.#key(rows);
     return key === undefined || sealed === undefined ? undefined : unseal(key, id, sealed);
   }
 
-  /** Undefined while the state has no key to do it with. */
+  /** Encrypts a secret. Undefined while the state has no encryption key. */
   sealed(rows: Rows, id: string, secret: string): string | undefined {
     const key = this.#key(rows);
     return key && seal(key, id, secret);
   }
 
-  /** The change that makes `key`, or the present one, the key under this secret of the cluster. Undefined when there is none to keep. */
+  /**
+   * The change that stores `key` (by default the current key) encrypted with `secret`. Undefined if there is no key.
+   */
   keptUnder(rows: Rows, secret: ClusterSecret, key = this.#key(rows)?.toString('hex')): AccessChange | undefined {
     return key === undefined
       ? undefined
@@ -46,7 +49,7 @@ export class S3Secrets {
     return `${id}.${today}.${dayProofOf(secret, today)}`;
   }
 
-  /** The id of the key that a proof of today or yesterday stands for. */
+  /** The id of the key that a proof authenticates. The proof's day must be within one day of today. */
   keyOf(rows: Rows, proof: string, nowMs: number): string | undefined {
     const [, id, digits, mac = ''] = /^([A-Z2-7]{20})\.(\d{1,9})\.([\w-]{43})$/.exec(proof) ?? [];
     if (id === undefined || Math.abs(Number(digits) - Math.floor(nowMs / day)) > 1) return undefined;

@@ -72,7 +72,7 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
     return answerJson(c, revealed(await deps.custodian.rotate({ ...request, by: frameOf(c).caller.by }, signal)));
   });
   mount(app, 'secrets', (c) => {
-    // A removed tracker can make itself any certificate with the old secret, but no row.
+    // A removed tracker can issue itself any certificate with the old secret, but cannot add itself to the list.
     if (frameOf(c).caller.peer?.standing !== 'listed')
       throw new OffshoreError('starting', { reason: 'the caller is not on the list of nodes' });
     return answerJson(c, { secrets: (deps.identity?.secrets.all ?? []).map(revealed) } satisfies SecretsAnswer);
@@ -115,7 +115,7 @@ async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): 
   return answerJson(c, {});
 }
 
-/** Gateways without a key are unknown to the cluster. */
+/** Keyless gateways are missing from the result, because the cluster does not know them. */
 async function survey(deps: SecretApiDeps, signal: AbortSignal): Promise<AccessAnswer> {
   const { fact, rows, stores } = await readRows(deps, signal, (view) => ({
     fact: view.get(accessFact, 'only'),

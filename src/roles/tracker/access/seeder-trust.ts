@@ -18,13 +18,13 @@ export class SeederTrust {
     this.#sent.set(seeder, version);
   }
 
-  /** Gives up after a while: a seeder that is down fetches the list when it is back. */
+  /** Waits for a limited time only: a seeder that is down fetches the list when it returns. */
   async untilSent(seeders: readonly string[], version: number, signal: AbortSignal): Promise<void> {
     const dueMs = this.#clock.monotonicMs() + limits.trustWaitMsMax;
     let isSent: boolean;
     do {
       isSent = seeders.every((name) => (this.#sent.get(name) ?? -1) >= version);
-      // Also after the last one, whose response is still on its way.
+      // Also sleeps after the last seeder, whose response is still in flight.
       await sleep(limits.passRestMs, this.#clock, signal);
     } while (!isSent && this.#clock.monotonicMs() < dueMs);
   }

@@ -1,4 +1,5 @@
-// Puts together what a tracker needs for access: its gate, the keeper of its own key, the leader's duty, and their routes.
+// Assembles a tracker's access control: its gate, the upkeep of its own credentials, the leader's duty, and their
+// routes.
 
 import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';

@@ -1,5 +1,6 @@
-// Tells who a tracker's caller is: a user by a key, a gateway that asks for a link, or a node by its certificate. It looks at the rows with every request,
-// so a key that was removed is refused at once. Credentials count over TLS only.
+// Authenticates a tracker's callers: a user by key, a gateway that acts for a link, or a node by certificate. Every
+// request is checked against the current state, so a revoked key is refused at once. Credentials are accepted only over
+// TLS.
 
 import type { Clock } from '../../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
@@ -30,17 +31,17 @@ import type { S3Secrets } from './s3-secrets.ts';
 
 export interface TrackerGateDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'readBarrier' | 'status'>;
-  /** Absent where the tracker has no secret. */
+  /** Absent if the tracker has no secret. */
   readonly list: Pick<PeerList, 'peers' | 'trust'> | undefined;
   readonly s3Secrets: Pick<S3Secrets, 'keyOf'>;
   readonly clock: Clock;
-  /** Told of a key or link whose last use is not written down yet. */
+  /** Called for a key or link whose last use is not recorded yet. */
   readonly used: (credential: Asker) => void;
 }
 
 export class TrackerGate implements Gate {
   readonly #deps: TrackerGateDeps;
-  /** When each address last asked without a key, the latest last. */
+  /** The time of each address's last keyless request, least recent first. */
   readonly #keyless = new Map<string, number>();
   /** The keys and the links of each user whose use was queued since `sinceMs`. */
   #uses = { sinceMs: 0, ids: new Map<string, Set<string>>() };
@@ -53,7 +54,7 @@ export class TrackerGate implements Gate {
     this.#bearers = new KnownCallers(deps);
   }
 
-  /** As far as this tracker has applied the log; undefined also while it has no state. */
+  /** As of this tracker's applied index; also undefined while it has no state. */
   fact(): AccessFact | undefined {
     return this.#rows()?.get(accessFact, 'only');
   }
@@ -66,7 +67,7 @@ export class TrackerGate implements Gate {
     return this.#deps.list?.trust.changed;
   }
 
-  /** Addresses that asked for files without a key within the last hour. */
+  /** The number of addresses that made keyless file requests within the last hour. */
   keylessClients(): number {
     const sinceMs = this.#deps.clock.monotonicMs() - limits.keylessClientMs;
     return [...this.#keyless.values()].filter((atMs) => atMs > sinceMs).length;
@@ -95,7 +96,7 @@ export class TrackerGate implements Gate {
     return stranger;
   }
 
-  /** The row of a link whose secret the token has. Throws `link-over` and `link-refused`. */
+  /** Verifies the token's secret and returns the link's row. Throws `link-over` and `link-refused`. */
   mustLink(rows: Rows, { id, secret }: LinkToken, now: Moment): LinkRow {
     const link = liveLink(rows, id, now);
     if (link === undefined) throw new OffshoreError('link-over');
@@ -134,7 +135,7 @@ export class TrackerGate implements Gate {
     const now = this.#now();
     const row = liveKey(rows, key.id, now);
     if (row === undefined || !isSecretOf(row.hash, key.secret)) throw new OffshoreError('key-refused');
-    // The user may have been switched on again a moment ago.
+    // The user may just have been re-enabled, in an entry that this tracker has not applied yet.
     if (rows.get(userTable, row.user)?.state !== 'on') return undefined;
     this.#noteUse({ kind: 'key', id: key.id }, row);
     if (row.use === 'metrics') return { parties: ['metrics'] };
@@ -142,7 +143,7 @@ export class TrackerGate implements Gate {
     const actor = mustActor(rows, by, now);
     const parties = partiesOf[isAlmighty(actor) ? 'root' : isOperator(actor) ? 'operator' : 'user'];
     const caller = { parties, user: actor.name, by, actor };
-    // A key that expires must be refused from that very moment.
+    // Keys with an expiry are not cached, so that they are refused as soon as they expire.
     if (as === undefined && row.ends === undefined) this.#bearers.set(bearer, caller);
     return caller;
   }
@@ -166,7 +167,7 @@ export class TrackerGate implements Gate {
     return caller;
   }
 
-  /** `AS BUCKET PROOF`: 0 stands for no bucket, and `-` for a request without a signature. */
+  /** Parses `AS BUCKET PROOF`, where 0 means no bucket and `-` an unsigned request. */
   #s3(credential: string, peer: Exclude<Peer, { readonly standing: 'unknown' }>): Caller | undefined {
     const [, as, bucket, proof = ''] = /^(caller|owner) (\d{1,15}) (\S+)$/.exec(credential) ?? [];
     if ((as !== 'caller' && as !== 'owner') || peer.role !== 's3') throw new OffshoreError('key-refused');
@@ -185,7 +186,7 @@ export class TrackerGate implements Gate {
     }
   }
 
-  /** Each user has a share of the queue: a browser key expires if its uses are never written. */
+  /** Each user has a share of the queue, because a browser key expires if its uses are never recorded. */
   #noteUse(credential: Asker, row: Pick<LinkRow, 'user' | 'usedMs'> | undefined): void {
     const { clock, used } = this.#deps;
     if (row === undefined || (row.usedMs !== undefined && Math.abs(clock.wallMs() - row.usedMs) <= limits.useNotedMs))

@@ -1,5 +1,5 @@
-// The key and the secrets of a tracker. An empty folder with a secret founds a closed cluster; a folder with data stays as open as its cluster is.
-// A tracker of a closed cluster does not start without its secret.
+// A tracker's key and secrets. An empty data directory with a secret creates a closed cluster; a directory with data
+// stays open or closed like its cluster. A tracker of a closed cluster does not start without its secret.
 
 import { existsSync } from 'node:fs';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -14,11 +14,14 @@ import type { ClusterSecret } from '../../../security/cluster-secret.ts';
 export interface TrackerIdentity {
   readonly node: NodeIdentity;
   readonly secrets: SecretFolder;
-  /** It came to a cluster that was there, and the leader has not told it the list yet: its own state may show a time when the cluster was open. */
+  /**
+   * True if it is joining an existing cluster and has not received the list from the leader yet. Its own state may
+   * still reflect a time when the cluster was open.
+   */
   readonly isNewcomer: () => boolean;
 }
 
-/** Undefined for a tracker without secret and invitation. */
+/** Undefined for a tracker with neither a secret nor an invitation. */
 export function openTrackerIdentity(
   { data, id, start, invitation }: Pick<TrackerOptions, 'data' | 'id' | 'start' | 'invitation'>,
   deps: { readonly log: Logger },
@@ -41,7 +44,7 @@ export function openTrackerIdentity(
   return { node, secrets, isNewcomer: () => !wasNoted && node.isClosed && node.list.trust.changed === 0 };
 }
 
-/** With the endorsements, a client that knows an earlier authority can follow. */
+/** The endorsements let a client that knows only an earlier authority verify the certificate. */
 export function certify(node: NodeIdentity, secret: ClusterSecret, endorsements: readonly string[]): void {
   const own = secret.issue({ role: 'tracker', name: node.name }, node.publicKey);
   node.certify({

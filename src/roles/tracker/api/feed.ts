@@ -1,5 +1,6 @@
-// The feed route: which chunks of a seeder became live or condemned. A request that names the layout it knows is answered as soon as there is an event
-// or a newer layout, and after a while without one; seeders of the first release ask without, and get an answer at once.
+// The feed route: which of a seeder's chunks became live or condemned. A request that includes its known layout version
+// is a long poll: it returns on an event, a newer layout or a timeout. Seeders of the first release omit the version
+// and get an immediate response.
 
 import type { Context, Hono } from 'hono';
 import type { InferOutput } from 'valibot';
@@ -23,7 +24,7 @@ export function mountFeedApi(app: Hono, deps: FeedApiDeps): void {
   mount(app, 'feed', async (c: Context, signal): Promise<Response> => {
     const asked = readQuery(c, feedQuery);
     const { known } = asked;
-    // More than there may be seeders are answered at once, like those that do not want to wait.
+    // Long polls beyond the maximum number of seeders get an immediate response too.
     if (known === undefined || waiting >= limits.seedersMax)
       return answerJson(c, await present(asked, deps.raft, signal));
     waiting += 1;
@@ -55,10 +56,10 @@ async function news(
     const page = await look();
     if (page.events.length > 0 || (page.layout ?? 0) > known) return page;
     from = page.index;
-    // Most entries concern no chunk: those that follow each other quickly are looked at together.
+    // Most entries concern no chunk, so entries in quick succession are checked together.
     await sleep(limits.watchCollectMs, clock, signal);
   } while (await isAppliedBefore(endMs, from, { raft, clock }, signal));
-  // A tracker that was cut off hears of nothing: only a majority knows that there is nothing new.
+  // A partitioned tracker receives no entries: only a majority can confirm that there is nothing new.
   await raft.readBarrier(signal);
   return look();
 }

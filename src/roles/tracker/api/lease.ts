@@ -1,4 +1,5 @@
-// The route on which the holder of a lease on a tree hears that another client waits for it. Any tracker answers; none reads its state for that.
+// The long poll by which a lease holder learns that another client is waiting for its tree. Any tracker can respond,
+// without reading its store.
 
 import type { Context, Hono } from 'hono';
 import type { Clock } from '../../../base/clock.ts';
@@ -41,7 +42,7 @@ interface Held {
 async function news(held: Held, deps: LeaseApiDeps, signal: AbortSignal): Promise<LeaseState> {
   const { raft, wakeUps, clock } = deps;
   const endMs = clock.monotonicMs() + limits.watchMs;
-  // This tracker may not have heard yet that the lease was granted.
+  // This tracker may not have applied the grant yet.
   await raft.readBarrier(signal);
   let seen = wakeUps.countOf([treeLeasesFact]);
   const isNews = (): boolean => {
@@ -51,7 +52,7 @@ async function news(held: Held, deps: LeaseApiDeps, signal: AbortSignal): Promis
     return stateOf(held, raft) !== 'held';
   };
   if (stateOf(held, raft) === 'held') await wakeUps.rest(endMs - clock.monotonicMs(), isNews, signal);
-  // One that was cut off hears of nothing.
+  // A partitioned tracker would never learn of a recall.
   if (stateOf(held, raft) === 'held') await raft.readBarrier(signal);
   return stateOf(held, raft);
 }

@@ -1,4 +1,4 @@
-// The route for reads that share a call: one barrier, and a result for each.
+// The route for batched reads: one read barrier, and a separate result for each read.
 
 import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';

@@ -1,5 +1,6 @@
-// Tells a client whether an upload can succeed before it sends the bytes. Permissions are decided by rehearsing the publish, so they are
-// exactly those of `apply`. It changes nothing and promises nothing: the real publish is checked again.
+// Checks whether an upload can succeed before the client sends the bytes. Permissions are checked by a dry run of the
+// publish, so they match `apply` exactly. The check changes nothing and guarantees nothing: the real publish is
+// validated again.
 
 import type { Hono } from 'hono';
 import { emptyBytes } from '../../../base/bytes.ts';
@@ -52,7 +53,8 @@ export function mountUploadCheckApi(app: Hono, { raft, recalls, roster }: Upload
 async function roomFor(className: string, queries: MetaQueries, roster: Roster): Promise<number | undefined> {
   const storageClass = parseStorageClass(className);
   const seeders = (await queries.seeders()).filter(({ state }) => state !== 'removed');
-  // A seeder that is away may be back before the upload ends, and one that was never heard may have any amount of room.
+  // A seeder that is down may return before the upload finishes, and one that has never reported may have any amount of
+  // free space.
   const spaces = seeders.flatMap(({ id }) => roster.space(id) ?? []);
   if (storageClass === undefined || spaces.length === 0 || spaces.length < seeders.length) return undefined;
   return uploadRoom(spaces, storageClass, (await queries.totals()).tree.bytes);

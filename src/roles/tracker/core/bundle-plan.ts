@@ -1,4 +1,4 @@
-// How small files are joined into one chunk: what a seeder is asked for, and where each file lies then.
+// Plans a bundle of small files: the parts to request from a seeder, and each file's offset in the new chunk.
 
 import { mustExist } from '../../../base/assert.ts';
 import { limits } from '../../../base/limits.ts';
@@ -16,7 +16,7 @@ export interface BundlePlan<File> {
   readonly bytes: number;
 }
 
-/** Takes as many of the files as fit, in their order. Files that have the same place now have one again. */
+/** Takes as many files as fit, in order. Files that share a range also share one in the new bundle. */
 export function planBundle<File extends FileInChunk>(all: readonly File[]): BundlePlan<File> {
   const chunks = new Map<string, { readonly chunk: BundleChunk; readonly parts: Map<string, ChunkPart> }>();
   const taken: File[] = [];

@@ -1,4 +1,5 @@
-// Whether seeders run short of space, and by how much. Above the point at which they refuse chunks, so that history can give way before.
+// Whether seeders are low on space, and by how much. The threshold is reached before they reject chunks, so that
+// history can be discarded in time.
 
 import { limits } from '../../../base/limits.ts';
 
@@ -8,8 +9,8 @@ export interface SeederRoom {
 }
 
 /**
- * Bytes that have to become free, over all seeders. None while a single one of several is short: the others take its chunks, and moving some of them
- * away is cheaper than history.
+ * The bytes to free across all seeders. Zero while only one of several is low: the others take its chunks, and moving
+ * chunks is cheaper than discarding history.
  */
 export function roomNeeded(seeders: readonly SeederRoom[]): number {
   const short = seeders.filter((seeder) => seeder.freeBytes < floorOf(seeder));

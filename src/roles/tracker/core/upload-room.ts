@@ -1,4 +1,5 @@
-// How many new bytes of a storage class the seeders could take. It is an upper bound: it refuses uploads early, and must not refuse one that fits.
+// How many more bytes of a storage class the seeders could store. It is an upper bound, because it is used to reject
+// uploads early and must not reject one that fits.
 
 import { limits } from '../../../base/limits.ts';
 import { minDurable, type StorageClass, widthOf } from '../../../model/storage-class.ts';
@@ -10,7 +11,9 @@ export interface SeederBytes {
   readonly deadBytes?: number;
 }
 
-/** `presentBytes` is the length of all present files. Whatever seeders hold beyond them is assumed to give way. */
+/**
+ * `presentBytes` is the total size of all current files. Everything else on the seeders is assumed to be discardable.
+ */
 export function uploadRoom(seeders: readonly SeederBytes[], storageClass: StorageClass, presentBytes: number): number {
   const data = storageClass.kind === 'ec' ? storageClass.data : 1;
   const cost = Math.min(widthOf(storageClass), seeders.length) / data;

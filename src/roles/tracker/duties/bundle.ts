@@ -1,5 +1,6 @@
-// Duty of the leader: rewrites bundles that must lose the bytes of deleted files, and those of which less than half is in use (all, when disks are full).
-// Also merges small bundles, and small files that have chunks of their own, once nobody has written them for a while. It rests after each in proportion to the work.
+// Duty of the leader: rewrites bundles that must drop the bytes of deleted files, and bundles that are less than half
+// used (any with unused bytes, when disks are full). It also merges small bundles, and small files that have their own
+// chunks, once they have not been written for a while. After each rewrite it sleeps in proportion to the work.
 
 import { sleep } from '../../../async/sleep.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
@@ -25,7 +26,7 @@ export type BundlerDeps = BundleMakerDeps & {
   readonly room: Pick<RoomMaker, 'standing'>;
 };
 
-/** `bundles`: those that they are in; none for files that have chunks of their own. */
+/** `bundles`: the bundles that contain the files; empty for files that have their own chunks. */
 interface Found {
   readonly files: readonly SmallFile[];
   readonly bundles: readonly ClassPage[];
@@ -37,20 +38,23 @@ export class Bundler implements Duty {
   readonly wokenBy = ['any-entry'] as const;
   readonly #deps: BundlerDeps;
   readonly #maker: BundleMaker;
-  /** Where the search for bundles that lost much goes on, and when the next one begins. */
+  /** Where the search for sparse bundles resumes, and when the next search begins. */
   #place: string | undefined;
   #searchMs = 0;
-  /** The share in use that it was about. */
+  /** The usage threshold of that search. */
   #searchedTo: number = limits.bundleInUseMax;
-  /** The number of the next content, as of a while ago. Spans before `#quietSpans` are old enough, and those before `#span` were dealt with. */
+  /**
+   * The next content number at an earlier time. Spans before `#quietSpans` are old enough to merge, and spans before
+   * `#span` are done.
+   */
   #noted: { readonly atMs: number; readonly next: number } | undefined;
   #quietSpans = 0;
-  /** When the next ones are. */
+  /** When more spans become old enough. */
   #quietMs = 0;
   #span = 0;
-  /** One at a time after a failure, so that a bundle that cannot be read does not keep others from being rewritten. */
+  /** Drops to one after a failure, so that an unreadable bundle does not keep others from being rewritten. */
   #joinedMax: number = limits.bundlesJoinedMax;
-  /** Until when such a bundle is left alone. */
+  /** Until when each failed bundle is skipped. */
   readonly #failed = new Map<PageId, number>();
 
   constructor(deps: BundlerDeps) {
@@ -58,7 +62,7 @@ export class Bundler implements Duty {
     this.#maker = new BundleMaker(deps);
   }
 
-  /** Bundles that could not be read, or not be stored anew, when they were tried last. */
+  /** Bundles that could not be read or rewritten at the last attempt. */
   get stuck(): ReadonlySet<PageId> {
     return new Set(this.#failed.keys());
   }
@@ -79,7 +83,7 @@ export class Bundler implements Duty {
       if (found === undefined) return level < 2 ? undefined : this.#nextMs();
       const files = await this.#move(found, signal);
       if (files > 0) log.info('files.bundled', { files });
-      // What was rewritten lately makes room as soon as seeders have deleted it.
+      // Recent rewrites free space as soon as seeders have deleted the old bundles.
       else if (this.#deps.room.standing !== 'ample') return this.restMs;
       const restMs = files === 0 ? limits.conversionRestMsMax : restFactor * (clock.monotonicMs() - beganMs);
       await sleep(Math.min(limits.conversionRestMsMax, restMs), clock, signal);
@@ -87,7 +91,7 @@ export class Bundler implements Duty {
     return this.restMs;
   }
 
-  /** Without another entry there is more to do when a search goes on, and when files have been left alone for long enough. */
+  /** Even without a new entry, there is work when a search is unfinished or files have been idle for long enough. */
   #nextMs(): number {
     if (this.#deps.room.standing !== 'ample') return this.restMs;
     if (this.#place !== undefined || this.#span < this.#quietSpans) return this.restMs;
@@ -103,7 +107,7 @@ export class Bundler implements Duty {
       if (!isOffshoreError(error) || error.code === 'not-leader' || error.code === 'no-leader' || signal.aborted)
         throw error;
       this.#deps.log.warn('duty.failed', { duty: this.name, ...errorFields(error) });
-      // None of them is to blame.
+      // A full disk is not the fault of any bundle.
       if (error.code === 'disk-full' && found.bundles.length > 0) return 0;
       const [only, ...more] = found.bundles;
       if (only === undefined) this.#span += 1;
@@ -126,7 +130,7 @@ export class Bundler implements Duty {
     );
   }
 
-  /** Of the first few bundles, as far as they have one class. */
+  /** The files of the first few bundles that have the same class. */
   async #filesOf(all: readonly ClassPage[], queries: MetaQueries): Promise<Found | undefined> {
     const well = all.filter(({ page }) => !this.#failed.has(page));
     const bundles = well.filter(({ classCode }) => classCode === well[0]?.classCode).slice(0, this.#joinedMax);
@@ -150,7 +154,7 @@ export class Bundler implements Duty {
     }
     if (nowMs < this.#searchMs) return undefined;
     const { bundles, next } = await queries.emptyingBundles(this.#place, inUseMax);
-    // What was found is looked at again: it may be more than fits one chunk.
+    // The same page is searched again next time, because its files may not fit in one chunk.
     const found = await this.#filesOf(bundles, queries);
     if (found !== undefined) return found;
     this.#place = next;
@@ -159,7 +163,7 @@ export class Bundler implements Duty {
     return undefined;
   }
 
-  /** Then a single removed file is worth the rewriting of its bundle: the alternative is to refuse writes. */
+  /** If so, even one removed file justifies rewriting its bundle: the alternative is to reject writes. */
   async #isNearlyFull(queries: MetaQueries): Promise<boolean> {
     const { room, roster } = this.#deps;
     if (room.standing !== 'history-gone') return false;
@@ -172,9 +176,12 @@ export class Bundler implements Duty {
     });
   }
 
-  /** Files that were published together have neighbouring numbers, and are read together. One that is alone among larger ones stays as it is. */
+  /**
+   * Files that were published together have adjacent numbers and are read together. A lone small file among larger ones
+   * is left as it is.
+   */
   async #findLonely(queries: MetaQueries, nowMs: number): Promise<Found | undefined> {
-    // Chunks of files that did not last are not kept longer than others.
+    // Capped by the grace period, so that chunks of short-lived files are not kept longer than other chunks.
     const quietMs = Math.min(
       limits.bundleQuietMs,
       (await queries.facts())?.settings.collectGraceMs ?? limits.bundleQuietMs,
@@ -183,7 +190,7 @@ export class Bundler implements Duty {
       const next = await queries.nextContent();
       const old = this.#noted?.next ?? 0;
       if (old !== next) this.#span = Math.min(this.#span, spanOf(old));
-      // The last span counts once nothing is added to it.
+      // The last span qualifies once it stops growing.
       this.#quietSpans = spanOf(old) + (old === next ? 1 : 0);
       this.#noted = { atMs: nowMs, next };
     }

@@ -1,5 +1,6 @@
-// Duty of the leader: removes the pieces of uploads that were given up, and the thumbnails of contents that no file has any more. It also makes their folders,
-// and closes the folders of thumbnails that older releases left open.
+// Duty of the leader: removes the pieces of abandoned uploads, and thumbnails of content that no file references. It
+// also creates their directories, and makes private the thumbnail directories that older releases left accessible to
+// other users.
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
@@ -33,7 +34,7 @@ export class ConsoleFolders implements Duty {
     this.#deps = deps;
   }
 
-  /** They keep no past. */
+  /** Creates the directories, which keep no history. */
   async make(signal: AbortSignal): Promise<void> {
     if (this.#isThere()) return;
     const shared = [piecesPath, thumbnailsPath].map(
@@ -50,7 +51,7 @@ export class ConsoleFolders implements Duty {
     await this.#sweep(piecesPath, async (_view, { node }) => node.mtimeMs + limits.s3UploadIdleMs < now.wallMs, signal);
     const owners: string[] = [];
     await this.#visit(thumbnailsPath, signal, async (_view, { name, node }, path) => {
-      // Under another user's number it would keep that user from storing any.
+      // An entry named after another user's uid would keep that user from storing thumbnails.
       if (node.kind !== 'directory' || name !== String(node.uid)) return removal(path);
       owners.push(path);
       return (node.mode & 0o077) === 0
@@ -71,7 +72,7 @@ export class ConsoleFolders implements Duty {
     );
   }
 
-  /** Runs the operation that `plan` returns for each entry of a folder. */
+  /** Runs the operation that `plan` returns for each entry of a directory. */
   async #visit(
     path: string,
     signal: AbortSignal,

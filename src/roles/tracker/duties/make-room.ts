@@ -1,5 +1,6 @@
-// Duty of the leader: when seeders run short of space, history gives way before a write is refused. The oldest goes first and no longer than there is need;
-// what snapshots show and what directories ask for (`retention`) stays, and so does each user's share (`history-shares.ts`).
+// Duty of the leader: when seeders are low on space, discards history before writes are rejected. It starts with the
+// oldest changes and stops once enough is free. It keeps history that snapshots reference, history that a directory's
+// `retention` requires, and each user's share (`history-shares.ts`).
 
 import type { Clock } from '../../../base/clock.ts';
 import type { LogIndex } from '../../../base/ids.ts';
@@ -28,10 +29,10 @@ export interface RoomMakerDeps {
   readonly log: Logger;
 }
 
-/** `history-gone`: seeders are short of space, and no version or removed file is left that could go. */
+/** `history-gone`: seeders are low on space, and no version or removed file is left to discard. */
 export type RoomStanding = 'ample' | 'short' | 'history-gone';
 
-/** What was given up lately, and how much was free before: seeders need a while to delete it. */
+/** The bytes discarded recently, and the free space before that. Seeders need a while to delete the chunks. */
 interface Wave {
   readonly index: LogIndex;
   readonly atMs: number;
@@ -39,7 +40,7 @@ interface Wave {
   readonly freedBytes: number;
 }
 
-/** What one turn is about; `bytes`: of chunks that go, all copies counted. */
+/** The commands of one turn. `bytes`: the size of the chunks that they condemn, counting all copies. */
 interface Turn {
   readonly commands: readonly Command[];
   readonly bytes: number;
@@ -87,7 +88,7 @@ export class RoomMaker implements Duty {
     const shares = await readLocal(raft, (queries) => this.#countShares(queries, seeders));
     let freedBytes = comingBytes;
     let index: LogIndex | undefined;
-    // Changes at once: one large file is enough, and of small ones many are needed.
+    // Changes to prune per turn. It starts low, because one large file may be enough, and grows for small files.
     let portion = 1;
     let last: Command['kind'] | undefined;
     let standing = this.#standing;
@@ -105,14 +106,14 @@ export class RoomMaker implements Duty {
       if (isSlow) portion = Math.min(limits.yieldItemsMax, portion * 2);
       // Condemning chunks that no file needs, such as rewritten bundles, says nothing about history.
       if (kind !== 'condemn') standing = 'short';
-      // A removed tree that is reaped gives as little as the change that showed it.
+      // Reaping a removed tree completes the preceding prune, so it does not reset `last`.
       if (kind !== 'reap') last = kind;
       const done = await proposer.propose(commands, signal, 'frees');
       index = done.index;
       if (done.results.some(isAccepted)) freedBytes += bytes;
     }
     this.#standing = standing;
-    // Nothing more to give: what is in quarantine is.
+    // Nothing else can be discarded, so the quarantine is emptied.
     const quarantined = seeders.some(({ quarantinedBytes }) => quarantinedBytes > 0);
     if (freedBytes === comingBytes && quarantined) {
       index = (await proposer.propose([{ kind: 'condemn', chunks: [], grace: 'skipped' }], signal, 'frees')).index;
@@ -132,7 +133,10 @@ export class RoomMaker implements Duty {
     return this.#shares;
   }
 
-  /** Chunks that wait for their grace come first, then removed trees that nobody can see any more, then the oldest changes. */
+  /**
+   * Discards chunks in their grace period first, then removed trees that are no longer visible, then the oldest
+   * changes.
+   */
   async #next(queries: MetaQueries, { portion, missingBytes, shares }: Need): Promise<Turn> {
     const each = limits.collectCommandItemsMax;
     const idle = await queries.condemnable(limits.collectItemsMax, 'skipped', this.#deps.proposer.clusterAge());
@@ -150,7 +154,7 @@ export class RoomMaker implements Duty {
     }
     const trees = await queries.reapable(each);
     if (trees.length > 0) return { commands: [{ kind: 'reap', trees }], bytes: 0 };
-    // Changes that stay are skipped in whole pages.
+    // Changes that must be kept are skipped a page at a time.
     for (let limit = portion; ; limit = limits.listPageMax) {
       const { changes: oldest, next } = await queries.yieldable(this.#place, limit);
       const changes: Since[] = [];
@@ -167,22 +171,22 @@ export class RoomMaker implements Duty {
     }
   }
 
-  /** Bytes that will be free without another step. For a moment after each that is assumed to be enough. */
+  /** Bytes that will be freed without further action. Shortly after each step, that step is assumed to be enough. */
   #coming(seeders: readonly HeardSeeder[], freeBytes: number): number {
     if (this.#wave === undefined) return 0;
     const { index, atMs, freedBytes } = this.#wave;
     const waitedMs = this.#deps.clock.monotonicMs() - atMs;
-    // What no file needs can always go.
+    // With `history-gone` there is no need to wait: unreferenced chunks can always be deleted.
     if (waitedMs < limits.yieldWaitMsMin && this.#standing !== 'history-gone') return Number.POSITIVE_INFINITY;
     const gainedBytes = Math.max(0, freeBytes - this.#wave.freeBytes);
     const isDeleted = seeders.every(({ collectedThrough }) => collectedThrough >= index);
-    // A rewritten bundle frees little more than its successor took, so its gain would never show.
+    // A rewritten bundle frees little more than its replacement takes, so the gain would never be visible.
     const hasShown = this.#standing === 'history-gone' || gainedBytes * 2 >= freedBytes;
     if (waitedMs >= limits.yieldWaitMsMax || (isDeleted && hasShown)) return 0;
     return Math.max(0, freedBytes - gainedBytes);
   }
 
-  /** Those that take chunks; one that is away neither has room nor makes any. */
+  /** The seeders that accept chunks. A seeder that is down neither offers nor frees space. */
   async #rooms(): Promise<readonly HeardSeeder[]> {
     const { raft, roster } = this.#deps;
     const seeders = await readLocal(raft, (queries) => queries.seeders());
@@ -206,7 +210,7 @@ function isAccepted(result: CommandResult): boolean {
   return result.kind === 'counted' && result.accepted > 0;
 }
 
-/** How much of all disks a byte of the class takes. */
+/** The raw disk bytes that one byte of the class takes. */
 function costOf(code: Parameters<typeof fromClassCode>[0]): number {
   const storageClass = fromClassCode(code);
   return widthOf(storageClass) / (storageClass.kind === 'copies' ? 1 : storageClass.data);

@@ -1,9 +1,10 @@
-// How long the leader rests before it searches history again for what may go out of turn: after a pass that found nothing, ten times as long as the
-// pass took. A search of a large history costs as much as all other duties together, and mostly finds nothing.
+// How long the leader waits before it searches history again for items that expire out of order. After a pass that
+// found nothing, it waits ten times as long as the pass took. Searching a large history costs as much as all other
+// duties together, and usually finds nothing.
 
 import { limits } from '../../../base/limits.ts';
 
-/** What one look at a page of each table found, and which tables have more pages. */
+/** The result of reading one page of each table, and the tables that have more pages. */
 export interface Look {
   readonly nowMs: number;
   readonly found: 'something' | 'nothing';
@@ -18,26 +19,27 @@ export class PassRest {
   #found: Look['found'] = 'nothing';
   #untilMs = 0;
 
-  /** `rules` stands for all that decides what may go: a pass begins at once when it changes. */
+  /** `rules` summarizes everything that determines expiry. When it changes, a pass begins at once. */
   isOver(rules: string, nowMs: number): boolean {
     if (rules !== this.#rules) {
       this.#rules = rules;
       const isUnderWay = this.#left !== undefined;
       this.#begin(nowMs);
-      // It goes on where the tables were left. What lies before that was searched by the old rules, so no rest follows.
+      // The pass resumes at the current positions. Earlier pages were searched with the old rules, so another pass
+      // follows at once.
       if (isUnderWay) this.#found = 'something';
     }
     return nowMs >= this.#untilMs;
   }
 
-  /** Until the next look: 0 while a pass is under way. */
+  /** The time until the next read; 0 during a pass. */
   leftMs(nowMs: number): number {
     return Math.max(0, this.#untilMs - nowMs);
   }
 
   looked({ nowMs, found, unfinished }: Look): void {
     if (found === 'something') this.#found = 'something';
-    // Short tables begin again while long ones are still read.
+    // Short tables wrap around while long ones are still being read.
     this.#left = this.#left?.filter((table) => unfinished.includes(table)) ?? unfinished;
     if (this.#left.length > 0) return;
     const tookMs = Math.max(limits.collectRestMs, nowMs - this.#beganMs);

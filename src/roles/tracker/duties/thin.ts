@@ -1,4 +1,5 @@
-// Duty of the leader: versions that a program made within moments lose their bytes as they age. It only names them; `apply` looks at each again.
+// Duty of the leader: discards the bytes of versions that were written in quick succession, as they age. It only
+// proposes candidates; `apply` validates each again.
 
 import { sleep } from '../../../async/sleep.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -31,7 +32,7 @@ export class Thinner implements Duty {
     this.#deps = deps;
   }
 
-  /** After each page it rests in proportion to the work, because clients wait for the same log. */
+  /** Sleeps after each page in proportion to the work, because clients wait for the same log. */
   async round(_: Leadership, signal: AbortSignal): Promise<number | undefined> {
     const { raft, proposer, clock, log } = this.#deps;
     for (let page = 0; page < limits.thinPagesMax; page += 1) {
@@ -46,7 +47,7 @@ export class Thinner implements Duty {
         const { results, index } = await proposer.propose(commands, signal, 'frees');
         const { accepted, skipped } = sumOf(results);
         if (accepted > 0) log.info('state.thinned', { versions: accepted, index });
-        // One entry releases so much and no more: the rest is named again. What is refused altogether is not.
+        // One entry releases a limited amount, so the rest is proposed again, unless nothing was accepted.
         if (accepted > 0 && skipped > 0) continue;
       }
       this.#places = due.next;

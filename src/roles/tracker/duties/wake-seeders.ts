@@ -1,4 +1,4 @@
-// Duty of a new leader: call the seeders that it has not heard from. An old leader that hangs may still hold their
+// Duty of a new leader: wakes the seeders that have not reported to it. A hung old leader may still hold their
 // heartbeats (`heartbeat-holds.ts`), and they would learn of the election only when that wait times out.
 
 import { forEachLimit } from '../../../async/for-each-limit.ts';
@@ -42,7 +42,7 @@ export class SeederWaker implements Duty {
   async #wake(seeder: SeederInfo, signal: AbortSignal): Promise<void> {
     const question = { route: 'wake', body: {}, timeoutMs: limits.nodeProbeMsMax } as const;
     await askSeeder(seeder, question, this.#deps, signal).catch((error: unknown) => {
-      // It is away, or too old to have its heartbeats held.
+      // The seeder is down, or its release is too old to have heartbeats held.
       if (!isOffshoreError(error)) throw error;
     });
   }

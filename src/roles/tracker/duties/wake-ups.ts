@@ -1,21 +1,25 @@
-// Lets the leader's duties rest until something happened that concerns them: tables of the state that changed, or what seeders told. Only counts are
-// compared, so a wake-up that is lost costs time and nothing else: the next one, or the duty's own period, finds what it was about.
+// Lets the leader's duties sleep until a relevant event: a change in a table of the state, or a report from a seeder.
+// Only counters are compared, so a lost wake-up causes only a delay: the next wake-up, or the duty's own period, finds
+// the work.
 
 import type { Clock } from '../../../base/clock.ts';
 import { Rests } from '../../../async/rests.ts';
 import type { ChangeCounts, CountedTable } from '../../../storage/meta/core/change-counts.ts';
 
-/** What heartbeats told: a seeder is back, or new; much more or less space; reports of partitions, of which only some have other sums than before. */
+/**
+ * Events from heartbeats. `presence`: a seeder is new or back. `space`: its free space has changed significantly.
+ * `reports`: it has reported on partitions. `sums`: such a report has changed sums.
+ */
 export type SeederNews = 'presence' | 'space' | 'reports' | 'sums';
 
-/** `any-entry`: whatever the log brings. */
+/** `any-entry`: any applied log entry. */
 export type Cause = 'any-entry' | CountedTable | SeederNews;
 
 export interface WakeUpsDeps {
   readonly clock: Clock;
-  /** Of the state in use, and how far it is. */
+  /** The change counters and the applied index of the current state. */
   readonly state: () => { readonly changeCounts: ChangeCounts; readonly index: number };
-  /** True when what happened just now wakes no duty. */
+  /** Returns true to drop the current wake-up. */
   readonly isMissed?: () => boolean;
 }
 
@@ -46,12 +50,12 @@ export class WakeUps {
     this.look();
   }
 
-  /** Entries were applied, or this tracker leads now, or no more. */
+  /** Call this after entries were applied or the leadership changed. */
   look(): void {
     this.#rests.look();
   }
 
-  /** Resolves when a look finds that `isOver`, and after `ms` in any case. */
+  /** Resolves when `isOver` is true at a wake-up, or after `ms` at the latest. */
   rest(ms: number, isOver: () => boolean, signal: AbortSignal): Promise<void> {
     return this.#rests.rest(ms, isOver, signal);
   }

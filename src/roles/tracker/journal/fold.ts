@@ -1,5 +1,5 @@
-// Folds the records of a stream into the changes that they add up to. Throws DecodeError for records that no mount
-// writes, before it allocates memory for them.
+// Folds the records of a stream into their net changes. Throws DecodeError for records that no mount would write,
+// before allocating memory for them.
 
 import { DecodeError } from '../../../base/codec.ts';
 import { limits } from '../../../base/limits.ts';

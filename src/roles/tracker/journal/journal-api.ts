@@ -1,4 +1,4 @@
-// The routes of a witness, and the one by which root gives up journals that cannot be replayed.
+// The routes of a witness, and the route by which root discards journals that cannot be replayed.
 
 import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';
@@ -27,7 +27,7 @@ export interface JournalApiDeps extends Pick<ReplayDeps, 'raft' | 'proposer'> {
   readonly witness: Witness;
 }
 
-/** More than the fields before a record take. */
+/** An upper bound on the size of the fields before a record. */
 const headBytes = 64;
 
 export function mountJournalApi(app: Hono, deps: JournalApiDeps): void {

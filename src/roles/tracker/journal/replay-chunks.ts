@@ -99,7 +99,7 @@ export class ReplayChunks {
   }
 }
 
-/** Clients wait for the replay, so a silent seeder must not delay it for as long as their own requests may take. */
+/** Shorter than a client's timeout, because clients wait for the replay while a seeder does not respond. */
 function timeoutFor(bytes: number): number {
   return limits.replayRequestMs + Math.ceil(bytes / limits.replayBytesPerMsMin);
 }

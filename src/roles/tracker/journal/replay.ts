@@ -1,5 +1,5 @@
 // One attempt to replay the journal of a sealed lease: it stores ordinary chunks, commits the changes as the lease's
-// user, and ends the lease. Each commit removes its records, so a later attempt continues where this one stopped.
+// user, and releases the lease. Each commit removes its records, so a later attempt resumes where this one stopped.
 
 import { mapLimit } from '../../../async/for-each-limit.ts';
 import { assert, mustExist } from '../../../base/assert.ts';
@@ -34,7 +34,7 @@ export interface ReplayDeps extends ReplayChunksDeps {
   readonly log: Logger;
 }
 
-/** Refusals of a whole batch that no further attempt can overcome. */
+/** Errors for a whole batch that a retry cannot fix. */
 const finalCodes = ['bad-request', 'body-too-large', 'leased'] as const;
 
 export class Replay {
@@ -52,7 +52,7 @@ export class Replay {
     this.#operation = randomId(deps.rng) as OperationId;
   }
 
-  /** Throws if it must be tried again. */
+  /** Throws if the replay must be retried. */
   async run(): Promise<void> {
     const { path, streams, inlineBytes } = await this.#read((view) => journalOf(view, this.#lease.top));
     // The group comes last, because it may move, replace or remove the files.
@@ -71,7 +71,7 @@ export class Replay {
     this.#deps.log.info('journal.replayed', { path, user: this.#lease.user });
   }
 
-  /** Discards what is left of the journal, and lets other clients in. */
+  /** Discards the rest of the journal, and releases the tree to other clients. */
   async endLease(): Promise<void> {
     await this.#commit({ kind: 'drop-lease', top: this.#lease.top });
   }
@@ -84,7 +84,8 @@ export class Replay {
     if (file === undefined) return;
     const { path, node, body, storageClass } = file;
     const content = await this.#store(body, flatten(steps, node.bytes), storageClass);
-    // A conversion keeps the version. The stamp protects the old chunks only if the file still had them after it.
+    // A conversion keeps the version. The stamp protects the old chunks only if the file still referenced them after it
+    // was read.
     if ((await read())?.storageClass !== storageClass) throw new OffshoreError('changed', { path });
     const outcome = await this.#commit({
       kind: 'publish',

@@ -1,5 +1,5 @@
-// Duty of the leader: replays the journals of sealed leases until each has succeeded. One replay runs for each user at
-// a time, so that a long one keeps no other user out of a tree.
+// Duty of the leader: replays the journals of sealed leases until each has succeeded. Each user has one replay running
+// at a time, so that a long replay does not block the trees of other users.
 
 import { AssertionError } from '../../../base/assert.ts';
 import { limits } from '../../../base/limits.ts';
@@ -33,7 +33,7 @@ export class Replayer implements Duty {
     return sealed.length === 0 ? undefined : limits.replayRetryMs;
   }
 
-  /** Ends every sealed lease without its journal. Returns how many there were. */
+  /** Releases every sealed lease without replaying its journal. Returns the number of leases. */
   async discardAll(signal: AbortSignal): Promise<number> {
     const sealed = this.#sealed();
     for (const lease of sealed) await new Replay(lease, this.#deps, signal).endLease();

@@ -1,5 +1,6 @@
-// The leader takes the records of witnessed streams into the log (docs/decisions/0297). It closes a stream and then
-// reads from a majority of the voters. Every acknowledged record is at a majority too, so it finds all of them.
+// The leader copies the records of witnessed streams into the log (docs/decisions/0297). It closes a stream and then
+// reads from a majority of the voters. Every acknowledged record is stored on a majority too, so the leader finds all
+// of them.
 
 import { concatBytes } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/clock.ts';
@@ -34,19 +35,19 @@ export class StreamRecovery {
     this.#deps = deps;
   }
 
-  /** The streams of one lease. A live holder notices only that its next `fsync` must publish. */
+  /** Recovers the streams of one lease. A live holder notices only that its next `fsync` must publish. */
   async recover(top: Ino, signal: AbortSignal): Promise<void> {
     const marks = metaMachine(this.#deps.raft).rows.get(journalTable, top)?.witnessed ?? [];
     await Promise.all(marks.map(({ file, opened }) => this.#recoverStream({ top, file, opened }, signal)));
   }
 
-  /** Begins `work` when the state has every acknowledged record, and opens no witnessed stream until it ends. */
+  /** Starts `work` once the state has every acknowledged record, and opens no witnessed stream until it finishes. */
   withAllInLog<T>(work: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const { raft, proposer } = this.#deps;
     return proposer.pauseWitnesses(async () => {
       if (raft.leadership() === undefined) await raft.readBarrier(signal);
       const { term } = mustLead(raft);
-      // An entry that opens a stream may be under way.
+      // An entry that opens a stream may be in flight.
       const mayOpen = metaMachine(raft).level() >= 5 && metaMachine(raft).treeLeases().length > 0;
       if (mayOpen) await proposer.propose([], signal, 'frees');
       const leases = metaMachine(raft).treeLeases();
@@ -63,7 +64,7 @@ export class StreamRecovery {
     await proposer.one({ ...command, first: 1, records: [], rest: 'some' }, signal, 'frees');
     const found = await this.#collect(stream, signal);
     let part = { first: 1, records: [] as Uint8Array[], bytes: 0 };
-    // A holder sends a record only when the one before is acknowledged, so none follows a gap.
+    // A holder sends a record only after the previous one is acknowledged, so no record follows a gap.
     for (let number = 1, record = found.get(1); record !== undefined; record = found.get(++number)) {
       if (part.bytes + record.length > limits.recoveredBytesMax) {
         await proposer.one({ ...command, first: part.first, records: part.records, rest: 'some' }, signal, 'frees');

@@ -9,21 +9,21 @@ import { fromBytes, readU64, toBytes, u64 } from '../../../storage/meta/core/rec
 
 interface HeldStream {
   readonly stream: WitnessedStream;
-  /** Of its records, by number. */
+  /** The length of each record, by record number. */
   readonly lengths: Map<number, number>;
   bytes: number;
 }
 
 export class WitnessStore {
   readonly #kv: Kv;
-  /** By the beginning of their keys. */
+  /** By key prefix. */
   readonly #streams = new Map<string, HeldStream>();
 
   private constructor(kv: Kv) {
     this.#kv = kv;
   }
 
-  /** Owns `kv` from now on. */
+  /** Takes ownership of `kv`. */
   static async open(kv: Kv): Promise<WitnessStore> {
     const store = new WitnessStore(kv);
     for (let from = ''; ; ) {

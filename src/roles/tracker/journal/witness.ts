@@ -1,5 +1,5 @@
-// This tracker as a witness: it stores journal records that are not in the log (docs/decisions/0297). It accepts one
-// only while its own state says that the stream is open, and returns them only after that has ended.
+// This tracker as a witness: it stores journal records that are not in the log (docs/decisions/0297). It accepts a
+// record only while its own state says that the stream is open, and returns records only after the stream is closed.
 
 import { isOffshoreError, OffshoreError } from '../../../base/errors.ts';
 import type { LogIndex } from '../../../base/ids.ts';
@@ -16,7 +16,7 @@ export interface WitnessDeps {
   readonly raft: Pick<TrackerRaft, 'machine' | 'readBarrier' | 'status' | 'useMachine'>;
   readonly openKv: OpenKv;
   readonly files: Pick<FileIo, 'syncFolder'>;
-  /** A storage error must end the process (S7). */
+  /** A storage error must stop the process (S7). */
   readonly fail: (error: unknown) => void;
 }
 
@@ -31,7 +31,7 @@ export class Witness {
   #opening: Promise<WitnessStore> | undefined;
   #store: WitnessStore | undefined;
   #isClosed = false;
-  /** Valid until another entry is applied. Without an answer this tracker cannot be a witness. */
+  /** Cached until another entry is applied. `answer` is undefined if this tracker cannot be a witness. */
   #known: { readonly index: LogIndex; readonly answer: WitnessAnswer | undefined } | undefined;
 
   constructor({ data }: { readonly data: string }, deps: WitnessDeps) {
@@ -53,7 +53,7 @@ export class Witness {
     return this.#opening;
   }
 
-  /** Throws `busy` if the stream takes no more records. */
+  /** Throws `busy` if the stream accepts no more records. */
   async store(request: WitnessRequest, sender: Sender, signal: AbortSignal): Promise<WitnessAnswer> {
     const { raft } = this.#deps;
     if (metaMachine(raft).progress().index < request.opened) await raft.readBarrier(signal);

@@ -1,4 +1,5 @@
-// When a version arrived in its bucket, which is what lifecycle rules count from. Its modification time says nothing: any client can set it.
+// When a version arrived in its bucket, which is the time that lifecycle rules count from. The modification time is
+// unsuitable, because any client can set it.
 
 import type { Ino } from '../../../base/ids.ts';
 import { bucketsName } from '../../../model/s3.ts';
@@ -17,15 +18,18 @@ interface Entry {
   readonly dirent: Dirent;
 }
 
-/** Of the node at these names: the latest time that `apply` recorded on its path. Undefined if all of the path is older than format level 5. */
+/**
+ * The latest arrival time that `apply` recorded along the node's path. Undefined if the whole path predates format
+ * level 5.
+ */
 export function recordedArrivalMs(rows: Rows, bucket: string, names: readonly string[]): number | undefined {
   const times = entriesOn(rows, bucket, names).flatMap(({ dirent }) => dirent.arrivedMs ?? []);
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /**
- * Without a record it errs on the late side: the last change of the node, or a later move of it or of a folder above it. A move that the log no longer
- * has was no later than the last change of the directory that it moved into.
+ * Without a recorded time, it errs on the late side: it uses the node's last change, or a later move of the node or an
+ * ancestor. A move that was pruned from history happened no later than the last change of its target directory.
  */
 export function arrivalMs(rows: Rows, bucket: string, names: readonly string[]): number {
   const recorded = recordedArrivalMs(rows, bucket, names);

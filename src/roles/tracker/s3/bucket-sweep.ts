@@ -1,5 +1,6 @@
-// One pass through one bucket: removes what has fallen due (`due.ts`) as the bucket's owner, and closes directories of older versions that are more open
-// than those of their keys, as they could be before format level 5. It pauses after each page, so that other buckets get their turns.
+// One pass through one bucket. It removes expired items (`due.ts`) as the bucket's owner. It also restricts directories
+// of older versions that grant more access than their keys' directories, which was possible before format level 5. It
+// yields after each page, so that other buckets get their turns.
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino } from '../../../base/ids.ts';
@@ -51,13 +52,13 @@ export async function* sweepBucket(sweep: BucketSweep, ports: SweepPorts): Pages
   for (let from: string | undefined = ''; from !== undefined; ) {
     const start: string = from;
     const page = await ports.read((view) => dueKeys(view, sweep, start));
-    // A key that has lost one version may have more that are due.
+    // After a removal the page is read again, because the same key may have more expired versions.
     if ((await ports.change(page.removals, by)) === 0) from = page.next;
     yield;
   }
 }
 
-/** One page of the directories in a directory. */
+/** One page of subdirectories. */
 export function directoriesIn(view: PinnedView, path: string, after: string | undefined) {
   const wants = (_: string, kind: string): boolean => kind === 'directory';
   return list(view, path, {

@@ -1,5 +1,5 @@
-// Duty of the leader: sweeps each bucket (`bucket-sweep.ts`) a few times a day, and soon after its settings have changed. What it removes can come back by
-// `undo`, like everything else.
+// Duty of the leader: sweeps each bucket (`bucket-sweep.ts`) a few times a day, and soon after its settings change.
+// Like any other removal, its removals can be reverted with `undo`.
 
 import { sleep } from '../../../async/sleep.ts';
 import { isOffshoreError } from '../../../base/errors.ts';
@@ -29,7 +29,7 @@ interface Round {
   readonly turns: SweepTurns;
   /** Buckets that are being swept, or whose sweep failed. */
   readonly begun: Set<Ino>;
-  /** The first one is thrown at the end, so that the other buckets go on. */
+  /** The first failure is thrown at the end, so that the other buckets are still swept. */
   readonly failures: unknown[];
   readonly signal: AbortSignal;
 }
@@ -55,7 +55,7 @@ export class BucketSweeper implements Duty {
     if (rows.get(s3KeyFact, 'only') === undefined || bucketsIno(rows) === undefined) return undefined;
     const round: Round = { turns: new SweepTurns(), begun: new Set(), failures: [], signal };
     do {
-      // Also during a long sweep, buckets that have fallen due join in.
+      // Buckets that become due during a long sweep are added too.
       await this.#addDue(round);
       const untilMs = clock.monotonicMs() + limits.s3SweepRestMs;
       while (!round.turns.isEmpty && clock.monotonicMs() < untilMs) await round.turns.step();
@@ -96,7 +96,7 @@ export class BucketSweeper implements Duty {
       );
     } catch (error) {
       if (!(error instanceof S3Error || isOffshoreError(error))) throw error;
-      // Below 420 the bucket is gone, or its owner is switched off.
+      // A status below 420 means that the bucket is gone or its owner is disabled.
       if (isOffshoreError(error) && error.row.status >= 420) return void failures.push(error);
     }
     begun.delete(node.ino);
@@ -111,7 +111,7 @@ export class BucketSweeper implements Duty {
     return new Set(keys.flatMap(([, { scopes }]) => scopes.map(({ ino }) => ino)));
   }
 
-  /** It rests as long as the read took. */
+  /** Sleeps for as long as the read took. */
   async #read<Value>(read: (view: PinnedView) => Promise<Value>, signal: AbortSignal): Promise<Value> {
     const { raft, clock } = this.#deps;
     const beganMs = clock.monotonicMs();

@@ -1,5 +1,6 @@
-// What has fallen due in one bucket: versions and uploads by its lifecycle rules, uploads that were given up, and implied directories that have long been empty.
-// It only reads. Each answer is a list of operations that is refused if its key has changed since.
+// Finds expired items in one bucket: versions and uploads under its lifecycle rules, abandoned uploads, and implied
+// directories that have long been empty. It only reads. Each result is a list of operations that is refused if its key
+// has changed since.
 
 import { limits } from '../../../base/limits.ts';
 import type { Actor } from '../../../model/access.ts';
@@ -40,7 +41,10 @@ export interface Sweep {
   readonly random: string;
 }
 
-/** One page of keys from the binary key `from` on, and one step for each of them. `next` is absent at the end. */
+/**
+ * One page of keys, starting at the binary key `from`, with one transaction per expired key. `next` is absent at the
+ * end.
+ */
 export async function dueKeys(
   view: PinnedView,
   sweep: Sweep,
@@ -69,7 +73,7 @@ export async function dueKeys(
   return { removals };
 }
 
-/** One page of uploads, behind the name `after`. */
+/** One page of uploads, starting after the name `after`. */
 export async function dueUploads(
   view: PinnedView,
   { bucket: name, nowMs }: Sweep,
@@ -136,7 +140,7 @@ async function dueAt(
     const place = await placeOf(view, { bucket, key, version }, actor);
     return keyStateOf({ bucket, key, place, settings: bucketRecordOf(place.bucket) }, objectRecordOf);
   };
-  // An empty directory that a user made is not S3's to take away.
+  // S3 must not remove an empty directory that a user created.
   const isOurs = current !== undefined && (!isMarker(key) || hasAttribute(current, s3Attributes.object));
   const expires = (node: NodeInfo, sinceMs: number): boolean =>
     (expiryOf(rules, aging(node, sinceMs))?.atMs ?? Number.POSITIVE_INFINITY) <= nowMs;
@@ -151,7 +155,8 @@ async function dueAt(
   let [successor, newer] = [current, 0];
   for await (const { name, ino } of shelf === undefined ? [] : olderVersions(view, shelf.ino)) {
     const node = describe(view, ino);
-    // A version becomes noncurrent when S3 moves it here. A delete marker is written here, and becomes noncurrent by its successor.
+    // A version becomes noncurrent when S3 moves it here. A delete marker is written here, and becomes noncurrent when
+    // its successor is written.
     const recordedMs = recordedArrivalMs(view, bucket, [...olderNames(key), name]);
     const replacedMs = recordedMs === undefined || isDeleteMarker(name) ? successor?.ctimeMs : undefined;
     const version = aging(node, Math.max(recordedMs ?? node.ctimeMs, replacedMs ?? 0));

@@ -1,4 +1,5 @@
-// Pages of a bucket's keys, common prefixes and versions, out of one pinned state. A page costs what it holds, wherever in the bucket it begins.
+// Pages of a bucket's keys, common prefixes and versions, read from one pinned state. The cost of a page depends on its
+// size, not on its position in the bucket.
 
 import { fromBase64Url, toBase64Url } from '../../../base/base64.ts';
 import type { WallMillis, Ino } from '../../../base/ids.ts';
@@ -20,7 +21,10 @@ import { direntTable } from '../../../storage/meta/core/records/records-names.ts
 import { bodyBehind, type PinnedView } from '../../../storage/meta/pinned-view.ts';
 import { type Pause, type Step, type WalkPlan, walkKeys } from './key-walk.ts';
 
-/** One key of both trees. `shelf`: the directory of its older versions. Without `isFound` the walk only passed here. */
+/**
+ * One key, merged from both trees. `shelf`: the directory of its older versions. If `isFound` is false, it only marks
+ * the walk's position.
+ */
 export interface FoundKey {
   readonly kind: 'key';
   readonly key: string;
@@ -122,7 +126,7 @@ function firstOf(object: Step | undefined, older: Step | undefined): FoundKey {
   return { kind: 'key', key, isFound, current, shelf };
 }
 
-/** Newest first, from the name `from` on. */
+/** Newest first, starting at the name `from`. */
 export async function* olderVersions(
   view: PinnedView,
   shelf: Ino,
@@ -141,7 +145,7 @@ export async function* olderVersions(
   }
 }
 
-/** The newest `count` of them, or those from a name on. */
+/** The newest `count` older versions, optionally starting at the name `from`. */
 export async function someOlder(
   view: PinnedView,
   shelf: Ino,
@@ -154,7 +158,7 @@ export async function someOlder(
   return entries;
 }
 
-/** The one with the id `null` can be anywhere among them. */
+/** Finds an older version by id. The version `null` can be at any position. */
 export async function olderWith(view: PinnedView, shelf: Ino, id: string): Promise<DirectoryEntry | undefined> {
   for await (const { name, ino } of olderVersions(view, shelf, id === 'null' ? '' : id)) {
     if (versionIdOf(name) === id) return { name, node: describe(view, ino) };
@@ -173,7 +177,7 @@ async function versionRows(
   const name = current && currentVersionName(current, objectRecordOf(current), bucketRecordOf(bucket), newest);
   const named = page.after === 'null' && shelf !== undefined ? await olderWith(view, shelf.ino, 'null') : undefined;
   const after = page.after === 'null' ? (named?.name ?? name ?? '') : page.after;
-  // `~` sorts behind the marks at the end of a name.
+  // `~` sorts after the suffixes of a name.
   const from = after === undefined || after === '' ? '' : `${orderOf(after)}~`;
   const first = current === undefined || name === undefined || name < from ? [] : [{ name, node: current }];
   const older = shelf === undefined ? [] : await someOlder(view, shelf.ino, page.limit, from);
@@ -197,7 +201,7 @@ function toRow(key: string, node: NodeInfo): KeyRow {
   };
 }
 
-/** Behind every key that begins so: no UTF-8 has the byte 255. */
+/** Sorts after every key with this prefix, because UTF-8 never contains the byte 255. */
 function beyond(common: string): string {
   return `${common}\xff`;
 }

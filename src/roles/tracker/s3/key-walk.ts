@@ -1,5 +1,6 @@
-// Walks a tree in the order of S3's keys, which compares whole keys by their bytes: the directory `a` sorts as `a/`, behind `a-b` and `a.txt`.
-// Keys are binary strings here, one character a byte. It holds one page of each directory on the way, and the directories that wait for their turn.
+// Walks a tree in S3 key order, which compares whole keys bytewise: the directory `a` sorts as `a/`, after `a-b` and
+// `a.txt`. Keys are binary strings here, one character per byte. The walk holds one page of each directory on the
+// current path, and the directories still to be visited.
 
 import { mustExist } from '../../../base/assert.ts';
 import type { Ino } from '../../../base/ids.ts';
@@ -14,19 +15,19 @@ import { bodyAfter, bodyBehind, type PinnedView } from '../../../storage/meta/pi
 
 export interface WalkPlan {
   readonly view: PinnedView;
-  /** `older`: the tree of older versions, where a key is the directory that has them. */
+  /** `older`: the tree of older versions, where each key is the directory that contains its versions. */
   readonly tree: 'objects' | 'older';
   readonly prefix: string;
   /** The smallest key that is still wanted. The reader may raise it while it walks. */
   readonly cursor: { from: string };
-  /** A directory below the prefix that surely holds a key is one step. */
+  /** If true, a directory below the prefix that is known to contain a key is reported as one step. */
   readonly foldsDirectories: boolean;
-  /** About how many entries of the prefix's own directory the reader will take. */
+  /** An estimate of how many entries of the prefix's own directory the reader will consume. */
   readonly wanted?: number;
   readonly mayList: (directory: NodeInfo) => boolean;
 }
 
-/** `folded`: there are keys that begin so. `passed`: the walk is here, and has found nothing. */
+/** `folded`: keys with this prefix exist. `passed`: the walk has reached this position without finding a key. */
 export type Step =
   | { readonly kind: 'key'; readonly key: string; readonly node: NodeInfo }
   | { readonly kind: 'folded'; readonly key: string }
@@ -38,7 +39,10 @@ interface Waiting {
   readonly ino: Ino;
 }
 
-/** The walk must read from the store: await `done` before the next step. Async generators would make promises for every key. */
+/**
+ * The walk must read from the store: await `done` before the next step. Async generators would allocate promises for
+ * every key.
+ */
 export interface Pause {
   readonly kind: 'pause';
   readonly done: Promise<unknown>;
@@ -47,7 +51,10 @@ export interface Pause {
 /** The steps of one directory, and the walks of the directories in it. */
 type Walk = Generator<Step | Pause | { readonly kind: 'descend'; readonly walk: Walk }, void, undefined>;
 
-/** Keeps its own stack: with nested generators every step would pass through each level above it. Undefined is the end. */
+/**
+ * Keeps its own stack: with nested generators, every step would pass through each level above it. The iterator returns
+ * undefined at the end.
+ */
 export function walkKeys(plan: WalkPlan, top: Ino): () => Step | Pause | undefined {
   const stack = [walkDirectory(plan, top, '')];
   return () => {
@@ -64,13 +71,13 @@ export function walkKeys(plan: WalkPlan, top: Ino): () => Step | Pause | undefin
 function* awaited<Value>(promise: Promise<Value>): Generator<Pause, Value, undefined> {
   const results: Value[] = [];
   const done = promise.then((value) => results.push(value));
-  // A listing of versions has two walks. When one fails, nobody awaits the other.
+  // A listing of versions runs two walks. When one fails, the other is never awaited.
   done.catch(() => undefined);
   yield { kind: 'pause', done };
   return mustExist(results[0], 'a pause is awaited');
 }
 
-/** `base`: what the keys in this directory begin with. */
+/** `base`: the prefix of the keys in this directory. */
 function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
   const { view, prefix, cursor } = plan;
   const head = u64(directory);
@@ -79,7 +86,7 @@ function* walkDirectory(plan: WalkPlan, directory: Ino, base: string): Walk {
   let from = head;
   const ownPrefix = prefix.startsWith(base) ? prefix.slice(base.length) : undefined;
   const end = bodyAfter(head + (ownPrefix ?? ''));
-  // No name has a slash, so above the prefix's directory only the way down is left.
+  // Names contain no slash, so above the prefix's directory the walk only needs to descend.
   const isAbove = ownPrefix?.includes('/') === true;
   const firstSize = ownPrefix === undefined ? 16 : (plan.wanted ?? 16);
   for (
@@ -133,7 +140,7 @@ function* below(plan: WalkPlan, { key, ino }: Waiting): Walk {
   if (node.children !== 0 && plan.mayList(node)) yield { kind: 'descend', walk: walkDirectory(plan, ino, key) };
 }
 
-/** Bytes are in files, and files are keys. A directory that a user made is at least a prefix. */
+/** A directory with bytes contains a file, and so a key. A directory that S3 wrote as an object is a key itself. */
 function surelyHasKeys({ view, tree }: WalkPlan, directory: NodeInfo): boolean {
   const own = view.get(direntTable, { parent: directory.ino, name: reserved.self });
   const self = own === undefined ? undefined : describe(view, own.ino);
@@ -152,7 +159,10 @@ function objectAt(
   return self?.kind === (tree === 'objects' ? 'file' : 'directory') ? self.ino : undefined;
 }
 
-/** The directories whose names sort before `rest` and whose keys may not: beginnings of it, and the one that stands for an empty segment. */
+/**
+ * The directories whose names sort before `rest` but whose keys may not: prefixes of `rest`, and the directory that
+ * represents an empty segment.
+ */
 function waitingAt(
   view: PinnedView,
   parent: Ino,

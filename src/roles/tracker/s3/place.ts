@@ -1,4 +1,4 @@
-// Everything that the S3 role must know about one key before it reads or changes it, out of one pinned state.
+// Everything that the S3 role must know about one key before it reads or changes it, read from one pinned state.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import type { Ino, WallMillis } from '../../../base/ids.ts';
@@ -18,7 +18,7 @@ import type { FileManifest } from '../../../storage/meta/query-types.ts';
 import { arrivalMs } from './arrival.ts';
 import { olderWith, someOlder } from './key-list.ts';
 
-/** `isOpen`: the caller may enter every directory on the way. */
+/** `isOpen`: the caller may enter every directory on the path. */
 export type KeyPlace = Omit<S3Place, keyof Places['common'] | 'scopes'> & { readonly isOpen: boolean };
 
 /** Throws `not-found`. */
@@ -42,7 +42,7 @@ interface Bucket {
   readonly isOpen: boolean;
 }
 
-/** Finds the places of keys for one caller. What keys have in common is found once. */
+/** Looks up keys for one caller, and caches the buckets and nodes that they share. */
 export class Places {
   readonly #view: PinnedView;
   readonly #may: May | undefined;
@@ -65,7 +65,10 @@ export class Places {
     };
   }
 
-  /** Without an actor, and where the way is closed to it, only the bucket is told: its policy may let the caller in. */
+  /**
+   * Without an actor, or if the actor may not traverse the path, only the bucket is returned: its policy may grant
+   * access.
+   */
   async find({ bucket: name, key, version }: S3PlaceQuery): Promise<KeyPlace> {
     const [view, may] = [this.#view, this.#may];
     const { node: bucket, storageClass: usualClass, isOpen } = this.#buckets.get(name) ?? (await this.#bucket(name));
@@ -80,7 +83,8 @@ export class Places {
     const spot = key === undefined || lifecycle === undefined ? undefined : spotOf(key, way);
     const shelfNames = key === undefined || isMarker(key) || versioning === undefined ? [] : olderNames(key);
     const olderWay = this.#nodesOn(bucket, shelfNames);
-    // Older versions stay closed when the folder of their key has been renamed or removed. A writer still needs their names, to add a newer one.
+    // Older versions stay protected after their key's directory is renamed or removed. A writer still needs their
+    // names, to add a newer version.
     if (version !== undefined && olderWay.some((each) => each.kind === 'directory' && !may.has(each, 'x')))
       return closed;
     const shelf = olderWay[shelfNames.length - 1];
@@ -90,7 +94,7 @@ export class Places {
     return spot?.node === undefined ? place : { ...place, arrivedMs: arrivalMs(view, name, spot.names) as WallMillis };
   }
 
-  /** Of the current object, if the caller may read it. */
+  /** The manifest of the current object, if the caller may read it. */
   async manifest(key: string, { bucket, way }: KeyPlace): Promise<FileManifest | undefined> {
     const { names, node } = spotOf(key, way);
     const may = this.#may;

@@ -1,6 +1,7 @@
-// A plain PUT or DELETE that the S3 role sends without reading its key first. The operation comes with a precondition that
-// never holds. The leader does the read here: if it would have led to this very operation, the precondition becomes the
-// one that the role would have set. Otherwise the batch is refused in the log, so a repeat still gets its first outcome.
+// A plain PUT or DELETE that the S3 role sends without reading its key first. The operation arrives with a precondition
+// that never holds. The leader does the read here: if it would have led to the same operation, the precondition is
+// replaced by the one that the role would have set. Otherwise the batch is refused in the log, so a retry still gets
+// its first outcome.
 
 import type { Ino } from '../../../base/ids.ts';
 import { splitText } from '../../../base/split-text.ts';
@@ -32,12 +33,15 @@ export function withExpectation(request: BatchRequest, { by, actor }: Caller, ra
   if (ino === undefined) return operation.kind === 'publish' ? expecting({ kind: 'absent' }) : request;
   const inode = rows.get(inodeTable, ino);
   if (inode?.kind !== 'file') return request;
-  // An object belongs to its writer, and the other names of a file keep their bytes.
+  // An object belongs to its writer, and a file's other hard links must keep their content.
   if (operation.kind === 'publish' && (inode.uid !== actor?.uid || linksOf(rows, ino, inode) !== 1)) return request;
   return expecting({ kind: 'version', version: inode.since.index, ino });
 }
 
-/** The last directory of the path. A new mode, owner, policy or setting makes a new version of a directory; new entries do not. */
+/**
+ * The last directory of the path, if no directory on it has changed. A new mode, owner, policy or setting changes a
+ * directory's version; new entries do not.
+ */
 function unchangedDirectory(
   rows: Rows,
   names: readonly string[],

@@ -1,4 +1,4 @@
-// The routes of the S3 role: tickets for signed requests, the place of one key, and pages of keys.
+// The routes for the S3 role: tickets for signed requests, key lookups and listings.
 
 import type { Context, Hono } from 'hono';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -131,7 +131,7 @@ function scopesOf(c: Context, view: PinnedView, deps: S3ApiDeps): Pick<S3Place, 
   return { scopes: shownScopes(view, mustActor(view, { kind: 'key', id: by.id }, nowOf(deps)).scopes) };
 }
 
-/** Like `/tmp`: every user may make buckets in it. One that is there stays as it is. */
+/** Like `/tmp`, the directory lets every user create buckets. An existing directory is left unchanged. */
 export async function makeBucketsDirectory(
   {
     raft,

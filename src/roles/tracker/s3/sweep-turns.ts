@@ -1,5 +1,5 @@
-// Shares the sweeper's time: owners take turns page by page, and so do the buckets of each owner. Neither one huge bucket nor many small ones delay the
-// lifecycle rules of other users.
+// Schedules sweeps round-robin, a page at a time: among owners, and among the buckets of each owner. Neither one huge
+// bucket nor many small ones can delay the lifecycle rules of other users.
 
 import type { Pages } from './bucket-sweep.ts';
 

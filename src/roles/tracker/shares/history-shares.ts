@@ -1,5 +1,6 @@
-// Each user's share of history on full disks, so that one user who fills them cannot make the past of all others give way. History counts for the user
-// who made the change. It lives in the leader's memory, and is counted only while space is short.
+// Each user's share of history on full disks, so that one user who fills them cannot evict the history of all others.
+// History is charged to the user who made the change. The counts are in the leader's memory, and are computed only
+// while space is low.
 
 import type { Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
@@ -17,7 +18,9 @@ export class HistoryShares {
     this.#clock = clock;
   }
 
-  /** Adds the changes since the last count. History also expires and is thinned, so from time to time the count starts over. */
+  /**
+   * Adds the changes since the last count. History also expires and is thinned, so the count periodically starts over.
+   */
   async count(queries: MetaQueries, capacityBytes: number): Promise<void> {
     const isStale = this.#clock.monotonicMs() - this.#beganMs >= limits.historyCountMs;
     if (isStale) {
@@ -34,7 +37,7 @@ export class HistoryShares {
     this.#shareBytes = (capacityBytes * limits.historyReserveShare) / Math.max(1, this.#bytes.size);
   }
 
-  /** Whether the change may give way; if so it no longer counts. */
+  /** Whether the change may be discarded. If so, it is deducted from its user's count. */
   take({ user, bytes }: YieldableChange): boolean {
     if ((this.#bytes.get(user) ?? 0) <= this.#shareBytes) return false;
     this.#add(user, -bytes);

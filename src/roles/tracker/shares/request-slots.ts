@@ -1,5 +1,5 @@
-// Slots for requests that stay long at a tracker, with a share for each user and for each key or link.
-// Clients without a key (an open cluster) cannot be told apart, and share all slots.
+// Slots for long-running requests at a tracker, with a share for each user and for each key or link. Clients without a
+// key (in an open cluster) cannot be told apart, and share all slots.
 
 import { accountsOf, FairPool } from '../../../async/fair-pool.ts';
 import { askerName } from '../../../model/access.ts';
@@ -12,7 +12,7 @@ export class RequestSlots {
     this.#pool = new FairPool({ resource, size });
   }
 
-  /** Throws `overloaded`, after which clients try again. */
+  /** Throws `overloaded`, which clients retry. */
   async hold<Value>({ user, by }: Pick<Caller, 'user' | 'by'>, work: () => Promise<Value>): Promise<Value> {
     const release = this.#pool.mustTake(by === undefined ? [] : accountsOf(user ?? '', askerName(by)));
     try {
