@@ -1,5 +1,5 @@
-// Warns of OFFSHORE_ variables that no part of the program reads. One file of variables often serves nodes and commands alike, so a
-// variable of another role or command is not reported.
+// Warns about OFFSHORE_ variables that no part of the program reads. One environment file often serves both nodes and
+// commands, so a variable of another role or command is not reported.
 
 import { clusterTable, envName } from '../config/core/option-table.ts';
 import type { Env } from '../config/core/parse.ts';
@@ -18,7 +18,7 @@ export async function variableWarnings(env: Env, which: 'unknown' | 'misspelt'):
   const flags = [...knownFlags(roleNames), ...Object.keys(clusterTable).map((name) => `cluster-${name}`)];
   const known = new Set([...startVariables, ...[...flags, 'invite', 'cwd'].map(envName)]);
   if (given.every((name) => known.has(name))) return [];
-  // Loaded late: a node does not otherwise need the shell's commands.
+  // Loaded lazily: a node does not otherwise need the shell's commands.
   const { allCommands } = await import('../shell/all-commands.ts');
   const { allOptionNames } = await import('../shell/options/ignored-options.ts');
   for (const name of allOptionNames(allCommands())) known.add(variableOf(name.replace('.', '_')));

@@ -1,5 +1,6 @@
-// Who a node is, in its data folder: its key (`node.key`), its certificate and the list of nodes (`trust.json`), and the note `closed`.
-// With that note the node ends with a message rather than start without its key or secret, so that a closed cluster never opens by accident.
+// A node's identity in its data directory: its key (`node.key`), its certificate and the list of nodes (`trust.json`),
+// and the marker file `closed`. With that marker, the node exits with a message rather than start without its key or
+// secret, so that a closed cluster never opens by accident.
 
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
@@ -21,13 +22,13 @@ export interface NodeIdentityOptions {
   readonly folder: string;
   readonly role: NodeRole;
   readonly name: string;
-  /** From the environment; otherwise the file `invitation` of the folder is read. */
+  /** From the environment. The file `invitation` in the data directory takes precedence. */
   readonly invitation?: Invitation | undefined;
-  /** Of a tracker that has a secret, for its first start with it. */
+  /** The initial list of nodes for a tracker's first start with a secret. */
   readonly firstTrust?: Trust | undefined;
 }
 
-/** `number`: of the secret that it is from; 0 while the node has signed it itself. */
+/** `number` identifies the secret that issued the certificate; 0 while it is self-signed. */
 export interface NumberedCertificate {
   readonly number: number;
   readonly pem: string;
@@ -54,7 +55,7 @@ export function leaveInvitation(folder: string, invitation: Invitation): void {
 export class NodeIdentity {
   readonly role: NodeRole;
   readonly name: string;
-  /** Its name on the list of nodes. */
+  /** The key's name in the list of nodes. */
   readonly key: string;
   readonly publicKey: KeyObject;
   readonly list: PeerList;
@@ -66,7 +67,7 @@ export class NodeIdentity {
   #context: SecureContext | undefined;
   #serverOptions: ReturnType<ServerTls['options']> | undefined;
 
-  /** Undefined for a node that has no key and no way to one: it takes part in an open cluster only. */
+  /** Returns undefined for a node that has no key and cannot obtain one. Such a node works only in an open cluster. */
   static open(options: NodeIdentityOptions, deps: { readonly log: Logger }): NodeIdentity | undefined {
     const { folder } = options;
     const pem = readPrivate(`${folder}/node.key`);
@@ -148,7 +149,7 @@ export class NodeIdentity {
     return [...blocks].slice(1).map(([, lines = '']) => lines.replace(/\s/g, ''));
   }
 
-  /** Read anew each time: an administrator may bring one while the node waits. */
+  /** Read on every call, because an administrator may supply an invitation while the node waits. */
   invitation(): Invitation | undefined {
     return invitationFor(this.#options);
   }
@@ -169,7 +170,7 @@ export class NodeIdentity {
     return this.#context;
   };
 
-  /** No node calls a gateway, and a browser that is asked for a certificate asks its user. */
+  /** Gateways and S3 roles request no client certificate: no node calls them, and a browser would prompt its user. */
   readonly serverTls: ServerTls = {
     isClosed: () => this.isClosed,
     options: () => {
@@ -182,7 +183,7 @@ export class NodeIdentity {
     return { key: String(this.#privateKey.export({ type: 'pkcs8', format: 'pem' })), cert: this.#certificate.pem };
   }
 
-  /** A full disk ends no node: the trackers tell it the list again after a restart. */
+  /** A full disk must not stop the node: the trackers send it the list again after a restart. */
   #save(): void {
     try {
       this.#write();

@@ -1,5 +1,5 @@
-// The pass of a client, seeder or gateway: its ticket with a proof for each node, and the list of nodes. The leader gives it out.
-// A pass that cannot be renewed is used on, because the time of tickets stands still while no tracker leads.
+// The pass of a client, seeder or gateway: its ticket with a proof for each node, and the list of nodes. The leader
+// issues it. A pass that cannot be renewed stays in use, because tickets do not age while there is no leader.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -11,7 +11,7 @@ import type { PeerList } from './peer-list.ts';
 
 export interface Pass {
   readonly own: PassAnswer['own'];
-  /** When the client asked for it. */
+  /** When the client requested the pass. */
   readonly askedMs: number;
   /** The header for the node with this key. */
   ticketFor(node: string): string | undefined;
@@ -21,7 +21,7 @@ export interface PassesDeps {
   readonly trackers: Pick<TrackerClient, 'ask'>;
   readonly list: PeerList;
   readonly clock: Clock;
-  /** Of a node. */
+  /** Nodes only: the number of the secret that issued the node's certificate. */
   readonly certified?: () => number;
   readonly onPass?: (pass: Pass) => void;
 }
@@ -41,7 +41,7 @@ export class Passes {
     return this.#pass;
   }
 
-  /** Waits only for the first one. */
+  /** Waits only for the first pass; later ones are renewed in the background. */
   async current(signal: AbortSignal): Promise<Pass> {
     const pass = this.#pass;
     if (pass === undefined) return this.renew(signal);
@@ -53,7 +53,7 @@ export class Passes {
     return this.#renewing.run('pass', signal, (inner) => this.#fetch(inner));
   }
 
-  /** A failure shows when the pass is needed. */
+  /** Renews in the background and ignores failures, which surface when the pass is needed. */
   renewSoon(): void {
     if (this.#renewing.size === 0) this.renew(this.#closing.signal).catch(() => undefined);
   }

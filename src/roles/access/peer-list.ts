@@ -1,10 +1,10 @@
-// The newest list of nodes that a node or client has heard of. It never goes back to an older list, or to an older authority.
+// The newest list of nodes that a node or client has received. It never reverts to an older list or authority.
 
 import type { LogIndex } from '../../base/ids.ts';
 import type { Access, Authority, Trust } from '../../model/access.ts';
 import { Peers } from '../../security/peers.ts';
 
-/** Before any list was heard. */
+/** The empty list that is used until one is received. */
 export function firstTrust(authority: Authority, access: Access): Trust {
   return { changed: 0 as LogIndex, access, chunks: 'tls', authority, nodes: [] };
 }
@@ -34,7 +34,7 @@ export class PeerList {
     if (trust.changed > changed) this.#set(trust.authority.number < authority.number ? { ...trust, authority } : trust);
   }
 
-  /** For a later authority that the known one has endorsed. */
+  /** Switches to a later authority that the known authority has endorsed. */
   follow(authority: Authority): void {
     if (authority.number > this.trust.authority.number) this.#set({ ...this.trust, authority });
   }

@@ -1,5 +1,5 @@
-// The secrets in a tracker's data folder: `secrets/N` is secret number N, and `secrets/N.ID` one that a leader has drawn and the log has not named yet.
-// Only the newest secret stays.
+// The secrets in a tracker's data directory. `secrets/N` is secret number N; `secrets/N.ID` is a candidate that a
+// leader has generated but the log has not committed yet. Only the newest secret is kept.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -9,7 +9,7 @@ import { ClusterSecret } from '../../security/cluster-secret.ts';
 
 export class SecretFolder {
   readonly #folder: string;
-  /** By the names of their files. */
+  /** By file name. */
   readonly #secrets = new Map<string, ClusterSecret>();
 
   /** Throws `bad-option` for a file that holds no secret. */
@@ -20,7 +20,7 @@ export class SecretFolder {
       if (digits === undefined) continue;
       const path = `${this.#folder}/${name}`;
       const secret = ClusterSecret.parse(Number(digits), readPrivate(path) ?? '');
-      // `secret make > FILE` leaves it readable for all.
+      // `secret make > FILE` leaves the file world-readable.
       makePrivate(path);
       if (secret === undefined)
         throw new OffshoreError(
@@ -32,7 +32,7 @@ export class SecretFolder {
     }
   }
 
-  /** Of those that count. */
+  /** The newest committed secret; candidates are ignored. */
   get newest(): ClusterSecret | undefined {
     const named = [...this.#secrets].flatMap(([name, secret]) => (name.includes('.') ? [] : [secret]));
     return named.sort((left, right) => left.authority.number - right.authority.number).at(-1);
@@ -47,13 +47,13 @@ export class SecretFolder {
     return [...this.#secrets.values()].find(({ authority }) => authority.key === key && authority.number === number);
   }
 
-  /** Durably, and without saying that it counts. */
+  /** Stores the secret durably as a candidate. */
   keep(secret: ClusterSecret): void {
     const { number, key } = secret.authority;
     if (this.of(secret.authority) === undefined) this.#write(`${number}.${key.slice(2, 18)}`, secret);
   }
 
-  /** The secret counts from now on; older ones go, and so do rivals of the same number. */
+  /** Makes the secret the current one, and deletes older secrets and other candidates with the same number. */
   settle(secret: ClusterSecret): void {
     const name = String(secret.authority.number);
     if (this.#secrets.get(name)?.authority.key !== secret.authority.key) this.#write(name, secret);

@@ -1,4 +1,4 @@
-// Keeps trackers whose disks are not mounted from creating a new cluster in the empty folders underneath.
+// Prevents trackers whose disks are not mounted from creating a new cluster in the empty mount points.
 
 import { existsSync } from 'node:fs';
 import { OffshoreError } from '../../base/errors.ts';
@@ -7,7 +7,7 @@ import type { TrackerOptions } from '../../config/core/role-options.ts';
 import { writePrivate } from '../../platform/private-files.ts';
 import { SecretFolder } from '../access/secret-folder.ts';
 
-/** Runs before the tracker writes anything. A tracker that has data, or that joins, creates no cluster and passes. */
+/** Runs before the tracker writes anything. A tracker that has data or is joining creates no cluster, so it passes. */
 export function checkFirstStart({ data, start, markerFile, requiresSecret }: TrackerOptions): void {
   if (start === 'join' || existsSync(`${data}/identity`)) return;
   if (markerFile !== undefined && existsSync(markerFile)) {
@@ -24,7 +24,7 @@ export function checkFirstStart({ data, start, markerFile, requiresSecret }: Tra
   }
 }
 
-/** Runs once the data folder has its identity. */
+/** Runs once the data directory has its identity. */
 export function writeMarker({ data, markerFile }: TrackerOptions): void {
   if (markerFile === undefined || existsSync(markerFile)) return;
   writePrivate(

@@ -1,4 +1,4 @@
-// `--access-log FILE` of a gateway or an S3 role: one JSON line for each request. A line has neither a link's secret nor a query.
+// `--access-log FILE` of a gateway or an S3 role: one JSON line per request, without link secrets or query strings.
 
 import { createWriteStream, openSync, type WriteStream } from 'node:fs';
 import { messageOf, OffshoreError } from '../../base/errors.ts';
@@ -19,11 +19,11 @@ export class AccessLog {
         { cause, message: `--access-log: ${messageOf(cause)}` },
       );
     }
-    // A full disk ends no gateway.
+    // A full disk must not stop the gateway.
     this.#stream.on('error', () => undefined);
   }
 
-  /** Lines are dropped while the disk does not take them. */
+  /** Lines are dropped while the disk cannot keep up. */
   write(line: AccessLine): void {
     if (this.#stream.writable && this.#stream.writableLength < limits.streamBufferBytesMax)
       this.#stream.write(`${JSON.stringify(line)}\n`);

@@ -1,5 +1,5 @@
-// Reads the files of `--certificate` and `--certificate-key` as people have them: PEM in any text encoding, or DER.
-// For a file that cannot be used, the error names the file and the cause.
+// Reads the files of `--certificate` and `--certificate-key` in the usual formats: PEM in any text encoding, or DER. If
+// a file cannot be used, the error names the file and the cause.
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

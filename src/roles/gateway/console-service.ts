@@ -41,7 +41,7 @@ export class ConsoleService implements HttpService {
     this.#newsroom = new Newsroom({ clock, verdictOf: headlineOf });
   }
 
-  /** Ends the change feeds, which would keep the server from closing. */
+  /** Closes the change feeds, which would keep the server from shutting down. */
   stop(): void {
     this.#stopping.abort(new OffshoreError('stopping'));
   }

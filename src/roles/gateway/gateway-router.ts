@@ -1,4 +1,4 @@
-// Which interface of a gateway serves a request.
+// Routes each request to one of a gateway's interfaces.
 
 import { isPagePath } from '../../console/api/assets.ts';
 import { isDavPath } from '../../dav/answer-dav.ts';
@@ -18,7 +18,7 @@ export function gatewayRouter(services: GatewayServices): Router {
     if (path.startsWith('/shared/')) return services.links;
     if (isDavPath(path)) return services.dav;
     if (!isPagePath(path) && !/^\/(?:api|assets|files)\//.test(path)) return undefined;
-    // Windows asks for `/` before it mounts `/dav/`.
+    // Windows requests `/` before it mounts `/dav/`.
     return method === 'OPTIONS' || method === 'PROPFIND' ? services.dav : services.console;
   };
 }

@@ -1,4 +1,4 @@
-// Links as a service of the HTTP frame: from the token to the client that acts for it. The URL is a secret, and is
+// Links as a service of the HTTP frame: resolves a token to the client that acts for it. The URL is a secret and is
 // never logged.
 
 import { AssertionError } from '../../base/assert.ts';
@@ -51,7 +51,7 @@ export class LinkService implements HttpService {
       // Opening a link changes nothing, so no outcome is in doubt.
       throw isOffshoreError(error, 'outcome-unknown') ? new OffshoreError('no-leader', {}, { cause: error }) : error;
     });
-    // Trackers of an open cluster, or of an older release, do not name the link's maker.
+    // Trackers of an open cluster or an older release do not report who created the link.
     const owner = share.user ?? record.link ?? token;
     exchange.admit(this.#requests, owner, record.link ?? token);
     // Signed links are from an open cluster, where the gateway may read everything.

@@ -1,5 +1,6 @@
-// The certificate that a gateway shows to browsers: one of the owner's, read again when its files change. Our own programs get the
-// certificate of the node, and so do other clients of the host name `offshore`, unless the owner's certificate has that name.
+// The certificate that a gateway presents to browsers: supplied by the owner, and reloaded when its files change.
+// OFFSHORE's own programs get the node certificate. So do other clients that request the host name `offshore`, unless
+// the owner's certificate covers that name.
 
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
@@ -69,7 +70,7 @@ export class OwnerCertificate implements ServerTls {
       ca: [],
       minVersion: 'TLSv1.2' as const,
     };
-    // Throws for what OpenSSL refuses to serve, such as a key that is too short.
+    // Throws if OpenSSL would refuse to serve the certificate, for example because the key is too short.
     createSecureContext(own);
     if (new X509Certificate(own.cert).checkHost(serverName) !== undefined) return { version, options: own };
     const SNICallback: TlsOptions['SNICallback'] = (name, done) =>

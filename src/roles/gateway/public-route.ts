@@ -1,11 +1,11 @@
-// How a request has reached the gateway: whether it was encrypted, and which path prefix a proxy has removed. Both follow
+// How a request reached the gateway: whether it was encrypted, and which path prefix a proxy removed. Both are derived
 // from the request and the `gateway` setting. A client that forges these headers affects only its own request.
 
 import type { Header } from '../../http/conditions.ts';
 import type { Peer } from '../../http/service.ts';
 import { isHostName } from '../http/host-names.ts';
 
-/** `plain`: by HTTP from another machine. */
+/** `plain`: unencrypted HTTP from another machine. */
 export type Way = 'tls' | 'local' | 'plain';
 
 export interface PublicRoute {
@@ -44,7 +44,8 @@ export function publicRouteOf(
   const base = isPublic ? path : '';
   if (peer.protocol === 'tls' || (scheme === 'https' && forwardedScheme === 'https')) return { way: 'tls', base };
   if (loopbackHost.test(host) && forwardedScheme !== 'https') return { way: 'local', base };
-  // A proxy that sends no X-Forwarded-Proto shows only in Host. That proves nothing if the URL leads to the gateway itself.
+  // A proxy that sends no X-Forwarded-Proto is recognizable only by Host, which proves nothing if the URL points at the
+  // gateway itself.
   const mayBeOwnUrl =
     Number(/:(\d+)$/.exec(publicHost)?.[1] ?? 443) === peer.localPort ||
     (hasCertificate && !loopbackAddress.test(peer.address));

@@ -1,5 +1,5 @@
-// What WebDAV and the console both do with a request: check that this gateway serves it, authenticate and admit its
-// user, and report its errors.
+// Request handling shared by WebDAV and the console: check that this gateway serves the request, authenticate and admit
+// its user, and report errors.
 
 import { AssertionError } from '../../base/assert.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -10,7 +10,7 @@ import type { KeyPair } from '../../model/access-strings.ts';
 import { errorFields, type Logger } from '../../observe/log.ts';
 import type { Visitor, Visitors } from './visitors.ts';
 
-/** A page on another port of this host gets the cookie sent too, and must not embed what it opens. */
+/** Browsers also send the cookie for pages on other ports of this host. Such pages must not embed the responses. */
 export const guardHeaders = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'same-origin',
@@ -32,7 +32,10 @@ export class UserRequests {
     this.#log = deps.log;
   }
 
-  /** Without `--serve` only a closed cluster is served: a gateway that guests reach for links must not expose an open one. */
+  /**
+   * Without `--serve`, only a closed cluster is served: a gateway that is public for links must not expose an open
+   * cluster.
+   */
   async mustServe(request: HttpRequest): Promise<void> {
     const hint =
       'Close the cluster: offshore secure. Or, if only people whom you trust reach this gateway, start it with --serve all';
@@ -45,7 +48,7 @@ export class UserRequests {
     await this.visitors.mustBeOwnHost(request);
   }
 
-  /** Takes a slot only after authentication, so that strangers cannot use up the slots of users. */
+  /** Takes a slot only after authentication, so that unauthenticated clients cannot use up the slots. */
   async admit(exchange: HttpExchange, key: KeyPair | undefined, requests: FairPool): Promise<Visitor> {
     const visitor = await this.visitors.visitor(
       key,

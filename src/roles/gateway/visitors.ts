@@ -1,4 +1,5 @@
-// Who asks the console or WebDAV, and whether the way is safe for a key. A visitor's key goes on to the trackers, which judge every request by it.
+// Authenticates users of the console and WebDAV, and checks that the connection is safe for a key. The user's key is
+// forwarded to the trackers, which authorize every request with it.
 
 import { crc32 } from 'node:zlib';
 import { Semaphore } from '../../async/semaphore.ts';
@@ -25,13 +26,13 @@ import { orAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
 
 export interface VisitorsDeps extends Pick<RoleDeps, 'clock'> {
-  /** Asks as the gateway itself. */
+  /** Acts as the gateway itself. */
   readonly files: RemoteFiles;
   readonly identity: NodeIdentity | undefined;
-  /** Known once a tracker has answered `files`. */
+  /** Known once a tracker has responded to `files`. */
   readonly cluster: Pick<ClusterIdentity, 'cluster'>;
   readonly trackers: TrackerClient;
-  /** By the `Bearer` header of a key. Any other name gives a client without a key, with connections of its own. */
+  /** Keyed by the `Bearer` header of a key. Any other name yields a keyless client with its own connections. */
   readonly clients: ClientPool<{ readonly files: RemoteFiles; close(): Promise<void> }>;
 }
 
@@ -47,7 +48,7 @@ export class Visitors {
   readonly #hasCertificate: boolean;
   readonly #deps: VisitorsDeps;
   readonly #known = new FairCache<{ readonly me: Me; readonly untilMs: number }>({ entriesMax: limits.gatewayKeysMax });
-  /** Each unknown key costs a client and a connection to a tracker, and anybody can make one up. */
+  /** Each unknown key costs a client and a tracker connection, and an attacker can invent any number of keys. */
   readonly #logins = new Semaphore({ permits: limits.gatewayLoginsMax, waitersMax: limits.httpConnectionsMax });
   #followers = 0;
   #settings: ReadonlyMap<string, string> | undefined;
@@ -62,13 +63,13 @@ export class Visitors {
     return this.#deps.identity?.isClosed === true;
   }
 
-  /** How the request has reached this gateway, by the `gateway` setting. */
+  /** How the request reached this gateway, according to the `gateway` setting. */
   async routeOf({ request, peer }: HttpExchange): Promise<PublicRoute> {
     const url = await this.#setting('gateway');
     return publicRouteOf(request.header, peer, { url, hasCertificate: this.#hasCertificate });
   }
 
-  /** Throws when no tracker has answered yet: a listing with the wrong base path looks empty to WebDAV clients. */
+  /** Throws until a tracker has responded: a listing with the wrong base path looks empty to WebDAV clients. */
   mustKnowSettings(): void {
     if (this.#settings === undefined) throw new OffshoreError('no-tracker');
   }
@@ -84,7 +85,7 @@ export class Visitors {
     );
   }
 
-  /** A page of any site can make its own name lead here ("DNS rebinding"), and an open cluster asks for no key. */
+  /** Prevents DNS rebinding: any site can point its own name at this gateway, and an open cluster requires no key. */
   async mustBeOwnHost({ header }: HttpRequest): Promise<void> {
     const host = header('host') ?? '';
     if (this.isClosed || isHostName(host) || host === hostOf(await this.#setting('gateway'))) return;
@@ -106,7 +107,7 @@ export class Visitors {
     const { clients, clock } = this.#deps;
     if (this.isClosed && key === undefined) throw new OffshoreError('key-refused');
     if (key === undefined || !this.isClosed) {
-      // Everybody shares one client here, and pages that wait for changes would occupy all of its connections.
+      // All users share one client here, and pages that wait for changes would occupy all of its connections.
       if (use === 'follow') this.#followers += 1;
       const { client, release } = clients.take(
         use === 'follow' ? `${this.#followers % limits.consoleFollowerClients}` : '',
@@ -130,7 +131,7 @@ export class Visitors {
     return known === undefined ? this.#logins.run(signal, admit) : admit();
   }
 
-  /** Spends a code, and answers the new key. By plain HTTP it lasts a day, and is never root's. */
+  /** Redeems a login code and returns the new key. Over plain HTTP the key expires after a day, and root is refused. */
   async logIn(
     code: string,
     { way, device }: { readonly way: Way; readonly device: string },
@@ -162,13 +163,13 @@ export class Visitors {
     return `${this.#cookieName(base)}=${key === undefined ? '' : `${key.id}.${key.secret}`}; Path=${base.split(';', 1)[0] || '/'}; Max-Age=${seconds}; HttpOnly; SameSite=Strict${way === 'tls' ? '; Secure' : ''}`;
   }
 
-  /** A page on another port of this host can add a cookie of the same name, and nothing tells which one is ours. */
+  /** A page on another port of this host can set a cookie of the same name, and the two cannot be told apart. */
   keyInCookie({ header, base }: HttpRequest): KeyPair | undefined {
     if (!this.isClosed) return undefined;
     const cookies = (header('cookie') ?? '').split(/[;,] */);
     const named = (name: string): readonly string[] => cookies.filter((each) => each.startsWith(`${name}=`));
     const own = named(this.#cookieName(base));
-    // Earlier releases named it after the first node on the list.
+    // Earlier releases named the cookie after the first node on the list.
     const former = `offshore-${this.#deps.identity?.list.trust.nodes[0]?.key.slice(0, 12)}`;
     const [cookie, other] = new Set(own.length > 0 ? own : named(former));
     if (other === undefined) return parseBearer(`Bearer ${cookie?.slice(cookie.indexOf('=') + 1)}`);
@@ -184,7 +185,7 @@ export class Visitors {
     return parseBearer(`Bearer ${Buffer.from(base64, 'base64').toString().replace(':', '.')}`);
   }
 
-  /** Cookies know no ports, and several clusters may run on one machine. Each base path has its own name. */
+  /** Cookies ignore ports, and several clusters may run on one machine. Each base path has its own cookie name. */
   #cookieName(base: string): string {
     const suffix = base === '' ? '' : `-${crc32(base).toString(16)}`;
     const { cluster } = this.#deps.cluster;
@@ -192,7 +193,7 @@ export class Visitors {
     return `offshore-${cluster.slice(0, 12)}${suffix}`;
   }
 
-  /** While no tracker leads, a visitor stays who it was, so that the page can say what is wrong. */
+  /** While there is no leader, the cached identity stays valid, so that the page can show what is wrong. */
   async #ask(files: RemoteFiles, bearer: string, before: Me | undefined, outer: AbortSignal): Promise<Me> {
     const { clock } = this.#deps;
     const asking = (signal: AbortSignal): ReturnType<typeof files.access.me> => files.access.me(signal);

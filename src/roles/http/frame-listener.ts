@@ -19,7 +19,7 @@ export type Router = (incoming: IncomingMessage) => HttpService | undefined;
 
 export const frameServerOptions = { bodies: 'endless', connectionsMax: limits.httpConnectionsMax } as const;
 
-/** The listener returns whether it has taken the request. */
+/** The listener returns whether it handles the request. */
 export function frameListener(
   route: Router,
   deps: FrameListenerDeps,

@@ -1,5 +1,5 @@
-// Who may call a route. Each role has a gate that tells who a caller is; whether that is enough stands in the table of routes, and is decided here for
-// requests and upgraded connections alike.
+// Route authorization. Each role has a gate that authenticates the caller. The route table lists the allowed callers,
+// and this module enforces it for requests and upgraded connections alike.
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { Actor, Asker } from '../../model/access.ts';
@@ -7,23 +7,23 @@ import type { Connection } from '../../platform/tls/both-protocols.ts';
 import { type Party, type Route, type RouteName, routes } from '../../protocol/routes.ts';
 import type { Peer } from '../../security/peers.ts';
 
-/** What a request shows of its sender. */
+/** The parts of a request that identify its sender. */
 export interface Knock {
   readonly connection: Connection;
   readonly header: (name: string) => string | undefined;
 }
 
 export interface Caller {
-  /** Empty for a caller that proved nothing. */
+  /** Empty for an unauthenticated caller. */
   readonly parties: readonly Party[];
-  /** Of a user, also one who made the link that is used: limits count by it. */
+  /** The user, or the creator of the link in use. Per-user limits are keyed by it. */
   readonly user?: string;
-  /** At trackers. */
+  /** Set only at trackers. */
   readonly by?: Asker;
   readonly actor?: Actor;
-  /** Of a node. */
+  /** Set if the caller is a node. */
   readonly peer?: Exclude<Peer, { readonly standing: 'unknown' }>;
-  /** A gateway or an S3 role asks for the user. It keeps the ids of bundles to itself. */
+  /** A gateway or an S3 role acts for the user, and does not reveal bundle ids to that user. */
   readonly isMediated?: boolean;
   /** At seeders: what the ticket allows. */
   readonly chunks?: 'read' | 'write';
@@ -31,7 +31,7 @@ export interface Caller {
 
 export interface Gate {
   isClosed(): boolean;
-  /** Throws for a credential that is wrong or has ended. */
+  /** Throws for an invalid, expired or revoked credential. */
   identify(knock: Knock): Caller | Promise<Caller>;
   /** For the header `offshore-trust`. */
   trustChanged?(): number | undefined;
@@ -39,17 +39,17 @@ export interface Gate {
 
 export const stranger: Caller = { parties: [] };
 
-/** Of a node without a key, in a cluster that is open. */
+/** The gate of a keyless node in an open cluster. */
 export const openGate: Gate = { isClosed: () => false, identify: () => stranger };
 
-/** Root may do what operators may, and they what users may. */
+/** Root has all rights of operators, and operators have all rights of users. */
 export const partiesOf = {
   user: ['user'],
   operator: ['user', 'operator'],
   root: ['user', 'operator', 'root'],
 } as const satisfies Record<string, readonly Party[]>;
 
-/** Throws `permission-denied`, and what the gate throws. */
+/** Throws `permission-denied`, or the gate's error. */
 export function admit(gate: Gate, name: RouteName, knock: Knock): Caller | Promise<Caller> {
   const route: Route = routes[name];
   if (route.who.includes('anyone')) return stranger;
@@ -63,7 +63,7 @@ export function admit(gate: Gate, name: RouteName, knock: Knock): Caller | Promi
   return caller instanceof Promise ? caller.then(authorize) : authorize(caller);
 }
 
-/** For what a route allows to fewer callers than the route itself. An open cluster allows it to all. */
+/** For actions that are more restricted than their route. An open cluster allows them to every caller. */
 export function mustBe(party: Party, caller: Caller, gate: Gate): void {
   if (gate.isClosed() && !caller.parties.includes(party)) throw notAllowed([party]);
 }

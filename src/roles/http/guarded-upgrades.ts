@@ -1,5 +1,6 @@
-// Connections that leave HTTP, Raft's streams, relays and page frames, pass the same gate as requests. They last, so the gate is asked again whenever the list of nodes
-// changes: a stream ends when its key is removed, and one without a key when the cluster closes.
+// Upgraded connections (Raft streams, relays and page frames) pass the same gate as requests. They are long-lived, so
+// they are authorized again whenever the list of nodes changes: a stream is dropped when its key is removed, and a
+// keyless stream when the cluster becomes closed.
 
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';

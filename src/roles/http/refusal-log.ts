@@ -1,4 +1,5 @@
-// Writes down whom a node refused: address and route, never a credential. A flood of refusals fills no disk: the metrics count what the log leaves out.
+// Logs the requests that a node refused: address and route, never a credential. The log is rate-limited so that a flood
+// cannot fill the disk; the metrics count the omitted refusals.
 
 import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -24,7 +25,7 @@ export class RefusalLog {
     this.#deps = deps;
   }
 
-  /** Passes over errors that are no refusals. */
+  /** Ignores errors that are not refusals. */
   note(
     error: unknown,
     request: { readonly route: string; readonly address: string; readonly user?: string | undefined },

@@ -69,11 +69,11 @@ export class SocketTransport implements Transport {
     } else {
       await this.#stream(head, this.method === 'HEAD' ? [] : body, Number(headers['content-length']));
     }
-    // The request keeps its slot until a slow client has taken the last byte.
+    // The request keeps its slot until a slow client has received the last byte.
     while (!this.#isClosed && !outgoing.writableFinished) await this.#change();
   }
 
-  /** The head leaves with the first piece, so that an earlier error can still become an error response. */
+  /** The headers are sent with the first piece, so that an earlier error can still become an error response. */
   async #stream(head: string[], body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, length: number): Promise<void> {
     const outgoing = this.#outgoing;
     for await (const part of body) {
@@ -100,7 +100,7 @@ export class SocketTransport implements Transport {
 
   async *#read(incoming: IncomingMessage): AsyncGenerator<Uint8Array, void, undefined> {
     askForBody(this.#outgoing);
-    // A small body has arrived with its head.
+    // A small body has already arrived with the headers.
     const arrived = incoming.complete ? (incoming.read() as Uint8Array | null) : null;
     if (arrived !== null) {
       this.bytesIn += arrived.length;

@@ -1,5 +1,5 @@
-// Keeps web pages away from nodes. Nodes answer everybody who reaches them, and a browser on the same machine or network reaches them for any page that it
-// shows. Only links are made for browsers; they are secrets themselves.
+// Blocks requests from web pages. Nodes respond to every client that reaches them, and a browser on the same machine or
+// network makes requests for any page that it shows. Only links are meant for browsers; their URLs are secrets.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { routes } from '../../protocol/routes.ts';
@@ -14,13 +14,13 @@ interface Asked {
 }
 
 const linkPath = routes.shared.pattern.replace(/:.*$/, '');
-/** Monitors ask these by any name and with any header, and they tell nothing that is worth hiding. */
+/** Monitors request these paths under any host name and with any headers, and the responses are not sensitive. */
 const openPaths: readonly string[] = [routes.healthz.pattern, routes.readyz.pattern, routes.version.pattern];
 
-/** Throws `permission-denied` for what a page of another site sends, or one that gives itself out as this node. */
+/** Throws `permission-denied` for requests from a page of another site, or from a page that poses as this node. */
 export function refuseWebPages({ method, path, header }: Asked): void {
   if (path.startsWith(linkPath) || openPaths.includes(path)) return;
-  // Browsers put it on everything that a page sends, but for plain GET and HEAD to its own site, and images and the like.
+  // Browsers send Origin with every request of a page, except plain same-site GET and HEAD, images and the like.
   const origin = header('origin');
   if (origin !== undefined) throw refusal({ origin }, 'Nodes answer no web pages');
   const site = header('sec-fetch-site');
@@ -40,8 +40,9 @@ export function refuseWebPages({ method, path, header }: Asked): void {
 }
 
 /**
- * Every browser names the codings that it takes, and no page can change or leave out that header (Fetch, "forbidden request-header"). Our own programs never
- * send it, nor does curl; Prometheus and others in Go take gzip only, and wget none. They may use any name that leads here.
+ * Every browser sends Accept-Encoding, and a page cannot change or omit it (Fetch, "forbidden request-header").
+ * OFFSHORE's own programs and curl never send it; Prometheus and other Go clients accept only gzip, and wget only
+ * identity. These clients may use any host name that resolves to this node.
  */
 function mayBeBrowser(header: Header): boolean {
   const codings = header('accept-encoding');

@@ -1,5 +1,5 @@
-// From an invitation to the options of a node, for a machine that has nothing but the program and that string.
-// The invitation comes from the environment or standard input, never from an option: `ps` shows those.
+// Derives a node's options from an invitation, for a machine that has only the program and that string. The invitation
+// is read from the environment or standard input, never from an option, because `ps` shows options.
 
 import { createSocket } from 'node:dgram';
 import { homedir } from 'node:os';
@@ -18,7 +18,7 @@ import { isPortFree } from '../local-cluster/node-process.ts';
 export interface NewNode {
   readonly invitation: Invitation;
   readonly data: string;
-  /** After the program's name. They hold no secret, and start the node on any later day. */
+  /** The arguments after the program name. They contain no secret, and can start the node again later. */
   readonly words: readonly string[];
   readonly options: ProcessOptions;
 }
@@ -26,7 +26,7 @@ export interface NewNode {
 const usualPorts: Readonly<Record<NodeRole, number>> = { tracker: 7000, seeder: 7101, gateway: 7200, s3: 7100 };
 const portsTried = 64;
 
-/** `given`: options of the role, which win over what is worked out here. Throws `bad-option`. */
+/** `given`: options of the role, which override the derived ones. Throws `bad-option`. */
 export async function planNewNode(given: readonly string[]): Promise<NewNode> {
   if (given.some(holdsSecret))
     throw refusal('The invitation is no operand, because ps shows those', 'Run the command without it, and paste it.');
@@ -68,7 +68,9 @@ function withAbsolutePath(word: string, previous: string): string {
   return word.slice(0, word.length - value.length) + resolve(value);
 }
 
-/** The command that starts the node later has options only, so its variables are not read now either. */
+/**
+ * The command that restarts the node uses only options, so environment variables are ignored on the first start too.
+ */
 export function ignoredVariables({ invitation: { role } }: NewNode, env: Env): readonly string[] {
   if (role === 'user') return [];
   return [...knownFlags([role])]
@@ -86,7 +88,10 @@ async function readInvitation(): Promise<string> {
   return readPasted(input, 'Paste the invitation: ', new AbortController().signal).finally(() => source.close());
 }
 
-/** The address by which this machine reaches the tracker is one by which the cluster reaches it. Connecting a datagram socket sends nothing. */
+/**
+ * The cluster can reach this machine at the local address that it uses to reach the tracker. Connecting a datagram
+ * socket finds that address without sending anything.
+ */
 async function freeAddress(trackerUrl: string, firstPort: number): Promise<string> {
   const tracker = parseNodeUrl(trackerUrl);
   const socket = createSocket(tracker?.host.includes(':') === true ? 'udp6' : 'udp4');

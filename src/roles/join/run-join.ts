@@ -1,4 +1,5 @@
-// `offshore join` runs an invited node in the foreground. `offshore service add` makes it a service of systemd, and starts that.
+// `offshore join` runs an invited node in the foreground. `offshore service add` installs and starts it as a systemd
+// service.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';

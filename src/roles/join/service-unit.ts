@@ -1,4 +1,4 @@
-// The unit of systemd for one node, with the same limits as those in packaging/systemd.
+// The systemd unit for one node, with the same restrictions as the units in packaging/systemd.
 
 import { dirname } from 'node:path';
 import type { GatewayOptions, ProcessOptions } from '../../config/core/role-options.ts';
@@ -33,7 +33,7 @@ export function unitName({ invitation: { role, name } }: Pick<NewNode, 'invitati
   return `offshore-${name.startsWith(role) ? name : `${role}-${name}`}.service`;
 }
 
-/** `program`: the words that start this program. */
+/** `program`: the command and arguments that start this program. */
 export function unitText(
   { invitation: { role, name }, data, words, options }: NewNode,
   program: readonly string[],
@@ -76,7 +76,7 @@ export function frontOptionsOf({ roles: [first] }: ProcessOptions): Partial<Gate
   return first?.role === 'gateway' || first?.role === 's3' ? first.options : {};
 }
 
-/** As systemd.syntax(7) has it: a percent sign would begin a specifier, and a line break another setting. */
+/** Quotes as in systemd.syntax(7): a percent sign would begin a specifier, and a line break another setting. */
 function quoted(word: string): string {
   const text = /^[\w@%+=:,./-]+$/.test(word)
     ? word

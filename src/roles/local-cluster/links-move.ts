@@ -1,10 +1,10 @@
-// Where new links of `share` lead after a local cluster left out some of its gateways: to one that stays, else nowhere.
+// After a local cluster drops some gateways, points new `share` links at a remaining gateway, or resets the setting.
 
 import { ClusterSettings } from '../../client/admin/settings-admin.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 
 interface Move {
-  /** URLs of gateways that ended. Links that an administrator has lead elsewhere stay as they are. */
+  /** URLs of the gateways that were stopped. A `gateway` setting that points elsewhere is left unchanged. */
   readonly from: readonly string[];
   readonly to: string | undefined;
 }

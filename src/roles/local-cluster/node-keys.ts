@@ -1,5 +1,6 @@
-// What closes a cluster whose folders lie side by side, without a question: the secret goes into the trackers' folders, and an invitation for its one name into
-// each other node's. Folders that have data and no secret stay open.
+// Sets up a closed cluster without prompting, when all data directories are on one machine: each tracker's directory
+// gets the secret, and every other node's gets an invitation for its name. A cluster with data but no secret stays
+// open.
 
 import { existsSync } from 'node:fs';
 import type { NodeRole } from '../../model/access.ts';
@@ -18,14 +19,19 @@ export interface NodeFolder {
   readonly data: string;
 }
 
-/** The newest secret that a tracker has; undefined for a cluster without one, and while its owner is giving the trackers their first one by hand. */
+/**
+ * The newest secret on any tracker. Undefined if the cluster has none, or while its owner is still copying the first
+ * secret to the trackers by hand.
+ */
 export function secretOf(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
   const isWaiting = ({ role, data }: NodeFolder): boolean =>
     role === 'tracker' && new SecretFolder(data).newest === undefined && hasData(data) && !hasNodeKey(data);
   return nodes.some(isWaiting) ? undefined : newestSecret(nodes);
 }
 
-/** For a restore, where every tracker begins anew: the owner need write the saved secret into one folder only. */
+/**
+ * For a restore, where every tracker starts empty: the owner needs to write the saved secret into only one directory.
+ */
 export function newestSecret(nodes: readonly NodeFolder[]): ClusterSecret | undefined {
   return nodes
     .flatMap(({ role, data }) => (role === 'tracker' ? (new SecretFolder(data).newest ?? []) : []))
@@ -37,7 +43,10 @@ export function drawIfNew(nodes: readonly NodeFolder[]): ClusterSecret | undefin
   return nodes.some(({ data }) => hasData(data)) ? undefined : ClusterSecret.draw(1);
 }
 
-/** For nodes that are about to start. `all`: the trackers begin with a backup, which may not know nodes that have their keys. */
+/**
+ * Prepares nodes that are about to start. `all` also invites nodes that have keys, because the backup that the trackers
+ * are restored from may not list them.
+ */
 export function equip(
   starting: readonly NodeFolder[],
   cluster: { readonly nodes: readonly NodeFolder[]; readonly secret: ClusterSecret },
@@ -46,7 +55,7 @@ export function equip(
   const { secret } = cluster;
   const trackers = cluster.nodes.filter(({ role }) => role === 'tracker').map(({ name, url }) => ({ name, url }));
   for (const { role, name, data } of starting) {
-    // A tracker that has data and has lost its secret must say so itself.
+    // A tracker that has data but has lost its secret must report that itself.
     if (role === 'tracker' && !hasData(data)) new SecretFolder(data).settle(secret);
     const isDue = invited === 'all' || !hasNodeKey(data) || existsSync(`${data}/invitation`);
     if (role !== 'tracker' && isDue)
@@ -64,7 +73,7 @@ export function firstKeyOf(secret: ClusterSecret, trackers: readonly string[]): 
   return { ...secret.firstKey(), authority: secret.authority, trackers };
 }
 
-/** The shell on this cluster is root's, unless its user has logged in with another key. */
+/** The shell uses root's key for this cluster, unless its user has logged in with another key. */
 export function keepRootKey(
   keys: KeptKeys,
   secret: ClusterSecret,
@@ -75,14 +84,17 @@ export function keepRootKey(
   keys.keep(kept === undefined || others === 'go' ? firstKeyOf(secret, trackers) : { ...kept, trackers });
 }
 
-/** Undefined when the cluster in this folder is another one, or open. */
+/** Undefined if this directory holds a different cluster, or an open one. */
 export function firstKeyOfLocal(dir: string, trackers: readonly string[]): Credential | undefined {
   const file = readClusterFile(dir);
   const secret = file?.trackerUrls.some((url) => trackers.includes(url)) === true ? secretOf(file.nodes) : undefined;
   return file !== undefined && secret !== undefined && isClosed(file.nodes) ? firstKeyOf(secret, trackers) : undefined;
 }
 
-/** Or about to be founded so. While an owner gives an open cluster its secret, the trackers know no key yet. */
+/**
+ * Also true for a cluster that is about to be created closed. False while an owner adds a secret to an open cluster,
+ * because the trackers know no key yet.
+ */
 export function isClosed(nodes: readonly NodeFolder[]): boolean {
   const trackers = nodes.filter(({ role }) => role === 'tracker');
   return trackers.some(({ data }) => existsSync(`${data}/closed`)) || !trackers.some(({ data }) => hasData(data));

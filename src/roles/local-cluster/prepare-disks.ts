@@ -1,5 +1,6 @@
-// `offshore prepare-disks DIR`: for the containers of one machine. It closes a new cluster whose nodes have their folders in DIR, as `cluster up` does,
-// and gives the user of this process root's key. OFFSHORE_PEERS names the trackers.
+// `offshore prepare-disks DIR`, for containers on one machine. Like `cluster up`, it sets up a new closed cluster,
+// whose data directories are in DIR, and gives root's key to the user of this process. OFFSHORE_PEERS lists the
+// trackers.
 
 import { trackerTable } from '../../config/core/option-table.ts';
 import { nodeRoles } from '../../model/access.ts';

@@ -1,5 +1,5 @@
-// The story of an S3 role: its key, its clients of the cluster, a server that strangers may talk to, and how it stops. It stores nothing but its key, so any
-// number of them may run.
+// Starts and stops an S3 role: its key, its cluster clients and its public HTTP server. It stores nothing but its key,
+// so any number of instances may run.
 
 import type { IncomingMessage } from 'node:http';
 import { OffshoreError } from '../../base/errors.ts';
@@ -91,7 +91,7 @@ const nodePaths: readonly string[] = Object.values(routes).flatMap(({ roles, pat
   roles.includes('s3') ? [pattern] : [],
 );
 
-/** Such as `/readyz`. With an S3 signature the same path means the bucket of that name. */
+/** True for a node route such as `/readyz`. With an S3 signature, the same path means the bucket of that name. */
 function isForNode(incoming: IncomingMessage, domain: string | undefined): boolean {
   const { url = '' } = incoming;
   if (!nodePaths.includes(splitAt(url, '?')[0])) return false;

@@ -49,7 +49,7 @@ export class ClusterForS3 implements S3Cluster {
     return this.#trackers.read('s3Place', { bucket: name }, s3Place, signal);
   }
 
-  /** A user keeps name and number for good, so only an unknown number is asked for. */
+  /** A user's name and uid never change, so only an unknown uid causes a request. */
   async userName(uid: number, signal: AbortSignal): Promise<string> {
     const { clock } = this.#deps;
     if (!this.#users.names.has(uid) && clock.monotonicMs() - this.#users.atMs > limits.s3LookMsMax) {

@@ -1,4 +1,5 @@
-// Concurrent listings of one user share a call. It is not the call of single keys, which a long page would hold up.
+// Batches one user's concurrent listings into one call. Key lookups use a separate call, so that a long page cannot
+// delay them.
 
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';

@@ -1,4 +1,4 @@
-// Concurrent S3 requests of one user share the call that finds their keys.
+// Batches the key lookups of one user's concurrent S3 requests into one call.
 
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';

@@ -1,6 +1,6 @@
-// Chunks that a failed upload gave up a moment ago. The log condemns them without a grace, which is so early that another upload of the
-// same bytes may be running with an older stamp. Such an upload rescues what it touches. This class deletes nothing: it tells the
-// collector which condemned chunks to keep, and which need no quarantine.
+// Chunks that a failed upload has just abandoned. The log condemns them without a grace period, so another upload of
+// the same bytes may still be running with an older stamp. Such an upload rescues the chunks that it touches. This
+// class deletes nothing: it tells the collector which condemned chunks to keep, and which need no quarantine.
 
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
@@ -28,7 +28,9 @@ export class AbandonedChunks {
     this.#marks.set(nameText(name), { state: 'abandoned', untilMs: nowMs + limits.abandonedMsMax });
   }
 
-  /** Call it before the store is asked: a deletion that was queued earlier then makes the touch answer false. */
+  /**
+   * Call this before the touch reaches the store: a deletion that was queued earlier then makes the touch return false.
+   */
   rescue(name: ChunkName): void {
     const mark = this.#marks.get(nameText(name));
     if (mark !== undefined) mark.state = 'rescued';
@@ -38,7 +40,7 @@ export class AbandonedChunks {
     return this.#marks.get(nameText(name))?.state === 'abandoned';
   }
 
-  /** A chunk that a file has named is an ordinary one again. */
+  /** Clears the mark of each chunk that a file now references. */
   follow({ events }: FeedPage): void {
     if (this.#marks.size === 0) return;
     for (const event of events) if (event.liveness === 'live') this.#marks.delete(nameText(event));

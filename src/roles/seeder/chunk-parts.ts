@@ -1,5 +1,6 @@
-// Parts of chunks, joined: a small file out of the chunk that it shares, or a new chunk out of small files. Parts that are stored anew come from chunks that were
-// compared with their names here; parts that a reader gets are compared by the reader.
+// Concatenates parts of chunks, to extract a small file from its bundle or to build a bundle from small files. Parts
+// that are stored again come from chunks whose hashes were verified here; parts sent to a reader are verified by the
+// reader.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import { mapLimit } from '../../async/for-each-limit.ts';
@@ -34,7 +35,7 @@ export class ChunkParts {
   readonly #options: { readonly self: () => SeederId; readonly cluster: () => ClusterId };
   readonly #deps: ChunkPartsDeps;
   readonly #flights = new Coalesce<string, Uint8Array>();
-  /** The shared chunk that was found whole last: whoever moves its files one by one asks for it a thousand times. */
+  /** The last bundle that was read in full. A client that moves its files one by one requests it a thousand times. */
   #recent: { readonly name: string; readonly bytes: Uint8Array } | undefined;
 
   constructor(options: { readonly self: () => SeederId; readonly cluster: () => ClusterId }, deps: ChunkPartsDeps) {
@@ -54,7 +55,7 @@ export class ChunkParts {
     return concatBytes(found.flat());
   }
 
-  /** `to` names the class of the new chunk. Throws what finding and storing throw. */
+  /** `to` gives the class of the new chunk. Errors from reading and storing are passed on. */
   async bundle(
     from: ClassCode,
     chunks: readonly PartedChunk[],
@@ -72,7 +73,8 @@ export class ChunkParts {
     );
     const bytes = concatBytes(found.flat());
     const { chunk, blockCrcs } = await hasher.hash(bytes);
-    // All of it is still needed, and seeders have it: a second copy of it would only be left behind when it is deleted.
+    // The new bundle equals a stored chunk that is still needed in full. Storing it again would only leave an extra
+    // copy behind when it is deleted.
     const isThere = from === to.classCode && chunks.some((each) => each.chunk === chunk);
     if (isThere) return { chunk, bytes: bytes.length };
     const key = { classCode: to.classCode, chunk, shard: 0 };
@@ -80,7 +82,7 @@ export class ChunkParts {
     return { chunk, bytes: bytes.length };
   }
 
-  /** Without hashing the whole chunk. Undefined where this seeder has no sound copy. */
+  /** Reads locally without hashing the whole chunk. Undefined if this seeder has no intact copy. */
   async #here(classCode: ClassCode, { chunk, parts }: PartedChunk): Promise<readonly Uint8Array[] | undefined> {
     const { store } = this.#deps;
     const key = { classCode, chunk, shard: 0 };
@@ -113,7 +115,9 @@ export class ChunkParts {
     return parts.map((part) => whole.slice(part.offset, part.offset + part.bytes));
   }
 
-  /** As its coordinator, or by one: nobody knows the partition of a chunk before it is made. */
+  /**
+   * Coordinates the write, or forwards it to a coordinator: a chunk's partition is unknown until the chunk is built.
+   */
   async #store(made: ChunkToStore, layout: Layout, to: WriteRequest, signal: AbortSignal): Promise<void> {
     const { coordinator, send } = this.#deps;
     if (standingOf(layout, this.#options.self(), made.key, to.known).kind === 'listed') {

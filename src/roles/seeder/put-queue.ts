@@ -1,5 +1,6 @@
-// Chunks wait here for the store instead of being refused by its full queue, so that one user's uploads delay those of others and do not
-// fail them. They take only a part of the store's queue: stamps, deletions and the feed always find room.
+// Chunks wait here instead of being rejected by the store's full queue, so that one user's uploads delay other uploads
+// but do not fail them. Chunks may fill only part of the store's queue, which leaves capacity for stamps, deletions and
+// the feed.
 
 import { within } from '../../async/deadline.ts';
 import { Semaphore } from '../../async/semaphore.ts';
@@ -7,7 +8,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 
-// A stop aborts nothing here: a store that closes finishes its puts.
+// Shutdown aborts nothing here: a closing store finishes its puts.
 const { signal: never } = new AbortController();
 
 export class PutQueue {

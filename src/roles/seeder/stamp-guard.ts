@@ -1,5 +1,6 @@
-// Refuses stamps from the future. A chunk is never deleted while its stamp is later than the decision, so with such a stamp a user could
-// keep any chunk on the disks forever. A stamp close to what this seeder knows of the log is believed, so that writes wait for no tracker.
+// Rejects stamps from the future. A chunk is never deleted while its stamp is later than the decision to delete it, so
+// such a stamp would let a user keep any chunk on disk forever. A stamp close to the last index that this seeder knows
+// is accepted unchecked, so that writes need not wait for a tracker.
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { LogIndex } from '../../base/ids.ts';
@@ -8,7 +9,7 @@ import { limits } from '../../base/limits.ts';
 export interface StampGuardDeps {
   /** How far the seeder has followed the feed. */
   readonly cursor: () => LogIndex;
-  /** How far the log is; a linearizable read. */
+  /** The log's current index, from a linearizable read. */
   readonly readIndex: (signal: AbortSignal) => Promise<LogIndex>;
 }
 

@@ -1,6 +1,6 @@
-// Tracks what each user has sent to this seeder while no file names it, so that one user cannot fill the disks outside of all quotas.
-// The bound is a share of the free space, so it stops no file that fits. It is kept in memory: a restart forgets it, and the log
-// condemns such chunks after the grace anyway.
+// Tracks the chunks that each user has sent to this seeder and no file references yet, so that a user cannot fill the
+// disks outside all quotas. The limit is a share of the free space, so it blocks no file that fits. The state is in
+// memory only: a restart loses it, and the log condemns such chunks after the grace period anyway.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -11,20 +11,20 @@ import type { ChunkInfo, ChunkStore } from '../../storage/chunks/chunk-store.ts'
 export type ChunkName = Omit<ChunkKey, 'shard'>;
 
 /**
- * `bytes` is what the chunk takes on all of its seeders together. Relays carry no user, but seeders take turns as coordinators:
- * what a user's chunks take here is about what the chunks coordinated here take everywhere.
+ * `bytes` is the chunk's total size on all of its seeders. Relays carry no user, but seeders take turns as
+ * coordinators, so a user's usage on this seeder roughly equals the cluster-wide size of the chunks coordinated here.
  */
 export interface SentChunk extends ChunkName {
   readonly bytes: number;
 }
 
-/** Undefined for root, and in an open cluster: they are not limited. */
+/** Undefined for root and in an open cluster, where no limit applies. */
 export type Sender = string | undefined;
 
 interface Entry extends ChunkName {
   readonly account: Account;
   bytes: number;
-  /** Settles when the write has ended; undefined from then on. */
+  /** Resolves when the write has finished; undefined from then on. */
   writing: Promise<void> | undefined;
   /** Another upload has sent or touched it too, and may rely on it. */
   isShared: boolean;
@@ -47,7 +47,7 @@ export class UnnamedChunks {
   readonly #accounts = new Map<Sender, Account>();
   readonly #entries = new Map<string, Entry>();
   #freeBytes = 0;
-  /** Charged, and still counted as free. */
+  /** Bytes that are charged but still included in the free space. */
   #writingBytes = 0;
   #unmeasuredBytes = Number.POSITIVE_INFINITY;
 
@@ -60,7 +60,7 @@ export class UnnamedChunks {
     const sentBytes = sent.reduce((sum, { bytes }) => sum + bytes, 0);
     this.#unmeasuredBytes += sentBytes;
     if (sender !== undefined) await this.#mustHaveRoom(sender, sent.length);
-    // They are charged before the write, because one that fails may still leave its chunks here.
+    // Chunks are charged before the write, because a failed write may still leave them here.
     let onEnd = (): void => undefined;
     const writing = new Promise<void>((resolve) => {
       onEnd = resolve;
@@ -76,18 +76,18 @@ export class UnnamedChunks {
     }
   }
 
-  /** An upload relies on the chunk without having sent it. */
+  /** Records that an upload relies on the chunk without having sent it. */
   share(name: ChunkName): void {
     const entry = this.#entries.get(nameText(name));
     if (entry !== undefined) entry.isShared = true;
   }
 
-  /** Waits for the writes of these chunks that are under way. */
+  /** Waits for the pending writes of these chunks. */
   async written(names: readonly ChunkName[]): Promise<void> {
     await Promise.all(names.map((name) => this.#entries.get(nameText(name))?.writing));
   }
 
-  /** The chunk, if this sender sent it, no other upload has used it, and no file names it. */
+  /** The chunk, if this sender sent it, no other upload has used it, and no file references it. */
   exclusive(sender: Sender, name: ChunkName): ChunkInfo | undefined {
     const entry = this.#entries.get(nameText(name));
     return entry !== undefined && entry.account.sender === sender && !entry.isShared
@@ -136,7 +136,7 @@ export class UnnamedChunks {
     }
     if (known !== undefined) this.#drop(known);
     const account = this.#accounts.get(sender) ?? newAccount(sender);
-    // A copy that is here already came by a relay, or before a restart: its sender is unknown.
+    // An existing copy arrived by relay or before a restart, so its sender is unknown.
     const isShared = this.#find(name, 'fresh') !== undefined;
     const entry = { ...name, account, bytes: bytes + limits.unnamedOverheadBytes, writing, isShared };
     if (account.entries.size >= limits.unnamedTrackedMax) {
@@ -151,7 +151,10 @@ export class UnnamedChunks {
     return entry;
   }
 
-  /** Drops chunks that were named or deleted, and returns how many. The others go to the end, so that the next sweep finds new ones. */
+  /**
+   * Drops chunks that are now referenced or deleted, and returns how many. The others move to the back, so that the
+   * next sweep checks different chunks.
+   */
   #sweep(account: Account, lookups: number): number {
     const before = account.entries.size;
     for (let left = Math.min(lookups, before); left > 0; left -= 1) {
@@ -164,7 +167,9 @@ export class UnnamedChunks {
     return before - account.entries.size;
   }
 
-  /** Accounts take turns, or those of users and links that never send again would stay forever. */
+  /**
+   * Sweeps accounts round-robin; otherwise the accounts of users and links that never send again would stay forever.
+   */
   #sweepAnother(): void {
     const [account] = this.#accounts.values();
     if (account === undefined) return;

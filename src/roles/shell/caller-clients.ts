@@ -1,5 +1,5 @@
-// `mount -o as=caller`: each request of the kernel goes to the trackers for the uid of the program that made it. The mount's own work, such as following changes,
-// is root's.
+// `mount -o as=caller`: each kernel request is sent to the trackers as the uid of the calling process. The mount's own
+// work, such as following changes, runs as root.
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { OffshoreError } from '../../base/errors.ts';

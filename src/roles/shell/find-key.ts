@@ -1,5 +1,5 @@
-// Which key a command uses for its trackers: that of the environment, one that the user keeps, that of the user behind sudo, or root's first key of the local
-// cluster. A command without a key speaks HTTP, and loads no code for TLS.
+// Finds the key for a command's trackers. It tries the environment, the user's stored keys, the keys of the user who
+// ran sudo, and root's first key of the local cluster. A command without a key uses HTTP and loads no TLS code.
 
 import { homedir } from 'node:os';
 import { within } from '../../async/deadline.ts';
@@ -19,7 +19,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 
 export interface FoundKey {
   readonly credential: Credential;
-  /** Where a later authority is to be noted; absent for a key that this user does not keep. */
+  /** The file in which to record a later authority; absent unless the key is stored for this user. */
   readonly path?: string;
 }
 
@@ -47,7 +47,7 @@ export async function findKey(
   return found;
 }
 
-/** Of OFFSHORE_KEY or OFFSHORE_KEY_FILE. No message repeats what they hold. */
+/** The key from OFFSHORE_KEY or OFFSHORE_KEY_FILE. Error messages never include their contents. */
 export function givenKey(env: Env): Credential | undefined {
   const file = env['OFFSHORE_KEY_FILE'] ?? '';
   const [name, text] =
@@ -66,7 +66,7 @@ export function givenKey(env: Env): Credential | undefined {
   );
 }
 
-/** Cases in which a command acts with another key than the environment seems to name. */
+/** Warns when a command uses a different key than the environment suggests. */
 export function keyWarnings(env: Env): readonly string[] {
   const set = keyVariables.filter((name) => env[name] !== undefined);
   const filled = set.filter((name) => env[name] !== '');
@@ -76,7 +76,7 @@ export function keyWarnings(env: Env): readonly string[] {
     : set.map((name) => `${name} is empty, so the key stored on this machine is used, if any`);
 }
 
-/** Only root may mount, and sudo gives it another home. */
+/** Only root may mount, and sudo changes the home directory. */
 function sudoKeys(env: Env): KeptKeys | undefined {
   const user = process.getuid?.() === 0 ? env['SUDO_USER'] : undefined;
   const home =
@@ -95,12 +95,12 @@ async function localFirstKey(trackers: readonly string[], env: Env): Promise<Cre
     if (readPrivate(`${dir}/cluster.json`) === undefined) return undefined;
     return (await import('../local-cluster/node-keys.ts')).firstKeyOfLocal(dir, trackers);
   } catch {
-    // Another user's cluster: its secret is not for this one.
+    // The cluster belongs to another user, so its secret is not readable.
     return undefined;
   }
 }
 
-/** The answer proves nothing: TLS does that afterwards. */
+/** The response is not authenticated; TLS verifies the authority afterwards. */
 async function askAuthority(
   trackers: readonly string[],
   { send, clock }: { readonly send: Send; readonly clock: Clock },

@@ -1,4 +1,5 @@
-// The shell's keys on this machine, and the connection that a key makes. It is loaded only by commands that have a key, or are about one.
+// The shell's keys on this machine, and connections authenticated with them. Only commands that use or manage a key
+// load this module.
 
 import type { Clock } from '../../base/clock.ts';
 import { limits } from '../../base/limits.ts';
@@ -26,7 +27,7 @@ export interface LoginDeps {
   readonly rng: Rng;
 }
 
-/** `as`: the uid that root's key asks for. */
+/** `as`: the uid on whose behalf root's key acts. */
 export function sendWithKey(
   { credential, path }: FoundKey,
   { trackers, as }: { readonly trackers: readonly string[]; readonly as?: number | undefined },
@@ -93,7 +94,10 @@ export function machineLogins(
   };
 }
 
-/** So that a tracker with an older secret never passes again. A file that cannot be written is no reason to stop a command. */
+/**
+ * Records the new authority, so that a tracker with an older secret is never trusted again. A write error does not fail
+ * the command.
+ */
 function noteAuthority(path: string, authority: Authority): void {
   try {
     const kept = keyString.parse(readPrivate(path) ?? '');

@@ -1,5 +1,6 @@
-// The route by which a failed upload frees its chunks. It deletes nothing (S4): the seeder reports the caller's own unnamed chunks to the
-// leader, the log condemns those that no file names, and the collector deletes them.
+// The route by which a failed upload frees its chunks. It deletes nothing (S4): the seeder reports the caller's own
+// unreferenced chunks to the leader, the log condemns them unless a file references them, and the collector deletes
+// them.
 
 import type { Hono } from 'hono';
 import { orAborted } from '../../../async/abort.ts';
@@ -22,7 +23,7 @@ export function mountAbandonApi(app: Hono, deps: AbandonApiDeps): void {
     const { unnamed, abandoned, collector } = deps.station();
     const names = chunks.map((chunk) => ({ classCode, chunk }));
     for (const name of names) if (!unnamed.isLive(name)) abandoned.abandon(name);
-    // The last chunks of an upload that was cut off may still be on their way to the disk.
+    // The last chunks of an interrupted upload may still be queued for the disk.
     await orAborted(unnamed.written(names), signal);
     const own = names.flatMap((name) => unnamed.exclusive(senderOf(c), name) ?? []);
     await collector.reportAbandoned(own, signal);

@@ -1,4 +1,5 @@
-// Routes for parts of chunks: small files that share one, read for programs that do not know how, or joined anew for the leader.
+// Routes for parts of chunks. They read small files out of a bundle for programs that do not support bundles, and build
+// new bundles for the leader.
 
 import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';

@@ -10,7 +10,7 @@ import { answer, mount, readJson } from '../../http/exchange.ts';
 import type { Station } from '../station.ts';
 import { parseClass } from './chunks.ts';
 
-/** One read of the disk. */
+/** One disk read. */
 interface Span {
   readonly chunk: ChunkId;
   start: number;
@@ -39,7 +39,7 @@ export function mountRangesApi(app: Hono, deps: { readonly station: () => Pick<S
   });
 }
 
-/** For each range. Files that were written together tend to be read together, so near ranges share a span. */
+/** Returns the span of each range. Files written together tend to be read together, so nearby ranges share a span. */
 function spansOf(ranges: ReadRangesRequest['ranges']): readonly Span[] {
   const last = new Map<ChunkId, Span>();
   return ranges.map(({ chunk, offset, bytes }) => {

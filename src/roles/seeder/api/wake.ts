@@ -1,4 +1,4 @@
-// The route by which a new leader calls a seeder whose heartbeat may still be held by the old one.
+// The route by which a new leader wakes a seeder whose heartbeat may still be held by the old leader.
 
 import type { Hono } from 'hono';
 import { limits } from '../../../base/limits.ts';

@@ -1,5 +1,6 @@
-// A seeder's heartbeats in quiet mode. While it has nothing new to report it lets the leader hold the response, and it
-// gives up that wait when something changes here. The checks for that are most of an idle seeder's work.
+// A seeder's heartbeats in quiet mode. While the seeder has nothing new to report, it lets the leader hold the response
+// (a long poll), and cancels the wait when something changes locally. Checking for changes is most of an idle seeder's
+// work.
 
 import { notNeeded, onAbort } from '../../../async/abort.ts';
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
@@ -16,18 +17,18 @@ export interface QuietBeatsDeps {
 
 export class QuietBeats {
   readonly #deps: QuietBeatsDeps;
-  /** Of the last heartbeat. */
+  /** The content and time of the last heartbeat. */
   #sent: { readonly news: string; readonly atMs: number } | undefined;
-  /** Of the last heartbeat that was not held. */
+  /** The time of the last heartbeat that was not held. */
   #busyMs = 0;
-  /** During a held heartbeat with rare checks. */
+  /** Reschedules the next check. Set only during a held heartbeat with infrequent checks. */
   #checkIn: ((ms: number) => void) | undefined;
 
   constructor(deps: QuietBeatsDeps) {
     this.#deps = deps;
   }
 
-  /** One heartbeat. Returns the newest layout version, or undefined if the wait for it was given up. */
+  /** Sends one heartbeat. Returns the newest layout version, or undefined if the wait was cancelled. */
   async beat(signal: AbortSignal): Promise<LogIndex | undefined> {
     const { heartbeat, clock, onCheck } = this.#deps;
     const before = this.#sent;
@@ -66,7 +67,10 @@ export class QuietBeats {
     }
   }
 
-  /** Ends a held heartbeat at the next check, within a second, by when it has reached the leader. The next one is not held. */
+  /**
+   * Cancels a held heartbeat at the next check, within a second, by which time it has reached the leader. The next
+   * heartbeat is not held.
+   */
   interrupt(): void {
     if (this.#sent !== undefined) this.#checkIn?.(limits.heartbeatMs);
     this.#sent = undefined;

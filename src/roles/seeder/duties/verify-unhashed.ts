@@ -21,7 +21,7 @@ export interface UnhashedVerifierDeps {
 
 export class UnhashedVerifier {
   readonly #deps: UnhashedVerifierDeps;
-  /** The last chunk that was looked at in each class, so that a failed round goes on there. */
+  /** The last chunk checked in each class, so that the next round resumes there after a failure. */
   readonly #places = new Map<ClassCode, ChunkId | 'done'>();
 
   constructor(deps: UnhashedVerifierDeps) {

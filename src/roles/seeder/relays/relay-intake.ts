@@ -1,5 +1,5 @@
-// What other seeders relay to this one in frames. It dials a coordinator that invited it, and stores what comes by the same rules as a relay by
-// HTTP: nothing counts before it was hashed here and is durable.
+// Receives chunks that other seeders relay in frames. It connects to a coordinator that invited it, and applies the
+// same rules as for an HTTP relay: a chunk is acknowledged only after it is hashed here and durable.
 
 import { AssertionError } from '../../../base/assert.ts';
 import { concatBytes, emptyBytes } from '../../../base/bytes.ts';
@@ -24,7 +24,7 @@ export interface RelayIntakeDeps {
   /** Throws `starting` until the store is open. */
   readonly station: () => Pick<Station, 'isOpen' | 'pace' | 'store' | 'coordinator' | 'layout'>;
   readonly hasher: ChunkHasher;
-  /** Of a seeder that has a key. */
+  /** Present if the seeder has a key. */
   readonly dialer?: Pick<Dialer, 'isPlainTo' | 'ticketTo'> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
@@ -32,7 +32,7 @@ export interface RelayIntakeDeps {
 }
 
 export class RelayIntake {
-  /** Resolves when a failed assertion must end the process. */
+  /** Resolves when a failed assertion requires the process to exit. */
   readonly failed: Promise<Error>;
   readonly #deps: RelayIntakeDeps;
   readonly #buffers: BufferPool;
@@ -49,8 +49,9 @@ export class RelayIntake {
   }
 
   /**
-   * `SEEDER:TOKEN`, as a coordinator writes it. It dials only the address that the layout has for that seeder. The coordinator closes an earlier
-   * connection when the new one is ready, so that an invitation that it did not write ends nothing.
+   * `text` is `SEEDER:TOKEN`, as sent by a coordinator. Only that seeder's address in the layout is dialed. The
+   * coordinator closes an earlier connection only when the new one is ready, so a forged invitation cannot close
+   * anything.
    */
   invited(text: string): void {
     const [, id, token] = /^(\d{1,10}):([0-9a-f]{32})$/.exec(text) ?? [];
@@ -62,7 +63,7 @@ export class RelayIntake {
     const { dialer } = this.#deps;
     if (dialer === undefined) this.#dial(from.name, { node, token });
     if (dialer?.isPlainTo(from.url) !== true) return;
-    // Without a ticket the coordinator goes on relaying by HTTP.
+    // Without a ticket, the coordinator keeps relaying over HTTP.
     dialer.ticketTo(from.url, this.#stopping.signal).then(
       (ticket) => this.#dial(from.name, { node, token, ticket }),
       () => undefined,
@@ -83,7 +84,7 @@ export class RelayIntake {
     this.#receivers.add(receiver);
   }
 
-  /** Answers what came whole; coordinators relay the rest by HTTP. */
+  /** Responds to the chunks that have arrived in full; coordinators relay the rest over HTTP. */
   async close(): Promise<void> {
     this.#stopping.abort(new OffshoreError('stopping'));
     await Promise.all([...this.#receivers].map((each) => each.close()));

@@ -1,6 +1,7 @@
-// A write is acknowledged before its last copy is stored. While small chunks follow each other closely, the coordinator
-// relays them at once only to the seeders that the acknowledgement needs, and to the others in packs: a pack costs its seeder
-// one wake-up and one sync (docs/decisions/0293). A copy that is held here and lost is fetched by its seeder, like any other.
+// A write is acknowledged before its last copy is stored. While small chunks arrive in quick succession, the
+// coordinator relays them immediately only to the seeders that the acknowledgement needs, and to the others in packs: a
+// pack costs its seeder one wake-up and one sync (docs/decisions/0293). If a buffered copy is lost, its seeder fetches
+// it like any other missing copy.
 
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import type { SeederId } from '../../../base/ids.ts';
@@ -18,7 +19,7 @@ export class SpareRelays<Relay> {
     this.#clock = deps.clock;
   }
 
-  /** Called for each small write. One that follows a pause goes to all seeders, and so does one in a while: they race. */
+  /** Called for each small write. After a pause, and periodically, a write goes to all seeders to find the fastest. */
   plan(): 'all' | 'needed' {
     const nowMs = this.#clock.monotonicMs();
     const follows = nowMs - this.#lastWriteMs < limits.spareRelayMs;
@@ -35,7 +36,9 @@ export class SpareRelays<Relay> {
     return quickest === undefined ? shares : [quickest, ...shares.filter((share) => share !== quickest)];
   }
 
-  /** Unless it is cancelled in time, the seeders that were asked first are late: `askRest` then lets the others race them. */
+  /**
+   * Starts a timer for the seeders that were tried first. Unless it is cancelled, `askRest` lets the others race them.
+   */
   whenLate(askRest: () => void): CancelTimer {
     return this.#clock.schedule(limits.spareRelayLateMs, () => {
       this.#beginRace();
@@ -48,7 +51,7 @@ export class SpareRelays<Relay> {
     this.#quickest ??= seeder;
   }
 
-  /** Relays with equal `name` can share a request. The `send` of the first one gets them all. */
+  /** Relays with the same `name` can share a request. The first relay's `send` receives them all. */
   hold(name: string, relay: Relay, send: (relays: readonly Relay[]) => void): void {
     const pack = this.#packs.get(name) ?? this.#open(name, send);
     if (pack.relays.push(relay) >= limits.spareRelaysMax) pack.flush();
