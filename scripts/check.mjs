@@ -1,6 +1,7 @@
 // What CI does, in this order: types, pure types, dependencies, tidiness, form of new files, made pages, build, Raft conformance, recorded histories, some simulation,
 // tests (the executable among them).
-// Every step runs, whatever the others found. The last line is `N passed, N failed`, summed over steps and single tests.
+// Every step runs, whatever the others found. The last line is `N passed, N failed`, summed over steps and single tests,
+// followed by `, N skipped` if any were skipped.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -15,6 +16,7 @@ import { lint } from './lint.mjs';
 import { read, root } from './source-files.mjs';
 import { runTests } from './test.mjs';
 import { installTestPrograms } from './test-programs.mjs';
+import { countsLine, skipLines } from './test-report.mjs';
 import { checkTidy } from './tidy.mjs';
 
 const installing = installTestPrograms();
@@ -30,7 +32,7 @@ const steps = [
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
   { name: 'simulation', run: () => [[], ['--closed'], ['--trackers-only']].map((world) => counted('sim', ['--minutes', '0.2', ...world])).reduce(sum) },
-  { name: 'programs for tests', run: async () => problems([await installing].filter(Boolean)) },
+  { name: 'programs for tests', run: async () => problems(await installing) },
   { name: 'tests', run: () => runTests() },
 ];
 
@@ -56,14 +58,11 @@ function oldPage(path, text, script) {
   return read(path) === text ? [] : [`${path} is not what it is made from: npm run ${script}`];
 }
 
-/** The files belong to nobody here and are not copied into the project: where they are missing, that is said and not counted. */
+/** The test data belongs to other projects and is not in this repository. Without it, the step is skipped. */
 function judged({ proof, folder, variable }) {
   const dir = resolve(root, process.env[variable] ?? folder);
-  if (!existsSync(dir)) {
-    console.log(`SKIPPED: no files for ${proof} in ${dir}; say where they are with ${variable}=DIR`);
-    return { passed: 0, failed: 0 };
-  }
-  return counted(proof, [dir]);
+  if (existsSync(dir)) return counted(proof, [dir]);
+  return { passed: 0, failed: 0, skips: [{ kind: 'outside data', reason: `${dir} does not exist; set ${variable}=DIR`, where: `npm run ${proof}` }] };
 }
 
 /** One of scripts/prove.mjs; each ends with the line `N passed, N failed`. */
@@ -75,7 +74,7 @@ function counted(proof, args) {
   return { passed: Number(passed), failed: Math.max(Number(failed), isWell ? 0 : 1) };
 }
 
-const total = { passed: 0, failed: 0 };
+const total = { passed: 0, failed: 0, skips: [] };
 for (const { name, run } of steps) {
   const startMs = performance.now();
   console.log(`== ${name}`);
@@ -86,10 +85,10 @@ for (const { name, run } of steps) {
     console.log(error instanceof Error ? error.message : String(error));
     result = { passed: 0, failed: 1 };
   }
-  console.log(`   ${name}: ${result.passed} passed, ${result.failed} failed (${((performance.now() - startMs) / 1000).toFixed(1)} s)`);
+  console.log(`   ${name}: ${countsLine(result)} (${((performance.now() - startMs) / 1000).toFixed(1)} s)`);
   total.passed += result.passed;
   total.failed += result.failed;
+  total.skips.push(...(result.skips ?? []));
 }
-console.log(longer);
-console.log(`${total.passed} passed, ${total.failed} failed`);
+console.log([longer, ...skipLines(total.skips), countsLine(total)].join('\n'));
 process.exitCode = total.failed === 0 ? 0 : 1;

@@ -1,6 +1,7 @@
 // Runs the tests: bundles all *.test.ts of src, test and bench once, then one process a file, a few at a time, each with a
 // deadline. uvu alone passes a file without tests and waits for ever for a hung one: both are failures here, and so is a file that
-// leaves processes behind. `node scripts/test.mjs [--repeat=N] [part of a path]…`. The last line is `N passed, N failed`.
+// leaves processes behind. `node scripts/test.mjs [--repeat=N] [part of a path]…`. The last line is `N passed, N failed`,
+// followed by `, N skipped` if a test was skipped (test/support/skip.ts).
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -15,6 +16,7 @@ import { plainMembers } from './build/plain-members.mjs';
 import { compiledWat } from './compiled-wat.mjs';
 import { filesBelow, root } from './source-files.mjs';
 import { tellingTests } from './telling-tests.mjs';
+import { countsLine, skipLines } from './test-report.mjs';
 
 /**
  * Deadlines count the time that a program gets: with ten runnable ones for two cores, a second counts as a fifth of one. They are for tests that hang,
@@ -35,14 +37,14 @@ const outputKept = 64 * 1024;
 /** A folder of its own for each run: two may go on at once. */
 const outDir = `.build/tests-${process.pid}`;
 
-/** `{ passed, failed }` over single tests. */
+/** `{ passed, failed, skips }` over single tests. */
 export async function runTests(filters = [], { repeat = 1 } = {}) {
   const files = ['src', 'test', 'bench'].flatMap((folder) => filesBelow(folder, ['.test.ts'])).filter((path) => filters.length === 0 || filters.some((filter) => path.includes(filter)));
   if (files.length === 0) {
     console.log(`no test files${filters.length === 0 ? '' : ` match ${filters.join(' ')}`}`);
-    return { passed: 0, failed: 1 };
+    return { passed: 0, failed: 1, skips: [] };
   }
-  const totals = { passed: 0, failed: 0 };
+  const totals = { passed: 0, failed: 0, skips: [] };
   // Some tests run the program itself; the others are worth running also when it does not build.
   await build().catch((error) => {
     totals.failed += 1;
@@ -54,6 +56,7 @@ export async function runTests(filters = [], { repeat = 1 } = {}) {
     report(path, result);
     totals.passed += result.passed;
     totals.failed += result.failed;
+    totals.skips.push(...result.skips.map((skip) => ({ ...skip, where: path })));
   };
   for (const { path, error } of bundled.broken) {
     totals.failed += 1;
@@ -164,11 +167,13 @@ function judge({ output, ended, ms }) {
   const plain = output.replace(/\x1b\[[0-9;]*m/g, '');
   const sum = (label) => [...plain.matchAll(new RegExp(`^\\s*${label}:\\s+(\\d+)`, 'gm'))].reduce((total, match) => total + Number(match[1]), 0);
   const total = sum('Total');
-  const passed = sum('Passed');
-  // Skipped ones are not in the total.
-  const failed = total - passed;
-  const problem = ended ?? (total === 0 ? 'no test ran: does it end with test.run()?' : undefined);
-  return { passed, failed: problem !== undefined && failed === 0 ? 1 : failed, problem: failed === 0 ? problem : (problem ?? 'failed'), output: plain, ms };
+  const failed = total - sum('Passed');
+  // uvu counts a test that was skipped with a reason as passed, and leaves one that it skipped itself out of the total.
+  const reported = [...plain.matchAll(/^SKIP (\{"kind".*\})$/gm)].map(([, json]) => JSON.parse(json));
+  const passed = sum('Passed') - reported.length;
+  const skips = [...reported, ...Array(sum('Skipped')).fill({ kind: 'no reason', reason: 'test.skip or test.only' })];
+  const problem = ended ?? (total + skips.length === 0 ? 'no test ran: does it end with test.run()?' : undefined);
+  return { passed, skips, failed: problem !== undefined && failed === 0 ? 1 : failed, problem: failed === 0 ? problem : (problem ?? 'failed'), output: plain, ms };
 }
 
 function report(path, { failed, problem, output, ms }) {
@@ -178,7 +183,7 @@ function report(path, { failed, problem, output, ms }) {
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { repeat: { type: 'string', default: '1' } } });
-  const { passed, failed } = await runTests(positionals, { repeat: Number(values.repeat) });
-  console.log(`${passed} passed, ${failed} failed`);
-  process.exitCode = failed === 0 ? 0 : 1;
+  const result = await runTests(positionals, { repeat: Number(values.repeat) });
+  console.log([...skipLines(result.skips), countsLine(result)].join('\n'));
+  process.exitCode = result.failed === 0 ? 0 : 1;
 }

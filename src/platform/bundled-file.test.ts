@@ -24,14 +24,13 @@ test('an unpacked addon works, and leaves no file behind', async () => {
 });
 
 test('a folder that does not serve is passed over: missing, or mounted "noexec"', async () => {
-  const mounted = await withTmpfs(4 << 20, async (noexec) => {
+  await withTmpfs(4 << 20, async (noexec) => {
     execFileSync('mount', ['-o', 'remount,noexec', noexec]);
     await withTempFolder(async (folder) => {
       assert.type((loadAddonFromBytes(addon, [join(folder, 'missing'), noexec, folder]) as Record<string, unknown>)['db_open'], 'function');
       assert.equal([...readdirSync(noexec), ...readdirSync(folder)], []);
     });
   });
-  if (!mounted) process.stderr.write('SKIPPED: no right to mount a small file system\n');
 });
 
 test('when no folder serves, the message names each with its reason, and the cure', async () => {

@@ -13,7 +13,8 @@ import { curve, hasKeyIds, issueCertificate, serverName, toPem } from '../../src
 import { until } from '../cluster/cluster-status.ts';
 import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts';
 import { freeBasePort, freePorts } from '../support/free-ports.ts';
-import { whyNoMount } from '../support/mounted-cluster.ts';
+import { missingForMount } from '../support/mounted-cluster.ts';
+import { skip, skipIf } from '../support/skip.ts';
 import { Person } from './people.ts';
 
 let cluster: LiveCluster;
@@ -142,27 +143,23 @@ test('the unit of service add may write its access log and bind a low port; its 
   assert.match(stderr, 'OFFSHORE_SERVE is ignored here; use --serve');
 });
 
-const why = whyNoMount();
-test(
-  why === undefined ? 'a detached mount acts with the key of OFFSHORE_KEY or OFFSHORE_KEY_FILE' : `SKIPPED: ${why}`,
-  async () => {
-    if (why !== undefined) return void process.stderr.write(`the detached mount is skipped: ${why}\n`);
-    await cluster.must(['user', 'add', 'alice']);
-    const key = (await (await Person.add(cluster, 'bob')).must(['key', 'add'])).stdout;
-    const [mnt, file] = [cluster.path('mnt'), cluster.path('bob.key')];
-    mkdirSync(mnt);
-    writeFileSync(file, key, { mode: 0o600 });
-    for (const env of [{ OFFSHORE_KEY: key }, { OFFSHORE_KEY_FILE: 'bob.key' }]) {
-      await cluster.must(['mount', '--detach', mnt], { env: { ...env, XDG_STATE_HOME: cluster.path('state') } });
-      try {
-        assert.equal(readdirSync(`${mnt}/home/bob`), []);
-        assert.throws(() => readdirSync(`${mnt}/home/alice`), /EACCES/);
-      } finally {
-        await cluster.must(['umount', '--lazy', mnt]);
-      }
+test('a detached mount acts with the key of OFFSHORE_KEY or OFFSHORE_KEY_FILE', async () => {
+  skipIf(missingForMount());
+  await cluster.must(['user', 'add', 'alice']);
+  const key = (await (await Person.add(cluster, 'bob')).must(['key', 'add'])).stdout;
+  const [mnt, file] = [cluster.path('mnt'), cluster.path('bob.key')];
+  mkdirSync(mnt);
+  writeFileSync(file, key, { mode: 0o600 });
+  for (const env of [{ OFFSHORE_KEY: key }, { OFFSHORE_KEY_FILE: 'bob.key' }]) {
+    await cluster.must(['mount', '--detach', mnt], { env: { ...env, XDG_STATE_HOME: cluster.path('state') } });
+    try {
+      assert.equal(readdirSync(`${mnt}/home/bob`), []);
+      assert.throws(() => readdirSync(`${mnt}/home/alice`), /EACCES/);
+    } finally {
+      await cluster.must(['umount', '--lazy', mnt]);
     }
-  },
-);
+  }
+});
 
 test('nodes replace certificates without key identifiers, and a tracker keeps its endorsements', async () => {
   await cluster.must(['secret', 'rotate']);
@@ -224,28 +221,24 @@ test('scripts/start reports a wrong option before it starts anything', async () 
   assert.not.ok(existsSync(disks));
 });
 
-const hasIpv6 = await isPortFree(0, '::1');
-test(
-  hasIpv6 ? 'a local cluster runs at ::1, and reports flags that its verb ignores' : 'SKIPPED: this machine has no ::1',
-  async () => {
-    if (!hasIpv6) return void process.stderr.write('the cluster at ::1 is skipped: this machine has no such address\n');
-    const [port, dir] = [await freeBasePort(), ['--dir', cluster.path('six')]];
-    const env = { OFFSHORE_TRACKER: `http://[::1]:${port + 1}` };
-    const shape = ['--trackers=1', '--seeders=1', '--gateways=1', '--capacity=256M', `--base-port=${port}`];
-    try {
-      assert.is(
-        (await cluster.must(['cluster', 'up', '--detach', '--address', '::1', ...shape, ...dir])).stdout,
-        `OFFSHORE_TRACKER=${env.OFFSHORE_TRACKER}\n`,
-      );
-      const text = 'y'.repeat(100_000);
-      await cluster.must(['put', '-', '/a'], { stdin: text, env });
-      const link = (await cluster.must(['share', '/a'], { env })).stdout.trim();
-      assert.is(await (await fetch(link)).text(), text);
-    } finally {
-      const { stderr } = await cluster.run(['cluster', 'down', '--seeders=2', ...dir]);
-      assert.match(stderr, '--seeders is ignored: it applies only to "cluster up"');
-    }
-  },
-);
+test('a local cluster runs at ::1, and reports flags that its verb ignores', async () => {
+  if (!(await isPortFree(0, '::1'))) skip('kernel feature', 'there is no IPv6 loopback address');
+  const [port, dir] = [await freeBasePort(), ['--dir', cluster.path('six')]];
+  const env = { OFFSHORE_TRACKER: `http://[::1]:${port + 1}` };
+  const shape = ['--trackers=1', '--seeders=1', '--gateways=1', '--capacity=256M', `--base-port=${port}`];
+  try {
+    assert.is(
+      (await cluster.must(['cluster', 'up', '--detach', '--address', '::1', ...shape, ...dir])).stdout,
+      `OFFSHORE_TRACKER=${env.OFFSHORE_TRACKER}\n`,
+    );
+    const text = 'y'.repeat(100_000);
+    await cluster.must(['put', '-', '/a'], { stdin: text, env });
+    const link = (await cluster.must(['share', '/a'], { env })).stdout.trim();
+    assert.is(await (await fetch(link)).text(), text);
+  } finally {
+    const { stderr } = await cluster.run(['cluster', 'down', '--seeders=2', ...dir]);
+    assert.match(stderr, '--seeders is ignored: it applies only to "cluster up"');
+  }
+});
 
 test.run();

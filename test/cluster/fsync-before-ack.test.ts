@@ -1,13 +1,14 @@
 // `strace -f` over a real put: every acknowledgement, of seeders and of trackers, leaves after the fsync that covers it. Says loudly
 // when it cannot look (no strace, or ptrace is refused).
 
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { constants, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { randomBytes, createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { acceptance, answerTo, durableWrite, framesAsHttp, mustFollow, statusOf, type Durable } from '../support/ack-order.ts';
+import { requireProgram, skip } from '../support/skip.ts';
 import { parseTrace, type TracedCall } from '../support/strace.ts';
 import { untilWhole } from './cluster-status.ts';
 import { pause, withCluster, type LiveCluster } from './live-cluster.ts';
@@ -46,10 +47,6 @@ class Tracer {
   }
 }
 
-function canTrace(): boolean {
-  return spawnSync('strace', ['-V'], { stdio: 'ignore' }).error === undefined;
-}
-
 /** From when the write ended to when the sync had ended to when the acknowledgement began. */
 function seen(what: string, { write, sync }: Durable, acknowledgement: TracedCall): void {
   mustFollow(acknowledgement, { write, sync });
@@ -70,10 +67,7 @@ function indexOf(receipt: string): number {
 }
 
 test('every acknowledgement of a put leaves after the sync that covers it', async () => {
-  if (!canTrace()) {
-    process.stderr.write('SKIPPED, LOUDLY: there is no strace here, so the order of syncs and acknowledgements was not looked at\n');
-    return;
-  }
+  requireProgram('strace');
   // Between the trackers of a closed cluster the trace would show only TLS.
   await withCluster({ access: 'open' }, async (cluster) => {
     await writeFile(cluster.path('warm'), randomBytes(100_000));
@@ -90,10 +84,7 @@ test('every acknowledgement of a put leaves after the sync that covers it', asyn
     const receipts: string[] = [];
     try {
       const attached = await Promise.all([...tracers.values()].map((tracer) => tracer.attached()));
-      if (!attached.every((each) => each)) {
-        process.stderr.write('SKIPPED, LOUDLY: ptrace is refused here, so the order of syncs and acknowledgements was not looked at\n');
-        return;
-      }
+      if (!attached.every((each) => each)) skip('privilege', 'ptrace is not permitted');
       receipts.push(await put(cluster, 'chunked'));
       receipts.push(await put(cluster, 'inline'));
       await put(cluster, 'small');

@@ -6,11 +6,13 @@ import { truncate } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { requireProgram } from '../support/skip.ts';
 import { hashFile, withCluster, writeRandomFile } from './live-cluster.ts';
 
 const runFile = promisify(execFile);
 
 async function curl(...args: readonly string[]): Promise<string> {
+  requireProgram('curl');
   return (await runFile('curl', ['--silent', '--show-error', ...args])).stdout;
 }
 

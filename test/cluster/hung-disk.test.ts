@@ -3,6 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { FreezableDisk } from '../support/freezable-disk.ts';
+import { requireProgram, skip } from '../support/skip.ts';
 import { until } from './cluster-status.ts';
 import { LiveCluster } from './live-cluster.ts';
 
@@ -18,6 +19,7 @@ async function trackers(cluster: LiveCluster): Promise<ReadonlyMap<string, Track
 }
 
 test('a leader whose disk hangs is replaced within seconds, shows as hung, and comes back when the disk does', async () => {
+  if (process.getuid?.() === 0) requireProgram('mkfs.ext4');
   const disks: FreezableDisk[] = [];
   const cluster = await LiveCluster.up({ seeders: 1, prepare: async (dir) => {
     const disk = FreezableDisk.mount(`${dir}/tracker-1`);
@@ -25,10 +27,7 @@ test('a leader whose disk hangs is replaced within seconds, shows as hung, and c
   } });
   const [disk] = disks;
   try {
-    if (disk === undefined) {
-      process.stderr.write('SKIPPED, LOUDLY: no right to mount a file system here, so a hung disk was not tested with real processes\n');
-      return;
-    }
+    if (disk === undefined) skip('privilege', 'mounting a loop device is not permitted');
     await cluster.must(['tracker', 'transfer', 'tracker-1']);
     assert.is((await trackers(cluster)).get('tracker-1')?.role, 'leader');
 

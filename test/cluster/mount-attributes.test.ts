@@ -4,9 +4,9 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { diskAttributes } from '../support/disk-attributes.ts';
-import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
+import { skipGroupIf } from '../support/skip.ts';
 
-const why = whyNoMount();
 let mounted: MountedCluster;
 
 /** Directories in directories, and what came from elsewhere: copies are made here, what is moved keeps its group. */
@@ -17,7 +17,7 @@ cp -r own team/copied; mv own team/moved; ln team/a/b/f team/name; mkdir -m 700 
 chgrp 3000 team/a; mkdir team/a/other; chmod g-s team/a; mkdir team/a/plain
 find team | sort | xargs stat -c '%n %a %u:%g'; rm -r team`;
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
   });
@@ -58,9 +58,6 @@ if (why === undefined) {
       await bash('rm f', mnt);
     });
   });
-} else {
-  test(`SKIPPED: ${why}`, () =>
-    void process.stderr.write(`test/cluster/mount-attributes.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

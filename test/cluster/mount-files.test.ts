@@ -5,13 +5,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { KiB, limits } from '../../src/base/limits.ts';
 import { playSeed } from '../mount-files/play-seed.ts';
-import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
 import { processClient } from '../support/process-client.ts';
+import { skipGroupIf } from '../support/skip.ts';
 
-const why = whyNoMount();
 let mounted: MountedCluster;
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
   });
@@ -84,8 +84,6 @@ truncate -s 4E disk; truncate -s 4398046511105 disk; stat -c %s disk; rm disk ro
       assert.match(stdout, /"type":"unchanged"/);
     }
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount-files.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

@@ -5,16 +5,16 @@ import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
-import { bash, MountedCluster, type Serving, whyNoMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, type Serving, missingForMount } from '../support/mounted-cluster.ts';
+import { skipGroupIf } from '../support/skip.ts';
 import { pause } from './live-cluster.ts';
 
-const why = whyNoMount();
 let mounted: MountedCluster;
 
 /** Everything that a program may compare later. */
 const facts = "find . -mindepth 1 -printf '%p %i %s %m %U:%G %T@ %C@ %n\\n' | sort";
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
   });
@@ -224,8 +224,6 @@ if (why === undefined) {
       assert.is((await bash(facts, `${mnt}/facts`)).stdout, before);
     });
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount-leases.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

@@ -3,9 +3,8 @@
 import { mkdir } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bash, MountedCluster, type Serving, whyNoMount } from '../support/mounted-cluster.ts';
-
-const why = whyNoMount();
+import { bash, MountedCluster, type Serving, missingForMount } from '../support/mounted-cluster.ts';
+import { requireProgram, skipGroupIf } from '../support/skip.ts';
 
 /** Adds to a number in a file, under a lock of fcntl(2) each time. The file stays open. */
 const count = `
@@ -51,7 +50,7 @@ print "record lock beside flock ", lock($f, F_SETLK, F_WRLCK, 0, 0), "\\n";
 '
 rm f g`;
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   let mounted: MountedCluster;
   let other: string;
   let servings: readonly Serving[];
@@ -113,12 +112,7 @@ if (why === undefined) {
   });
 
   test('SQLite at two mounts loses no row', async () => {
-    if ((await bash('command -v sqlite3', '/')).stdout === '') {
-      process.stderr.write(
-        '\n!!! NOT TESTED: databases at two mounts. Here is no sqlite3: apt-get install sqlite3. !!!\n',
-      );
-      return;
-    }
+    requireProgram('sqlite3');
     await bash('sqlite3 db "create table t (n)"', other);
     const insert =
       'for n in 1 2 3 4 5 6 7 8; do sqlite3 -cmd ".timeout 60000" db "insert into t values ($n)" 2>&1; done';
@@ -136,8 +130,6 @@ if (why === undefined) {
     assert.is(stdout, 'mine\n', stderr);
     assert.ok(Date.now() - killedMs > 15_000, 'not before');
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount-locks.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

@@ -5,10 +5,10 @@ import { stat, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { randomSteps } from '../posix/random-steps.ts';
-import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
+import { skipGroupIf } from '../support/skip.ts';
 import { pause } from './live-cluster.ts';
 
-const why = whyNoMount();
 let mounted: MountedCluster;
 
 /** As user 1000 of group 1000, who is in the groups named too. */
@@ -74,7 +74,7 @@ moves("read", "f", sub { open(F, "<f"); <F>; close F });
 '
 rm -r d f`;
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
     // Programs of other users go through here.
@@ -183,8 +183,6 @@ if (why === undefined) {
       assert.is(early, 'waits');
     });
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount-names.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

@@ -6,10 +6,10 @@ import * as assert from 'uvu/assert';
 import { limits, MiB } from '../../src/base/limits.ts';
 import { seededRng } from '../../src/base/rng.ts';
 import { patternBytes } from '../support/fake-client.ts';
-import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
+import { skipGroupIf } from '../support/skip.ts';
 import { pause } from './live-cluster.ts';
 
-const why = whyNoMount();
 const bytes = patternBytes(32 * MiB + 1000);
 let mounted: MountedCluster;
 
@@ -37,7 +37,7 @@ async function readHereAndThere(path: string, reads: number): Promise<void> {
   await file.close();
 }
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
     await writeFile(mounted.cluster.path('image'), bytes);
@@ -111,8 +111,6 @@ if (why === undefined) {
     assert.match(await refused(`${mnt}/below`), /the cluster will be mounted over it/);
     assert.equal(await readdir(mnt), []);
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount-reads.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

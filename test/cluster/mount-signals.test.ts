@@ -2,9 +2,9 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
+import { MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
+import { skipGroupIf } from '../support/skip.ts';
 
-const why = whyNoMount();
 let mounted: MountedCluster;
 
 /** With SA_RESTART, as git and PostgreSQL set their timers. 38: setitimer(2). */
@@ -38,7 +38,7 @@ syscall(26, $at, 8192, 4);
 '
 stat -c %s m; head -c 7 m; echo x >> m; stat -c %s m; rm m`;
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
   });
@@ -55,8 +55,6 @@ if (why === undefined) {
       assert.is(await mounted.sameAsLocal(mapped), '8192\nhelloAA8194\n');
     });
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount-signals.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

@@ -5,7 +5,8 @@ import { mkdir, open, readFile, stat, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { machineTime } from '../support/machine-time.ts';
-import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
+import { bash, MountedCluster, missingForMount } from '../support/mounted-cluster.ts';
+import { skipGroupIf } from '../support/skip.ts';
 import { type LiveCluster, pause } from './live-cluster.ts';
 
 /** What programs do with files, told by what they print. It runs here and there, and must say the same. */
@@ -25,11 +26,10 @@ rmdir a 2>&1 | grep -o 'not empty'; cat nothing 2>&1 | grep -o 'No such file'; m
 rm -r a out; ls -A
 `;
 
-const why = whyNoMount();
 let mounted: MountedCluster;
 let cluster: LiveCluster;
 
-if (why === undefined) {
+skipGroupIf(missingForMount(), () => {
   test.before(async () => {
     mounted = await MountedCluster.up();
     ({ cluster } = mounted);
@@ -159,8 +159,6 @@ if (why === undefined) {
       assert.match((await bash(`ls ${mnt}/f; echo x > ${mnt}/g`, '/')).stderr, /Input\/output error[^]*Input\/output error/);
     });
   });
-} else {
-  test(`SKIPPED: ${why}`, () => void process.stderr.write(`test/cluster/mount.test.ts is skipped: ${why}\n`));
-}
+});
 
 test.run();

@@ -6,6 +6,7 @@ import { readdirSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { HandStarted } from '../support/hand-started.ts';
+import { requireProgram, skip } from '../support/skip.ts';
 import { until, untilWhole } from './cluster-status.ts';
 import { withCluster } from './live-cluster.ts';
 import { Machines, names, rolesOf } from './machines.ts';
@@ -35,7 +36,10 @@ test('a role that fails ends the process, which says why', async () => {
 });
 
 test('a disk error of the tracker ends the process, whatever its seeder could still do', async () => {
-  if (spawnSync('strace', ['-V']).status !== 0) return void process.stderr.write('SKIPPED: this test needs strace\n');
+  requireProgram('strace');
+  // An strace that attached is still running when `timeout` stops it, which exits with 124.
+  const probe = 'sleep 60 & timeout 1 strace -p $!; status=$?; kill -9 $!; wait; exit $status';
+  if (spawnSync('sh', ['-c', probe], { stdio: 'ignore' }).status !== 124) skip('privilege', 'ptrace is not permitted');
   await Machines.use(async (machines) => {
     const started = names.map((name) => machines.start(name, 'tracker,seeder'));
     await machines.untilSeeders();

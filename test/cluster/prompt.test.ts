@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PseudoTerminal } from '../support/pseudo-terminal.ts';
+import { missingProgram, skipGroupIf } from '../support/skip.ts';
 import { LiveCluster } from './live-cluster.ts';
 
 const executable = resolve('dist/offshore');
@@ -86,11 +87,9 @@ test('bash completes commands and paths of the cluster with the script of offsho
   assert.is(await terminal.ended, 0);
 }));
 
-/** A test that runs where this shell is installed, and says so where it is not. */
+/** A test that runs where this shell is installed, and is skipped elsewhere. */
 function testIn(shell: string, rule: string, body: () => Promise<void>): void {
-  if (spawnSync(shell, ['--version']).status === 0) return void test(rule, body);
-  process.stderr.write(`\n!!! NOT TESTED: ${rule}. Here is no ${shell}: apt-get install ${shell}. !!!\n`);
-  test.skip(rule, body);
+  skipGroupIf(missingProgram(shell), () => test(rule, body));
 }
 
 testIn('zsh', 'zsh completes commands and paths, quoted as they are begun', () => onTerminal(['zsh', '-f', '-i'], async (terminal) => {

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { skip } from '../support/skip.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 import { LiveCluster } from './live-cluster.ts';
 
@@ -12,14 +13,14 @@ export interface SmallDisks {
   readonly seeders?: readonly string[];
 }
 
-/** Says loudly when nothing may be mounted here, and then runs nothing. */
+/** Skips the test if a tmpfs cannot be mounted. */
 export async function withSmallDisks(disks: SmallDisks, use: (cluster: LiveCluster) => Promise<void>): Promise<void> {
   const { mebibytes, seeders = ['seeder-1', 'seeder-2', 'seeder-3'] } = disks;
   const mounted: string[] = [];
   const cluster = await LiveCluster.up({ trackers: 1, prepare: async (dir) => void mounted.push(...mount(dir, { mebibytes, seeders })) });
   await unlessTold(async () => {
     if (mounted.length === seeders.length) await use(cluster);
-    else process.stderr.write('SKIPPED, LOUDLY: no right to mount a tmpfs here, so small disks were not tried\n');
+    else skip('privilege', 'mounting a tmpfs is not permitted');
   }, async () => {
     await cluster.cluster('kill', ...seeders);
     for (const path of mounted) execFileSync('umount', ['-l', path]);

@@ -5,9 +5,10 @@ import { type Browser, type BrowserContextOptions, chromium, type Locator, type 
 import * as assert from 'uvu/assert';
 import type { Person } from '../access/people.ts';
 import { pathOfProgram } from '../support/installed.ts';
+import { missingProgram } from '../support/skip.ts';
 
 const executablePath = pathOfProgram('chromium');
-export const whyNoBrowser = executablePath === undefined ? 'there is no Chromium: apt-get install chromium' : undefined;
+export const missingBrowser = missingProgram('chromium');
 export const phone = { viewport: { width: 320, height: 640 }, hasTouch: true, isMobile: true };
 /** A name that leads to this machine, but that browsers do not trust as they trust localhost. */
 export const houseHost = 'nas.test';

@@ -10,7 +10,8 @@ import { limits } from '../../src/base/limits.ts';
 import { Person } from '../access/people.ts';
 import { LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
-import { launch, Window, whyNoBrowser } from './browser.ts';
+import { skipGroupIf } from '../support/skip.ts';
+import { launch, Window, missingBrowser } from './browser.ts';
 import { save } from './sample.ts';
 
 let cluster: LiveCluster;
@@ -252,9 +253,6 @@ function pages(): void {
   });
 }
 
-if (whyNoBrowser === undefined) pages();
-else
-  test(`SKIPPED: ${whyNoBrowser}`, () =>
-    void process.stderr.write(`SKIPPED, LOUDLY: the messages of the console: ${whyNoBrowser}\n`));
+skipGroupIf(missingBrowser, pages);
 
 test.run();

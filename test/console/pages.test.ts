@@ -5,7 +5,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Person, rootOf } from '../access/people.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { launch, phone, Window, whyNoBrowser } from './browser.ts';
+import { skipGroupIf } from '../support/skip.ts';
+import { launch, phone, Window, missingBrowser } from './browser.ts';
 import { fillSample, hostileName, save } from './sample.ts';
 import { show, strangersViews, views } from './views.ts';
 
@@ -243,9 +244,6 @@ function pages(): void {
   });
 }
 
-if (whyNoBrowser === undefined) pages();
-else
-  test(`SKIPPED: ${whyNoBrowser}`, () =>
-    void process.stderr.write(`SKIPPED, LOUDLY: the pages of the console: ${whyNoBrowser}\n`));
+skipGroupIf(missingBrowser, pages);
 
 test.run();

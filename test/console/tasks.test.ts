@@ -7,7 +7,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Person } from '../access/people.ts';
 import { LiveCluster, scaledBytes, writeRandomFile } from '../cluster/live-cluster.ts';
-import { houseHost, launch, phone, Window, whyNoBrowser } from './browser.ts';
+import { skipGroupIf } from '../support/skip.ts';
+import { houseHost, launch, phone, Window, missingBrowser } from './browser.ts';
 import { paintPhotos, save } from './sample.ts';
 
 let cluster: LiveCluster;
@@ -172,9 +173,6 @@ function tasks(): void {
   });
 }
 
-if (whyNoBrowser === undefined) tasks();
-else
-  test(`SKIPPED: ${whyNoBrowser}`, () =>
-    void process.stderr.write(`SKIPPED, LOUDLY: the tasks of the console: ${whyNoBrowser}\n`));
+skipGroupIf(missingBrowser, tasks);
 
 test.run();

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Person } from '../access/people.ts';
 import { LiveCluster, pause } from '../cluster/live-cluster.ts';
-import { pathOfProgram } from '../support/installed.ts';
+import { requireProgram } from '../support/skip.ts';
 import { DavUser, type Headers } from './dav-user.ts';
 
 let cluster: LiveCluster;
@@ -35,8 +35,7 @@ test.before(async () => {
 test.after(() => cluster?.down());
 
 test('litmus passes all 104 tests without a warning', async () => {
-  if (pathOfProgram('litmus') === undefined)
-    return void process.stderr.write('SKIPPED, LOUDLY: there is no litmus: apt-get install litmus\n');
+  requireProgram('litmus');
   const args = ['-k', `${ann.url}${home}/`, ann.key?.id ?? '', ann.key?.secret ?? ''];
   const { stdout } = await promisify(execFile)('litmus', args, { cwd: cluster.path('.') }).catch(
     (error: { stdout: string }) => error,

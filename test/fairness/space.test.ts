@@ -19,8 +19,9 @@ import { LiveCluster } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { addS3Key, S3User } from '../s3/s3-user.ts';
 import { readAll } from '../support/fake-client.ts';
-import { whyNoMount } from '../support/mounted-cluster.ts';
+import { missingForMount } from '../support/mounted-cluster.ts';
 import { type ProcessClient, processClient } from '../support/process-client.ts';
+import { skipIf } from '../support/skip.ts';
 
 const { signal } = new AbortController();
 const clients: ProcessClient[] = [];
@@ -131,7 +132,7 @@ test('a user stores a file of 70 % of the free space with the shell', () =>
 
 test('a user stores a file of 70 % of the free space through a mount', () =>
   storesLargeFile('/home/anna/film', async (bytes) => {
-    if (whyNoMount() === undefined) {
+    if (missingForMount() === undefined) {
       await mkdir(cluster.path('mnt'));
       await anna.must(['mount', '--detach', cluster.path('mnt')]);
       try {
@@ -140,11 +141,11 @@ test('a user stores a file of 70 % of the free space through a mount', () =>
         await cluster.must(['umount', cluster.path('mnt')]);
       }
     }
-    process.stderr.write(`WITHOUT THE KERNEL (${whyNoMount()}): the file is written as a mount writes it\n`);
+    // Without the kernel, a draft is written as a mount would write it. That can fail the test, but not pass it.
     const draft = await draftOf(clientOf(anna), '/home/anna/film');
     for (const part of slices(bytes, MiB)) await draft.write('end', part);
     await draft.publish('/home/anna/film', { signal });
-  }));
+  }).then(() => skipIf(missingForMount())));
 
 async function draftOf(files: RemoteFiles, path: string): ReturnType<RemoteFiles['draft']> {
   await files.upload(inMemory(new Uint8Array(0)), path, { signal });

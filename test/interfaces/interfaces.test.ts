@@ -1,9 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { whyNoMount } from '../support/mounted-cluster.ts';
+import { missingForMount } from '../support/mounted-cluster.ts';
+import { skipIf } from '../support/skip.ts';
 import { play } from './play.ts';
 
-if (whyNoMount() !== undefined) process.stdout.write(`SKIPPED: the steps on mounts: ${whyNoMount()}\n`);
+// Without a mount the next test still covers the other interfaces, so the part that it leaves out counts as a skip.
+const missing = missingForMount();
+if (missing !== undefined) test('mounts agree with the model', () => skipIf(missing));
 
 test('every interface agrees with the model on who can read what, and locked versions stay reachable', async () => {
   const { differences, done, refusedSteps, reads } = await play({

@@ -4,15 +4,13 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { skip } from '../support/skip.ts';
 import { recordedHistories } from './recorded.ts';
 
 const folder = resolve(process.env['OFFSHORE_HISTORIES'] ?? '../shared/conformance/porcupine');
 
 test('histories recorded from real systems get the verdicts they are known to deserve', () => {
-  if (!existsSync(folder)) {
-    process.stderr.write(`SKIPPED, LOUDLY: no recorded histories in ${folder}; say where they are with OFFSHORE_HISTORIES=DIR\n`);
-    return;
-  }
+  if (!existsSync(folder)) skip('outside data', `${folder} does not exist; set OFFSHORE_HISTORIES=DIR`);
   const histories = recordedHistories(folder);
   assert.ok(histories.length > 0);
   for (const { path, expected, judge } of histories) assert.is(judge().kind, expected, path);

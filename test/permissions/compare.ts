@@ -8,6 +8,7 @@ import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { Person } from '../access/people.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { type ProcessClient, processClient } from '../support/process-client.ts';
+import type { Missing } from '../support/skip.ts';
 import { type Account, drawStep, type Step } from './steps.ts';
 
 const { signal } = new AbortController();
@@ -22,11 +23,11 @@ export interface Compared {
 
 type Actor = Account & { readonly client: ProcessClient };
 
-export function whyNotHere(): string | undefined {
-  if (process.getuid?.() !== 0) return 'acting as other users needs root';
+export function missingForComparison(): Missing | undefined {
+  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'acting as other users needs root' };
   return fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8') === '1\n'
     ? undefined
-    : 'fs.protected_hardlinks is off';
+    : { kind: 'kernel feature', reason: 'fs.protected_hardlinks is off' };
 }
 
 export function comparePermissions(options: { readonly steps: number; readonly seed: number }): Promise<Compared> {

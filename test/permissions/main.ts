@@ -1,14 +1,14 @@
 // `npm run permissions`: random steps of three users on a local disk and in a closed cluster. Exit 0: both allow and refuse the same.
 
 import { toldOptions, whole, wrongUse } from '../support/told-options.ts';
-import { comparePermissions, whyNotHere } from './compare.ts';
+import { comparePermissions, missingForComparison } from './compare.ts';
 
 const name = 'permissions';
 const options = toldOptions(
   { name, about: 'Compares who may do what with a directory of a local disk. Needs root.' },
   { steps: whole(10_000, 'random steps'), seed: whole(1, 'the seed') },
 );
-const why = whyNotHere();
+const why = missingForComparison()?.reason;
 if (why !== undefined) wrongUse(name, why);
 const { done, denied, differences } = await comparePermissions(options);
 for (const difference of differences) process.stdout.write(`${difference}\n\n`);

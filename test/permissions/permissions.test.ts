@@ -1,12 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { comparePermissions, whyNotHere } from './compare.ts';
+import { skipIf } from '../support/skip.ts';
+import { comparePermissions, missingForComparison } from './compare.ts';
 import { mayChange } from '../../src/model/permission.ts';
 
-const why = whyNotHere();
-if (why !== undefined) process.stdout.write(`SKIPPED: ${why}\n`);
-
-(why === undefined ? test : test.skip)('the trackers allow and refuse what a local disk does', async () => {
+test('the trackers allow and refuse what a local disk does', async () => {
+  skipIf(missingForComparison());
   const { done, denied, differences } = await comparePermissions({ steps: 1000, seed: 1 });
   assert.is(differences.join('\n\n'), '');
   assert.ok(done > 200 && denied > 100, `${done} done, ${denied} denied`);

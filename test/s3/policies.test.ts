@@ -6,8 +6,9 @@ import { Person } from '../access/people.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { MountClient } from '../interfaces/clients/mount.ts';
-import { whyNoMount } from '../support/mounted-cluster.ts';
+import { missingForMount } from '../support/mounted-cluster.ts';
 import { savedForms } from '../support/saved-forms.ts';
+import { skipIf } from '../support/skip.ts';
 import { addS3Key, S3User, textsIn } from './s3-user.ts';
 
 let cluster: LiveCluster;
@@ -307,24 +308,20 @@ test('a Deny covers the past of its keys, also after a file or folder has been m
     assert.match((await bobsShell.run([...line.split(' '), '--at', 'then'])).stderr, 'Permission denied', line);
 });
 
-const noMount = whyNoMount();
-test(
-  noMount === undefined ? 'a mount stores a new file that its user may not read' : `SKIPPED: ${noMount}`,
-  async () => {
-    if (noMount !== undefined) return;
-    await makeBucket('inbox', []);
-    await cluster.must(['chgrp', 'staff', '/s3/inbox']);
-    await setPolicy('inbox', statement('Deny', 'bob', 's3:GetObject', 'inbox/*'));
-    const mount = await MountClient.mount(cluster, 'bob', bobsShell.env);
-    try {
-      await mount.write('/s3/inbox/report', { content: 'from bob', mode: 0o644, mtimeMs: undefined });
-      assert.is(await mount.read('/s3/inbox/report').catch((error: Error) => error.message), 'EACCES');
-    } finally {
-      await mount.close();
-    }
-    assert.is((await cluster.must(['cat', '/s3/inbox/report'])).stdout, 'from bob');
-  },
-);
+test('a mount stores a new file that its user may not read', async () => {
+  skipIf(missingForMount());
+  await makeBucket('inbox', []);
+  await cluster.must(['chgrp', 'staff', '/s3/inbox']);
+  await setPolicy('inbox', statement('Deny', 'bob', 's3:GetObject', 'inbox/*'));
+  const mount = await MountClient.mount(cluster, 'bob', bobsShell.env);
+  try {
+    await mount.write('/s3/inbox/report', { content: 'from bob', mode: 0o644, mtimeMs: undefined });
+    assert.is(await mount.read('/s3/inbox/report').catch((error: Error) => error.message), 'EACCES');
+  } finally {
+    await mount.close();
+  }
+  assert.is((await cluster.must(['cat', '/s3/inbox/report'])).stdout, 'from bob');
+});
 
 test('a key follows its folder at once when it is renamed, and does not reach the folder that takes its name', async () => {
   await makeBucket('scoped', ['mine/k', 'theirs/k']);

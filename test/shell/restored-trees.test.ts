@@ -10,15 +10,13 @@ import { seededRng } from '../../src/base/rng.ts';
 import { runs } from '../support/properties.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 import { diskAttributes } from '../support/disk-attributes.ts';
+import { requireProgram } from '../support/skip.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
 import { differences, growWildTree } from '../support/wild-tree.ts';
 import { type RunResult, run } from './shell-run.ts';
 
 const isRoot = process.geteuid?.() === 0;
-const lacking = spawnSync('rsync', ['--version']).status === 0 ? undefined : 'rsync';
-if (lacking !== undefined)
-  process.stderr.write(`SKIPPED, LOUDLY: trees are not compared with those of ${lacking}, which is not installed\n`);
 
 const { signal } = new AbortController();
 
@@ -51,7 +49,7 @@ async function must(done: Promise<RunResult>): Promise<RunResult> {
 }
 
 test('a tree that is fetched again is the one that was stored: owners, set-id bits, times, links, attributes', async () => {
-  if (lacking !== undefined) return;
+  requireProgram('rsync');
   await desk(async (folder, offshore) => {
     const top = `${folder}/X`;
     await mkdir(`${top}/deep/er`, { recursive: true });
@@ -92,7 +90,7 @@ test('a tree that is fetched again is the one that was stored: owners, set-id bi
 });
 
 test('sync --delete makes the tree that rsync makes, here and in the cluster, and changes nothing outside of it', async () => {
-  if (lacking !== undefined) return;
+  requireProgram('rsync');
   for (let seed = 1; seed <= runs(3).numRuns; seed += 1) {
     await quickDesk(async (folder, offshore) => {
       const rng = seededRng(seed);

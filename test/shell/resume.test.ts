@@ -14,6 +14,7 @@ import { UploadJournal } from '../../src/shell/transfer/upload-journal.ts';
 import { patternBytes } from '../support/fake-client.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
+import { skip } from '../support/skip.ts';
 import { TerminalScreen } from '../support/terminal-screen.ts';
 import { run, type RunOptions } from './shell-run.ts';
 
@@ -88,7 +89,7 @@ test('nobody takes the partial file of a living process, or of another machine',
 
 test('the partial file of another user is left alone, whoever asks', () => world(async (options) => {
   // Only root can give files away.
-  if (process.geteuid?.() !== 0) return void console.log('skipped: needs root');
+  if (process.geteuid?.() !== 0) skip('privilege', 'changing the owner of a file needs root');
   const theirs = `.out.offshore-${crc32c(encodeUtf8(hostname())).toString(36)}-${(4_194_305).toString(36)}-abcdef.partial`;
   await writeFile(`${options.cwd}/${theirs}`, bytes);
   await chown(`${options.cwd}/${theirs}`, 65534, 65534);

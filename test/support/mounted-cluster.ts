@@ -5,15 +5,20 @@ import { accessSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import * as assert from 'uvu/assert';
 import { type ClusterOptions, LiveCluster, type Ran, type RunOptions } from '../cluster/live-cluster.ts';
+import type { Missing } from './skip.ts';
 
 /** Why nothing can be mounted here; undefined when it can. */
 export function whyNoMount(): string | undefined {
-  if (process.getuid?.() !== 0) return 'mounting needs root';
+  return missingForMount()?.reason;
+}
+
+export function missingForMount(): Missing | undefined {
+  if (process.getuid?.() !== 0) return { kind: 'privilege', reason: 'mounting needs root' };
   try {
     accessSync('/dev/fuse');
     return undefined;
   } catch {
-    return 'there is no /dev/fuse';
+    return { kind: 'kernel feature', reason: 'there is no /dev/fuse' };
   }
 }
 

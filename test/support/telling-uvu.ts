@@ -1,7 +1,15 @@
 // What tests get for 'uvu' (scripts/telling-tests.mjs). uvu takes the `details` of any error for text; an OffshoreError has details of its
 // own, and uvu then ended the suite without a word about what failed. Here such an error arrives as a plain one.
+// It also reports skipped tests (skip.ts), which uvu takes for passed: scripts/test.mjs corrects the count.
 
 import * as uvu from 'uvu';
+import { missingForGroup, Skipped, skipIf } from './skip.ts';
+
+const skips: string[] = [];
+// Printed last, because the runner keeps only the end of the output.
+process.once('exit', () => {
+  if (skips.length > 0) process.stdout.write(`\n${skips.join('\n')}\n`);
+});
 
 export const test = telling(uvu.test);
 
@@ -10,14 +18,27 @@ export function suite<T>(title?: string, context?: T): uvu.Test<T> {
 }
 
 function telling<T>(tests: uvu.Test<T>): uvu.Test<T> {
-  const add = (name: string, handler: uvu.Callback<T>): void => tests(name, async (context) => {
-    try {
-      await handler(context);
-    } catch (error) {
-      throw isTold(error) ? error : plain(error);
-    }
-  });
-  return Object.assign(add, { only: tests.only, skip: tests.skip, before: tests.before, after: tests.after, run: tests.run });
+  const add = (name: string, handler: uvu.Callback<T>): void => {
+    const missing = missingForGroup();
+    tests(name, async (context) => {
+      try {
+        skipIf(missing);
+        await handler(context);
+      } catch (error) {
+        if (!(error instanceof Skipped)) throw isTold(error) ? error : plain(error);
+        skips.push(`SKIP ${JSON.stringify({ ...error.missing, name })}`);
+      }
+    });
+  };
+  return Object.assign(add, { only: tests.only, skip: tests.skip, before: unlessSkipped(tests.before), after: unlessSkipped(tests.after), run: tests.run });
+}
+
+/** Drops the hooks of a skipped group. */
+function unlessSkipped<T>(hook: uvu.Test<T>['before']): uvu.Test<T>['before'] {
+  const guarded = (add: (handler: uvu.Callback<T>) => void) => (handler: uvu.Callback<T>): void => {
+    if (missingForGroup() === undefined) add(handler);
+  };
+  return Object.assign(guarded(hook), { each: guarded(hook.each) });
 }
 
 /** Assertions of uvu say what differs, and are shown so. */

@@ -29,7 +29,7 @@ export async function inOwnNetwork(prove: (folder: string) => Promise<void>, pre
 async function enter(prepare: () => boolean): Promise<number> {
   const why = whyNoMount();
   if (why !== undefined) {
-    process.stdout.write(`SKIPPED: ${why}\n`);
+    process.stdout.write(`SKIPPED: ${why}\n0 passed, 0 failed, 1 skipped\n`);
     return 0;
   }
   if (!prepare()) return 1;

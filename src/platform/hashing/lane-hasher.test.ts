@@ -7,12 +7,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../base/limits.ts';
 import { hashInline, hashPool } from '../hash-pool.ts';
+import { type Missing, skipGroupIf } from '../../../test/support/skip.ts';
 import { laneHasher } from './lane-hasher.ts';
 import { Sha256Lanes } from './sha256-lanes.ts';
 
-const hasLanes =
-  process.platform === 'linux' && process.arch === 'x64' && !process.config.variables.node_shared_openssl;
-const testLanes = hasLanes ? test : test.skip;
+const missing: Missing | undefined =
+  process.platform === 'linux' && process.arch === 'x64' && !process.config.variables.node_shared_openssl
+    ? undefined
+    : { kind: 'processor feature', reason: 'hashing in lanes needs x64 Linux and the OpenSSL built into Node.js' };
+const testLanes = (name: string, body: () => Promise<void>) => skipGroupIf(missing, () => test(name, body));
 const open = () => new Sha256Lanes(createRequire(resolve('package.json'))('koffi'));
 const sha256 = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex');
 

@@ -1,9 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { symlink, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { diskAttributes } from '../../../test/support/disk-attributes.ts';
 import { ManualClock } from '../../../test/support/manual-clock.ts';
+import { requireProgram, skip } from '../../../test/support/skip.ts';
 import { withTempFolder } from '../../../test/support/temp-folder.ts';
 import { toBase64 } from '../../base/base64.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
@@ -23,8 +24,7 @@ test('extended attributes come back as they were set: empty ones, bytes that are
     ];
     for (const each of set) {
       const reason = await labels.write(path, each);
-      if (reason === 'This disk has no extended attributes')
-        return void process.stderr.write(`SKIPPED, LOUDLY: ${reason}\n`);
+      if (reason === 'This disk has no extended attributes') skip('kernel feature', reason);
       assert.is(reason, undefined);
     }
     const read = await labels.read([path, `${folder}/plain`, `${folder}/none`, `${folder}/link`]);
@@ -34,9 +34,8 @@ test('extended attributes come back as they were set: empty ones, bytes that are
     );
     assert.equal(read.slice(1), [[], [], []]);
     assert.match((await labels.write(`${folder}/link`, { name: 'user.x', value: '' })) ?? '', 'not permitted');
-    if (spawnSync('getfattr', ['--version']).status === 0) {
-      assert.match(execFileSync('getfattr', ['-d', path], { cwd: folder, encoding: 'utf8' }), 'user.bytes=0sAP8KIA==');
-    }
+    requireProgram('getfattr');
+    assert.match(execFileSync('getfattr', ['-d', path], { cwd: folder, encoding: 'utf8' }), 'user.bytes=0sAP8KIA==');
   }));
 
 test('a file with a name among its attributes that is not UTF-8 travels without them, and that is told', async () => {
