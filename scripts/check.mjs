@@ -2,10 +2,12 @@
 // tests (the executable among them).
 // Every step runs, whatever the others found. The last line is `N passed, N failed`, summed over steps and single tests,
 // followed by `, N skipped` if any were skipped.
+// With --install it also installs the programs that tests need (test-programs.mjs), and a skip for a missing program is a failure.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
 import { build } from '../build.mjs';
 import { changelog } from './changelog.mjs';
 import { checkDeps } from './check-deps.mjs';
@@ -15,11 +17,12 @@ import { httpApi } from './http-api.mjs';
 import { lint } from './lint.mjs';
 import { read, root } from './source-files.mjs';
 import { runTests } from './test.mjs';
-import { installTestPrograms } from './test-programs.mjs';
-import { countsLine, skipLines } from './test-report.mjs';
+import { installHint, installTestPrograms } from './test-programs.mjs';
+import { countsLine, failMissingPrograms, skipLines } from './test-report.mjs';
 import { checkTidy } from './tidy.mjs';
 
-const installing = installTestPrograms();
+const { install } = parseArgs({ options: { install: { type: 'boolean', default: false } } }).values;
+const installing = install ? installTestPrograms() : undefined;
 const steps = [
   { name: 'types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.json']) },
   { name: 'pure types', run: () => command(['node_modules/.bin/tsc', '-p', 'tsconfig.pure.json']) },
@@ -38,6 +41,14 @@ const steps = [
 
 /** What proves more than there is time for here. */
 const longer = 'more seeds: npm run sim -- --seeds 10000; every state of small groups: npm run explore; real processes: npm run chaos -- --minutes 30; whether tests bite: npm run planted-bugs';
+
+async function tests() {
+  const ran = await runTests();
+  if (!install) return ran;
+  const { result, lines } = failMissingPrograms(ran);
+  for (const line of lines) console.log(line);
+  return result;
+}
 
 function command(argv) {
   const { status, stdout, stderr } = spawnSync(join(root, argv[0]), argv.slice(1), { cwd: root, encoding: 'utf8' });
@@ -90,5 +101,5 @@ for (const { name, run } of steps) {
   total.failed += result.failed;
   total.skips.push(...(result.skips ?? []));
 }
-console.log([longer, ...skipLines(total.skips), countsLine(total)].join('\n'));
+console.log([longer, ...skipLines(total.skips), ...installHint(), countsLine(total)].join('\n'));
 process.exitCode = total.failed === 0 ? 0 : 1;

@@ -1,25 +1,54 @@
-// Installs Debian's packages that the tests of the console and of WebDAV need, where they are missing and this user may. Without them those tests
-// are skipped, loudly.
+// The Debian packages that tests need besides Node.js. A test whose program is missing is skipped.
+// Nothing is installed unless the user asks for it with `./scripts/test --install`.
 
 import { spawn, spawnSync } from 'node:child_process';
 
 /** Each program with its packages. */
-const programs = { chromium: ['chromium', 'fonts-dejavu-core'], litmus: ['litmus'] };
+const programs = {
+  chromium: ['chromium', 'fonts-dejavu-core'],
+  curl: ['curl'],
+  fish: ['fish'],
+  getfattr: ['attr'],
+  litmus: ['litmus'],
+  'mkfs.ext4': ['e2fsprogs'],
+  rsync: ['rsync'],
+  sqlite3: ['sqlite3'],
+  strace: ['strace'],
+  zsh: ['zsh'],
+};
 
-const isThere = (program) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
+/** An ordinary user's PATH lacks /sbin. */
+const isInstalled = (program) => spawnSync('sh', ['-c', `PATH="$PATH:/sbin"; command -v ${program}`]).status === 0;
 
-/** It works in the background, and resolves with what went wrong. */
-export async function installTestPrograms() {
-  const packages = Object.entries(programs)
-    .flatMap(([program, names]) => (isThere(program) ? [] : names))
+function missingPackages() {
+  return Object.entries(programs)
+    .flatMap(([program, packages]) => (isInstalled(program) ? [] : packages))
     .join(' ');
-  const asRoot = process.getuid() === 0 ? [] : ['sudo', '-n'];
-  if (packages === '' || !isThere('apt-get') || spawnSync('env', [...asRoot, 'true']).status !== 0) return undefined;
+}
+
+/** Lines that say what to install; none if every program is installed. */
+export function installHint() {
+  const packages = missingPackages();
+  if (packages === '') return [];
+  return [
+    'Some tests need programs that are not installed. Run `./scripts/test --install`, or as root:',
+    `    apt-get install ${packages}`,
+  ];
+}
+
+/** Installs the missing packages in the background, and resolves with the problems, one line each. */
+export async function installTestPrograms() {
+  const packages = missingPackages();
+  if (packages === '') return [];
+  if (!isInstalled('apt-get')) return [`--install requires apt-get; install these yourself: ${packages}`];
+  const isRoot = process.getuid() === 0;
+  // Any password prompt must come before the installation moves to the background.
+  if (!isRoot && spawnSync('sudo', ['true'], { stdio: 'inherit' }).status !== 0)
+    return [`--install requires root or sudo to install ${packages}`];
   console.log(`installing ${packages}`);
   const install = `DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends -o DPkg::Lock::Timeout=120 ${packages}`;
-  const child = spawn('env', [...asRoot, 'sh', '-c', `{ apt-get update -qq; ${install}; } > /dev/null`], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
+  const argv = [...(isRoot ? [] : ['sudo', '-n']), 'sh', '-c', `{ apt-get update -qq; ${install}; } > /dev/null`];
+  const child = spawn('env', argv, { stdio: ['ignore', 'ignore', 'inherit'] });
   const code = await new Promise((resolve) => child.on('close', resolve));
-  return code === 0 ? undefined : `apt-get could not install ${packages}`;
+  return code === 0 ? [] : [`apt-get could not install ${packages}`];
 }
