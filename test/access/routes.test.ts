@@ -198,24 +198,30 @@ async function askAll(name: RouteName, role: Role): Promise<ReadonlyMap<CallerNa
   return answers;
 }
 
+/** Returns one line for each caller whose response is wrong, so that a failure names them all. */
+async function wrongResponses(name: RouteName, route: Route, role: Role): Promise<string[]> {
+  const answers = await askAll(name, role);
+  return (Object.entries(callers) as [CallerName, readonly Party[]][]).flatMap(([caller, parties]) => {
+    // Seeders know no S3: its tickets are those of a link.
+    const counted: readonly Party[] =
+      role === 'tracker' ? parties : parties.map((each) => (each === 's3-user' ? 'link' : each));
+    const isLetIn = route.who.includes('anyone') || counted.some((party) => route.who.includes(party));
+    const answer = mustExist(answers.get(caller), 'each caller has sent a request');
+    // A link for reading stores nothing, whichever caller shows it.
+    const isUpload = name === 'sharedUpload' || name === 'sharedForm';
+    const isRight = isUpload ? answer.status >= 400 : !isTurnedAway(name, answer) === isLetIn;
+    if (isRight && !answer.text.includes('"code":"internal"')) return [];
+    const expected = isLetIn && !isUpload ? 'admitted' : 'refused';
+    return [`${role}: ${caller} must be ${expected}, and got ${answer.status} ${answer.text}`];
+  });
+}
+
 for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
-  for (const role of route.roles) {
-    let row: ReturnType<typeof askAll> | undefined;
-    for (const [caller, parties] of Object.entries(callers) as [CallerName, readonly Party[]][]) {
-      // Seeders know no S3: its tickets are those of a link.
-      const counted: readonly Party[] =
-        role === 'tracker' ? parties : parties.map((each) => (each === 's3-user' ? 'link' : each));
-      const isLetIn = route.who.includes('anyone') || counted.some((party) => route.who.includes(party));
-      test(`${role} ${name}: ${caller} is ${isLetIn ? 'let in' : 'refused'}`, async () => {
-        row ??= askAll(name, role);
-        const answer = mustExist((await row).get(caller), 'each caller has asked');
-        // A link for reading stores nothing, whichever caller shows it.
-        if (name === 'sharedUpload' || name === 'sharedForm') assert.ok(answer.status >= 400, answer.text);
-        else assert.is(!isTurnedAway(name, answer), isLetIn, `${answer.status} ${answer.text}`);
-        assert.not.match(answer.text, '"code":"internal"');
-      });
-    }
-  }
+  test(`${name} admits only ${route.who.join(', ')}`, async () => {
+    const wrong: string[] = [];
+    for (const role of route.roles) wrong.push(...(await wrongResponses(name, route, role)));
+    assert.equal(wrong, []);
+  });
 }
 
 const routesFor = (party: Party): string[] =>
