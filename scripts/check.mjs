@@ -1,4 +1,4 @@
-// What CI does, in this order: types, pure types, dependencies, tidiness, form of new files, made pages, build, Raft conformance, recorded histories, some simulation,
+// What CI does, in this order: types, pure types, dependencies, tidiness, form of new files, generated pages, build, Raft conformance, recorded histories, some simulation,
 // tests (the executable among them).
 // Every step runs, whatever the others found. The last line is `N passed, N failed`, summed over steps and single tests,
 // followed by `, N skipped` if any were skipped.
@@ -9,13 +9,10 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from '../build.mjs';
-import { changelog } from './changelog.mjs';
 import { checkDeps } from './check-deps.mjs';
-import { commandsPage } from './commands.mjs';
-import { decisions } from './decisions.mjs';
-import { httpApi } from './http-api.mjs';
+import { checkGeneratedPages } from './docs.mjs';
 import { lint } from './lint.mjs';
-import { read, root } from './source-files.mjs';
+import { root } from './source-files.mjs';
 import { runTests } from './test.mjs';
 import { installHint, installTestPrograms } from './test-programs.mjs';
 import { countsLine, failMissingPrograms, skipLines } from './test-report.mjs';
@@ -30,7 +27,7 @@ const steps = [
   { name: 'dependencies', run: async () => problems(await checkDeps()) },
   { name: 'tidiness', run: () => problems(checkTidy()) },
   { name: 'form of new files', run: () => problems(lint()) },
-  { name: 'made pages', run: async () => problems([...oldPage('CHANGELOG.md', changelog(), 'changelog'), ...oldPage('docs/decisions/README.md', decisions(), 'changelog'), ...oldPage('docs/http-api.md', await httpApi(), 'http-api'), ...oldPage('docs/commands.md', await commandsPage(), 'commands')]) },
+  { name: 'generated pages', run: async () => problems(await checkGeneratedPages()) },
   { name: 'build', run: () => build().then(() => problems([])) },
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
@@ -39,8 +36,7 @@ const steps = [
   { name: 'tests', run: () => runTests() },
 ];
 
-/** What proves more than there is time for here. */
-const longer = 'more seeds: npm run sim -- --seeds 10000; every state of small groups: npm run explore; real processes: npm run chaos -- --minutes 30; whether tests bite: npm run planted-bugs';
+const longer = 'The long proofs are not part of this run; `npm run prove` lists them.';
 
 async function tests() {
   const ran = await runTests();
@@ -62,11 +58,6 @@ function sum(left, right) {
 function problems(lines) {
   for (const line of lines) console.log(line);
   return lines.length === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: lines.length };
-}
-
-/** A page that a script makes from what stands elsewhere, and what it would make now. */
-function oldPage(path, text, script) {
-  return read(path) === text ? [] : [`${path} is not what it is made from: npm run ${script}`];
 }
 
 /** The test data belongs to other projects and is not in this repository. Without it, the step is skipped. */

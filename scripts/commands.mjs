@@ -1,9 +1,6 @@
-// `npm run commands`: writes docs/commands.md from what `help` says of each command, and of each topic.
+// Generates docs/commands.md for `npm run docs`, from the help text of each command and topic.
 
-import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { root } from './source-files.mjs';
 
@@ -24,10 +21,10 @@ export async function commandsPage() {
   const topic = (name) => `\n### ${name}\n\n\`\`\`\n${topicText(name, width)}\`\`\`\n`;
   return `# Commands
 
-Made from \`help\` by \`npm run commands\`; write there, not here. How the shell works, with examples to begin with: \`shell.md\`.
-Each command is also one of the executable: \`offshore ls /\`.
+This page is generated from the program's help texts by \`npm run docs\`; do not edit it. For an introduction with
+examples, see [the shell](shell.md). Every shell command also works as an argument of the executable: \`offshore ls /\`.
 
-| | |
+| Category | Commands |
 |---|---|
 ${listed}
 ## Topics
@@ -52,6 +49,3 @@ async function compiled() {
   new Function('module', 'exports', 'require', text)(module, module.exports, createRequire(import.meta.url));
   return module.exports;
 }
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href)
-  writeFileSync(join(root, 'docs/commands.md'), await commandsPage());

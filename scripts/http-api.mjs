@@ -1,14 +1,11 @@
-// `npm run http-api`: writes docs/http-api.md from the tables that the program itself works by, src/protocol/routes.ts and src/base/error-codes.ts.
+// Generates docs/http-api.md for `npm run docs`, from the tables that the program itself uses: src/protocol/routes.ts and src/base/error-codes.ts.
 
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { messageText } from './message-text.mjs';
 import { filesBelow, root } from './source-files.mjs';
 
 const groups = [
-  { title: 'Every node', roles: 'tracker,seeder,gateway' },
+  { title: 'Every node', roles: 'tracker,seeder,gateway,s3' },
   { title: 'Trackers and seeders', roles: 'tracker,seeder' },
   { title: 'Trackers', roles: 'tracker' },
   { title: 'Seeders', roles: 'seeder' },
@@ -16,33 +13,42 @@ const groups = [
 ];
 
 const again = {
-  never: 'no', later: 'the same node, a moment later', leader: 'the leader: `details.leader` is its URL', 'other-copy': 'another seeder that holds the chunk',
-  'fresh-layout': 'with the layout as it is now',
+  never: 'no', later: 'on the same node, after a short delay', leader: 'on the leader, whose URL is in `details.leader`', 'other-copy': 'on another seeder that holds the chunk',
+  'fresh-layout': 'with the current layout',
 };
 
 /** The whole page. */
 export async function httpApi() {
   const { routes, errorCodes, markdownTable, ...schemas } = await compiled();
+  const ungrouped = Object.keys(routes).filter((name) => !groups.some(({ roles }) => roles === routes[name].roles.join()));
+  if (ungrouped.length > 0) throw new Error(`scripts/http-api.mjs has no group for the roles of these routes: ${ungrouped.join(', ')}`);
   const requestsTo = (nodes) => Object.values(routes).filter(({ roles }) => roles.join() === nodes).map(({ method, pattern, who, always, about }) => [`\`${method} ${pattern}\``, `${who.join(', ')}${always ? '; always' : ''}`, about]);
   const errors = Object.entries(errorCodes).map(([code, { status, retry, text, hint = '' }]) => [`\`${code}\``, String(status), text, again[retry], hint]);
-  return `# HTTP between the parts
+  return `# HTTP API
 
-Made from the tables of the program by \`npm run http-api\`; write there, not here. People and scripts have commands for all of this, with \`--json\` (\`commands.md\`).
+This page is generated from the program's route and error tables by \`npm run docs\`; do not edit it. It describes the
+protocol between clients and nodes. For scripts, the [commands](commands.md) with \`--json\` are easier to use.
 
-Bodies are JSON, and bytes where a chunk travels; their fields are below, \`formats.md\` has those that are not JSON. A request may name the cluster (\`offshore-cluster\`) and the version of the protocol
-(\`offshore-protocol\`) that it means, and is refused by any other. A tracker that does not lead names the one that does (\`not-leader\`).
+Bodies are JSON, except for chunk data. The JSON fields are listed [below](#fields), and the binary formats in
+[formats](formats.md). A request may name its cluster (\`offshore-cluster\`) and protocol version (\`offshore-protocol\`);
+a node that does not match rejects it. A tracker that is not the leader responds to leader-only requests with
+\`not-leader\` and the leader's address.
 
-*Who* may call a route counts in a closed cluster ([security](security.md)); with *always*, in an open one too. Root counts as an operator, and an operator as a user. Users show trackers their key over TLS (\`authorization: Bearer ID.SECRET\`),
-and seeders a ticket; nodes show their certificates. An open cluster answers plain HTTP:
+The column *Callers* says who is authorized to use a route in a closed cluster (see [security](security.md)). Routes
+marked *always* are restricted in an open cluster too. Root has the rights of an operator, and an operator has the
+rights of a user. Users authenticate to trackers with their key over TLS (\`authorization: Bearer ID.SECRET\`), and to
+seeders with a ticket. Nodes authenticate with their certificates. An open cluster accepts plain HTTP:
 
 \`\`\`
 curl -s 'http://127.0.0.1:7001/v1/list?path=/&limit=10'
 \`\`\`
-${groups.map(({ title, roles }) => `\n## ${title}\n\n${markdownTable(['request', 'who', ''], requestsTo(roles))}`).join('')}
+${groups.map(({ title, roles }) => `\n## ${title}\n\n${markdownTable(['Request', 'Callers', 'Description'], requestsTo(roles))}`).join('')}
 ## Fields
 
-What each request takes, as JSON or in its query, and what it is answered with. \`?\` marks what may be absent; a field without a type is a number. \`src/protocol/\` says what each means, and its bounds.
-Answers may have further fields. \`singleOperation\` is any operation but \`together\`. A seeder answers \`/v1/status\` for itself alone, with other fields.
+This section lists the fields of each request (JSON body or query parameters) and of its response. \`?\` marks an
+optional field, and a field without a type is a number. The schemas in \`src/protocol/\` give the meaning and limits of
+each field. Responses may contain additional fields. \`singleOperation\` is any operation except \`together\`. A seeder's
+response to \`/v1/status\` describes only that seeder, and has different fields.
 
 \`\`\`
 ${messageText(routes, schemas)}
@@ -50,9 +56,15 @@ ${messageText(routes, schemas)}
 
 ## Errors
 
-\`{"error":{"code":"not-found","message":"No such file or directory","details":{"path":"/x"}}}\`, with the status of the code. \`retry-after\` says that the same request may work later.
+An error response has the HTTP status listed for its code, and a body like this:
 
-${markdownTable(['code', 'status', '', 'ask again?', 'what to do'], errors)}`;
+\`\`\`
+{"error":{"code":"not-found","message":"No such file or directory","details":{"path":"/x"}}}
+\`\`\`
+
+A \`retry-after\` header means that the same request may succeed later.
+
+${markdownTable(['Code', 'Status', 'Message', 'Retry', 'What to do'], errors)}`;
 }
 
 /** What is written in TypeScript, as values. */
@@ -66,5 +78,3 @@ async function compiled() {
   const { outputFiles: [{ text }] } = await esbuild.build({ stdin: { contents, resolveDir: root }, bundle: true, write: false, format: 'esm', platform: 'node', logLevel: 'silent' });
   return import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`);
 }
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) writeFileSync(join(root, 'docs/http-api.md'), await httpApi());

@@ -1,5 +1,5 @@
-// `node scripts/prove.mjs NAME …`: the longer proofs of docs/testing.md, each an npm script of its name. Bundles its program into .build/ and runs it.
-// Exit 0: it holds; 1: it does not; 2: wrong use.
+// `npm run prove -- NAME [OPTION…]`: bundles one of the long proofs of docs/testing.md into .build/ and runs it. Without NAME it lists them.
+// Exit 0: the proof holds; 1: it does not; 2: usage error.
 
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -10,67 +10,81 @@ import { plainMembers } from './build/plain-members.mjs';
 import { compiledWat } from './compiled-wat.mjs';
 import { root } from './source-files.mjs';
 
-/** `folder`: below test. `with`: programs that run beside the first one. `on`: it tries the executable itself, which must be new. */
+/**
+ * `folder`: below test. `with`: programs that run beside the first one. `on`: it runs the executable, which is built first.
+ * `args`: passed before the user's. `script`: a shell script to run instead of a bundle.
+ */
 const proofs = {
-  conformance: { folder: 'raft-script' },
-  linearize: { folder: 'linearize' },
-  sim: { folder: 'sim' },
-  explore: { folder: 'explore' },
-  chaos: { folder: 'chaos', with: ['network-process', 'judge-process'], on: 'executable' },
-  repair: { folder: 'repair', on: 'executable' },
-  'large-state': { folder: 'large-state', on: 'executable' },
-  soak: { folder: 'soak', on: 'executable' },
-  collection: { folder: 'collection', on: 'executable' },
-  'small-commits': { folder: 'small-commits', on: 'executable' },
-  fuzz: { folder: 'fuzz' },
-  tour: { folder: 'tour', on: 'executable' },
-  'large-directory': { folder: 'large-directory', on: 'executable' },
-  startup: { folder: 'startup', on: 'executable' },
-  resume: { folder: 'resume', with: ['count-traffic'], on: 'executable' },
-  planner: { folder: 'planner' },
-  undo: { folder: 'undo' },
-  programs: { folder: 'programs', on: 'executable' },
-  'mount-files': { folder: 'mount-files', on: 'executable' },
-  'shared-mounts': { folder: 'shared-mounts', with: ['network-process'], on: 'executable' },
-  'mount-kills': { folder: 'mount-kills', on: 'executable' },
-  'database-kills': { folder: 'database-kills', on: 'executable' },
-  'many-mounts': { folder: 'many-mounts', on: 'executable' },
-  rebalance: { folder: 'rebalance', on: 'executable' },
-  fixture: { folder: 'compat', on: 'executable' },
-  upgrade: { folder: 'upgrade', on: 'executable' },
-  posix: { folder: 'posix', on: 'executable' },
-  permissions: { folder: 'permissions', on: 'executable' },
-  interfaces: { folder: 'interfaces', on: 'executable' },
-  'other-machines': { folder: 'other-machines', on: 'executable' },
-  's3-tests': { folder: 's3/suite', on: 'executable' },
-  'minio-tests': { folder: 's3/minio', on: 'executable' },
-  's3-clients': { folder: 's3/clients', on: 'executable' },
-  's3-proofs': { folder: 's3/proofs', with: ['contender'], on: 'executable' },
-  console: { folder: 'console', on: 'executable' },
-  'dav-clients': { folder: 'dav/clients', on: 'executable' },
-  'three-pcs': { folder: 'three-pcs' },
-  'planted-bugs': { folder: 'planted' },
-  bench: { folder: '../bench', on: 'executable' },
+  conformance: { folder: 'raft-script', about: "the Raft core against etcd's data-driven tests" },
+  linearize: { folder: 'linearize', about: 'the linearizability checker against recorded histories' },
+  sim: { folder: 'sim', about: 'simulated clusters under faults' },
+  explore: { folder: 'explore', about: 'every reachable state of small Raft groups' },
+  chaos: { folder: 'chaos', with: ['network-process', 'judge-process'], on: 'executable', about: 'real trackers under faults, with linearizable histories' },
+  repair: { folder: 'repair', on: 'executable', about: 'repair after the loss of a seeder' },
+  'large-state': { folder: 'large-state', on: 'executable', about: 'replacing a tracker that holds millions of files' },
+  soak: { folder: 'soak', on: 'executable', about: 'hours of mixed load and faults' },
+  survival: { folder: 'soak', args: ['--survival'], on: 'executable', about: 'no acknowledged write is lost while any node is killed' },
+  collection: { folder: 'collection', on: 'executable', about: 'garbage collection beside uploads of the same contents' },
+  'small-commits': { folder: 'small-commits', on: 'executable', about: 'space used by many small SQLite commits' },
+  fuzz: { folder: 'fuzz', about: 'malformed command lines and file names' },
+  tour: { folder: 'tour', on: 'executable', about: 'the examples in the documentation' },
+  'large-directory': { folder: 'large-directory', on: 'executable', about: 'a million names in one directory' },
+  startup: { folder: 'startup', on: 'executable', about: 'start-up time of small commands' },
+  resume: { folder: 'resume', with: ['count-traffic'], on: 'executable', about: 'transfers that are killed and resumed' },
+  planner: { folder: 'planner', about: 'placement on a thousand seeders' },
+  undo: { folder: 'undo', about: 'removing and restoring a large tree' },
+  programs: { folder: 'programs', on: 'executable', about: 'git, npm, databases and other programs on a mount' },
+  'mount-files': { folder: 'mount-files', on: 'executable', about: 'random file operations on a mount' },
+  'shared-mounts': { folder: 'shared-mounts', with: ['network-process'], on: 'executable', about: 'several mounts in one directory' },
+  'mount-kills': { folder: 'mount-kills', on: 'executable', about: 'synced data after a mount is killed' },
+  'database-kills': { folder: 'database-kills', on: 'executable', about: 'SQLite and PostgreSQL after their mount is killed' },
+  'many-mounts': { folder: 'many-mounts', on: 'executable', about: 'fifty mounts of one cluster' },
+  rebalance: { folder: 'rebalance', on: 'executable', about: 'growing from three seeders to six' },
+  fixture: { folder: 'compat', on: 'executable', about: "writes this version's disks for later versions to read" },
+  upgrade: { folder: 'upgrade', on: 'executable', about: 'a rolling upgrade from an older executable, and back' },
+  posix: { folder: 'posix', on: 'executable', about: 'pjdfstest on a mount' },
+  permissions: { folder: 'permissions', on: 'executable', about: 'permissions compared with a local disk' },
+  interfaces: { folder: 'interfaces', on: 'executable', about: 'all interfaces compared with one model' },
+  'other-machines': { folder: 'other-machines', on: 'executable', about: 'a seeder and a user join from other machines' },
+  's3-tests': { folder: 's3/suite', on: 'executable', about: 'the ceph/s3-tests suite' },
+  'minio-tests': { folder: 's3/minio', on: 'executable', about: 'the functional tests of minio-go' },
+  's3-clients': { folder: 's3/clients', on: 'executable', about: 'aws-cli, rclone, restic and other S3 clients' },
+  's3-proofs': { folder: 's3/proofs', with: ['contender'], on: 'executable', about: 'S3 locks under failover, large buckets and uploads' },
+  console: { folder: 'console', on: 'executable', about: 'screenshots and speed of the web console' },
+  'dav-clients': { folder: 'dav/clients', on: 'executable', about: 'curl, rclone and other WebDAV clients' },
+  'three-pcs': { folder: 'three-pcs', about: 'the commands of docs/three-pcs.md' },
+  'planted-bugs': { folder: 'planted', about: 'whether the tests detect deliberate bugs' },
+  'bare-machine': { script: 'scripts/test-bare-machine', about: 'the single executable on a system without Node.js' },
+  bench: { folder: '../bench', on: 'executable', about: 'benchmarks' },
 };
 
 const [name = '', ...args] = process.argv.slice(2);
-const proof = proofs[name];
-if (proof === undefined) {
-  console.error(`prove: there is no proof ${name}; there are ${Object.keys(proofs).join(', ')}`);
+if (['', '--help', '-h'].includes(name)) {
+  const list = Object.keys(proofs).sort().map((each) => `  ${each.padEnd(18)}${proofs[each].about}`);
+  console.log(['Usage: npm run prove -- NAME [OPTION…]', '', ...list, '', 'docs/testing.md describes each proof.'].join('\n'));
+  process.exit(0);
+}
+if (!Object.hasOwn(proofs, name)) {
+  console.error(`prove: unknown proof "${name}"; \`npm run prove\` lists them`);
   process.exit(2);
 }
 
-/** A folder of its own for each run: two may go on at once. */
-const outdir = join(root, `.build/${name}-${process.pid}`);
-process.once('exit', () => rmSync(outdir, { recursive: true, force: true }));
-
-// A caller that built the program already says so: the build would replace it under other tests.
-if (proof.on === 'executable' && process.env['OFFSHORE_BUILT'] === undefined) await build();
-await esbuild.build({
-  absWorkingDir: root, entryPoints: ['main', ...(proof.with ?? [])].map((program) => `test/${proof.folder}/${program}.ts`), outdir, outExtension: { '.js': '.mjs' },
-  bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'inline', logLevel: 'warning', plugins: [compiledWat, plainMembers],
-});
-
-const run = spawn(process.execPath, ['--enable-source-maps', join(outdir, 'main.mjs'), ...args], { stdio: 'inherit', env: { ...process.env, XDG_CONFIG_HOME: join(outdir, 'config') } });
+const proof = proofs[name];
+const run = proof.script === undefined ? await startBundle() : spawn(join(root, proof.script), args, { stdio: 'inherit' });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => run.kill(signal));
 run.once('exit', (code) => process.exit(code ?? 1));
+
+async function startBundle() {
+  // Each run has its own directory, so that two can run at once.
+  const outdir = join(root, `.build/${name}-${process.pid}`);
+  process.once('exit', () => rmSync(outdir, { recursive: true, force: true }));
+
+  // A caller that built the program already says so: the build would replace it under other tests.
+  if (proof.on === 'executable' && process.env['OFFSHORE_BUILT'] === undefined) await build();
+  await esbuild.build({
+    absWorkingDir: root, entryPoints: ['main', ...(proof.with ?? [])].map((program) => `test/${proof.folder}/${program}.ts`), outdir, outExtension: { '.js': '.mjs' },
+    bundle: true, format: 'esm', platform: 'node', target: 'node20', packages: 'external', sourcemap: 'inline', logLevel: 'warning', plugins: [compiledWat, plainMembers],
+  });
+  const argv = ['--enable-source-maps', join(outdir, 'main.mjs'), ...(proof.args ?? []), ...args];
+  return spawn(process.execPath, argv, { stdio: 'inherit', env: { ...process.env, XDG_CONFIG_HOME: join(outdir, 'config') } });
+}

@@ -1,4 +1,4 @@
-// `npm run chaos`: see options.ts. Exit 0: nothing was wrong; 1: something was, and its evidence is kept; 2: wrong use.
+// `npm run prove -- chaos`: see options.ts. Exit 0: nothing was wrong; 1: something was, and its evidence is kept; 2: wrong use.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';

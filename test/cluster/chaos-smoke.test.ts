@@ -1,4 +1,4 @@
-// Half a minute of what `npm run chaos` does for hours: real trackers, some faults, every history judged.
+// Half a minute of what `npm run prove -- chaos` does for hours: real trackers, some faults, every history judged.
 
 import { spawn } from 'node:child_process';
 import { test } from 'uvu';
@@ -26,7 +26,7 @@ test('nothing acknowledged is lost and every history is linearizable while leade
 test('a word that it does not know ends it with how to use it', async () => {
   const { code, output } = await runChaos('--faults', 'kill-everybody');
   assert.is(code, 2);
-  assert.match(output, /does not take "kill-everybody"[^]*See npm run chaos -- --help/);
+  assert.match(output, /does not take "kill-everybody"[^]*See npm run prove -- chaos --help/);
 });
 
 test.run();

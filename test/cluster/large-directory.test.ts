@@ -1,4 +1,4 @@
-// The million of `npm run large-directory`, with fewer names.
+// The million of `npm run prove -- large-directory`, with fewer names.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';

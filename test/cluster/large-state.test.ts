@@ -1,4 +1,4 @@
-// The small version of `npm run large-state`: what that prints, as rules.
+// The small version of `npm run prove -- large-state`: what that prints, as rules.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';

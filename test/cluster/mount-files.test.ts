@@ -1,4 +1,4 @@
-// Several programs use one file on a mount as they would on a local disk. `npm run mount-files` plays many more seeds.
+// Several programs use one file on a mount as they would on a local disk. `npm run prove -- mount-files` plays many more seeds.
 
 import { open } from 'node:fs/promises';
 import { test } from 'uvu';

@@ -7,7 +7,7 @@ import { isAsTold, masked } from '../tour/masks.ts';
 import { tourPages, tryPage } from '../tour/pages.ts';
 import { withCluster } from './live-cluster.ts';
 
-test('every example of the documents prints what its page says (npm run tour -- --write brings them up to date)', () => withCluster({ capacity: '2G' }, async (cluster) => {
+test('every example of the documents prints what its page says (npm run prove -- tour --write brings them up to date)', () => withCluster({ capacity: '2G' }, async (cluster) => {
   for (const page of tourPages) {
     const tried = await tryPage(page, cluster);
     assert.ok(tried.length > 5, `${page} has examples`);

@@ -1,4 +1,4 @@
-// `npm run collection`: many small files are removed while the same contents are uploaded to another place, and collection waits for seconds
+// `npm run prove -- collection`: many small files are removed while the same contents are uploaded to another place, and collection waits for seconds
 // instead of days. No reader may miss a chunk, the last tree must be whole, and in the end the space must be back.
 // Exit 0: nothing was wrong; 1: something was; 2: wrong use.
 

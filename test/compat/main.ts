@@ -1,4 +1,4 @@
-// `npm run fixture`: the present version's disks, for all later versions to read. Run it when a version is released; docs/releasing.md says when.
+// `npm run prove -- fixture`: the present version's disks, for all later versions to read. Run it when a version is released; docs/releasing.md says when.
 
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// `npm run console`: the screenshots of the manual, the first paint on a slow line, and a folder with a million entries; each on a real cluster.
+// `npm run prove -- console`: the screenshots of the manual, the first paint on a slow line, and a folder with a million entries; each on a real cluster.
 
 import { mkdirSync } from 'node:fs';
 import type { Browser } from 'playwright-core';

@@ -1,4 +1,4 @@
-// `npm run database-kills`: mounts are killed under SQLite and PostgreSQL while trackers fail too. The next mount must find
+// `npm run prove -- database-kills`: mounts are killed under SQLite and PostgreSQL while trackers fail too. The next mount must find
 // every acknowledged commit in an intact database. Exit 0: it did each time; 1: it did not; 2: wrong use, or no mount here.
 
 import { spawn } from 'node:child_process';

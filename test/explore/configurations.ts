@@ -1,4 +1,4 @@
-// The configurations that `npm run explore` goes through, each with the largest bounds that are exhausted in a minute or so.
+// The configurations that `npm run prove -- explore` goes through, each with the largest bounds that are exhausted in a minute or so.
 // Each shows something that the others leave out.
 
 import { emptyBytes } from '../../src/base/bytes.ts';

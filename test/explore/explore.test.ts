@@ -1,4 +1,4 @@
-// A little of what `npm run explore` does for minutes.
+// A little of what `npm run prove -- explore` does for minutes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';

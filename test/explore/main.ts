@@ -1,4 +1,4 @@
-// `npm run explore`: explores the configurations one after the other. Bundled with an altered `src/`, it judges that core instead.
+// `npm run prove -- explore`: explores the configurations one after the other. Bundled with an altered `src/`, it judges that core instead.
 // Exit 0: no property broke; 1: one did, and the shortest way there was printed; 2: wrong use.
 
 import { Ledger } from '../support/evidence.ts';

@@ -1,4 +1,4 @@
-// `npm run interfaces`: random steps of several users through every interface, compared with a model. Exit 0: no seed shows a difference.
+// `npm run prove -- interfaces`: random steps of several users through every interface, compared with a model. Exit 0: no seed shows a difference.
 
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { flag, toldOptions, whole, wrongUse } from '../support/told-options.ts';

@@ -1,4 +1,4 @@
-// `npm run many-mounts`: many mounts of one cluster, each with a program that works in a directory of its own. Tells what that takes of the trackers, and whether
+// `npm run prove -- many-mounts`: many mounts of one cluster, each with a program that works in a directory of its own. Tells what that takes of the trackers, and whether
 // another client finds every file as its program left it. Exit 0: it does; 1: it does not; 2: wrong use, or no mount here.
 
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// `npm run mount-kills`: mounts are killed at random moments while programs make, write, rename and remove files there, and sync now and then. Afterwards another
+// `npm run prove -- mount-kills`: mounts are killed at random moments while programs make, write, rename and remove files there, and sync now and then. Afterwards another
 // client finds everything that was synced; what was not is missing from the end only. Exit 0: so it was each time; 1: it was not; 2: wrong use, or no mount here.
 
 import { LiveCluster } from '../cluster/live-cluster.ts';

@@ -1,4 +1,4 @@
-// `npm run other-machines`: a closed cluster as its owner and a second user meet it, on three machines made of namespaces. The owner starts it with the
+// `npm run prove -- other-machines`: a closed cluster as its owner and a second user meet it, on three machines made of namespaces. The owner starts it with the
 // README's command. A seeder and a user join from other machines by invitations. Meanwhile tcpdump records the network between them.
 
 import { spawn } from 'node:child_process';

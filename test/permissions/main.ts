@@ -1,4 +1,4 @@
-// `npm run permissions`: random steps of three users on a local disk and in a closed cluster. Exit 0: both allow and refuse the same.
+// `npm run prove -- permissions`: random steps of three users on a local disk and in a closed cluster. Exit 0: both allow and refuse the same.
 
 import { toldOptions, whole, wrongUse } from '../support/told-options.ts';
 import { comparePermissions, missingForComparison } from './compare.ts';

@@ -1,4 +1,4 @@
-// `npm run planted-bugs`: plants each bug in a copy of the program and shows who notices it. Exit 0: all were noticed; 1: some were not;
+// `npm run prove -- planted-bugs`: plants each bug in a copy of the program and shows who notices it. Exit 0: all were noticed; 1: some were not;
 // 2: wrong use.
 
 import { rmSync } from 'node:fs';

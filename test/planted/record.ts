@@ -11,7 +11,7 @@ import { noticedBy, type TrialResult } from './trial.ts';
 const evidence = 'docs/evidence/planted-bugs.jsonl';
 const page = 'docs/testing.md';
 const table = 'docs/evidence/planted-bugs.md';
-const marks = { start: '<!-- planted bugs: written by `npm run planted-bugs -- --record` -->', end: '<!-- end of planted bugs -->' };
+const marks = { start: '<!-- planted bugs: written by `npm run prove -- planted-bugs --record` -->', end: '<!-- end of planted bugs -->' };
 
 interface RecordedResult {
   readonly id: string;
@@ -38,7 +38,7 @@ export function record(ledger: Ledger, results: readonly TrialResult[]): void {
 export function writeResults(): void {
   const runs = readFileSync(evidence, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedRun);
   const newest = new Map(runs.flatMap((each) => each.results).map((result) => [result.id, result]));
-  writeFileSync(table, `# Planted bugs, and who noticed them\n\nWritten by \`npm run planted-bugs -- --record\`; \`docs/testing.md\` says what it means.\n\n${tableOf(newest)}`);
+  writeFileSync(table, `# Planted bugs, and who noticed them\n\nWritten by \`npm run prove -- planted-bugs --record\`; \`docs/testing.md\` says what it means.\n\n${tableOf(newest)}`);
   writeTable(page, marks, sumOf(newest));
 }
 

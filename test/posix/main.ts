@@ -1,4 +1,4 @@
-// `npm run posix -- FOLDER [AREA…]`: runs the test suite pjdfstest, which lies built in FOLDER, on a mounted cluster. What docs/mount.md lists as an
+// `npm run prove -- posix FOLDER [AREA…]`: runs the test suite pjdfstest, which lies built in FOLDER, on a mounted cluster. What docs/mount.md lists as an
 // exception may fail. Anything else that fails is a failure, and so is an exception that passes. Exit 0: as documented; 1: not; 2: wrong use.
 
 import { execFile } from 'node:child_process';

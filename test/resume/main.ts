@@ -1,4 +1,4 @@
-// `npm run resume`: a tree goes into a cluster and comes back while the client is killed at random moments, and the same command repeated each time. What
+// `npm run prove -- resume`: a tree goes into a cluster and comes back while the client is killed at random moments, and the same command repeated each time. What
 // travels in all must be little more than the tree, nothing may ever be there in part, and what comes back must be equal.
 // Exit 0: nothing was wrong; 1: something was; 2: wrong use.
 

@@ -1,4 +1,4 @@
-// A short run of `npm run s3-proofs`.
+// A short run of `npm run prove -- s3-proofs`.
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

@@ -1,4 +1,4 @@
-// `npm run shared-mounts`: several mounts of one cluster work in one directory, with random steps, and each must see what the others did. Exit 0: it does; 1: it
+// `npm run prove -- shared-mounts`: several mounts of one cluster work in one directory, with random steps, and each must see what the others did. Exit 0: it does; 1: it
 // does not, and the cluster's disks and logs are kept; 2: wrong use, or no mount here.
 
 import { mkdtemp, rm } from 'node:fs/promises';

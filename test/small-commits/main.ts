@@ -1,4 +1,4 @@
-// `npm run small-commits`: SQLite commits 100 bytes again and again to a database of 5 MB on a mounted cluster.
+// `npm run prove -- small-commits`: SQLite commits 100 bytes again and again to a database of 5 MB on a mounted cluster.
 // Prints what that takes of each disk, and what is left of it once versions are thinned.
 // Exit 0: an hour of a commit each second stays below 1 GB, and thinning gives nearly all of it back; 1: it does not; 2: wrong use, or no mount here.
 

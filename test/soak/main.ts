@@ -1,4 +1,4 @@
-// `npm run soak` and `npm run survival`: see options.ts. Exit 0: nothing was wrong; 1: something was, and the cluster's disks and logs are kept; 2: wrong use.
+// `npm run prove -- soak` and `npm run prove -- survival`: see options.ts. Exit 0: nothing was wrong; 1: something was, and the cluster's disks and logs are kept; 2: wrong use.
 
 import { Ledger } from '../support/evidence.ts';
 import { Diary } from './diary.ts';

@@ -1,4 +1,4 @@
-// What a soak is told on its command line, and what follows from it. `npm run survival` is a soak of one round in which nobody is spared.
+// What a soak is told on its command line, and what follows from it. `npm run prove -- survival` is a soak of one round in which nobody is spared.
 
 import { amount, flag, toldOptions, whole } from '../support/told-options.ts';
 import type { Fault } from './saboteur.ts';

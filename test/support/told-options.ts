@@ -1,4 +1,4 @@
-// What a long proof is told on its command line (`npm run NAME -- --option value`): a table of options gives their values, the help, and a refusal of
+// What a long proof is told on its command line (`npm run prove -- NAME --option value`): a table of options gives their values, the help, and a refusal of
 // everything else. Ends the process with 0 after `--help`, with 2 after wrong use.
 
 import { parseArgs } from 'node:util';
@@ -76,7 +76,7 @@ export function toldOptions<const Options extends Readonly<Record<string, ToldOp
 
 /** Also for what a table cannot say: options that do not fit together. */
 export function wrongUse(name: string, problem: string): never {
-  process.stderr.write(`${name}: ${problem}\nSee npm run ${name} -- --help\n`);
+  process.stderr.write(`${name}: ${problem}\nSee npm run prove -- ${name} --help\n`);
   process.exit(2);
 }
 
@@ -99,7 +99,7 @@ function helpOf({ name, about, names = [] }: ToldProgram<string>, options: Reado
   ] as const);
   const width = Math.max(...rows.map(([left]) => left.length)) + 2;
   return [
-    `usage: npm run ${name} -- ${names.length === 0 ? '' : '[NAME…] '}[options]`, '', about, '', ...rows.map(([left, right]) => `${left.padEnd(width)}${right}`),
+    `usage: npm run prove -- ${name} ${names.length === 0 ? '' : '[NAME…] '}[options]`, '', about, '', ...rows.map(([left, right]) => `${left.padEnd(width)}${right}`),
     ...(names.length === 0 ? [] : ['', `NAME is one of ${names.join(', ')}; without any, all.`]), '',
   ].join('\n');
 }

@@ -1,4 +1,4 @@
-// `npm run three-pcs`: docs/three-pcs.md as somebody follows it. Its own commands run, step by step, on three machines and a laptop in a network of their
+// `npm run prove -- three-pcs`: docs/three-pcs.md as somebody follows it. Its own commands run, step by step, on three machines and a laptop in a network of their
 // own, and must print what the page says. A machine is switched off, one dies and is replaced, and a copy on a USB disk is damaged.
 
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-// `npm run undo -- [--files N]`: removing a large tree and making it are taken back, and a copy of it. Exit 0: everything was as it should be; 1: not.
+// `npm run prove -- undo [--files N]`: removing a large tree and making it are taken back, and a copy of it. Exit 0: everything was as it should be; 1: not.
 
 import { setMaxListeners } from 'node:events';
 import { toldOptions, whole } from '../support/told-options.ts';

@@ -1,4 +1,4 @@
-// The proof of `npm run undo` on a small tree.
+// The proof of `npm run prove -- undo` on a small tree.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';

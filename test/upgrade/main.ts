@@ -1,4 +1,4 @@
-// `npm run upgrade -- --from PROGRAM`: a cluster of the released executable PROGRAM becomes one of the present build, a node at a time, as
+// `npm run prove -- upgrade --from PROGRAM`: a cluster of the released executable PROGRAM becomes one of the present build, a node at a time, as
 // docs/operations.md says, one of the older again, and the present one for good: then the format level rises. Meanwhile clients of both versions are at
 // work, and after each step they write, and read what either wrote. Then the cluster is closed and opened again. At the end everything is there, and all
 // trackers have one state. With --closed the cluster is closed from the start (closed-cluster.ts).

@@ -1,4 +1,4 @@
-// `npm run dav-clients`: programs that speak WebDAV against a cluster of real processes. clients.sh runs each, and compares what comes back.
+// `npm run prove -- dav-clients`: programs that speak WebDAV against a cluster of real processes. clients.sh runs each, and compares what comes back.
 // Debian's packages curl, cadaver, rclone, gvfs-backends and dbus must be installed; the client `webdav` is fetched from npm into a temporary folder.
 
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// `npm run s3-clients`: programs that speak S3 against a cluster of real processes. Each has a script beside this file, which compares what comes back.
+// `npm run prove -- s3-clients`: programs that speak S3 against a cluster of real processes. Each has a script beside this file, which compares what comes back.
 // Debian's packages awscli, rclone, s3cmd, restic and s3fs must be installed; the AWS SDK for JavaScript is fetched from npm into a temporary folder.
 
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// `npm run minio-tests -- --suite FOLDER`: functional_tests.go of github.com/minio/minio-go against a cluster of real processes.
+// `npm run prove -- minio-tests --suite FOLDER`: functional_tests.go of github.com/minio/minio-go against a cluster of real processes.
 // Exit 0: the suite ran to its end, and every test that did not pass is listed with its reason in known.txt.
 
 import { execFileSync, spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// `npm run s3-proofs`: what S3 promises beyond single requests, each on a fresh cluster of real processes.
+// `npm run prove -- s3-proofs`: what S3 promises beyond single requests, each on a fresh cluster of real processes.
 
 import { mkdirSync } from 'node:fs';
 import { type LiveCluster, withCluster } from '../../cluster/live-cluster.ts';

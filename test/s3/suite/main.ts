@@ -1,4 +1,4 @@
-// `npm run s3-tests -- --suite FOLDER`: test_s3.py of github.com/ceph/s3-tests against a cluster of real processes. Exit 0: every test in passes.txt passes.
+// `npm run prove -- s3-tests --suite FOLDER`: test_s3.py of github.com/ceph/s3-tests against a cluster of real processes. Exit 0: every test in passes.txt passes.
 // later.txt and never.txt name the others, under their reasons.
 
 import { spawn } from 'node:child_process';
