@@ -1,5 +1,5 @@
-// An AbortController for work that lasts a millisecond. Node's own takes ten times as long to create, and a request makes several.
-// Its signal works wherever a signal is only listened to. It does not work with `AbortSignal.any`: use `anySignal`.
+// A lightweight AbortController for short-lived work. Node's takes ten times as long to create, and each request needs
+// several. Its signal works for code that only listens to it, but not with `AbortSignal.any`: use `anySignal`.
 
 type Listener = (event: Event) => void;
 
@@ -8,7 +8,7 @@ const abortEvent = { type: 'abort' } as Event;
 class Signal {
   aborted = false;
   reason: unknown = undefined;
-  /** Most signals have one listener. It is older than all `others`. */
+  /** Most signals have one listener. It was added before all `others`. */
   first: Listener | undefined = undefined;
   others: Set<Listener> | undefined = undefined;
 
@@ -35,7 +35,7 @@ export class Canceller {
     return this.#signal as unknown as AbortSignal;
   }
 
-  /** Only the first call counts. */
+  /** Calls after the first are ignored. */
   abort(reason: unknown): void {
     const signal = this.#signal;
     if (signal.aborted) return;

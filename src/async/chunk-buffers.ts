@@ -1,29 +1,34 @@
-// The buffers of this process for large bodies, used again and again: fresh memory costs more than reading a chunk into it.
-// Nobody has to return one. A buffer that is returned too early shows its reader another user's bytes, so only its last
-// user returns it, after the last write of it has completed.
+// The process-wide pool of buffers for large bodies: allocating fresh memory costs more than reading a chunk into it.
+// Returning a buffer is optional. A buffer that is returned too early exposes another user's data to its reader, so
+// only its last user may return it, after the last write from it has completed.
 
 import { limits } from '../base/limits.ts';
 import { registerSpareMemory } from './spare-memory.ts';
 
 export class ChunkBuffers {
-  /** By length, which is a power of two, and a little more for aligned ones. */
+  /** Keyed by length: a power of two, plus two pages for aligned buffers. */
   readonly #free = new Map<number, ArrayBufferLike[]>();
   #freeBytes = 0;
-  /** Those beyond the bound. They take memory until they are collected, so they serve until then. */
+  /** Buffers beyond the pool's limit. They occupy memory until they are collected, so they are reused until then. */
   readonly #surplus = new Map<number, WeakRef<ArrayBufferLike>[]>();
   readonly #lent = new WeakSet<ArrayBufferLike>();
   readonly #handedOver = new WeakSet<Uint8Array>();
-  /** With `NODE_DEBUG=offshore-buffers`, as in the tests, a node overwrites what is returned, so that a late reader fails. */
+  /**
+   * With `NODE_DEBUG=offshore-buffers`, as in the tests, a node overwrites returned buffers to expose a use after
+   * return.
+   */
   onReturn: ((bytes: Uint8Array) => void) | undefined;
 
-  /** Undefined for a length that is not pooled. The caller must overwrite all of it: it holds earlier bytes. */
+  /** Undefined for a length that is not pooled. The buffer holds stale data, so the caller must overwrite all of it. */
   take(length: number): Uint8Array | undefined {
     if (length < limits.pooledBytesMin || length > limits.chunkBytesMax) return undefined;
     const size = powerOfTwoFor(length);
     return this.#lend(this.#reuse(size) ?? new ArrayBuffer(size), length);
   }
 
-  /** The same for direct I/O: it starts on a page, and may be longer than a chunk by the pages that the chunk cuts. */
+  /**
+   * Like `take`, for direct I/O: the buffer is page-aligned, and has room for a partial page at each end of a chunk.
+   */
   takeAligned(length: number): Uint8Array {
     const slack = 2 * limits.pageBytes;
     const size = powerOfTwoFor(Math.max(limits.pooledBytesMin, length - slack)) + slack;
@@ -31,7 +36,7 @@ export class ChunkBuffers {
     return this.#lend(this.#reuse(size) ?? new ArrayBuffer(size, { maxByteLength: size }), length);
   }
 
-  /** Nothing reads or writes any part of this buffer any more. Memory that is not from here is ignored. */
+  /** Returns a buffer to the pool. No part of it may be used afterwards. Buffers from elsewhere are ignored. */
   giveBack({ buffer }: Uint8Array): void {
     if (!this.#lent.delete(buffer)) return;
     this.onReturn?.(new Uint8Array(buffer));
@@ -59,7 +64,7 @@ export class ChunkBuffers {
     return bytes;
   }
 
-  /** After a write has completed. Only the very array that was handed over is returned. */
+  /** Call after a write has completed. Returns the buffer to the pool only if this exact array was handed over. */
   sent(bytes: Uint8Array): void {
     if (this.#handedOver.delete(bytes)) this.giveBack(bytes);
   }

@@ -7,10 +7,13 @@ import type { Release } from './semaphore.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 
-/** Who is charged for a request: nested account names, the widest first. Made by `accountsOf`. With none, only the pool's size is a limit. */
+/**
+ * The accounts that a request is charged to, outermost first (see `accountsOf`). If empty, only the pool's size limits
+ * it.
+ */
 export type Accounts = readonly string[];
 
-/** How many times the free amount an account may hold, by its place in `Accounts`. */
+/** The multiple of the free amount that an account may hold, by its position in `Accounts`. */
 const sharesOfFree = [limits.userShareOfFree, limits.keyShareOfFree, 1] as const;
 
 /** `credential`: a key, a link, or for anonymous S3 requests the bucket. */

@@ -1,5 +1,5 @@
-// Rests that end when something happened: each has a condition, and whoever may have changed one calls `look`. A look that is missed costs time only: every
-// rest ends after its own time too.
+// Sleeps that end early when a condition becomes true. Code that may have changed a condition calls `look`. A missed
+// notification only costs time, because every sleep also has a timeout.
 
 import type { Clock } from '../base/clock.ts';
 import { mustNotBeAborted, onAbort, toAbortError } from './abort.ts';
@@ -11,7 +11,7 @@ interface Rest {
 
 export interface RestsDeps {
   readonly clock: Clock;
-  /** The simulation misses looks, to show that they only save time. */
+  /** The simulation drops notifications, to show that correctness does not depend on them. */
   readonly isMissed?: () => boolean;
 }
 
@@ -28,7 +28,7 @@ export class Rests {
     for (const rest of [...this.#rests]) if (rest.isOver()) rest.end();
   }
 
-  /** Resolves when a look finds that `isOver`, and after `ms` in any case. */
+  /** Resolves when `look` finds `isOver` true, or after `ms` at the latest. */
   async rest(ms: number, isOver: () => boolean, signal: AbortSignal): Promise<void> {
     mustNotBeAborted(signal);
     if (ms <= 0 || isOver()) return;

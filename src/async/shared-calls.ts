@@ -1,5 +1,5 @@
-// Concurrent requests share one call: those that arrive while a call is in flight go together with the next one.
-// No request joins a call that has begun, so reads stay linearizable. A lone request never waits for company.
+// Batches concurrent requests: requests that arrive while a call is in flight share the next call. No request joins a
+// call that has begun, so reads stay linearizable. A lone request never waits for others.
 
 import { mustExist } from '../base/assert.ts';
 import type { CancelTimer, Clock } from '../base/clock.ts';
@@ -9,23 +9,23 @@ import { notNeeded, onAbort, toAbortError } from './abort.ts';
 import { Canceller } from './canceller.ts';
 
 /**
- * When a call begins. `after-turn`: when none is in flight and the event loop has handled all input that is ready.
- * `linger`: also waits for as many requests as the last call had, since their clients tend to return, but only while they keep coming.
- * After a lone request, the next one leaves at once in both cases.
+ * When a call begins. `after-turn`: when no call is in flight and the event loop has handled all pending input.
+ * `linger`: also waits for as many requests as the last call had, since their clients tend to return, but only while
+ * requests keep arriving. In both modes, the request after a lone request is sent immediately.
  */
 export type Gathering = 'after-turn' | 'linger';
 
 export interface SharedCallsOptions<Item> {
   readonly gathering: Gathering;
   readonly itemsMax: number;
-  /** An item that is larger goes alone. */
+  /** A larger item is sent alone. */
   readonly bytesMax: number;
   readonly bytesOf: (item: Item) => number;
 }
 
 export interface SharedCallsDeps<Item, Result> {
   readonly clock: Clock;
-  /** Returns one result for each item, in order. `signal` aborts when every requester has left. */
+  /** Returns one result for each item, in order. `signal` aborts when every requester has aborted. */
   readonly call: (items: readonly Item[], signal: AbortSignal) => Promise<readonly Result[]>;
 }
 
@@ -51,7 +51,7 @@ export class SharedCalls<Item, Result> {
   #current: { readonly flight: Flight; readonly sinceMs: number } | undefined;
   #expected = nobody;
   #lastArrivalMs = 0;
-  /** The last call had one request, and no other came meanwhile. */
+  /** The last call had one request, and no other arrived meanwhile. */
   #isLone = false;
   #timer: { readonly dueMs: number; readonly cancel: CancelTimer } | undefined;
 
@@ -60,7 +60,7 @@ export class SharedCalls<Item, Result> {
     this.#deps = deps;
   }
 
-  /** Throws what the call throws, and `overloaded` when too many requests wait. */
+  /** Throws the call's error, or `overloaded` when too many requests are waiting. */
   run(item: Item, signal: AbortSignal): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) return reject(toAbortError(signal));
@@ -100,7 +100,7 @@ export class SharedCalls<Item, Result> {
     else this.#begin();
   }
 
-  /** 0: now. */
+  /** 0 means immediately. */
   #dueMs(): number {
     if (this.#waiting.length >= this.#options.itemsMax) return 0;
     if (this.#current !== undefined) return this.#current.sinceMs + limits.sharedStallMs;
@@ -114,7 +114,7 @@ export class SharedCalls<Item, Result> {
     const flight: Flight = { canceller: new Canceller(), requesters: 0 };
     const group = this.#board(flight);
     if (group.length === 0) return;
-    // What did not fit need not wait for this call.
+    // Requests that did not fit need not wait for this call.
     this.#current = this.#waiting.length > 0 ? undefined : { flight, sinceMs: this.#deps.clock.monotonicMs() };
     this.#expected = nobody;
     this.#isLone = false;

@@ -1,7 +1,7 @@
-// The pools and caches of this process, which it empties when it is idle (`platform/memory/idle-memory.ts`).
+// Registry of the pools and caches that the process empties when it is idle (`platform/memory/idle-memory.ts`).
 
 export interface SpareMemory {
-  /** Drops what is not in use now. */
+  /** Frees memory that is not in use. */
   releaseMemory(): void | Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-// For pure functions that busy code calls with the same argument again and again, such as the time in seconds.
+// Memoizes the last result of a pure function that hot code calls with the same argument, such as the time in seconds.
 
 export function withLastResult<Argument, Result>(
   compute: (argument: Argument) => Result,

@@ -1,4 +1,5 @@
-// Names that a client draws itself: operation ids and upload ids. 128 bits, so that two clients never meet; not secrets.
+// Ids that a client generates itself, for operations and uploads. 128 bits, so that clients never collide. They are not
+// secrets.
 
 import { toHex } from './bytes.ts';
 import { randomInt, type Rng } from './rng.ts';

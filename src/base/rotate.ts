@@ -1,4 +1,4 @@
-// A list that starts at another of its items, for taking turns.
+// Rotates a list, for round-robin selection.
 
 export function rotate<T>(items: readonly T[], steps: number): readonly T[] {
   if (items.length < 2) return items;

@@ -1,5 +1,5 @@
-// Binary forms that are declared once and serve both directions, so that a writer and its reader cannot drift apart.
-// Fields are stored in the order of their declaration, kinds by their place in it: append, never reorder (docs/formats.md, "Shapes").
+// Binary encodings that are declared once for both directions, so that encoder and decoder cannot drift apart. Fields
+// are stored in declaration order, and kinds by their position: append, never reorder (docs/formats.md, "Shapes").
 
 import { fromHex, toHex } from './bytes.ts';
 import { type ByteReader, type ByteWriter, DecodeError } from './codec.ts';
@@ -12,7 +12,7 @@ export interface Shape<Value> {
 
 type Fields<Model> = { readonly [Key in keyof Model]-?: Shape<Model[Key]> };
 
-/** A whole number from 0. */
+/** A non-negative integer. */
 export function count<Value extends number = number>(): Shape<Value> {
   return { write: (writer, value) => writer.varint(value), read: (reader) => reader.varint() as Value };
 }
@@ -24,7 +24,7 @@ export const blob: Shape<Uint8Array> = {
   read: (reader) => reader.bytes(),
 };
 
-/** Hex digits for exactly so many bytes. */
+/** A hex string of exactly this many bytes. */
 export function hexOf(bytes: number): Shape<string> {
   return { write: (writer, value) => writer.raw(fromHex(value)), read: (reader) => toHex(reader.raw(bytes)) };
 }
@@ -96,7 +96,7 @@ export function extendedStruct<Model extends object, Added extends keyof Model>(
   };
 }
 
-/** A union whose members are told apart by `kind`. */
+/** A union discriminated by `kind`. */
 export function kinds<Model extends { readonly kind: string }>(
   members: {
     readonly [Kind in Model['kind']]: Fields<Omit<Extract<Model, { readonly kind: Kind }>, 'kind'>>;

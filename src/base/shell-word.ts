@@ -1,6 +1,6 @@
-// A text as one word of a command line, so that a command in a message can be copied and run as it stands.
+// Quotes a string as one shell word, so that a command in a message can be copied and run as is.
 
-/** Quotes only where a shell would read something else than `text`. */
+/** Adds quotes only where a shell would otherwise interpret `text`. */
 export function shellWord(text: string): string {
   return /^[\w@%+:,./][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,5 +1,5 @@
-// Small byte arrays cut from a larger one. An array with memory of its own costs a call of the allocator and work for
-// the garbage collector. Each part keeps its whole slab alive, so parts are for messages, not for caches.
+// Allocates small byte arrays from a larger one. An array with its own memory costs an allocator call and work for the
+// garbage collector. Each part keeps its whole slab alive, so use parts for messages, not for caches.
 
 import { KiB } from './limits.ts';
 
@@ -9,7 +9,7 @@ export class Slab {
   #memory = new ArrayBuffer(0);
   #used = 0;
 
-  /** Zeros that no other caller gets. */
+  /** Returns zeroed bytes that no other caller shares. */
   take(length: number): Uint8Array {
     if (length > slabBytes / 2) return new Uint8Array(length);
     if (this.#used + length > this.#memory.byteLength) {

@@ -1,6 +1,6 @@
-// Starts the WebAssembly kernels that come with the program.
+// Instantiates the WebAssembly kernels that are bundled with the program.
 
-/** What is used of the global, which the types of Node leave out. */
+/** The subset of this global that is used here. Node's type definitions omit it. */
 declare const WebAssembly:
   | undefined
   | {
@@ -9,7 +9,7 @@ declare const WebAssembly:
       validate(bytes: Uint8Array): boolean;
     };
 
-/** The module's exports. Undefined where the processor, or an option of the process, does not allow it. */
+/** The module's exports. Undefined if the processor does not support the module, or a process option disables it. */
 export function instantiate<Exports>(wasm: Uint8Array): Exports | undefined {
   if (typeof WebAssembly === 'undefined' || !WebAssembly.validate(wasm)) return undefined;
   return new WebAssembly.Instance(new WebAssembly.Module(wasm)).exports as Exports;

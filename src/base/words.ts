@@ -1,8 +1,8 @@
-// Sizes, counts, lists and lengths of time, as the console and the pages of links say them.
+// Formats sizes, counts, lists and durations for the console and the pages of links.
 
 const units = ['bytes', 'KB', 'MB', 'GB', 'TB', 'PB'];
 
-/** In thousands, as phones and disks count. */
+/** Uses decimal units, as phones and disk vendors do. */
 export function sizeText(bytes: number): string {
   const power = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, bytes * 1.0005)) / 3));
   const value = bytes / 1000 ** power;

@@ -1,10 +1,10 @@
-// Lines that break between words. A word longer than a line stays whole, so that an address can be copied.
+// Wraps text at word boundaries. A word longer than a line is not split, so that an address can be copied.
 
 export interface WrapOptions {
   readonly width: number;
-  /** How far lines after the first are moved in. */
+  /** The indentation of lines after the first. */
   readonly hanging?: number;
-  /** Columns that a text takes. */
+  /** The display width of a string, in columns. */
   readonly measure?: (text: string) => number;
 }
 
@@ -14,7 +14,7 @@ export function wrapWords(
 ): string[] {
   if (measure(text) <= width) return [text];
   const lines: string[] = [];
-  // Spaces before the first word stay: an indented line stays one.
+  // Leading spaces are kept, so that an indented line stays indented.
   const [first = '', ...words] = text.match(/^\s*\S+|\S+/g) ?? [];
   let line = first;
   for (const word of words) {

@@ -1,21 +1,21 @@
-// Bounds of buckets in the tree: changes of keys, open uploads, listings at a tracker, and the lifecycle sweep.
+// Limits on buckets in the namespace: key changes, open uploads, listings at a tracker, and the lifecycle sweep.
 
 import { day, hour, second } from './measures.ts';
 
 export const bucketLimits = {
-  /** Open uploads of one bucket. A user who holds as many as remain free is refused, so one user gets half of them. */
+  /** Open uploads per bucket. A user who holds as many as remain free is refused, so one user gets at most half. */
   s3UploadsMax: 20_000,
-  /** An upload that got no part for so long is removed. */
+  /** An upload that has received no part for this long is removed. */
   s3UploadIdleMs: 7 * day,
-  /** Tries of a change whose key others change at the same time; then it is `OperationAborted`. */
+  /** Attempts to change a key under contention, before the request fails with `OperationAborted`. */
   s3TriesMax: 40,
-  /** Operations that make directories in one step; a longer way takes several. */
+  /** Directory-creating operations per transaction. A deeper path takes several transactions. */
   s3WayOperationsMax: 100,
-  /** Entries that a tracker looks at for one page of keys; then it says where to go on. */
+  /** Entries that a tracker scans for one page of keys, before it returns a position to continue from. */
   s3KeyStepsMax: 10_000,
-  /** Settings of buckets that a process keeps parsed; when there are more, all are dropped. */
+  /** Parsed bucket settings that a process caches. Beyond this the cache is cleared. */
   parsedBucketsMax: 128,
-  /** How often the leader looks through a bucket for what has fallen due, and its rest between two looks at the buckets. */
+  /** How often the leader sweeps a bucket for due lifecycle actions, and its pause between checks of the buckets. */
   s3SweepMs: 6 * hour,
   s3SweepRestMs: 10 * second,
   s3RemovalsAtOnce: 200,

@@ -1,4 +1,4 @@
-// Bounds of the HTTP frame for outside clients, and of connections that have not authenticated.
+// Limits of the HTTP server for external clients, and on unauthenticated connections.
 
 import { GiB, KiB, MiB, minute, second } from './measures.ts';
 
@@ -11,7 +11,10 @@ export const httpLimits = {
   linkRequestsMax: 2000,
   /** Console pages that follow changes. Each reconnects after `consoleFollowMsMax`, and so authenticates again. */
   consoleFollowersMax: 2000,
-  /** Clients that the console pages of an open cluster are spread over. Each page keeps a connection to a tracker busy. */
+  /**
+   * The number of clients that the console pages of an open cluster are spread over. Each page keeps a connection to a
+   * tracker busy.
+   */
   consoleFollowerClients: 64,
   /** Memory for large request bodies and zip listings in one process. Beyond its share a body waits, and a zip is refused. */
   httpMemoryBytesMax: 1 * GiB,
@@ -19,50 +22,59 @@ export const httpLimits = {
   httpFastReadsMax: 48,
 
   httpChunksAhead: 3,
-  /** What a transfer may hold without a share of a pool. */
+  /** The memory that a transfer may hold without a share of a pool. */
   httpStepBytes: 256 * KiB,
-  /** A client that takes longer to receive one chunk gives up its read-ahead. */
+  /** A client that takes longer to receive one chunk loses its read-ahead. */
   httpSlowChunkMs: 2 * second,
   /** Connections of a gateway or an S3 role; see `connectionsMax`. */
   httpConnectionsMax: 12_288,
   /** Requests that wait behind another one on the same connection; one more closes the connection. */
   httpPipelinedMax: 32,
-  /** Parts of a file that one request may ask for; for more it gets the whole file. */
+  /** Ranges per request. A request for more gets the whole file. */
   gatewayRangesMax: 16,
-  /** Unknown keys that a gateway verifies at once; further ones wait. */
+  /** Unknown keys that a gateway verifies concurrently. Further keys wait. */
   gatewayLoginsMax: 32,
   /** How long requests wait for the first copy of the cluster's settings. */
   gatewaySettingsMsMax: 15 * second,
-  /** Keys whose user a gateway remembers. */
+  /** Keys whose user a gateway caches. */
   gatewayKeysMax: 4096,
   s3CacheBytes: 256 * MiB,
-  /** A chunk is cached when it is read again within so many others. */
+  /** A chunk is cached when it is read again within this many other chunks. */
   s3CacheSeenMax: 16_384,
-  /** How long the role checks signatures with a signing key before it asks a tracker again, and how many it keeps. */
+  /** How long the role caches a signing key before it queries a tracker again, and how many it caches. */
   s3TicketMs: minute,
   s3TicketsMax: 4096,
-  /** Of requests that strangers may send. */
+  /** The body size of requests that need no authentication. */
   guestBodyBytesMax: 4 * KiB,
   handshakeMsMax: 10 * second,
   /** Unauthenticated connections; a new one evicts the oldest of the address that has the most. */
   unprovenConnectionsMax: 2048,
-  /** Idle clients that a gateway or an S3 role keeps, one for each key or link. The user with the most loses the oldest. */
+  /**
+   * Idle clients that a gateway or an S3 role keeps, one per key or link. The oldest client of the user with the most
+   * is evicted.
+   */
   idleClientsMax: 256,
-  /** A gateway looks so often whether the files of its certificate have changed. */
+  /** How often a gateway checks whether its certificate files have changed. */
   certificateLookMs: 10 * second,
-  /** Of a tracker or seeder. When fewer than `connectionsSpare` are left, each new connection evicts the one that has been idle longest. */
+  /**
+   * Connections of a tracker or seeder. When fewer than `connectionsSpare` are left, each new connection evicts the one
+   * that has been idle longest.
+   */
   connectionsMax: 4096,
   connectionsSpare: 64,
   /** Connections not yet accepted; the kernel refuses more. */
   listenBacklog: 1024,
   /** A connection that has not sent a whole request head by then is closed. */
   headersTimeoutMs: 10 * second,
-  /** A request whose body is not there by then is cut off: 8 MiB at 9 KiB/s. Gateways and S3 roles have no such limit. */
+  /**
+   * A request whose body has not arrived by then is aborted: 8 MiB at 9 KiB/s. Gateways and S3 roles have no such
+   * limit.
+   */
   bodyTimeoutMs: 15 * minute,
-  /** A connection on which nothing moves while a request is under way is cut off. */
+  /** A connection that is idle for this long during a request is closed. */
   socketIdleMsMax: 2 * minute,
   /** Request bodies being read or worked on in one server; more is refused with `overloaded`. */
   requestBodyBytesInFlightMax: 192 * MiB,
-  /** A user whose request body was refused counts as waiting for so long. */
+  /** How long a user whose request body was refused counts as waiting. */
   userWaitsMs: 5 * second,
 } as const;

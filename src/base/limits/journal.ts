@@ -1,10 +1,10 @@
-// Bounds of the journal that makes `fsync` on a mount durable. Past any of them, `fsync` commits the changes instead.
+// Limits of the journal that makes `fsync` on a mount durable. Past any of them, `fsync` commits the changes instead.
 
 import { KiB, MiB, minute, second } from './measures.ts';
 
 export const journalLimits = {
   journalRecordBytesMax: 256 * KiB,
-  /** Of one lease. Part of format level 5. */
+  /** Per lease. Part of format level 5. */
   journalBytesMax: 4 * MiB,
   journalRecordsMax: 2048,
   journalStreamsMax: 64,
@@ -14,19 +14,21 @@ export const journalLimits = {
   journalFilePagesMax: 1024,
   /** Two versions of a small file are compared in blocks of this size. */
   journalBlockBytes: 128,
-  /** Witnesses accept the records of a stream for so long after its first one, by cluster age. Part of format level 5. */
+  /**
+   * How long witnesses accept the records of a stream after its first record, by cluster age. Part of format level 5.
+   */
   witnessedStreamMs: 5 * second,
-  /** A mount asks the other witnesses after the first time, and gives up on one after the second. */
+  /** The delay before a mount also sends to the other witnesses, and the timeout of a request to a witness. */
   witnessLateMs: 20,
   witnessRequestMs: 2 * second,
-  /** After it could not reach a majority, it sends all records through the log for so long. */
+  /** After failing to reach a majority, the mount sends all records through the log for this long. */
   witnessRetryMs: 2 * minute,
-  /** The leader recovers so many bytes of records with one entry. */
+  /** Bytes of records that the leader recovers per log entry. */
   recoveredBytesMax: 512 * KiB,
-  /** A replay stores so many chunks at once, and starts again so long after a failure. */
+  /** Chunks that a replay stores concurrently, and its delay before a retry. */
   replayChunksAtOnce: 4,
   replayRetryMs: 1 * second,
-  /** It waits so long for a seeder, plus the time that the chunk takes at this rate. */
+  /** A replay's timeout for a seeder, to which the chunk's transfer time at this rate is added. */
   replayRequestMs: 8 * second,
   replayBytesPerMsMin: 200,
 } as const;

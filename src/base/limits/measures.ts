@@ -1,4 +1,4 @@
-// The units in which bounds are written: bytes and milliseconds.
+// The units in which limits are written: bytes and milliseconds.
 
 export const KiB = 1024;
 export const MiB = 1024 * KiB;

@@ -1,17 +1,20 @@
-// Bounds of the S3 protocol. Those of keys, objects, parts, pages and tags are AWS's.
+// Limits of the S3 protocol. The limits on keys, objects, parts, pages and tags match those of AWS.
 
 import { day, KiB, MiB, minute, second } from './measures.ts';
 
 export const s3Limits = {
   s3KeyBytesMax: 1024,
-  /** Of one PUT, and of one part. */
+  /** The size of one PUT, and of one part. */
   s3PutBytesMax: 5 * 1024 * MiB,
   s3PartBytesMin: 5 * MiB,
   s3PartsMax: 10_000,
   s3PageMax: 1000,
-  /** Of the headers that an object keeps; more is `MetadataTooLarge`. */
+  /** The size of the headers stored with an object; more is `MetadataTooLarge`. */
   s3HeadersBytesMax: 8 * KiB,
-  /** Runs of equal parts, and checksums of parts, that an object remembers. With more, its parts cannot be asked for by their numbers. */
+  /**
+   * Runs of equal-sized parts, and part checksums, stored with an object. With more, parts cannot be requested by
+   * number.
+   */
   s3PartsKeptMax: 100,
   /** A list of 10,000 parts with their checksums fits. */
   s3XmlBytesMax: 4 * MiB,
@@ -19,18 +22,20 @@ export const s3Limits = {
   s3XmlElementsMax: 100_000,
   /** A longer bucket policy is refused. */
   s3PolicyCharactersMax: 16 * KiB,
-  /** Parsed policies that one process keeps; when there are more, the cache is emptied. */
+  /** Parsed policies that one process caches. Beyond this the cache is cleared. */
   s3PoliciesCachedMax: 256,
-  /** Of the fields of a form before its file. */
+  /** The size of the form fields that precede the file. */
   s3FormFieldsBytesMax: 20 * KiB,
   s3ClockSkewMsMax: 15 * minute,
   s3PresignedMsMax: 7 * day,
-  /** What the role has read about a bucket, or about users, is read again after so long. */
+  /** How long the role caches information about a bucket, or about users. */
   s3LookMsMax: second,
-  /** Folders in which plain requests need no look; the oldest of the user with the most is evicted. */
+  /**
+   * Cached directories in which plain requests need no lookup. The oldest entry of the user with the most is evicted.
+   */
   s3KnownFoldersMax: 4096,
-  /** Requests to trackers at once, for one S3 request that has many parts or keys. */
+  /** Concurrent requests to trackers for one S3 request that has many parts or keys. */
   s3LooksAtOnce: 16,
-  /** A request that takes longer gets its status, and then a space so often. */
+  /** A request that takes longer is sent its status line, and then a space at this interval as a keep-alive. */
   s3KeepAliveMs: 10 * second,
 } as const;

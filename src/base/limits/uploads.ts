@@ -1,15 +1,20 @@
-// Bounds of uploads that no file refers to yet, and of the rewriting of bundles.
+// Limits on uploads that no file refers to yet, and on the rewriting of bundles.
 
 import { KiB, MiB, minute, second } from './measures.ts';
 
 export const uploadLimits = {
-  /** The share of a seeder's free space that one user's unnamed chunks may take. More is refused with `disk-full`. */
+  /**
+   * The share of a seeder's free space that one user's unreferenced chunks may take. More is refused with `disk-full`.
+   */
   unnamedShareMax: 0.9,
-  /** Unnamed chunks that a seeder tracks for one user. Beyond that the oldest is dropped, and its bytes are charged to the newest. */
+  /**
+   * Unreferenced chunks that a seeder tracks per user. Beyond this the oldest is dropped, and its bytes are charged to
+   * the newest.
+   */
   unnamedTrackedMax: 16_384,
   /** What each chunk is charged for its record and its row in the index. */
   unnamedOverheadBytes: 512,
-  /** A seeder measures its free space again after so many bytes, or after this share of what was free. */
+  /** A seeder measures its free space again after this many bytes, or after this share of the space that was free. */
   unnamedMeasureBytes: 64 * MiB,
   unnamedMeasureShare: 1 / 64,
   /** Chunks of failed uploads that a seeder remembers, and for how long. Forgotten ones are deleted through the quarantine. */
@@ -17,32 +22,47 @@ export const uploadLimits = {
   abandonedMsMax: 5 * minute,
   /** A failed upload waits this long for seeders to free its chunks; the rest is collected after the grace. */
   abandonMsMax: 5 * second,
-  /** Longer uploads ask the leader first whether they can succeed. Shorter ones would not save the round trip. */
+  /** Longer uploads first check with the leader that they can succeed. For shorter ones the round trip does not pay. */
   uncheckedBytesMax: 4 * MiB,
   /** The first buffer of a stream. It grows fourfold up to a chunk, so that a slow upload holds little memory. */
   streamBufferBytesMin: 64 * KiB,
-  /** Bytes of chunks in the store's queue. So many more may wait for it, for so long; beyond that a put is refused with `overloaded`. */
+  /**
+   * Bytes of chunks in the store's queue, bytes that may wait for the queue, and how long they may wait. Beyond that a
+   * put is refused with `overloaded`.
+   */
   putBytesMax: 48 * MiB,
   putWaitingBytesMax: 192 * MiB,
   putWaitMsMax: 5 * second,
-  /** A user's stamp may be this many entries ahead of what the seeder knows of the log. For a later one the seeder asks a tracker. */
+  /**
+   * How many entries a user's stamp may be ahead of the seeder's view of the log. For a later stamp the seeder queries
+   * a tracker.
+   */
   stampAheadMax: 4096,
-  /** Users and links whose doubts a seeder keeps, `doubtsMax` of each; those of further ones are forgotten. */
+  /**
+   * Users and links whose reports of suspect chunks a seeder keeps, up to `doubtsMax` each. Reports of others are
+   * dropped.
+   */
   doubtersMax: 256,
-  /** Requests of one user that wait for their turn to have a seeder read and hash chunks; more are refused with `overloaded`. */
+  /** Queued requests per user for a seeder to read and hash chunks; more are refused with `overloaded`. */
   verifyWaitersMax: 64,
-  /** What a segment of a small disk has beyond its whole MiB, for the headers of its records. */
+  /** Space for record headers that a segment of a small disk has in addition to its whole MiB. */
   segmentHeadroomBytes: 64 * KiB,
-  /** A store with at most one spare segment compacts segments with this share of dead bytes, and at least so many. */
+  /**
+   * A store with at most one spare segment compacts segments that have this share, and at least this number, of dead
+   * bytes.
+   */
   compactDeadShareWhenFull: 1 / 256,
   compactDeadBytesMin: 256 * KiB,
-  /** Bundles that lost files, and are joined into one; how long a leader rests after a search for them. */
+  /** Partly unused bundles that are merged into one, and (below) the leader's pause after a search for them. */
   bundlesJoinedMax: 16,
   /** Shorter bundles are merged with their neighbours once they have been left alone. */
   bundleSmallBytes: 512 * KiB,
   bundleSearchRestMs: 1 * minute,
   bundleSearchRestMsWhenFull: 10 * second,
-  /** Bundles of which a smaller share is in use are rewritten; the second one when space is short and history has given way. */
+  /**
+   * Bundles with a smaller share in use are rewritten. The second value applies when space is short and history has
+   * been discarded.
+   */
   bundleInUseMax: 0.5,
   bundleInUseMaxWhenFull: 0.9,
   /** When a seeder has less than this share of its disk free as well, every bundle that has lost a file is rewritten. */
