@@ -1,4 +1,4 @@
-// What a client is constructed with.
+// The options and dependencies of a client.
 
 import type { Clock } from '../base/clock.ts';
 import type { Rng } from '../base/rng.ts';
@@ -19,11 +19,11 @@ export interface OffshoreClientOptions {
   readonly timeoutMs?: number;
   /** Rounds over all copies of a chunk, and repeats after `reupload` (`--retries`); default `limits.retriesDefault`. */
   readonly retries?: number;
-  /** Size that files are cut at; default `limits.chunkBytesDefault`. Tests use small ones. */
+  /** The chunk size for new files; default `limits.chunkBytesDefault`. Tests use small chunks. */
   readonly chunkBytes?: number;
-  /** Everything is read as it was right after this entry, and nothing can be changed. */
+  /** Makes the client read-only, showing the state right after this log entry. */
   readonly at?: LogIndex;
-  /** `send` shows a user's key to the trackers. */
+  /** Whether `send` authenticates to the trackers with a user's key. */
   readonly hasKey?: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface OffshoreClientDeps {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly hasher: ChunkHasher;
-  /** For content ids: short inputs, hashed where they are. */
+  /** For content ids, whose inputs are short enough to hash on the calling thread. */
   readonly sha256: Sha256;
   readonly log?: ClientLog;
-  /** For an owner that needs to know which cluster has answered. */
+  /** For an owner that needs to know which cluster has responded. */
   readonly identity?: ClusterIdentity;
-  /** For clients that share calls; one serves all of a process. */
+  /** For clients that share calls. One cache serves all clients of a process. */
   readonly recentBodies?: RecentBodies;
 }

@@ -1,5 +1,6 @@
-// Port: trees that a client changes alone. It answers its programs from its own memory and tells the trackers soon afterwards; whoever else looks there
-// makes the trackers recall the lease first, and then sees everything.
+// Port: trees that a client holds an exclusive lease on. The holder serves its programs from memory and flushes changes
+// to the trackers soon afterwards. Another client's access makes the trackers recall the lease first, so that client
+// sees all changes.
 
 import type { OffshoreError } from '../base/errors.ts';
 import type { ContentId, Ino, LogIndex } from '../base/ids.ts';
@@ -9,9 +10,9 @@ import type { Shortcuts } from './write/shortcuts.ts';
 
 export interface TreeLeases {
   /**
-   * Undefined when another client works there, a quota counts there, the format level is too low, or silent trackers do not hear that an earlier lease was given back:
-   * then everything goes to the trackers at once, as ever.
-   * The path leads to a directory by no symbolic link. `busy` while this client has a lease on it that it has not given back.
+   * Undefined if another client is working in the tree, a quota applies there, the format level is too low, or the
+   * release of an earlier lease cannot reach the trackers. The caller then writes through to the trackers. The path
+   * must name a directory and contain no symbolic link. Throws `busy` while this client still holds a lease on it.
    */
   take(path: string, signal: AbortSignal): Promise<HeldTree | undefined>;
   /** Discards the journals that are waiting for their replay, and returns their number. Root only. */
@@ -19,26 +20,33 @@ export interface TreeLeases {
 }
 
 export interface HeldTree {
-  /** The directory at the top. */
+  /** The root directory of the tree. */
   readonly top: Ino;
-  /** Aborts when another client looks there: everything has to be told soon, and the lease given back. */
+  /** Aborts when another client accesses the tree: the holder must soon flush all changes and release the lease. */
   readonly recalled: AbortSignal;
-  /** Aborts when another client was let in, with the reason. What was not told by then never happened. */
+  /** Aborts, with the reason, when another client has been admitted. Uncommitted changes are discarded. */
   readonly lost: AbortSignal;
   /**
-   * The trackers were not heard for so long that they may let another client in. Nothing may be changed while it is true, and what is known of the tree may be old.
-   * No event tells when it begins: ask right before each change.
+   * The trackers have not responded for so long that they may admit another client. While this is true nothing may be
+   * changed, and cached data may be stale. No event signals it: check right before each change.
    */
   readonly isSilent: boolean;
-  /** Resolves as soon as the tree may be changed; at once where trackers are not silent. `signal` is the only limit. Throws when the lease is lost or given back. */
+  /**
+   * Resolves as soon as the tree may be changed, immediately unless `isSilent`. Only `signal` limits the wait. Throws
+   * if the lease is lost or released.
+   */
   heard(signal: AbortSignal): Promise<void>;
-  /** A number for a node that is about to be made; each is larger than all before, and they are told in that order. Waits only for silent trackers, and when the numbers at hand are used up. */
+  /**
+   * An inode number for a new node. Numbers increase, and must be committed in that order. Waits only while `isSilent`,
+   * or when the reserved numbers are used up.
+   */
   nextIno(signal: AbortSignal): Promise<Ino>;
   /**
-   * All of them happen, in order and in one step, or none: then it throws, with `refused` among the details where one operation is to blame.
-   * `lease-lost`: none happened, and none will. Answers the index, which is the version of all that they changed. One call at a time, of at most
-   * `limits.togetherOperationsMax` operations. It waits until the trackers answer, even when the lease is lost meanwhile: who stops it does not know what happened.
-   * Groups with one `operationId` are taken back together; without it each is for itself.
+   * Commits the operations atomically and in order, and returns the log index, which is the version of everything that
+   * they changed. On failure it throws, with `refused` in the details if one operation caused it. After `lease-lost`,
+   * none was or will be applied. One call at a time, with at most `limits.togetherOperationsMax` operations. It waits
+   * for the trackers' response even if the lease is lost meanwhile: a caller that aborts cannot know the outcome.
+   * Groups with the same `operationId` are undone together; without one, each group is undone separately.
    */
   tell(
     operations: readonly GroupedOperation[],
@@ -48,15 +56,21 @@ export interface HeldTree {
   ): Promise<LogIndex>;
   /** False below format level 5. */
   readonly hasJournal: boolean;
-  /** Another stream of the journal, for the next group or for one file. Nothing is sent yet. */
+  /** Creates a journal stream, for the next group or for one file. Nothing is sent yet. */
   journalStream(): JournalStream;
-  /** Leaves the journal to the leader once `before` has settled. The lease is silent from now on, and then lost. */
+  /**
+   * Leaves the journal to the leader once `before` has settled. `isSilent` becomes true immediately, and the lease is
+   * then lost.
+   */
   forfeit(reason: OffshoreError, before?: Promise<unknown>): Promise<void>;
-  /** No other client is let in for so long, which must be less than `limits.treeLeaseMarginMs`. Not while it `isSilent`. */
+  /**
+   * Guarantees that no other client is admitted for `ms`, which must be less than `limits.treeLeaseMarginMs`. Must not
+   * be called while `isSilent`.
+   */
   keepFor(ms: number): void;
   /** Resolves when that time has passed. */
   kept(): Promise<void>;
-  /** Gives it back, after everything was told. */
+  /** Releases the lease. All changes must have been flushed. */
   release(): Promise<void>;
 }
 
@@ -69,9 +83,12 @@ export interface JournalStream {
 }
 
 export interface FilePlace {
-  /** Where it will be, by no symbolic link: its directory says in which class it is stored, or the nearest one that the trackers know. */
+  /**
+   * The file's future path, without symbolic links. Its directory, or the nearest ancestor that the trackers know,
+   * determines the storage class.
+   */
   readonly path: string;
-  /** A directory above it that gives files the same class. Files that name the same one cost one question. */
+  /** An ancestor directory with the same storage class. Files that name the same directory share one query. */
   readonly classDirectory?: string;
 }
 
@@ -80,11 +97,11 @@ export interface SmallFile extends FilePlace {
   readonly bytes: Uint8Array;
 }
 
-/** Bytes of new files that are durable before any name leads to them. */
+/** Makes the bytes of new files durable before any path refers to them. */
 export interface ContentStore {
   /**
-   * One content a file, in their order; those of one class share chunks. Each has to be published within a few minutes.
-   * After `reupload` the caller stores them again, without shortcuts.
+   * Returns one content per file, in order. Files of the same class share chunks. Each must be published within a few
+   * minutes. After `reupload` the caller stores them again, without shortcuts.
    */
   storeSmall(files: readonly SmallFile[], signal: AbortSignal, shortcuts?: Shortcuts): Promise<readonly FileContent[]>;
   /** The content id that a small file with these bytes gets. Nothing is sent. The array must never change. */

@@ -1,4 +1,4 @@
-// Port: users, keys, invitations, nodes, links and the secret of a cluster; and the cluster's implementation.
+// Port for managing a cluster's users, keys, invitations, nodes, links and secret, and its implementation.
 
 import type { Access, NodeRole } from '../../model/access.ts';
 import {
@@ -39,17 +39,17 @@ import type { TrackerClient } from '../../rpc/tracker-client.ts';
 export interface AccessAdmin {
   /** Undefined for a client without a key. */
   me(signal: AbortSignal): Promise<MeAnswer['user']>;
-  /** None for a client without a key. */
+  /** Empty for a client without a key. */
   users(signal: AbortSignal): Promise<UsersAnswer>;
   changeUser(request: UserChangeRequest, signal: AbortSignal): Promise<UserChangeAnswer>;
-  /** Without a user the caller's own. */
+  /** Lists the caller's own keys if `user` is undefined. */
   keys(user: string | undefined, signal: AbortSignal): Promise<readonly KeyInfo[]>;
   addKey(request: AddKeyRequest, signal: AbortSignal): Promise<AddKeyAnswer>;
   removeKey(id: string, signal: AbortSignal): Promise<RemoveKeyAnswer>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<InviteAnswer>;
-  /** For a further device of the caller. */
+  /** Invites another device of the caller. */
   inviteSelf(signal: AbortSignal): Promise<InviteAnswer>;
-  /** Those in `/.offshore`, which only the leader may make. */
+  /** Creates the console's directories in `/.offshore`, which only the leader may do. */
   makeConsoleFolders(signal: AbortSignal): Promise<void>;
   invitations(signal: AbortSignal): Promise<InvitationsAnswer['invitations']>;
   withdraw(name: string, signal: AbortSignal): Promise<void>;
@@ -62,7 +62,7 @@ export interface AccessAdmin {
   survey(signal: AbortSignal): Promise<AccessAnswer>;
   setAccess(access: Access, signal: AbortSignal): Promise<void>;
   secret(signal: AbortSignal): Promise<SecretAnswer>;
-  /** `key`: of the authority that the owner's copy of the secret makes. */
+  /** `key`: the key of the certificate authority derived from the owner's copy of the secret. */
   checkSecret(key: string, signal: AbortSignal): Promise<void>;
   rotate(request: RotateRequest, signal: AbortSignal): Promise<SecretAnswer>;
 }

@@ -1,4 +1,5 @@
-// What the cluster's disks hold for files: the space of all seeders, without what the copies of a storage class take. And how much of it history has.
+// The space available for files (the capacity of all seeders, less the redundancy of a storage class), and how much of
+// it history uses.
 
 import { type StorageClass, widthOf, defaultClass, parseStorageClass } from '../../model/storage-class.ts';
 import type { ClusterStatus } from '../../protocol/status-api.ts';
@@ -11,7 +12,7 @@ export interface UsableSpace {
 
 export function usableSpace({ seeders }: Pick<ClusterStatus, 'seeders'>, storageClass: StorageClass): UsableSpace {
   const isWhole = storageClass.kind === 'copies';
-  // With fewer seeders than copies each of them has one.
+  // With fewer seeders than copies, each seeder holds one copy.
   const cost = isWhole
     ? Math.max(1, Math.min(storageClass.copies, seeders.length))
     : widthOf(storageClass) / storageClass.data;
@@ -21,13 +22,17 @@ export function usableSpace({ seeders }: Pick<ClusterStatus, 'seeders'>, storage
 }
 
 /**
- * What only removed files and replaced versions need, at least: equal data is stored once however many files have it, so there may be more.
+ * The bytes that only removed files and replaced versions use. A lower bound, because identical data is stored once
+ * however many files contain it.
  */
 export function historyBytes({ classes, bytes }: Pick<ClusterStatus, 'classes' | 'bytes'>): number {
   return Math.max(0, classes.reduce((sum, { liveBytes }) => sum + liveBytes, 0) - bytes);
 }
 
-/** By the quota at or above the path that has least room, else by the disks. `quota`: the directory that has it. */
+/**
+ * Used and free space under the tightest quota at or above the path, or on the disks if they have less. `quota`: the
+ * directory that has the quota.
+ */
 export async function spaceAt(
   files: Pick<RemoteFiles, 'status' | 'quotas'>,
   path: string,

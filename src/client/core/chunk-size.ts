@@ -1,21 +1,25 @@
-// Which size a file is cut at. One that is written from start to end has the largest chunks. One that is changed in place, or appended to and synced again
-// and again, is cut finer once, because each change stores every chunk anew that it touches.
+// Chooses a file's chunk size. A file that is written sequentially gets the largest chunks. A file that is changed in
+// place, or repeatedly appended to and synced, is rechunked once to a smaller size, because each change rewrites every
+// chunk that it modifies.
 
 import { limits } from '../../base/limits.ts';
 import type { ByteSpan } from './chunk-plan.ts';
 
-/** What a change of a file touches, before its chunks are stored. */
+/** The extent of a change to a file, before its chunks are stored. */
 export interface InPlaceChange {
-  /** Stretches that get new bytes: in order, and apart from each other. */
+  /** The modified ranges, sorted and disjoint. */
   readonly spans: readonly ByteSpan[];
   /** Length of the file afterwards. */
   readonly fileBytes: number;
-  /** What it had before, without its holes. */
+  /** The file's size before the change, excluding holes. */
   readonly dataBytes: number;
   readonly chunkBytes: number;
 }
 
-/** The size for a file that is changed in place. Each change names all pages of its manifest, so these are at most 64 up to 2 GiB, and 1,024 beyond. */
+/**
+ * The chunk size for a file that is changed in place. Each change lists all pages of the manifest, so there are at most
+ * 64 pages up to 2 GiB, and 1,024 beyond.
+ */
 export function fineChunkBytes(fileBytes: number, chunkBytesMax: number): number {
   const smallest = Math.max(limits.fineChunkBytesMin, chunkBytesMax / limits.fineChunksMax);
   const middle = 4 * smallest;
@@ -27,8 +31,9 @@ export function fineChunkBytes(fileBytes: number, chunkBytesMax: number): number
 }
 
 /**
- * How likely a change is to cut the file anew: as its waste is to all of the file's data, some times over. So files of a few chunks are cut at the first
- * change, and a large one once its changes have cost about what cutting costs. Nothing has to be remembered between programs or machines.
+ * The probability that a change rechunks the file: a multiple of the ratio of its wasted bytes to the file's data. So a
+ * file of a few chunks is rechunked at the first change, and a large file once its changes have cost about as much as
+ * rechunking. This needs no state shared between programs or machines.
  */
 export function chanceOfCutting(change: InPlaceChange, chunkBytesMax: number): number {
   const { spans, fileBytes, chunkBytes } = change;
@@ -38,7 +43,7 @@ export function chanceOfCutting(change: InPlaceChange, chunkBytesMax: number): n
   return Math.min(1, (limits.cutAnewFactor * wastedBytes(change)) / dataBytes);
 }
 
-/** Bytes that do not change, and are stored anew with those that do. */
+/** Unchanged bytes that are stored again because they share a chunk with changed bytes. */
 function wastedBytes({ spans, fileBytes, chunkBytes }: InPlaceChange): number {
   let [wasted, next] = [0, 0];
   for (const { start, end } of spans) {

@@ -1,5 +1,5 @@
-// The bytes of a draft: chunks that are being written are in memory, full ones are stored as the next are filled, all others are as the version
-// that it began with has them. One call at a time; it publishes nothing.
+// The content of a draft. Chunks being written are in memory, full chunks are stored while the next are filled, and all
+// others come from the base version. Calls must not overlap. It publishes nothing.
 
 import { isZero } from '../../base/bytes.ts';
 import type { LogIndex } from '../../base/ids.ts';
@@ -11,12 +11,12 @@ import { EditedChunks, type NumberedChunk } from './edited-chunks.ts';
 import type { EditContext, FileBase } from './file-base.ts';
 import { RecentChunks } from './recent-chunks.ts';
 
-/** Bytes that all drafts of a client hold. */
+/** The memory used by all drafts of a client. */
 export interface DraftMemory {
   bytes: number;
 }
 
-/** A chunk in memory. What is outside of `from` to `to` is still as it was. */
+/** A chunk in memory. Bytes outside `from` to `to` are unchanged. */
 interface OpenChunk {
   readonly buffer: Uint8Array;
   from: number;
@@ -28,7 +28,7 @@ interface OpenChunk {
 export interface DraftBodyDeps {
   readonly context: EditContext;
   readonly memory: DraftMemory;
-  /** Ends what is on its way when the draft is dropped. */
+  /** Aborts in-flight requests when the draft is dropped. */
   readonly signal: AbortSignal;
 }
 
@@ -36,9 +36,9 @@ export class DraftBody {
   readonly path: string;
   readonly #deps: DraftBodyDeps;
   readonly #open = new Map<number, OpenChunk>();
-  /** By number, for all that travel together. */
+  /** By chunk number. Chunks that are sent together share one promise. */
   readonly #storing = new Map<number, Promise<void>>();
-  /** Numbers of chunks that have all their bytes, and wait for others to travel with. */
+  /** Numbers of the full chunks that are waiting to be sent in a batch. */
   readonly #full = new Set<number>();
   readonly #recent: RecentChunks;
   #base: FileBase;
@@ -79,7 +79,10 @@ export class DraftBody {
     return bytes;
   }
 
-  /** Returns once the bytes are in memory, and others are on their way if there were too many. Throws what went wrong with earlier ones. */
+  /**
+   * Resolves once the bytes are buffered; starts to store chunks if too many are in memory. Throws the error of an
+   * earlier failed store.
+   */
   async write(at: number, bytes: Uint8Array): Promise<void> {
     this.#mustBeWell();
     const { chunkBytes } = this.#base;
@@ -99,7 +102,10 @@ export class DraftBody {
     if (this.#deps.memory.bytes > limits.draftBytesMax) await this.settle();
   }
 
-  /** Only into a chunk in memory, beside its written part and before its end: nothing has to be read or stored then. */
+  /**
+   * Succeeds only within a buffered chunk, contiguous with its written range and short of its end, where no I/O is
+   * needed.
+   */
   writeAtOnce(at: number, bytes: Uint8Array): boolean {
     const { chunkBytes } = this.#base;
     const number = Math.floor(at / chunkBytes);
@@ -127,7 +133,7 @@ export class DraftBody {
     this.#bytes = bytes;
   }
 
-  /** Everything that was written is durable, as chunks that nobody names yet. */
+  /** Makes everything written so far durable, as chunks that no file refers to yet. */
   async settle(): Promise<void> {
     const waiting = this.#waiting;
     for (let at = 0; at < waiting.length; at += this.#atOnce) await this.#store(waiting.slice(at, at + this.#atOnce));
@@ -137,13 +143,13 @@ export class DraftBody {
 
   async chunks(): Promise<EditedChunks> {
     const { context, signal } = this.#deps;
-    // Only edits in place cut a file finer.
+    // Only in-place edits give a file smaller chunks.
     const shortcuts = this.#base.chunkBytes < context.chunkBytes ? editShortcuts : allShortcuts;
     this.#chunks ??= await EditedChunks.begin(this.path, this.#base, context, signal, shortcuts);
     return this.#chunks;
   }
 
-  /** Is to take the place of another version, of which it has nothing. */
+  /** Makes the draft replace another version, from which it takes no data. */
   moveOver(expect: Expect): void {
     this.#base = this.#base.over(expect);
   }
@@ -158,7 +164,7 @@ export class DraftBody {
     await this.#chunks?.abandon();
   }
 
-  /** What is in memory goes. */
+  /** Discards the buffered chunks. */
   drop(): void {
     for (const number of [...this.#open.keys()]) this.#close(number);
     this.#recent.clear();
@@ -167,7 +173,7 @@ export class DraftBody {
   async #put(number: number, from: number, part: Uint8Array): Promise<void> {
     await this.#storing.get(number);
     let open = this.#open.get(number);
-    // What does not touch what is there leaves a gap between them, which has to be filled first.
+    // A write that is not contiguous with the buffered range leaves a gap, which must be filled first.
     if (open !== undefined && leavesGap(open, from, part)) {
       const whole = await this.#whole(number, Math.max(this.#lengthOf(number), open.to));
       this.#close(number);
@@ -177,7 +183,7 @@ export class DraftBody {
     copyInto(open ?? this.#enter(number, undefined, from), from, part);
   }
 
-  /** Begins to store some chunks; waits while as many as may are on their way. */
+  /** Starts to store chunks. Waits while the maximum number of batches is in flight. */
   async #store(numbers: readonly number[]): Promise<void> {
     for (const number of numbers) this.#full.delete(number);
     const left = numbers.filter((number) => !this.#storing.has(number));
@@ -199,7 +205,7 @@ export class DraftBody {
           }
         },
         (error: unknown) => {
-          // They stay in memory, so that another try may save them.
+          // The chunks stay in memory, so that a retry can store them.
           this.#failure ??= { error };
         },
       )
@@ -216,8 +222,9 @@ export class DraftBody {
   }
 
   /**
-   * Small chunks that are written from start to end travel sooner, so that a publish waits for fewer. The first may begin anywhere.
-   * They leave when the next one begins: a log often writes its last page again, and would have to wait for that chunk.
+   * Small chunks that are written sequentially are sent early, so that a publish waits for fewer. The first may begin
+   * anywhere. They are sent when the next chunk begins: a log often rewrites its last page, and would have to wait for
+   * that chunk.
    */
   #isStreaming(next: number): boolean {
     const isBehindFull = this.#full.has(next - 1) && !this.#open.has(next);
@@ -225,12 +232,12 @@ export class DraftBody {
     return [...this.#full].every((number, at) => at === 0 || this.#open.get(number)?.from === 0);
   }
 
-  /** Chunks that travel together. */
+  /** The number of chunks in one batch. */
   get #atOnce(): number {
     return Math.max(1, Math.floor(this.#deps.context.chunkBytes / this.#base.chunkBytes));
   }
 
-  /** Those in memory that are not on their way. */
+  /** Buffered chunks that are not in flight. */
   get #waiting(): readonly number[] {
     return [...this.#open.keys()].filter((number) => !this.#storing.has(number));
   }
@@ -243,7 +250,7 @@ export class DraftBody {
     await Promise.all(this.#storing.values());
   }
 
-  /** The first bytes of a chunk as it is now: a view of the memory where all of them are there. */
+  /** The first `length` bytes of a chunk's current content: a view of the buffer if it holds them all. */
   async #whole(number: number, length: number): Promise<Uint8Array> {
     const open = this.#open.get(number);
     if (open !== undefined && open.from === 0 && open.to >= length) return open.buffer.subarray(0, length);
@@ -262,7 +269,7 @@ export class DraftBody {
     }
     const open = this.#open.get(number);
     const bytes = await (this.#chunks ?? this.#base).chunk(number, length, this.#deps.signal);
-    // Newer bytes may have been stored meanwhile. And a copy of it may be written to.
+    // Newer bytes may have been stored meanwhile. Cache a copy, because the caller may modify the result.
     if (length === this.#lengthOf(number) && this.#open.get(number) === open) this.#recent.keep(number, bytes.slice());
     return bytes;
   }

@@ -1,4 +1,4 @@
-// The chunks of a file that an edit makes different. Each becomes durable as that of an upload does; all others are left where they are.
+// The chunks that an edit changes. Each is made durable as in an upload; the file's other chunks are reused.
 
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
@@ -27,7 +27,7 @@ export interface ChunkPatch {
 export interface NumberedChunk {
   readonly number: number;
   readonly bytes: Uint8Array;
-  /** It is known to have only zeros. */
+  /** The chunk is known to contain only zeros. */
   readonly isBlank?: boolean;
 }
 
@@ -42,9 +42,9 @@ export class EditedChunks {
   readonly #sent: NamedChunk[] = [];
   #reach: Reach | undefined;
   #grant: WriteGrant;
-  /** What had to travel. */
+  /** Bytes that had to be sent. */
   bytesSent = 0;
-  /** On the wall clock. Its first stamp is not younger. */
+  /** Wall-clock time. The edit's first stamp is no newer than this. */
   readonly beganMs: number;
 
   private constructor(path: string, base: FileBase, grant: WriteGrant, context: EditContext, shortcuts: Shortcuts) {
@@ -77,7 +77,7 @@ export class EditedChunks {
     return this.#grant;
   }
 
-  /** Of the chunks stored here; undefined when there are none. */
+  /** The weakest reach of the chunks stored here; undefined when there are none. */
   get reach(): Reach | undefined {
     return this.#reach;
   }
@@ -91,7 +91,7 @@ export class EditedChunks {
     return this.put(number, whole, signal);
   }
 
-  /** Everything that the chunk has from now on. */
+  /** Replaces the whole content of a chunk. */
   put(number: number, bytes: Uint8Array, signal: AbortSignal): Promise<ManifestEntry> {
     return this.#put({ number, bytes }, this.#touches, signal);
   }
@@ -111,7 +111,7 @@ export class EditedChunks {
     return entry;
   }
 
-  /** The same for several: one by one while they are few, which is quicker, and in packs when there are many. */
+  /** Like `put`, for several chunks. A few are sent individually, which is faster; many are sent in packs. */
   async putAll(all: readonly NumberedChunk[], signal: AbortSignal): Promise<void> {
     const chunks: NumberedChunk[] = [];
     for (const each of all) {
@@ -139,7 +139,7 @@ export class EditedChunks {
     }
   }
 
-  /** The first bytes of a chunk as it is by now, filled up with zeros behind its end. */
+  /** The first `length` bytes of a chunk's current content, padded with zeros. */
   async chunk(number: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
     const entry = this.#written.get(number);
     if (entry === undefined) return this.#base.chunk(number, length, signal);
@@ -153,14 +153,17 @@ export class EditedChunks {
     return bytes;
   }
 
-  /** Forgets what is behind a new end, and the chunk that the end is in. */
+  /** Discards the chunks beyond a new end of file, and the chunk that contains it. */
   cutTo(bytes: number): void {
     const first = Math.floor(bytes / this.#base.chunkBytes);
     for (const number of this.#written.keys()) if (number >= first) this.#written.delete(number);
     this.#base = this.#base.cutTo(bytes);
   }
 
-  /** The manifest of the file with this length. The old last chunk, or the new one, may have to be cut or filled up for it, and all when they are cut anew. */
+  /**
+   * The manifest of the file at this length. It may have to truncate or pad the old or new last chunk, and stores all
+   * chunks if the file is rechunked.
+   */
   async entries(fileBytes: number, signal: AbortSignal): Promise<readonly ManifestEntry[]> {
     const { chunkBytes } = this.#base;
     const entries: ManifestEntry[] = [];
@@ -191,12 +194,12 @@ export class EditedChunks {
     return entries;
   }
 
-  /** Chunks that are stored together: as many bytes as one of the usual size has. */
+  /** The number of chunks in one batch, which has as many bytes as one chunk of the default size. */
   get chunksAtOnce(): number {
     return Math.max(1, Math.floor(this.#context.chunkBytes / this.#base.chunkBytes));
   }
 
-  /** The trackers want the chunks under a newer stamp. */
+  /** Renews the chunks under a newer stamp, when the trackers require it. */
   async renew(signal: AbortSignal): Promise<void> {
     const file = { path: this.#path, storageClass: this.#base.storageClass };
     // Only after success: the next publish must not claim the new stamp for a chunk that may be deleted.

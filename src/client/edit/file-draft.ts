@@ -1,5 +1,5 @@
-// A draft of a file on the cluster: remembers what was written since the last publish, so that it can be written again over the version of somebody
-// who was faster. Its bytes are those of the body; the publisher names them.
+// A draft of a file on the cluster. It records the writes since the last publish, so that they can be replayed on top
+// of a concurrent writer's version. `DraftBody` holds its bytes, and `EditPublisher` commits them.
 
 import { within } from '../../async/deadline.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -21,14 +21,14 @@ export interface DraftDeps {
   readonly memory: DraftMemory;
 }
 
-/** What was done since the last publish. */
+/** The changes since the last publish. */
 interface Doings {
   readonly spans: readonly ByteSpan[];
-  /** The shortest that it was made; nothing behind it is from the version before. Absent when it was only made longer. */
+  /** The shortest length it was truncated to; no data beyond it comes from the base version. Absent if it only grew. */
   readonly cutTo?: number;
-  /** It was made at least so long: a hole that covers nothing of what another writer has there. */
+  /** The file was resized to at least this length. The resulting hole does not overwrite another writer's data. */
   readonly bytesMin: number;
-  /** `appended`: everything was written to the end, wherever that is. */
+  /** `appended`: every write was an append, so it follows the end of the file. */
   readonly way: 'nothing' | 'appended' | 'placed';
 }
 
@@ -119,7 +119,7 @@ export class ClusterDraft implements FileDraft {
 
   async store(): Promise<void> {
     const { base, bytes } = this.#body;
-    // The cut is a matter of chance, so it is decided once for a change.
+    // Rechunking is randomized, so it is decided once per change.
     if (this.#cutFor !== this.#done)
       await this.#moveTo(cutForChange(base, { spans: this.#done.spans, fileBytes: bytes }, this.#deps.context), 0);
     this.#cutFor = this.#done;
@@ -149,7 +149,7 @@ export class ClusterDraft implements FileDraft {
   async handOver(path: string, queue: QueueVersion, signal: AbortSignal): Promise<Receipt | undefined> {
     if (!fitsOnePage(this.#body)) return undefined;
     await this.store();
-    // Storing may have cut it finer.
+    // Storing may have rechunked the file.
     if (!fitsOnePage(this.#body)) return undefined;
     const published = await handOver({ path, ino: this.#ino, body: this.#body }, queue, this.#deps.context, signal);
     return published === undefined ? undefined : this.#follow(path, published);
@@ -170,7 +170,10 @@ export class ClusterDraft implements FileDraft {
     this.#done = { ...this.#done, spans: withSpan(this.#done.spans, span), way };
   }
 
-  /** A program hears of its quota at the write that exceeds it. A leader that does not answer stops no write: the publish decides. */
+  /**
+   * Reports an exceeded quota at the write that exceeds it. An unresponsive leader does not block writes: the publish
+   * enforces the quota.
+   */
   async #mustBeInQuota(bytes: number): Promise<void> {
     const check = this.#check;
     if (check === undefined || check.allows(bytes)) return;
@@ -190,7 +193,7 @@ export class ClusterDraft implements FileDraft {
     return publisher.publishChunks(body.base, await body.chunks(), body.bytes);
   }
 
-  /** Goes on with what was published. */
+  /** Continues with the published version as the base. */
   #follow(path: string, { receipt, base }: PublishedEdit): Receipt {
     const old = this.#body;
     this.#body = new DraftBody(path, base, this.#bodyDeps, old);
@@ -200,7 +203,7 @@ export class ClusterDraft implements FileDraft {
     return receipt;
   }
 
-  /** Does again on the newest version what was done on the one before. */
+  /** Replays the uncommitted changes on the newest version. */
   async #catchUp(path: string, signal: AbortSignal): Promise<void> {
     const base = await mustLead(path, this.#ino, this.#deps.context, signal);
     const { cutTo, way, spans } = this.#done;
@@ -217,7 +220,7 @@ export class ClusterDraft implements FileDraft {
     await this.#moveTo(cutForLength(path, base, bytes, this.#deps.context), 0);
   }
 
-  /** Does again on another base what was done on the one before. */
+  /** Replays the uncommitted changes on another base. */
   async #moveTo(base: FileBase, shift: number): Promise<void> {
     if (base === this.#body.base) return;
     const next = new DraftBody(this.#body.path, base, this.#bodyDeps);
@@ -260,7 +263,7 @@ async function baseOf(
     : emptyBase(path, version, context, signal);
 }
 
-/** Throws `changed` when the path leads somewhere else. */
+/** Throws `changed` if the path no longer refers to this inode. */
 async function mustLead(path: string, ino: Ino, context: EditContext, signal: AbortSignal): Promise<FileBase> {
   for (let conflicts = 0; conflicts < limits.editConflictsMax; conflicts += 1) {
     const base = await openBase(path, context, signal);

@@ -1,4 +1,5 @@
-// Cuts files anew when that pays: finer before a small change, coarser when a manifest could not name all chunks of a file that grows.
+// Rechunks a file when that pays: into smaller chunks before a small change, and into larger chunks when a growing file
+// would outgrow its manifest.
 
 import type { ByteSpan } from '../core/chunk-plan.ts';
 import { fileBytesMax, mustFit } from '../core/chunk-plan.ts';
@@ -6,13 +7,13 @@ import { chanceOfCutting, fineChunkBytes } from '../core/chunk-size.ts';
 import type { FileBase } from './file-base.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
-/** The base to make the change on. `spans` get new bytes, in order and apart from each other. */
+/** The base to apply the change to. `spans` are the modified ranges, sorted and disjoint. */
 export function cutForChange(
   base: FileBase,
   { spans, fileBytes }: { readonly spans: readonly ByteSpan[]; readonly fileBytes: number },
   { chunkBytes, rng }: Pick<UploadContext, 'chunkBytes' | 'rng'>,
 ): FileBase {
-  // What is new as a whole was written from start to end.
+  // An entirely new file counts as written sequentially.
   if (base.bytes === 0 || spans.length === 0) return base;
   const chance = chanceOfCutting(
     { spans, fileBytes, dataBytes: base.dataBytes, chunkBytes: base.chunkBytes },
@@ -21,7 +22,9 @@ export function cutForChange(
   return chance > 0 && rng() < chance ? base.cutAnew(fineChunkBytes(fileBytes, chunkBytes)) : base;
 }
 
-/** The base for a file that is going to be so long. Throws `file-too-large` beyond what the largest chunks can hold. */
+/**
+ * The base for a file that will grow to this length. Throws `file-too-large` if even the largest chunks cannot hold it.
+ */
 export function cutForLength(
   path: string,
   base: FileBase,

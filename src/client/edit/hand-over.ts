@@ -1,4 +1,4 @@
-// Ends an edit without the trackers: the holder of a lease takes the stored version, and commits it with its other
+// Completes an edit without the trackers: the lease holder takes the stored version, and commits it with its other
 // changes (docs/decisions/0174).
 
 import type { Ino } from '../../base/ids.ts';
@@ -16,7 +16,7 @@ export function fitsOnePage({ bytes, base }: DraftBody): boolean {
   return bytes > limits.inlineBytesMax && chunkCount(bytes, base.chunkBytes) <= limits.pageEntriesMax;
 }
 
-/** The body must have stored what was written. Undefined: the version was not taken. */
+/** The body must already have stored its writes. Undefined if the lease holder did not take the version. */
 export async function handOver(
   { path, ino, body }: { readonly path: string; readonly ino: Ino; readonly body: DraftBody },
   queue: QueueVersion,

@@ -1,4 +1,4 @@
-// Versions of files whose whole manifest is in the client's memory: the port's implementation. They are read and edited
+// Implements `KnownManifests`: file versions whose whole manifest is in the client's memory. They are read and edited
 // without a request to the trackers, which need not know them yet (docs/decisions/0174).
 
 import type { NodeInfo } from '../../model/node-info.ts';

@@ -1,10 +1,11 @@
-// The bytes of a file version by their place, for a manifest that cuts them otherwise. Many of its chunks lie in one of the old ones, which is read once.
+// Reads a file version by byte range, for rechunking. Many new chunks may fall within one old chunk, which is read only
+// once.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { limits } from '../../base/limits.ts';
 import { type ByteSpan, slicesOfRange } from '../core/chunk-plan.ts';
 
-/** A version in chunks of its own size. */
+/** A version with its original chunk size. */
 export interface CutVersion {
   readonly bytes: number;
   readonly chunkBytes: number;
@@ -14,7 +15,7 @@ export interface CutVersion {
 
 export class OtherCut {
   readonly #version: CutVersion;
-  /** In the order of their last use. */
+  /** In LRU order. */
   readonly #recent = new Map<number, Promise<Uint8Array>>();
 
   constructor(version: CutVersion) {
@@ -47,7 +48,7 @@ export class OtherCut {
     const chunk = this.#recent.get(number) ?? this.#version.chunk(number, length, signal);
     this.#recent.delete(number);
     this.#recent.set(number, chunk);
-    // The next one who needs it tries again.
+    // Do not cache a failure: the next reader retries.
     chunk.catch(() => this.#recent.delete(number));
     for (const oldest of this.#recent.keys()) {
       if (this.#recent.size <= limits.chunksInFlightDefault) break;

@@ -1,13 +1,13 @@
-// Chunks of a draft as they were stored or read last, while there is room: a program that changes the same place again and again, or appends a little, need
-// not fetch them. Nothing in here is ahead of what is stored.
+// An LRU cache of the chunks that a draft has stored or read, so that a program that repeatedly changes the same range,
+// or appends a little, need not fetch them. It never holds dirty data.
 
 export class RecentChunks {
   readonly #bytesMax: number;
-  /** In the order of their last use. */
+  /** In LRU order. */
   readonly #chunks = new Map<number, Uint8Array>();
   #bytes = 0;
 
-  /** One chunk is kept however long it is. */
+  /** One chunk is kept even if it exceeds the limit. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
@@ -31,12 +31,12 @@ export class RecentChunks {
     }
   }
 
-  /** What another draft has, but for the chunks that were written there since. */
+  /** Copies another draft's cache, except for the chunks that were written there since. */
   takeOver(others: RecentChunks, written: ReadonlyMap<number, unknown>): void {
     for (const [number, bytes] of others.#chunks) if (!written.has(number)) this.keep(number, bytes);
   }
 
-  /** Without a chunk that was cut, and those behind it. */
+  /** Evicts a truncated chunk and all chunks after it. */
   cutTo(first: number): void {
     for (const number of this.#chunks.keys()) if (number >= first) this.#forget(number);
   }

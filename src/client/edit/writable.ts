@@ -1,5 +1,5 @@
-// An edit changes a file in place, so it needs *w* on the file. The trackers cannot tell it from a new file that takes
-// the name, which *wx* on the directory allows.
+// An edit changes a file in place, so it requires *w* on the file. The trackers cannot distinguish it from replacing
+// the file, which *wx* on the directory allows.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { permits } from '../../model/permission.ts';

@@ -1,4 +1,5 @@
-// Where the chunks of a file are now: asks every seeder that may have a copy. It reports what they say, not what should be.
+// Locates the chunks of a file by querying every seeder that may have a copy. It reports the actual placement, not the
+// intended one.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -28,7 +29,7 @@ export interface PlacesDeps {
   readonly reader: ChunkReader;
 }
 
-/** Chunks in the order of the file; holes and inline bytes have no place. */
+/** Yields chunks in file order. Holes and inline bytes have no location. */
 export async function* placesOf(
   path: string,
   deps: PlacesDeps,

@@ -1,5 +1,5 @@
-// Files whose chunks the trackers do not name to this user: those that the user may not read, and small files in a bundle, which holds other
-// users' files too. All that can be learned of one is whether it can be read.
+// Files whose chunk ids the trackers withhold from this user: files that the user may not read, and small files in a
+// bundle, which also holds other users' files. A check can only find out whether such a file is readable.
 
 import { within } from '../../async/deadline.ts';
 import { isOffshoreError } from '../../base/errors.ts';

@@ -1,5 +1,5 @@
-// What `undo` without a name takes back: the last operation of this session, and when there is none, of this user on this
-// machine. It asks the log, so that it also works with older trackers.
+// Finds the operation that `undo` without an argument reverts: the last operation of this session or, failing that, of
+// this user on this machine. It reads the log, so that it also works with older trackers.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits, minute } from '../../base/limits.ts';
@@ -8,19 +8,25 @@ import type { OperationId, OperationKind } from '../../model/operation.ts';
 import { isOfMachine, isOfSession, makerOf, type OperationOrigin } from '../../model/operation-origin.ts';
 import type { FileHistory } from './file-history.ts';
 
-/** `beganMs`: wall time at which the session began. `user`: of the cluster, for a client with a key; one user of a machine may have keys of several. */
+/**
+ * `beganMs`: wall time at which the session began. `user`: the cluster user, for a client with a key; one local user
+ * may have keys of several.
+ */
 export type LastOf = Omit<OperationOrigin, 'maker'> & { readonly beganMs: number; readonly user?: string | undefined };
 
 /** Clocks of this machine and of the trackers may differ by this much. */
 const skewMsMax = minute;
-/** What programs on a mount do that one would want back. Files that they write have versions: `versions`, `restore`. */
+/**
+ * The operations of programs on a mount that users want to undo. For overwritten files there are `versions` and
+ * `restore`.
+ */
 const undoneOfPrograms: ReadonlySet<OperationKind> = new Set(['remove', 'rename']);
 
 export async function planLast(history: FileHistory, last: LastOf, signal: AbortSignal): Promise<UndoPlan> {
   let looked = 0;
   let ofMachine: UndoPlan | undefined;
   for await (const change of history.log({ each: 'operation' }, signal)) {
-    // Older ones cannot be of this session.
+    // Older changes cannot belong to this session.
     if (ofMachine !== undefined && change.wallMs < last.beganMs - skewMsMax) break;
     looked += 1;
     if (looked > limits.undoOperationsLookedMax) break;
@@ -44,7 +50,7 @@ function isCandidate({ operation, what }: LoggedChange, { machine }: LastOf): bo
   return isOfMachine(operation, { machine, maker: 'program' }) && undoneOfPrograms.has(what);
 }
 
-/** Undefined for an undo, for what was taken back already, and for what history has forgotten. */
+/** Undefined for an undo, for an operation that was already undone, and for one that was pruned from history. */
 async function planIfDone(
   history: FileHistory,
   { operation, what }: { readonly operation: OperationId; readonly what: OperationKind },

@@ -1,5 +1,6 @@
-// Puts removed trees together again. The shell removes a tree in one step; a program on a mount removes each file, then each
-// directory once it is empty. Its removals share one operation id, so what it removed below a directory belongs to that directory.
+// Reassembles removed trees. The shell removes a tree atomically; a program on a mount removes each file, then each
+// directory once it is empty. The program's removals share one operation id, so its removals below a directory belong
+// to that directory.
 
 import type { Ino, LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -12,7 +13,7 @@ export interface RemovedPart {
   readonly below: string;
 }
 
-/** Everything that has to come back with a removed node, itself first, each directory before what was in it. */
+/** The nodes to restore with a removed node: the node itself first, and each directory before its contents. */
 export async function partsOf(
   top: RemovedNode,
   history: FileHistory,
@@ -20,7 +21,8 @@ export async function partsOf(
 ): Promise<readonly RemovedPart[]> {
   const parts: RemovedPart[] = [{ ino: top.ino, below: '' }];
   if (top.kind !== 'directory' || top.operation === undefined) return parts;
-  // The directory itself goes last, so in the log, newest first, it comes before its parts. Paths are those of the time.
+  // The directory itself is removed last, so it precedes its parts in the log, which is newest first. Paths are as of
+  // the removal.
   let path: string | undefined;
   for await (const { ino, index, what, paths } of history.log({ operation: top.operation, each: 'change' }, signal)) {
     const [removed] = paths;
@@ -48,7 +50,9 @@ export async function indexBeforeRemoval(
   return (first - 1) as LogIndex;
 }
 
-/** The list of removed nodes, newest first, with a tree that a program removed piece by piece as one row that has the sums of all. */
+/**
+ * The removed nodes, newest first. A tree that a program removed entry by entry is merged into one row with its totals.
+ */
 export async function* removedTrees(nodes: AsyncIterable<RemovedNode>): AsyncGenerator<RemovedNode, void, undefined> {
   const open: { node: RemovedNode; seen: number }[] = [];
   let seen = 0;
@@ -62,7 +66,7 @@ export async function* removedTrees(nodes: AsyncIterable<RemovedNode>): AsyncGen
       tree.node = { ...tree.node, bytes: bytes + part.bytes, inodes: inodes + part.inodes };
       tree.seen = seen;
     }
-    // Other removals may lie between those of one tree.
+    // Other removals may be interleaved with the removals of one tree.
     for (let [first] = open; first !== undefined && first.seen + limits.removedBetweenMax < seen; [first] = open) {
       yield first.node;
       open.shift();

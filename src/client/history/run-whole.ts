@@ -1,5 +1,5 @@
-// Changes that belong together. As many as one transaction takes happen atomically. More take several transactions, and if a later one is refused the
-// error says how far they got.
+// Applies related changes: atomically if they fit in one transaction, otherwise in several. If a later transaction is
+// refused, the error says how many changes were made.
 
 import { OffshoreError } from '../../base/errors.ts';
 import { partsOf } from '../../base/parts.ts';

@@ -1,5 +1,6 @@
-// Reads whole blocks of a chunk without the rest of it. Their seeder hashed the chunk once and recorded checksums of its blocks: these vouch for what comes. Where
-// they do not, or are missing, there is no answer from here, and the caller reads the whole chunk and compares it with its id.
+// Reads whole blocks of a chunk without the rest of it, and verifies them against the block checksums that the seeder
+// recorded when it hashed the chunk. If the checksums are missing or do not match, the caller reads the whole chunk and
+// verifies it against its id.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -22,7 +23,7 @@ export interface BlockReaderDeps extends DataShardsDeps {
 
 type SizedChunk = ChunkRef & { readonly bytes: number };
 
-/** The smallest part of `bytes` that holds `wanted` and is made of whole blocks. */
+/** Expands a range to block boundaries, within a length of `bytes`. */
 export function blocksAround({ start, end }: ByteSpan, bytes: number): ByteSpan {
   const { blockBytes } = limits;
   return {
@@ -31,7 +32,7 @@ export function blocksAround({ start, end }: ByteSpan, bytes: number): ByteSpan 
   };
 }
 
-/** Undefined when the copy that answered first cannot vouch for its blocks, or they are wrong. Throws when none answered. */
+/** Undefined if the first copy to respond has no block checksums, or they do not match. Throws if no copy responded. */
 export async function blocksOfCopies(
   chunk: SizedChunk,
   { start, end }: ByteSpan,
@@ -48,7 +49,7 @@ export async function blocksOfCopies(
   return askHedged(copies, ask, options, { client: seeders, clock }, signal);
 }
 
-/** The same of a chunk that is cut. Throws also where a shard cannot vouch for its blocks. */
+/** The same for an erasure-coded chunk. Also throws if a shard's blocks cannot be verified. */
 export async function blocksOfShards(
   chunk: SizedChunk & { readonly code: ErasureCode },
   { start, end }: ByteSpan,

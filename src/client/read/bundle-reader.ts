@@ -1,5 +1,5 @@
-// Reads small files out of the chunks that they share: only their part of it, compared with the file's content id. Where that does not work the whole chunk is read,
-// from whichever copies or shards give it.
+// Reads a small file from its bundle: fetches only the file's range, and verifies it against the content id. If that
+// fails, it reads the whole chunk from any available copies or shards.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import { hedge } from '../../async/hedge.ts';
@@ -20,7 +20,7 @@ import type { ChunkReader } from './chunk-reader.ts';
 import { readDataShards, type ShardPart } from './data-shards.ts';
 import type { Doubts } from './doubts.ts';
 
-/** Where a small file is, and what its bytes must be. */
+/** The location of a small file, and its expected content id. */
 export interface BundledPlace extends ChunkPart {
   readonly path: string;
   readonly storageClass: string;
@@ -42,14 +42,14 @@ export interface BundleReaderDeps {
 export class BundleReader {
   readonly #deps: BundleReaderDeps;
   readonly #flights = new Coalesce<string, Uint8Array>();
-  /** The chunk that was read whole last: its other files are often wanted next. */
+  /** The last chunk that was read whole: its other files are often read next. */
   #recent: { readonly name: string; readonly bytes: Uint8Array } | undefined;
 
   constructor(deps: BundleReaderDeps) {
     this.#deps = deps;
   }
 
-  /** Throws what `ChunkReader.read` throws. */
+  /** Throws the same errors as `ChunkReader.read`. */
   async read(place: BundledPlace, signal: AbortSignal): Promise<Uint8Array> {
     const parsed = parseStorageClass(place.storageClass);
     if (this.#recent?.name === nameOf(place)) return this.#fromWhole(place, signal);
@@ -59,7 +59,7 @@ export class BundleReader {
     return shared ?? (await this.#ofCopies(place, signal)) ?? this.#fromWhole(place, signal);
   }
 
-  /** The whole chunk. Who wants it at the same time, or next, gets the same bytes. */
+  /** Reads the whole chunk. Concurrent and consecutive readers share the same bytes. */
   async whole(place: Omit<BundledPlace, 'contentId'>, signal: AbortSignal): Promise<Uint8Array> {
     const { path, storageClass, bundle } = place;
     const name = nameOf(place);
@@ -84,7 +84,7 @@ export class BundleReader {
     return part;
   }
 
-  /** Undefined when no seeder gave the right bytes at the first try. */
+  /** Undefined if no seeder returned the right bytes at the first attempt. */
   async #ofCopies(place: BundledPlace, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const { layouts, reader, seeders, clock } = this.#deps;
     const { storageClass, bundle } = place;
@@ -120,7 +120,9 @@ export class BundleReader {
     throw new OffshoreError('chunk-corrupt', { chunk, node: copy.name });
   }
 
-  /** By its part alone; when that fails or takes long, out of the whole chunk, for which other shards will do. */
+  /**
+   * Reads only the file's range. If that fails or is slow, reads the whole chunk, which other shards can reconstruct.
+   */
   async #ofShards(place: BundledPlace, code: ErasureCode, signal: AbortSignal): Promise<Uint8Array> {
     const { seeders, clock } = this.#deps;
     let failure: unknown;

@@ -1,5 +1,5 @@
-// An open small file whose bytes lie in a chunk that it shares. They are read whole, once, when the first of them is needed. The leader may move them into another
-// chunk meanwhile: then the trackers are asked for the new place of the same version.
+// An open small file that is stored in a bundle. It is read whole, once, on first access. If the leader has moved it to
+// another chunk meanwhile, the new location of the same version is fetched from the trackers.
 
 import { mustNotBeAborted } from '../../async/abort.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -16,7 +16,9 @@ export interface BundledFileDeps {
   readonly bundles: BundleReader;
   readonly hasher: ChunkHasher;
   readonly bandwidth: Bandwidth;
-  /** Reads the same version from where it is now; undefined when that is no other place. Throws `changed` when it is gone. */
+  /**
+   * Reads the same version from its current location; undefined if it has not moved. Throws `changed` if it is gone.
+   */
   readonly readMoved: (place: BundledPlace, signal: AbortSignal) => Promise<Uint8Array | undefined>;
 }
 
@@ -51,7 +53,7 @@ export class BundledFile implements RemoteFile {
     yield part;
   }
 
-  /** As if it had a chunk of its own. */
+  /** Yields the entry that the file would have as a chunk of its own. */
   async *entries(signal: AbortSignal): AsyncGenerator<ManifestEntry, void, undefined> {
     const bytes = await this.#load(signal);
     yield { kind: 'chunk', chunk: await this.#deps.hasher.name(bytes), bytes: bytes.length };

@@ -1,4 +1,5 @@
-// Part of a chunk that is cut, from the shards that have its data. These are the chunk in its order, so a small part lies in one of them, or in two.
+// Reads a range of an erasure-coded chunk from its data shards. They hold the chunk's bytes in order, so a small range
+// spans one shard or two.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { concatBytes } from '../../base/bytes.ts';
@@ -32,8 +33,8 @@ export interface DataShardsDeps {
 }
 
 /**
- * Throws `chunk-missing` when one of the seeders is away: the reader then needs the whole chunk, for which other shards will do. `inner` also ends the reading
- * when another way was faster.
+ * Throws `chunk-missing` if one of the seeders is unavailable: the caller must then read the whole chunk, which other
+ * shards can reconstruct. `inner` also aborts when a hedged read has won.
  */
 export async function readDataShards(
   { chunk, bytes, code }: CutChunk,
@@ -56,7 +57,7 @@ export async function readDataShards(
     try {
       return await ask(each, reading);
     } catch (error) {
-      // As in `askHedged`: a seeder that was overtaken after this long is not asked first for a while.
+      // As in `askHedged`: a seeder that loses a hedged read after this long is demoted for a while.
       const isOvertaken = inner.aborted && !signal.aborted;
       if (isOvertaken && clock.monotonicMs() - startedMs >= limits.overtakenMsMin) seeders.blame(each.seeder);
       throw error;

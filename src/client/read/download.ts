@@ -1,5 +1,5 @@
-// An open file version and its bytes: pages from the trackers, chunks read ahead in order and verified, holes made here.
-// A read holds a bounded number of chunks and gives out nothing that was not compared with the namespace's word.
+// Reads an open file version: fetches manifest pages from the trackers, reads chunks ahead in order, and fills holes
+// with zeros. A read holds a bounded number of chunks, and returns only verified data.
 
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import { mustNotBeAborted } from '../../async/abort.ts';
@@ -36,10 +36,10 @@ export interface FileName {
   readonly follow?: 'none' | undefined;
 }
 
-/** What an open file needs to read itself. */
+/** The dependencies for reading an open file. */
 type ReadDeps = Omit<DownloadDeps, 'trackers'>;
 
-/** Opens the present version. Throws `is-a-directory` and what else the path deserves. */
+/** Opens the current version. Throws `is-a-directory`, or any error of path resolution. */
 export async function openFile(name: FileName, deps: DownloadDeps, signal: AbortSignal): Promise<RemoteFile> {
   return fileOf(
     name,
@@ -149,7 +149,7 @@ class ChunkedFile implements RemoteFile {
   readonly #path: string;
   readonly #pages: ManifestPages;
   readonly #deps: ReadDeps;
-  /** The chunk a small range was cut from: the next small range is often in it too. */
+  /** The chunk that served the last partial read: the next small range is often in it too. */
   #recent: { readonly number: number; readonly bytes: Uint8Array } | undefined;
 
   constructor(path: string, node: NodeInfo, pages: ManifestPages, deps: ReadDeps) {
@@ -230,17 +230,17 @@ class ChunkedFile implements RemoteFile {
     return progress.bytesShared;
   }
 
-  /** What a file has beyond its end will be zeros. */
+  /** Whether the local file already has this chunk. Bytes beyond its end count as zeros. */
   async #isRight(entry: ManifestEntry, offset: number, here: FileSource): Promise<boolean> {
     if (offset >= here.bytes) return entry.kind === 'hole';
     if (offset + entry.bytes > here.bytes) return false;
     const bytes = await here.read(offset, entry.bytes);
-    // Zeros are what was not written yet; they need no hash.
+    // Zeros are ranges that were not written yet; they need no hash.
     if (isZero(bytes)) return entry.kind === 'hole';
     return entry.kind === 'chunk' && (await this.#deps.hasher.name(bytes)) === entry.chunk;
   }
 
-  /** Chunks that are worked on at once. */
+  /** The number of chunks to process concurrently. */
   #ahead(wish: number | undefined): number {
     return Math.max(
       1,
@@ -268,7 +268,7 @@ class ChunkedFile implements RemoteFile {
     return bytes.slice(start, end);
   }
 
-  /** Out of the blocks around it, those kept here or those of a seeder. Undefined when the whole chunk is needed. */
+  /** Reads a range from its enclosing blocks, from the cache or a seeder. Undefined if the whole chunk is needed. */
   async #blocks(
     chunk: ChunkToRead,
     wanted: ByteSpan,

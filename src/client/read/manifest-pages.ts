@@ -1,5 +1,6 @@
-// The manifest pages of one open file version: fetched a few at a time when needed, a few kept. It stays on its version:
-// when that is pruned or replaced without history it answers `changed`, never pages of another version. Of a past that is over it says `pruned`.
+// The manifest pages of one open file version, fetched on demand and kept in a small LRU cache. It never returns pages
+// of another version: if its version is pruned, or replaced without history, it throws `changed`. When reading an
+// expired point in time, it throws `pruned`.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import { mustExist } from '../../base/assert.ts';
@@ -26,20 +27,20 @@ const goneCodes: ReadonlySet<ErrorCodeName> = new Set([
   'symlink-in-path',
 ]);
 
-/** What a tracker says when the version of an open file is not there any more. */
+/** Whether a tracker's error means that the version of an open file no longer exists. */
 export function isGone(error: unknown, { showsPast }: Pick<TrackerClient, 'showsPast'>): boolean {
   return isOffshoreError(error) && goneCodes.has(error.code) && !showsPast;
 }
 
 export class ManifestPages {
-  /** The code of the storage class, unless that cuts chunks into shards. */
+  /** The code of the storage class; undefined for erasure coding. */
   readonly copiesCode: ClassCode | undefined;
   readonly #path: string;
   readonly #follow: 'none' | undefined;
   readonly #node: NodeInfo;
   readonly #content: Omit<ChunkedContent, 'pages' | 'firstPage'>;
   readonly #trackers: TrackerClient;
-  /** In the order of their last use. */
+  /** In LRU order. */
   readonly #kept = new Map<number, Page>();
   readonly #fetches = new Coalesce<number, void>();
 
@@ -70,7 +71,7 @@ export class ManifestPages {
     return this.#content.storageClass;
   }
 
-  /** The same as `entry`, if its page is here. */
+  /** Like `entry`, but only if the page is cached. */
   peek(number: number): ManifestEntry | undefined {
     const { page, entry } = pageOfChunk(number);
     return this.#kept.get(page)?.[entry];
@@ -83,7 +84,10 @@ export class ManifestPages {
     return mustExist(page[entry], 'a regular page has the entry');
   }
 
-  /** Throws `changed` when the version is not there any more. Answers where a small file is that shares a chunk by now. */
+  /**
+   * Throws `changed` if the version no longer exists. Returns the new location of a small file that has been moved into
+   * a bundle.
+   */
   async check(signal: AbortSignal): Promise<BundledContent | undefined> {
     // The holder of a lease numbers its uncommitted versions itself.
     if (!Number.isInteger(this.#node.version)) return undefined;

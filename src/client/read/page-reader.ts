@@ -22,7 +22,7 @@ export interface PageReaderDeps {
 interface Lines {
   readonly idle: PageLine[];
   busy: number;
-  /** A seeder of an earlier release refuses them, and is not asked again before this time. */
+  /** A seeder of an earlier release refuses these connections, and is not retried before this time. */
   retryMs: number;
 }
 
@@ -60,7 +60,7 @@ export class PageReader {
       return pages;
     } catch (error) {
       if (!isOffshoreError(error) || signal.aborted) throw error;
-      // A seeder that is well closes a connection too, when its ticket expires.
+      // A healthy seeder also closes a connection when its ticket expires.
       if (error.code !== 'unreachable') seeders.blame(seeder);
       this.#affinity.drop(seeder.id);
       return undefined;

@@ -8,7 +8,7 @@ import type { RemoteFile, RemoteFiles } from '../remote-files.ts';
 import type { SharedBodies } from './shared-bodies.ts';
 
 export interface ServingFiles extends RemoteFiles {
-  /** For routes of the role's own. It knows who leads. */
+  /** For the role's own routes. It tracks the current leader. */
   readonly trackerClient: TrackerClient;
   readonly bodies: Pick<SharedBodies, 'takes' | 'store'>;
   /** The version whose first manifest page a tracker has sent. The path has no symbolic links. */

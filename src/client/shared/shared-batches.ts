@@ -13,7 +13,7 @@ import { SharedRoute } from './shared-route.ts';
 interface Batch {
   readonly request: BatchRequest;
   readonly bytes: number;
-  /** A try may have taken effect without a response. */
+  /** An attempt may have taken effect without a response. */
   unsure: boolean;
 }
 
@@ -35,11 +35,11 @@ export class SharedBatches {
     );
   }
 
-  /** As `TrackerClient.mutate` does. */
+  /** Behaves like `TrackerClient.mutate`. */
   async send(request: BatchRequest, bytes: number, signal: AbortSignal): Promise<Mutated<BatchAnswer>> {
     const batch: Batch = { request, bytes, unsure: false };
     const result = await this.#route.result(batch, signal).catch((error: unknown) => {
-      // The leader has changed to one of an earlier release.
+      // The new leader runs an earlier release.
       if (!isOffshoreError(error, 'outcome-unknown') || !isOffshoreError(error.cause, 'no-such-route')) throw error;
       batch.unsure = true;
       return { value: undefined };

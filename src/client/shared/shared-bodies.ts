@@ -17,7 +17,7 @@ import type { RecentBodies } from './recent-bodies.ts';
 export interface StoredBody {
   readonly content: Exclude<FileContent, { kind: 'inline' }>;
   readonly reach: Reach;
-  /** After the cluster has refused the file. A chunk is freed when all of its files were refused. */
+  /** Call after the cluster has refused the file. A chunk is freed when all of its files were refused. */
   abandon(): Promise<void>;
 }
 
@@ -39,7 +39,10 @@ export class SharedBodies {
     return bytes > limits.inlineBytesMax && bytes <= Math.min(limits.wholeBodyBytesMax, this.#context.chunkBytes);
   }
 
-  /** The bytes are durable, and must be published within a few minutes. After `reupload` the caller uses `upload`, and also for zeros: then this returns undefined. */
+  /**
+   * Makes the bytes durable; they must be published within a few minutes. Returns undefined if they are all zeros. In
+   * that case, and after `reupload`, the caller uses `upload`.
+   */
   async store(bytes: Uint8Array, storageClass: string, signal: AbortSignal): Promise<StoredBody | undefined> {
     if (isZero(bytes)) return undefined;
     if (bytes.length > limits.bundledBytesMax) return (await this.#storeAll([bytes], storageClass, signal))[0];

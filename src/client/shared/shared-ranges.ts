@@ -1,5 +1,6 @@
-// Concurrent reads of small files share one call to each seeder, so a slow seeder delays only its own reads. It is a first
-// try: the caller verifies the bytes, and reads alone, with retries and hedging, when they are wrong or do not come.
+// Concurrent reads of small files share one call to each seeder, so a slow seeder delays only its own reads. This is
+// only a first attempt: the caller verifies the bytes, and falls back to its own read, with retries and hedging, if
+// they are wrong or missing.
 
 import { SharedCalls } from '../../async/shared-calls.ts';
 import type { Clock } from '../../base/clock.ts';

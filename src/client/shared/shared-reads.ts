@@ -19,7 +19,7 @@ export class SharedReads {
     );
   }
 
-  /** Undefined when the read must go alone. */
+  /** Undefined if the read must be sent separately. */
   async read<Read extends SharedRead>(
     read: Read,
     signal: AbortSignal,

@@ -1,5 +1,5 @@
-// A route for shared calls to trackers. A request falls back to its own call where the shared one gives it no result, and
-// while trackers of an earlier release lack the route.
+// A route for shared calls to trackers. A request falls back to its own call if the shared call returns no result for
+// it, and while trackers of an earlier release lack the route.
 
 import { SharedCalls, type SharedCallsDeps, type SharedCallsOptions } from '../../async/shared-calls.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -39,7 +39,7 @@ export class SharedRoute<Item, Value> {
     return this.#clock.monotonicMs() < this.#unknownUntilMs ? Promise.resolve(alone) : this.#calls.run(item, signal);
   }
 
-  /** Undefined when the request must go alone, as after an error that another try may cure. */
+  /** Undefined if the request must be sent separately, for example after a retryable error. */
   async read(item: Item, signal: AbortSignal): Promise<Value | undefined> {
     const result = await this.result(item, signal);
     const error = result.value === undefined ? fromProblem(result, 'tracker') : undefined;

@@ -1,5 +1,6 @@
-// A tree that this client holds: its lease is renewed and watched, numbers for new nodes are fetched ahead, and what was done there is told. It takes the trackers for
-// silent before they can let another client in: times count from before the requests that showed something. Whether they did let one in, only they know.
+// A tree that this client holds: renews and watches the lease, prefetches inode numbers, and commits changes. The
+// client stops changing the tree (`isSilent`) before the trackers can admit another client, because it measures time
+// from when each request was sent. Only the trackers know whether they did admit one.
 
 import { mustNotBeAborted, notNeeded, orAborted } from '../../async/abort.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -23,7 +24,7 @@ import type { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreeDeps {
   readonly trackers: TrackerClient;
-  /** For nothing but leases and what is told: no change that waits for another client must keep them from the trackers. */
+  /** Used only for leases and flushes, so that a change that is waiting for another client cannot block them. */
   readonly session: ClientSession;
   readonly witnesses: Witnesses;
   readonly clock: Clock;
@@ -34,11 +35,11 @@ export interface ClusterTreeDeps {
 export interface TreeGrant {
   readonly path: string;
   readonly top: Ino;
-  /** When it was granted: one that ended and was taken again has another version. */
+  /** The index at which the lease was granted. A lease that is taken again has another version. */
   readonly version: LogIndex;
   readonly firstIno: Ino;
   readonly hasJournal: boolean;
-  /** Before the request. */
+  /** The time just before the request was sent. */
   readonly sent: Moment;
 }
 
@@ -48,9 +49,9 @@ export class ClusterTree implements HeldTree {
   readonly #numbers: LeasedNumbers;
   readonly #recalled = new AbortController();
   readonly #lost = new AbortController();
-  /** Aborts when it is lost or given back. */
+  /** Aborts when the lease is lost or released. */
   readonly #ending = new AbortController();
-  /** Before the last requests that renewed the lease, and that showed that it was not recalled. */
+  /** The send times of the last request that renewed the lease, and of the last that showed it was not recalled. */
   #renewed: Moment;
   #unrecalled: Moment;
   #isForfeited = false;
@@ -66,7 +67,7 @@ export class ClusterTree implements HeldTree {
     this.#numbers = new LeasedNumbers(grant.firstIno);
   }
 
-  /** Looks after the lease from now on. */
+  /** Starts to renew and watch the lease. */
   static hold(grant: TreeGrant, deps: ClusterTreeDeps): ClusterTree {
     const tree = new ClusterTree(grant, deps);
     tree.#over = tree.#live();
@@ -89,7 +90,7 @@ export class ClusterTree implements HeldTree {
     return this.#ending.signal.aborted;
   }
 
-  /** Settles when nothing is asked or told about it any more. */
+  /** Settles when no more requests will be sent for this lease. */
   get over(): Promise<void> {
     return this.#over;
   }
@@ -166,7 +167,7 @@ export class ClusterTree implements HeldTree {
     this.#isForfeited = true;
     await before?.catch(() => undefined);
     await this.kept();
-    // Until the trackers confirm it, they would show this client the tree without its journal.
+    // Retry until the trackers confirm: until then they would show this client the tree without its journal.
     while (!this.isEnding) {
       try {
         this.#mustBeDone(await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, this.#ending.signal));
@@ -193,13 +194,13 @@ export class ClusterTree implements HeldTree {
 
   async #live(): Promise<void> {
     await Promise.all([this.#untilEnd(() => this.#keepRenewed()), this.#untilEnd(() => this.#listen())]);
-    // A group on its way may still find the lease.
+    // A group that is in flight may still commit under the lease.
     await this.#telling;
     await this.kept();
     try {
       await runOne({ kind: 'drop-lease', top: this.top }, this.#deps, new AbortController().signal);
     } catch (error) {
-      // One that cannot be given back now ends when another client wants the tree.
+      // A lease that cannot be released expires when another client wants the tree.
       if (!isOffshoreError(error)) throw error;
     }
   }
@@ -213,7 +214,7 @@ export class ClusterTree implements HeldTree {
     }
   }
 
-  /** Looks often, so that a machine that slept renews at once. */
+  /** Polls often, so that a machine that wakes from sleep renews immediately. */
   async #keepRenewed(): Promise<never> {
     const { clock } = this.#deps;
     for (;;) {
@@ -235,7 +236,7 @@ export class ClusterTree implements HeldTree {
         this.#lose(this.#leaseLost());
       }
     } catch (error) {
-      // Trackers that are silent now may answer the next time.
+      // Unresponsive trackers may respond to the next attempt.
       if (!isOffshoreError(error)) throw error;
     }
   }
@@ -261,7 +262,7 @@ export class ClusterTree implements HeldTree {
     return this.#numbers.left < limits.leasedInosMin;
   }
 
-  /** Throws when the tree is lost or given back meanwhile. */
+  /** Throws if the lease is lost or released meanwhile. */
   #rest(signal: AbortSignal): Promise<void> {
     return orAborted(sleep(limits.changePollMs, this.#deps.clock, this.#ending.signal), signal);
   }
@@ -270,7 +271,7 @@ export class ClusterTree implements HeldTree {
     return new OffshoreError('lease-lost', { path: this.#grant.path });
   }
 
-  /** Does nothing when it was given back, or is lost already. */
+  /** Does nothing if the lease is already released or lost. */
   #lose(error: OffshoreError): void {
     if (this.isEnding) return;
     this.#lost.abort(error);
@@ -278,7 +279,7 @@ export class ClusterTree implements HeldTree {
   }
 }
 
-/** One operation of this client's session, exactly once. */
+/** Runs one operation in this client's session, exactly once. */
 export async function runOne(
   operation: Operation,
   { session, rng }: Pick<ClusterTreeDeps, 'session' | 'rng'>,

@@ -1,5 +1,5 @@
-// Takes leases on trees, for a client that changes them alone. It draws the name under which this client holds all of them, and knows those that it has: a lease
-// that is being given back must be gone before the same tree is taken again.
+// Takes exclusive leases on trees. It generates the holder id for all leases of this client, and tracks them: the
+// release of a lease must complete before the same tree is taken again.
 
 import { orAborted } from '../../async/abort.ts';
 import { within } from '../../async/deadline.ts';
@@ -20,7 +20,7 @@ import { Witnesses } from './witnesses.ts';
 
 export interface ClusterTreesDeps {
   readonly trackers: TrackerClient;
-  /** For leases alone (`cluster-tree.ts`). */
+  /** Used only for leases (`cluster-tree.ts`). */
   readonly session: ClientSession;
   readonly level: ClusterLevel;
   readonly clock: Clock;
@@ -29,7 +29,7 @@ export interface ClusterTreesDeps {
 
 export class ClusterTrees implements TreeLeases {
   readonly #deps: ClusterTreesDeps;
-  /** By path, from before the lease is asked for until the trackers know that it was given back. */
+  /** By path, from before the lease is requested until the trackers know that it was released. */
   readonly #held = new Map<string, ClusterTree | 'asked-for'>();
   readonly #witnesses: Witnesses;
   #holder: string | undefined;
@@ -61,13 +61,16 @@ export class ClusterTrees implements TreeLeases {
     return (await this.#deps.trackers.mutate('discardJournals', {}, discardJournalsAnswer, signal)).value.discarded;
   }
 
-  /** Gives everything back. What was not told by now never happened. */
+  /** Releases all leases. Uncommitted changes are discarded. */
   async close(signal: AbortSignal): Promise<void> {
     await orAborted(Promise.all(this.#trees().map((tree) => tree.release())), signal);
     await this.#deps.session.close(signal);
   }
 
-  /** What still gives back an earlier lease must not end the next one. False when the trackers are silent: nobody has to wait here for as long as they are. */
+  /**
+   * Waits for pending releases, which could otherwise drop the next lease. Returns false if the trackers do not
+   * respond, so that the caller is not blocked for a whole outage.
+   */
   async #untilGivenBack(signal: AbortSignal): Promise<boolean> {
     const ending = this.#trees().flatMap((tree) => (tree.isEnding ? [tree.over] : []));
     if (ending.length === 0) return true;
@@ -93,7 +96,7 @@ export class ClusterTrees implements TreeLeases {
     if (!outcome.ok) throw new OffshoreError(outcome.code, { path, ...outcome.details });
     const { version, ino: firstIno } = outcome;
     if (version === undefined || firstIno === undefined) throw new OffshoreError('bad-answer', { path });
-    // No other client can put another directory there while the lease lasts. If there is no answer, nobody renews it.
+    // No other client can replace the directory while the lease lasts. If this read fails, the lease is never renewed.
     const { node } = await trackers.read('node', { path, follow: 'never' }, nodeAnswer, signal);
     const grant = { path, top: node.ino, version, firstIno, hasJournal, sent };
     return ClusterTree.hold(grant, { ...this.#deps, witnesses: this.#witnesses });

@@ -1,4 +1,5 @@
-// Numbers for the nodes that the holder of a tree makes, in ranges that the trackers reserved for it. They only grow.
+// Inode numbers for the nodes that a lease holder creates, from ranges that the trackers reserved for it. They only
+// increase.
 
 import type { Ino } from '../../base/ids.ts';
 import { leasedInos } from '../../model/tree-lease.ts';
@@ -12,17 +13,17 @@ export class LeasedNumbers {
     this.add(first);
   }
 
-  /** How many there are still. */
+  /** The count of unused numbers. */
   get left(): number {
     return this.#ranges.reduce((sum, { next, end }) => sum + end - next, 0);
   }
 
-  /** Of all that there ever were. */
+  /** The largest number ever reserved. */
   get largest(): Ino {
     return this.#largest as Ino;
   }
 
-  /** Nothing when they are here already. */
+  /** Ignores a range that was already added. */
   add(first: Ino): void {
     if (first <= this.#largest) return;
     this.#largest = first + leasedInos - 1;

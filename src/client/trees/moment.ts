@@ -1,5 +1,5 @@
-// How long ago something was, also for a machine that slept meanwhile: its monotonic clock may have stood still. A wall clock that was set forward makes the time
-// longer, which costs the holder of a lease no more than another renewal.
+// Measures elapsed time across a system suspend, during which the monotonic clock may stop. A wall clock that is set
+// forward overstates the time, which only costs a lease holder an extra renewal.
 
 import type { Clock } from '../../base/clock.ts';
 

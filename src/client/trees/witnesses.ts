@@ -14,7 +14,7 @@ export interface WitnessesDeps {
 
 export class Witnesses {
   readonly #deps: WitnessesDeps;
-  /** Both are addresses. */
+  /** Both hold tracker URLs. */
   #voters: readonly string[] | undefined;
   #winners: readonly string[] = [];
   #retryMs = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-// Which format level the cluster has, as its trackers told last. It only rises, so what it can do once it can do for good.
+// The cluster's format level, as last reported by its trackers. It only rises, so a supported feature stays supported.
 
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -16,7 +16,7 @@ export class ClusterLevel {
     this.#clock = deps.clock;
   }
 
-  /** Asks the trackers where the level was not known to be so high, but not again at once. */
+  /** Queries the trackers if the cached level is lower, at most once per `limits.levelBelievedMs`. */
   async reaches(wanted: number, signal: AbortSignal): Promise<boolean> {
     if (this.#layouts.level >= wanted) return true;
     const nowMs = this.#clock.monotonicMs();
@@ -26,13 +26,15 @@ export class ClusterLevel {
     return this.#layouts.level >= wanted;
   }
 
-  /** At least what this program knows the operations of. */
+  /** The cached level, refreshed first if it is below 3. */
   async known(signal: AbortSignal): Promise<number> {
     await this.reaches(3, signal);
     return this.#layouts.level;
   }
 
-  /** Throws `version-unsupported`: a tracker of an older program would pass over the part that it does not know. */
+  /**
+   * Throws `version-unsupported`, because a tracker of an older release would ignore the parts that it does not know.
+   */
   async mustReach(wanted: number, signal: AbortSignal): Promise<void> {
     if (wanted <= 1 || (await this.reaches(wanted, signal))) return;
     // The owner may have raised it just now, for this very operation.

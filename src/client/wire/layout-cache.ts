@@ -1,5 +1,5 @@
-// The layout as this client knows it, and the stamps that come with reading it. Reads are shared by all who ask at the same time.
-// A stamp may be older than its layout, never newer: that errs towards `reupload`, never towards a lost chunk.
+// Caches the layout, and the stamps that come with reading it. Concurrent callers share one read. A stamp may be older
+// than its layout, never newer: that errs towards `reupload`, never towards a lost chunk.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import { retry } from '../../async/retry.ts';
@@ -24,7 +24,7 @@ export interface WriteGrant {
   readonly stamp: LogIndex;
 }
 
-/** `recent`: the stamp of the last grant does, if that was a moment ago. It saves a request, and risks `reupload`. */
+/** `recent`: reuse the stamp of the last grant if it is very recent. This saves a request, and risks `reupload`. */
 export type StampAge = 'fresh' | 'recent';
 
 export class LayoutCache {
@@ -37,7 +37,7 @@ export class LayoutCache {
   readonly #lastGrants = new Map<string, { readonly grant: WriteGrant; readonly untilMs: number }>();
   #layout: Layout | undefined;
   #level = 1;
-  /** Of many files only the first one waits for a seeder. */
+  /** Shared between uploads, so that only the first of many files waits for a seeder. */
   #seederlessSinceMs: number | undefined;
 
   constructor(
@@ -56,12 +56,12 @@ export class LayoutCache {
     this.#rng = deps.rng;
   }
 
-  /** Format level of the cluster, as far as trackers told it. */
+  /** The cluster's format level, as last reported by the trackers. */
   get level(): number {
     return this.#level;
   }
 
-  /** The newest that was read, if any. */
+  /** The cached layout, if any. */
   peek(): Layout | undefined {
     return this.#layout;
   }
@@ -70,17 +70,20 @@ export class LayoutCache {
     return this.#layout ?? (await this.refresh(signal));
   }
 
-  /** Reads the trackers now. */
+  /** Fetches the layout from the trackers. */
   async refresh(signal: AbortSignal): Promise<Layout> {
     return (await this.#read(undefined, signal)).layout;
   }
 
-  /** A layout newer than `version` if there is one; asks the trackers only when the known one is not. */
+  /** A layout newer than `version`, if there is one. Queries the trackers only if the cached layout is not newer. */
   async newerThan(version: LogIndex, signal: AbortSignal): Promise<Layout> {
     return this.#layout !== undefined && this.#layout.version > version ? this.#layout : this.refresh(signal);
   }
 
-  /** A linearizable read, and with it a stamp; waits until the class has lists with seeders in them (`too-few-copies` otherwise, `no-seeder` soon when there is none at all). */
+  /**
+   * Gets a stamp with a linearizable read. Waits until every partition of the class has seeders, or throws
+   * `too-few-copies`. Throws `no-seeder` sooner if the cluster has no seeder at all.
+   */
   async grant(storageClass: string, signal: AbortSignal, stamp: StampAge = 'fresh'): Promise<WriteGrant> {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#lastGrants.get(storageClass);
@@ -114,7 +117,7 @@ export class LayoutCache {
     );
   }
 
-  /** A cluster that has just begun gets a moment for its seeders to join. */
+  /** Gives the seeders of a new cluster a moment to join. */
   async #awaitFirstSeeder(signal: AbortSignal): Promise<void> {
     const hasSeeder = ({ seeders }: Layout): boolean => seeders.some(({ state }) => state !== 'removed');
     for (let layout = await this.current(signal); !hasSeeder(layout); layout = await this.refresh(signal)) {
@@ -136,9 +139,9 @@ export class LayoutCache {
     try {
       await this.#trackers.mutate('openClass', { class: storageClass }, empty, signal);
     } catch (error) {
-      // Trackers of 0.1.0 do it when they are asked for the layout.
+      // Trackers of 0.1.0 open the class when its layout is requested.
       if (isOffshoreError(error, 'method-not-allowed')) return this.#read(storageClass, signal);
-      // Opening it twice is opening it once, so that not knowing does no harm.
+      // Opening a class is idempotent, so an unknown outcome is harmless.
       throw isOffshoreError(error, 'outcome-unknown') ? (error.cause ?? error) : error;
     }
     return this.#read(undefined, signal);
@@ -161,7 +164,7 @@ export class LayoutCache {
     });
   }
 
-  /** Answers may overtake each other: the newest version stays. */
+  /** Responses may arrive out of order: keep the newest version. */
   #adopt(read: Layout | undefined): Layout {
     if (read !== undefined && (this.#layout === undefined || read.version > this.#layout.version)) this.#layout = read;
     if (this.#layout === undefined) throw new OffshoreError('bad-answer', { reason: 'no layout in the first answer' });

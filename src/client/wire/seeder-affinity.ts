@@ -11,7 +11,7 @@ export class SeederAffinity {
   readonly #clock: Clock;
   #preferred: SeederId | undefined;
   #untilMs = 0;
-  /** A moving average: a single slow response is mostly a garbage collection. */
+  /** A moving average: a single slow response is usually caused by garbage collection. */
   #slowShare = 0;
 
   constructor(clock: Clock) {

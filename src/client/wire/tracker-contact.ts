@@ -1,5 +1,6 @@
-// Watches the requests of a client for an outage: how long no tracker has done what it was asked, and what the cluster says of itself then.
-// It changes no request. The look goes to every tracker at once, because the client's own tries wait for each other.
+// Observes a client's requests, without changing them, to detect an outage: how long no tracker has served a request,
+// and what status the cluster reports. The status probe goes to all trackers in parallel, because the client's own
+// attempts are sequential.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -17,22 +18,22 @@ export interface SilentTracker {
 }
 
 export type ClusterLook =
-  /** What a tracker says, one that knows the leader if there is one. */
+  /** The status from one tracker, preferably one that knows the leader. */
   | { readonly kind: 'status'; readonly status: ClusterStatus }
-  /** No tracker answers. */
+  /** No tracker responds. */
   | { readonly kind: 'silent'; readonly trackers: readonly SilentTracker[] };
 
 export class TrackerContact {
   readonly #clock: Clock;
   #ask: ((signal: AbortSignal) => Promise<ClusterLook>) | undefined;
-  /** When a tracker was first asked for something that none has done since. */
+  /** The time of the first request since a tracker last served one. */
   #waitingSinceMs: number | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** `send`, watched. */
+  /** Wraps `send` to observe its requests. */
   through(trackers: readonly string[], send: Send): Send {
     this.#ask = (signal) => lookAt(trackers, { send, clock: this.#clock }, signal);
     return async (message, signal) => {
@@ -44,12 +45,12 @@ export class TrackerContact {
     };
   }
 
-  /** 0 when the last tracker that was asked did its work. */
+  /** 0 if the last request to a tracker was served. */
   get waitedMs(): number {
     return this.#waitingSinceMs === undefined ? 0 : this.#clock.monotonicMs() - this.#waitingSinceMs;
   }
 
-  /** Undefined when this client has asked nothing yet. */
+  /** Undefined if this client has not been connected to trackers yet. */
   async look(signal: AbortSignal): Promise<ClusterLook | undefined> {
     return this.#ask?.(signal);
   }
@@ -59,7 +60,7 @@ function isForTracker({ path }: Message): boolean {
   return path.startsWith('/v1/') && !path.startsWith('/v1/chunks') && !path.startsWith('/v1/logs');
 }
 
-/** 421: it does not lead. 5xx: it cannot do it now. Any other refusal is an answer. */
+/** 421: the tracker is not the leader. 5xx: it is unavailable. Any other error counts as served. */
 function isDone({ status }: Answer): boolean {
   return status < 500 && status !== 421;
 }

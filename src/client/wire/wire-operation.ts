@@ -1,4 +1,4 @@
-// Operations as the wire carries them: inline bytes become base64, everything else stands as it is.
+// Converts operations to their wire format: inline bytes become base64, and everything else is unchanged.
 
 import type { Operation, SingleOperation } from '../../model/operation.ts';
 import { encodeJsonBytes } from '../../protocol/json-body.ts';

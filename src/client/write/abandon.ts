@@ -1,5 +1,6 @@
-// Frees the chunks that a failed upload has sent. Best effort, also after an abort: what stays is collected after the grace.
-// Seeders keep what another upload has used, and the log keeps what a file names, so this is safe whatever became of the publish.
+// Frees the chunks that a failed upload has sent. Best effort, even after an abort: the rest is collected after the
+// grace period. Seeders keep chunks that another upload has used, and the log protects chunks that a file refers to, so
+// this is safe whatever the outcome of the publish.
 
 import { within } from '../../async/deadline.ts';
 import { isOffshoreError } from '../../base/errors.ts';

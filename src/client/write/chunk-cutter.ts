@@ -1,5 +1,6 @@
-// Cuts a source into chunks, in order, one buffer each. It takes the bytes of a chunk from the upload's budget, of a file before it
-// reads them and of a stream once they have arrived; the consumer of the piece releases them. A piece shorter than `chunkBytes` is the last one.
+// Splits a source into chunks, in order, one buffer each. Each chunk is charged to the upload's memory budget: before
+// it is read for a file, and once it has arrived for a stream. The consumer of the piece releases it. A piece shorter
+// than `chunkBytes` is the last one.
 
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
 import type { Release } from '../../async/semaphore.ts';
@@ -19,11 +20,11 @@ export interface Piece {
 export interface CutOptions {
   readonly path: string;
   readonly chunkBytes: number;
-  /** How far into its first chunk the source begins: the first piece is so much shorter. */
+  /** The source's offset within its first chunk. The first piece is shorter by this much. */
   readonly skew?: number;
-  /** Numbers of a file's chunks that are passed over; it may grow meanwhile. */
+  /** Numbers of the file's chunks to skip. The set may grow meanwhile. */
   readonly settled?: ReadonlySet<number>;
-  /** For the pieces of a file. With it, all pieces may be overwritten after their `release`, also those of a stream. */
+  /** Buffers for the pieces of a file. If set, any piece may be overwritten after its `release`, even a stream's. */
   readonly memory?: PieceMemory;
 }
 
@@ -38,7 +39,7 @@ export function cut(
     : cutStream(source.stream, options, budget, signal);
 }
 
-/** The pieces when one was looked at already, which may have been settled since. */
+/** Puts a peeked piece back in front of the rest, unless it has been settled since. */
 export async function* withFirst(
   first: IteratorResult<Piece, unknown>,
   rest: AsyncGenerator<Piece>,
@@ -51,7 +52,7 @@ export async function* withFirst(
   yield* rest;
 }
 
-/** Exactly these bytes of a file; a file that became shorter meanwhile is `changed`. */
+/** Reads exactly this range. Throws `changed` if the file has shrunk. */
 export async function readPiece(
   source: FileSource,
   at: { readonly path: string; readonly offset: number; readonly bytes: number },
@@ -92,8 +93,8 @@ async function* cutFile(
 }
 
 /**
- * The unfinished chunk is outside of the budget, or slow streams would take all of it and none could finish. Its buffer grows with the bytes that
- * have arrived; a stream that has delivered a whole chunk gets whole buffers.
+ * The unfinished chunk is not charged to the budget, or slow streams would exhaust it and none could finish. Its buffer
+ * grows as bytes arrive; once a stream has delivered a whole chunk, it gets full-size buffers.
  */
 async function* cutStream(
   stream: AsyncIterable<Uint8Array>,
@@ -134,7 +135,7 @@ async function* cutStream(
     };
 }
 
-/** A release may be called again, when the buffer is another reader's already. */
+/** A release may be called twice, and by then the buffer may belong to another reader. */
 function returning(bytes: Uint8Array, release: Release): Release {
   let held: Uint8Array | undefined = bytes;
   return () => {

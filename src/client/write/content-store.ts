@@ -1,4 +1,5 @@
-// Bytes of new files that are durable before any name leads to them: the port's implementation. Whoever publishes them says when that is.
+// Implements `ContentStore`: makes the bytes of new files durable before any path refers to them. The caller decides
+// when to publish them.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
@@ -21,7 +22,7 @@ const groupBounds = { bytes: limits.treeGroupBytesMax, chunks: limits.treeGroupF
 export class ClusterContents implements ContentStore {
   readonly #context: UploadContext;
   readonly #classes: HeldFileClass;
-  /** `idOf` and `storeSmall` need the name of the same bytes. */
+  /** Memoizes hashes, because `idOf` and `storeSmall` hash the same bytes. */
   readonly #naming: UploadContext;
 
   constructor(deps: { readonly context: UploadContext; readonly classes: HeldFileClass }) {
@@ -62,7 +63,7 @@ export class ClusterContents implements ContentStore {
   ): Promise<readonly FileContent[]> {
     const budget = new BudgetShare(this.#context.budget);
     try {
-      // The caller has the files in memory; here they are once more, as the chunks that they share.
+      // The caller already holds the files in memory. Their bundles are a second copy.
       await budget.acquire(
         Math.max(
           1,

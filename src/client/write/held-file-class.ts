@@ -1,5 +1,6 @@
-// Which storage class a file gets whose directory may be new to the trackers, because the client that holds a tree tells them later: that of the nearest
-// directory that they know. Below a name that they do not know nothing is asked, so that a new tree of any size costs one question.
+// Finds the storage class of a file whose directory a lease holder may not have committed yet: the class of the nearest
+// directory that the trackers know. Nothing below an unknown directory is queried, so a new tree of any size costs one
+// query.
 
 import { Coalesce } from '../../async/coalesce.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -49,7 +50,7 @@ export class HeldFileClass {
     const inherited = above?.storageClass ?? formatStorageClass(defaultClass);
     try {
       const answer = await this.#trackers.read('node', { path: directory, follow: 'never' }, nodeAnswer, signal);
-      // Something else had the name before, which the trackers still see there.
+      // The trackers still see a previous entry of that name.
       if (answer.node.kind !== 'directory') return { storageClass: inherited, isKnown: false, untilMs };
       return { storageClass: answer.newFileClass ?? inherited, isKnown: true, untilMs };
     } catch (error) {

@@ -1,4 +1,4 @@
-// Joins small files into chunks that they share, in the order in which they come: files of one directory lie side by side and are read together.
+// Packs small files into bundles in the given order, so that files of one directory are adjacent and are read together.
 
 import { concatBytes } from '../../base/bytes.ts';
 import type { ChunkId } from '../../base/ids.ts';
@@ -15,13 +15,15 @@ export interface JoinedFiles<File> {
   readonly files: readonly { readonly file: File; readonly offset: number }[];
 }
 
-/** A file without company is left out: alone it is a chunk, which equal files share. */
+/**
+ * A file that would be alone in its bundle is left out: as a chunk of its own it is deduplicated with identical files.
+ */
 export function joinFiles<File extends FileToJoin>(files: readonly File[]): readonly JoinedFiles<File>[] {
   const bundles: JoinedFiles<File>[] = [];
   let parts: Uint8Array[] = [];
   let bytes = 0;
   let placed: { readonly file: File; readonly offset: number }[] = [];
-  /** Equal files of one bundle have one place in it. */
+  /** Identical files in one bundle share an offset. */
   let offsets = new Map<ChunkId, number>();
   const close = (): void => {
     if (placed.length > 1) bundles.push({ bytes: concatBytes(parts), files: placed });

@@ -1,4 +1,5 @@
-// Ranges of stored files as the source of a new one. Chunks that lie where the new file needs them are named again, and do not travel; the rest is copied.
+// Concatenates ranges of stored files as the source of a new file. Chunks that are aligned with the new file's chunks
+// are reused without a transfer; the rest is copied.
 
 import type { ByteRange } from '../../base/byte-range.ts';
 import type { FileSource, RemoteFile } from '../../client/remote-files.ts';

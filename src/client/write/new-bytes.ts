@@ -1,5 +1,5 @@
-// Measures what a file would add to the seeders, without sending any of it. A file that is longer than the free space may still fit:
-// holes take nothing, and neither do chunks that the cluster has.
+// Measures the space that a file would take on the seeders, without sending it. A file that is larger than the free
+// space may still fit: holes take no space, and neither do chunks that the cluster already has.
 
 import { forEachLimit } from '../../async/for-each-limit.ts';
 import { isZero } from '../../base/bytes.ts';

@@ -1,5 +1,6 @@
-// Memory of chunks that are being uploaded, used again by all uploads of a client: their budget then bounds it, however many files take turns. It is
-// shared memory, so that hashing threads read it where it is. When the last upload ends, all of it goes.
+// A pool of chunk buffers for all uploads of a client, so that their budget bounds the memory however many files are
+// sent. The buffers are shared memory, so that hashing threads read them in place. All are freed when the last upload
+// finishes.
 
 import type { Release } from '../../async/semaphore.ts';
 
@@ -8,12 +9,12 @@ export class PieceMemory {
   readonly #free: Uint8Array[] = [];
   #users = 0;
 
-  /** `bytes`: of one piece. */
+  /** `bytes`: the size of one piece. */
   constructor(bytes: number) {
     this.#bytes = bytes;
   }
 
-  /** What is free is kept until every user has called what this answers. */
+  /** Free buffers are kept until every user has called the function that this returns. */
   join(): () => void {
     this.#users += 1;
     return () => {
@@ -22,14 +23,14 @@ export class PieceMemory {
     };
   }
 
-  /** The place may be another piece's after its `release`, which calls the one that is given. */
+  /** The buffer may be reused after the returned `release`, which also calls the given one. */
   take(release: Release): { readonly into: Uint8Array; readonly release: Release } {
     const into = this.#free.pop() ?? new Uint8Array(new SharedArrayBuffer(this.#bytes));
     let state: 'taken' | 'free' = 'taken';
     return {
       into,
       release: () => {
-        // A release may be called again.
+        // A release may be called twice.
         if (state === 'taken' && this.#users > 0) this.#free.push(into);
         state = 'free';
         release();

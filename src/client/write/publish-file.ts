@@ -1,4 +1,5 @@
-// Publishes files with their extended attributes: in one step where the cluster can, else the attributes follow the files.
+// Publishes files with their extended attributes: atomically if the cluster supports that, otherwise the files first
+// and then the attributes.
 
 import type { Expect, ExtendedChange, Operation, OperationId, Outcome } from '../../model/operation.ts';
 import type { UploadContext } from './upload-context.ts';
@@ -8,13 +9,15 @@ export type Publish = Extract<Operation, { readonly kind: 'publish' }>;
 interface PublishOptions {
   readonly operationId: OperationId;
   readonly signal: AbortSignal;
-  /** What ends the upload, whatever became of the file. */
+  /** Operations that finish the upload, whatever the outcome for the file. */
   readonly after?: readonly Operation[];
-  /** Whether an attribute that does not fit decides about the file; older clusters are asked to do all at once then. */
+  /**
+   * Whether a refused attribute fails the file. With `may-fail`, older clusters get files and attributes in one batch.
+   */
   readonly labels?: 'must-fit' | 'may-fail';
 }
 
-/** One outcome a file, in their order: that of the file, or of an attribute that was refused. */
+/** Returns one outcome per file, in order: the file's own, or the outcome of a refused attribute. */
 export async function publishFiles(
   files: readonly Publish[],
   { after = [], labels: need = 'must-fit', ...options }: PublishOptions,
@@ -33,7 +36,10 @@ export async function publishFiles(
   return labelled(files, outcomes, (labels) => session.run(labels, options));
 }
 
-/** One attribute of each file a round, each only onto the version that the one before left: another writer may have replaced the file. */
+/**
+ * Sets one attribute per file in each round, conditional on the version that the previous round left: another writer
+ * may have replaced the file.
+ */
 async function labelled(
   files: readonly Publish[],
   published: readonly Outcome[],
@@ -49,7 +55,7 @@ async function labelled(
     const outcomes = await run(labels.map(({ operation }) => operation));
     for (const [label, { at }] of labels.entries()) {
       const outcome = outcomes[label];
-      // An attribute that is to go may not be there.
+      // An attribute that is to be removed may not exist.
       if (outcome !== undefined && (outcome.ok || outcome.code !== 'no-attribute')) newest[at] = outcome;
     }
   }

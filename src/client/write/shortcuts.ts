@@ -1,4 +1,4 @@
-// Requests that a writer may leave out because a program waits for it in fsync(2). Neither risks data: the trackers
+// Requests that a writer may skip because a program is waiting in fsync(2). Neither shortcut risks data: the trackers
 // refuse a stamp that is too old (`reupload`), and a seeder stores a chunk once, however often it is sent.
 
 import { limits } from '../../base/limits.ts';
@@ -6,7 +6,7 @@ import type { StampAge } from '../wire/layout-cache.ts';
 
 export interface Shortcuts {
   readonly stamp: StampAge;
-  /** `unless-small`: a few bytes are sent without asking whether the seeders have them. */
+  /** `unless-small`: small data is sent without checking whether the seeders have it. */
   readonly touch: 'always' | 'unless-small' | 'never';
 }
 

@@ -1,5 +1,6 @@
-// Makes small files durable without publishing them: one touch per seeder, and packs by coordinator. Each gets the content that a publish names; small ones share
-// chunks where the cluster can do that. Equal chunks travel once, and a class that has no room fails its own files only.
+// Makes small files durable without publishing them, with one touch per seeder and packs grouped by coordinator. Each
+// file gets the content for its publish; the smallest are bundled if the cluster supports that. Identical chunks are
+// sent once, and a class without space fails only its own files.
 
 import { mustExist } from '../../base/assert.ts';
 import { isZero } from '../../base/bytes.ts';
@@ -25,7 +26,7 @@ export interface NamedBytes {
   readonly chunk?: ChunkId;
 }
 
-/** How a file's chunk fared in this round. */
+/** A file whose chunk was stored in this round. */
 export interface StoredFile<File extends NamedBytes> {
   readonly loaded: File;
   readonly content: FileContent;
@@ -38,10 +39,10 @@ export type Attempted<File extends NamedBytes> =
 
 type PlaceInBundle = Pick<BundledContent, 'bundle' | 'offset'>;
 
-/** What is known of one chunk after touch and send. */
+/** The state of one chunk after touch and send. */
 export type ChunkState = { readonly reach: Reach; readonly shared: boolean } | { readonly error: OffshoreError };
 
-/** What `storeContents` needs to know; `classOf` is only asked where seeders will have the file. */
+/** Prepares a file for `storeContents`. `classOf` is called only if the file is too large to be inline. */
 export async function nameBytes(
   bytes: Uint8Array,
   classOf: () => Promise<string>,
@@ -106,7 +107,9 @@ async function storeClass<File extends NamedBytes>(
   }
 }
 
-/** Small files share chunks where the trackers know that; answers the place of each, and adds the chunks. */
+/**
+ * Bundles small files if the format level allows it. Returns each file's location, and adds the bundles to `chunks`.
+ */
 async function bundleAll<File extends NamedBytes>(
   files: readonly File[],
   chunks: Map<ChunkId, PackedChunk>,
@@ -126,7 +129,10 @@ async function bundleAll<File extends NamedBytes>(
   return places;
 }
 
-/** Packs by coordinator; what enough seeders have does not travel. `sent` gets the others before they leave: a cancelled call may still store them. */
+/**
+ * Sends chunks in packs by coordinator, skipping those that enough seeders have. Chunks are added to `sent` before they
+ * are sent, because a cancelled call may still store them.
+ */
 export async function makeDurable(
   chunks: ReadonlyMap<ChunkId, PackedChunk>,
   grant: WriteGrant,

@@ -20,7 +20,7 @@ export type SmallFileOptions = UploadOptions & { readonly operationId: string };
 
 type LoadedFile = NamedBytes & { readonly file: TreeFile };
 
-/** Every file of the group fits the memory that the caller took for it; each is at most one chunk long. */
+/** The caller must have reserved memory for all files of the group. Each is at most one chunk long. */
 export async function uploadSmallFiles(
   files: readonly TreeFile[],
   options: SmallFileOptions,
@@ -42,7 +42,7 @@ export async function uploadSmallFiles(
     const attempted = await storeContents(left, context, options.signal);
     const again: LoadedFile[] = [];
     for (const [each, outcome] of await publishAll(attempted, options, context)) {
-      // The trackers want the chunks under a new stamp: the bytes are still here, so they go round again.
+      // The trackers require a newer stamp. The bytes are still in memory, so store them again.
       if (!outcome.ok && isOffshoreError(outcome.error, 'reupload') && round < context.retries) again.push(each);
       else outcomes.push(outcome);
     }
@@ -86,7 +86,7 @@ async function publishAll(
   return [...done, ...failed];
 }
 
-/** A batch that could not be carried out fails its own files, not the tree. */
+/** A failed batch fails only its own files, not the whole tree. */
 async function publishBatch(
   operations: readonly Publish[],
   options: SmallFileOptions,

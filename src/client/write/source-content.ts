@@ -1,4 +1,5 @@
-// The content id that a local file would have in the cluster: cut and hashed as an upload does it, and nothing is sent.
+// Computes the content id that a local file would have in the cluster: chunks and hashes it as an upload does, but
+// sends nothing.
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { isZero } from '../../base/bytes.ts';

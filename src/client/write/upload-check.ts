@@ -1,5 +1,5 @@
-// Refuses an upload early when it cannot succeed: before the first byte when its length is known, otherwise as soon as it passes a quota.
-// Short uploads are never checked, and neither is anything in a cluster whose leader lacks the route.
+// Refuses an upload early if it cannot succeed: before the first byte if its length is known, otherwise as soon as it
+// exceeds a quota. Short uploads are never checked, and nothing is checked if the leader lacks the route.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import type { Ino } from '../../base/ids.ts';
@@ -13,7 +13,7 @@ export interface UploadCheckOptions extends UploadTarget {
   readonly path: string;
   /** `space`: the caller publishes by rules of its own, so only quotas and free space apply. */
   readonly scope: 'all' | 'space';
-  /** The file that grows. Nothing is refused when the path leads elsewhere, as it does after a rename. */
+  /** The growing file. Nothing is refused if the path refers to another file, as it does after a rename. */
   readonly ino?: Ino;
 }
 
@@ -34,7 +34,7 @@ export class UploadCheck {
     return this.#roomBytes;
   }
 
-  /** Without a request. */
+  /** Checks without a request. */
   allows(bytes: number): boolean {
     return bytes <= this.#allowedBytes;
   }
@@ -57,7 +57,7 @@ export class UploadCheck {
     this.#roomBytes = answer?.roomBytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** After `mustAllow`. Throws `disk-full` when the seeders cannot take so many new bytes. */
+  /** Call after `mustAllow`. Throws `disk-full` if the seeders have no space for this many new bytes. */
   mustFit(bytes: number): void {
     if (bytes <= this.#roomBytes) return;
     const message = 'No space left on device: the file is larger than the free space of the seeders';

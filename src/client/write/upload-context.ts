@@ -1,4 +1,4 @@
-// What every upload of a client shares: its parts and its settings. Data only.
+// The components and settings that all uploads of a client share. Data only.
 
 import type { SharedBodies } from '../shared/shared-bodies.ts';
 import type { Semaphore } from '../../async/semaphore.ts';
@@ -23,20 +23,20 @@ export interface UploadContext {
   readonly session: ClientSession;
   readonly level: ClusterLevel;
   readonly classes: NewFileClass;
-  /** Of a client that serves many requests at once. */
+  /** Set for a client that serves many concurrent requests. */
   readonly bodies?: SharedBodies;
   readonly hasher: ChunkHasher;
   readonly sha256: Sha256;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly bandwidth: Bandwidth;
-  /** Bytes of chunks in memory, of all uploads together. */
+  /** Limits the bytes of chunks in memory across all uploads. */
   readonly budget: Semaphore;
-  /** The memory itself, of chunks of large files. */
+  /** The buffers for chunks of large files. */
   readonly memory: PieceMemory;
   readonly chunkBytes: number;
   /** How often chunks are sent again after `reupload`. */
   readonly retries: number;
-  /** Of what the trackers hold: copies on a majority of those this client knows. */
+  /** The reach of data stored in the trackers: a majority of the trackers that this client knows. */
   readonly trackerReach: () => Reach;
 }
