@@ -1,4 +1,4 @@
-// One request to `/dav/` or `/past/MOMENT/`, of a user who is known: from its method to its answer.
+// Dispatches an authenticated request to `/dav/` or `/past/MOMENT/` by its method.
 
 import type { ContentId } from '../base/ids.ts';
 import { download, inPieces } from '../http/download.ts';
@@ -37,7 +37,9 @@ export function isDavPath(path: string): boolean {
   return /^\/(?:dav|past)(?:\/|$)/.test(path);
 }
 
-/** It needs no key, and tells nothing of the path. Finder mounts the past read-only, because it has no locks. */
+/**
+ * Needs no key, and reveals nothing about the path. Finder mounts history read-only, because it advertises no locks.
+ */
 export function davOptions({ path }: Pick<HttpRequest, 'path'>): HttpReply {
   const isPast = path.startsWith('/past');
   return {
@@ -50,7 +52,7 @@ export function davOptions({ path }: Pick<HttpRequest, 'path'>): HttpReply {
   };
 }
 
-/** Folders that hold nothing but other trees: `/`, which Windows asks for first, and `/past/`. */
+/** Virtual folders that only contain other trees: `/`, which Windows requests first, and `/past/`. */
 export function folderOf({ header, base }: HttpRequest, path: string, names: readonly string[]): HttpReply {
   const href = base + path;
   const hrefs = [href, ...(header('depth') === '0' ? [] : names.map((name) => `${href}${encodeURIComponent(name)}/`))];
@@ -91,7 +93,7 @@ export async function answerDav(request: HttpRequest, deps: Omit<DavDeps, 'root'
   return answer(run, new DavCall(request, { ...deps, files, root: `/past/${moment}` }));
 }
 
-/** Adds what RFC 4918, section 16, and RFC 9110, 15.5.6, require of a refusal. */
+/** Adds what RFC 4918, section 16, and RFC 9110, 15.5.6, require of an error response. */
 async function answer(run: Method, call: DavCall): Promise<HttpReply> {
   const { method } = call.request;
   try {
@@ -109,7 +111,7 @@ async function answer(run: Method, call: DavCall): Promise<HttpReply> {
   }
 }
 
-/** A folder is a list of its URLs, one a line. */
+/** For a folder, returns the URLs of its entries, one per line. */
 async function get(call: DavCall): Promise<HttpReply> {
   const {
     request,

@@ -13,7 +13,7 @@ import { DavError } from './dav-error.ts';
 import { planProperties, sentTime } from './properties.ts';
 import { readXml } from './read-xml.ts';
 
-/** The two ends of a MOVE or COPY. */
+/** The source and destination of a MOVE or COPY. */
 interface Transfer {
   readonly from: Resource;
   readonly to: Resource;
@@ -57,7 +57,7 @@ export async function remove(call: DavCall): Promise<HttpReply> {
   for (let tries = 1; ; tries += 1) {
     const { path, node } = await call.find();
     depthOf(call, { path, node }, ['infinity']);
-    // Nothing is below a file, and a request without tokens has no lock to release: the transaction checks the rest.
+    // A file has no descendants, and a request without tokens has no lock to release: the transaction checks the rest.
     const isPlain = node?.kind === 'file' && call.tokens.length === 0;
     const leaving = isPlain ? [call.checkLocks(path, 'name')] : await call.leaving(path);
     const outcome = await call.run(
@@ -94,7 +94,7 @@ export async function move(call: DavCall): Promise<HttpReply> {
   }
 }
 
-/** A tree is built outside the namespace and attached in one step. It shares the bytes of the original. */
+/** A tree is built outside the namespace and attached atomically. It shares the original's data. */
 export async function copy(call: DavCall): Promise<HttpReply> {
   const {
     request: { signal },
@@ -144,7 +144,10 @@ async function planTransfer(call: DavCall): Promise<Transfer> {
   return { from, to, replace: isFileOverFile ? 'allowed' : 'never', guards, clearing };
 }
 
-/** Gives a file that is moved over another one that file's permissions. Not if it is another user's, or has other names that would change with it. */
+/**
+ * A file that is moved over another inherits its permissions, unless the moved file is another user's, or has other
+ * hard links that would change with it.
+ */
 async function permissionsOfSave(call: DavCall, { from, to }: Transfer): Promise<readonly GroupedOperation[]> {
   const { files, recent, me } = call.deps;
   const replaced = to.node ?? recent.savedOver({ from: from.path, to: to.path });
@@ -158,7 +161,7 @@ async function permissionsOfSave(call: DavCall, { from, to }: Transfer): Promise
   return [{ kind: 'set-attributes', path: from.path, change, follow: 'never', expect }];
 }
 
-/** Throws 400 for a depth that the method does not have. For a file the header is ignored (RFC 4918, 10.2). */
+/** Throws 400 for a depth that the method does not support. For a file the header is ignored (RFC 4918, 10.2). */
 function depthOf({ request }: DavCall, { node }: Resource, allowed: readonly string[]): string {
   const depth = (node?.kind === 'directory' ? request.header('depth')?.toLowerCase() : undefined) ?? 'infinity';
   if (!allowed.includes(depth))

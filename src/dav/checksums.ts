@@ -1,5 +1,6 @@
-// ownCloud's property `checksums`, by which rclone compares files. A PUT that brings a checksum stores SHA-1 and MD5 in an extended attribute, together with
-// the content that they describe: a change by another interface must not leave wrong ones behind.
+// ownCloud's `checksums` property, by which rclone compares files. A PUT with a checksum stores SHA-1 and MD5 in an
+// extended attribute, together with the content id that they describe: a change through another interface must not
+// leave wrong checksums behind.
 
 import { createHash } from 'node:crypto';
 import { isOffshoreError } from '../base/errors.ts';
@@ -36,8 +37,8 @@ export function hasChecksums(node: NodeInfo | undefined): boolean {
 }
 
 /**
- * Reports the checksums of files for one PROPFIND. Outdated ones are computed again, within a budget: without any, rclone would compare only sizes and miss
- * the very change that outdated them.
+ * Reports the checksums of files for one PROPFIND. Stale checksums are recomputed, within a budget: without checksums,
+ * rclone would compare only sizes and miss the change that made them stale.
  */
 export function checksumReader({
   request,

@@ -1,4 +1,5 @@
-// One request to WebDAV with its user: the resources that its URLs mean, its conditions, and the one `together` that it may run.
+// The context of one WebDAV request: its user, the resources that its URLs refer to, its preconditions, and the one
+// transaction that it may run.
 
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
@@ -18,17 +19,17 @@ import type { ClientChanges } from './recent-changes.ts';
 
 export interface Resource {
   readonly path: string;
-  /** With symbolic links followed; absent where there is nothing. */
+  /** With symbolic links followed; undefined if nothing exists at the path. */
   readonly node: NodeInfo | undefined;
 }
 
 export interface DavDeps {
   readonly files: RemoteFiles;
   readonly me: User & { readonly name: string };
-  /** What the paths of this tree begin with: `/dav`, or `/past/MOMENT`. */
+  /** The URL prefix of this tree: `/dav`, or `/past/MOMENT`. */
   readonly root: string;
   readonly recent: ClientChanges;
-  /** 32 hex digits that nobody can guess. */
+  /** Generates 32 unguessable hex digits. */
   readonly drawToken: () => string;
 }
 
@@ -37,7 +38,7 @@ const conditionHeaders = ['if', 'if-match', 'if-none-match', 'if-unmodified-sinc
 export class DavCall {
   readonly request: HttpRequest;
   readonly deps: DavDeps;
-  /** Office puts them into `Lock-Token` instead of `If`. */
+  /** The submitted lock tokens. Office puts them in `Lock-Token` instead of `If`. */
   readonly tokens: readonly string[];
 
   constructor(request: HttpRequest, deps: DavDeps) {
@@ -49,7 +50,10 @@ export class DavCall {
     );
   }
 
-  /** The resource of the request, or of a URL in one of its headers. Of a URL only the path counts: proxies change the rest. */
+  /**
+   * The resource of the request, or of a URL in one of its headers. Only the URL's path is used: proxies rewrite the
+   * rest.
+   */
   async find(url?: string): Promise<Resource> {
     const names = this.#namesIn(url);
     const userAgent = this.request.header('user-agent');
@@ -69,7 +73,10 @@ export class DavCall {
     return found;
   }
 
-  /** Opens the request's file under the usual form of its name, in one read. Undefined when `find` must tell what is there. */
+  /**
+   * Opens the request's file under the usual form of its name, in one read. Undefined if the caller must fall back to
+   * `find`.
+   */
   async tryOpen(): Promise<{ readonly path: string; readonly node: NodeInfo; readonly file: RemoteFile } | undefined> {
     const { header, signal } = this.request;
     const path = pathOfNames(this.#namesIn(undefined).map((name) => formsOf(name, header('user-agent'))[0] ?? ''));
@@ -160,7 +167,7 @@ export class DavCall {
     return { kind: 'edit-lock', path, step: { kind: 'heed', change, tokens: this.tokens } };
   }
 
-  /** Before a tree goes from its name: the locks in it must be the caller's, and they go with it. */
+  /** The steps before a tree is removed or moved: the locks in it must be the caller's, and are released. */
   async leaving(path: string): Promise<readonly GroupedOperation[]> {
     const inside = (await this.locksAround(path)).filter((lock) => lock.path === path || isBelow(lock.path, path));
     const own = inside.filter((lock) => this.owns(lock));
@@ -217,7 +224,10 @@ export function mustRetry(outcome: Outcome, tries: number): boolean {
   return !outcome.ok && ['exists', 'precondition-failed'].includes(outcome.code) && tries < limits.retriesDefault;
 }
 
-/** A refusal as WebDAV says it: a missing directory is a conflict. `exists`: the status for a name that is taken. */
+/**
+ * Throws the WebDAV error for a failed outcome: a missing directory is a conflict. `exists`: the status for a name that
+ * is taken.
+ */
 export function mustSucceed(outcome: Outcome, exists = 412): void {
   if (outcome.ok) return;
   if (outcome.code === 'not-found' || outcome.code === 'not-a-directory')
@@ -227,7 +237,7 @@ export function mustSucceed(outcome: Outcome, exists = 412): void {
     : new OffshoreError(outcome.code, outcome.details);
 }
 
-/** Tags are half a content id: some clients have little room for them. Directories have none. */
+/** An entity tag is half a content id, because some clients limit its length. Directories have none. */
 export function representationOf({ contentId, mtimeMs, ctimeMs }: NodeInfo): Representation {
   return {
     ...(contentId === undefined ? {} : { tag: `"${contentId.slice(0, 32)}"` }),

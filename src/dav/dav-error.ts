@@ -1,4 +1,4 @@
-// The refusals of WebDAV, and the status that each of our own codes becomes.
+// WebDAV error responses, and the mapping from our error codes to HTTP statuses.
 
 import type { ErrorCodeName } from '../base/error-codes.ts';
 import { hintOf, type OffshoreError } from '../base/errors.ts';

@@ -1,4 +1,5 @@
-// LOCK and UNLOCK. Locks are rows of the cluster, so every gateway knows each of them, and none is lost with a gateway.
+// LOCK and UNLOCK. Locks are stored in the cluster's state, so all gateways see them, and they survive the loss of a
+// gateway.
 
 import { OffshoreError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
@@ -70,7 +71,7 @@ export async function unlock(call: DavCall): Promise<HttpReply> {
   await call.mustHoldIf({ path, node });
   const locks = (await call.locksAround(path)).filter((each) => covers(each, path));
   const meant = locks.find((each) => each.token === token);
-  // A lock that has ended is given back already.
+  // An expired lock counts as already released.
   if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
     throw new DavError(409, 'This is not the lock of the file', { condition: 'lock-token-matches-request-uri' });
   if (meant !== undefined && meant.user !== call.deps.me.name) throw new DavError(403, `This lock is ${meant.user}'s`);

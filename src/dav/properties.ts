@@ -48,10 +48,10 @@ export const deadAttribute = 'offshore.dav';
 export const multistatusHead = `${xmlHead}<D:multistatus xmlns:D="DAV:">\n`;
 export const multistatusEnd = '</D:multistatus>\n';
 
-/** The years that a date of HTTP has digits for. Some clients drop an entry without a time. */
+/** The range of years that an HTTP date can represent. Some clients drop an entry without a time. */
 const [earliestMs, latestMs] = [Date.parse('0001-01-01T00:00:00Z'), Date.parse('9999-12-31T23:59:59Z')];
 
-/** As XML; undefined where the node has none. */
+/** The live properties. Each returns XML, or undefined if the node lacks the property. */
 const live = new Map<string, (found: Found, asked: Asked) => string | undefined>([
   ['resourcetype', ({ node }) => (node.kind === 'directory' ? '<D:collection/>' : '')],
   ['getcontentlength', ({ node }) => (node.kind === 'directory' ? undefined : String(node.bytes))],
@@ -100,7 +100,7 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
     throw new DavError(403, `This folder has more than ${limits.davTreeNodesMax} entries`, {
       condition: 'propfind-finite-depth',
     });
-  // Explorer takes a list of 1 MB at most, and shows four properties.
+  // Explorer accepts a listing of at most 1 MB, and shows four properties.
   const isShort = listed === undefined && depth !== '0' && isExplorer(request.header('user-agent'));
   const usual = [...live.keys()]
     .slice(0, isShort ? 4 : undefined)
@@ -108,7 +108,7 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
     .filter((each) => !isQuota(each));
   const given = listed === undefined ? [...usual, ...elementsIn(davChild(wish, 'include'))] : elementsIn(listed);
   mustBeFew(given);
-  // By their names as XML, so that a property that is named twice is sent once.
+  // Keyed by XML name, so that a property that is requested twice is sent once.
   const byName = new Map(given.map((each) => [nameOnly(each), each]));
   const wanted = [...byName.values()];
   const checksumsOf = wanted.some(isChecksums) ? checksumReader(call) : undefined;
@@ -159,7 +159,8 @@ export async function proppatch(call: DavCall): Promise<HttpReply> {
     const operations = [...guards, call.checkLocks(path, 'node'), ...plan.operations];
     const outcome = await call.run(operations, call.deps.recent.operationId('add', path));
     if (mustRetry(outcome, tries)) continue;
-    // Only the owner sets a time. Explorer tries after each save, and takes a 403 for the whole request as a failed save.
+    // Only the owner may set a time. Explorer tries after each save, and treats a 403 for the whole request as a failed
+    // save.
     const isTimeRefused =
       !outcome.ok &&
       outcome.code === 'permission-denied' &&
@@ -176,7 +177,7 @@ export async function proppatch(call: DavCall): Promise<HttpReply> {
 
 type Told = readonly (readonly [status: string, properties: readonly string[]])[];
 
-/** All changes of a request happen, or none. `node` is absent for a folder that the same step makes. */
+/** A request's changes are atomic. `node` is undefined for a folder that the same transaction creates. */
 export function planProperties(
   { request }: DavCall,
   update: DavElement,
@@ -251,7 +252,7 @@ export function sentTime({ header, atMs }: HttpRequest): WallMillis | undefined 
   return mtimeMs;
 }
 
-/** Seconds since 1970, also negative ones, or a date of HTTP. */
+/** Parses seconds since 1970, which may be negative, or an HTTP date. */
 function timeIn(text: string, nowMs: number): WallMillis | undefined {
   return (/^-?\d{1,12}(?:\.\d+)?$/.test(text) ? Math.round(1000 * Number(text)) : parseHttpDate(text, nowMs)) as
     | WallMillis
@@ -269,7 +270,10 @@ export function response(href: string, told: Told): string {
   return `<D:response><D:href>${escapeXml(href)}</D:href>${stats.join('')}</D:response>\n`;
 }
 
-/** Lists only what a request for its URL would find. A symbolic link appears as what it leads to, and is not walked into. */
+/**
+ * Lists only entries that a request for their URL would find. A symbolic link appears as its target, and is not
+ * descended into.
+ */
 export async function* below(call: DavCall, directory: string, levels: number): AsyncGenerator<Found, void, undefined> {
   const {
     deps: { files },
@@ -287,7 +291,7 @@ export async function* below(call: DavCall, directory: string, levels: number): 
     try {
       if (levels > 0 && (entry.node.children ?? 0) > 0) yield* below(call, path, levels - 1);
     } catch (error) {
-      // A subfolder that is closed to the user, or was just removed, must not cut the response short.
+      // A subfolder that the user cannot access, or that was just removed, must not truncate the response.
       unlessRefusal(error);
     }
   }

@@ -65,7 +65,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
         recent.operationId((node?.bytes ?? 0) === 0 ? 'add' : 'alone', path),
       );
       if (outcome.ok || outcome.code === 'reupload') return outcome;
-      // New properties make a version too, but no new tag.
+      // A property change also creates a version, but keeps the entity tag.
       if (!mustRetry(outcome, tries)) mustSucceed(outcome);
       target = await call.find();
       consulted = await call.mustHold(target);
@@ -88,7 +88,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
   };
 }
 
-/** So that a client does not send gigabytes for a locked file. */
+/** Fails early, so that a client does not send gigabytes for a locked file. */
 async function mustBeUnlocked(call: DavCall, path: string): Promise<void> {
   const locks = (await call.locksAround(path)).filter((lock) => lock.path === path && lock.leftMs > 0);
   if (locks.length > 0 && !locks.some((lock) => call.owns(lock))) throw new OffshoreError('locked', { path });

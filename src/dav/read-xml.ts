@@ -1,4 +1,5 @@
-// Reads the XML of a request, whatever its content type says. It refuses a DOCTYPE, and so every entity of the sender's own.
+// Parses the XML body of a request, regardless of its content type. It refuses a DOCTYPE, and with it all custom
+// entities.
 
 import { SaxesParser } from 'saxes';
 import { limits } from '../base/limits.ts';
@@ -9,7 +10,7 @@ import { DavError } from './dav-error.ts';
 
 const elementMemoryBytes = 200;
 
-/** Undefined for an empty body. Throws 400, also when the outermost element has another name. */
+/** Undefined for an empty body. Throws 400 for invalid XML, or if the root element has another name. */
 export async function readXml(request: HttpRequest, outermost: string): Promise<DavElement | undefined> {
   const bytes = await wholeBody(request, limits.davXmlBytesMax);
   if (bytes.length === 0) return undefined;

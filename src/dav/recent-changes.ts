@@ -1,8 +1,8 @@
-// What a gateway remembers of each client's latest requests, because WebDAV programs spread one action over several.
-//
-// Requests that only add, or only remove, without a pause are one operation in the log: a folder that Explorer copies in 2,000 requests is one line and one
-// `undo`. An overwritten file is an operation of its own, and so is a change of Finder's or Explorer's extra files.
-// Word and KeePass save by writing a new file, moving or deleting the old one, and moving the new one to its name. That last step replaces the old file.
+// Tracks each client's latest requests, because WebDAV programs spread one action over several. Consecutive requests
+// that only add, or only remove, are one operation in the log: a folder that Explorer copies in 2,000 requests is one
+// line and one `undo`. An overwrite is a separate operation, as is a change to Finder's or Explorer's extra files.
+// Word and KeePass save by writing a new file, moving or deleting the old one, and moving the new one to its name.
+// That last step counts as replacing the old file.
 
 import type { Clock } from '../base/clock.ts';
 import { baseName } from '../base/fs-path.ts';

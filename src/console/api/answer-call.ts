@@ -1,4 +1,4 @@
-// `POST /api/NAME`: finds the call, and answers in JSON lines, of which the last says how it ended.
+// `POST /api/NAME`: dispatches the call and responds in JSON lines. The last line reports success or failure.
 
 import { hintOf, type OffshoreError } from '../../base/errors.ts';
 import { KiB, limits } from '../../base/limits.ts';
@@ -21,14 +21,14 @@ export interface Problem {
 
 export type Line = { readonly item?: unknown } | { readonly end: true } | { readonly problem: Problem };
 
-/** Notes an error that is not the caller's fault, and answers what the caller may see of it. */
+/** Logs an error that is not the caller's fault, and returns the error that the caller may see. */
 export type Told = (error: unknown) => OffshoreError;
 
 const ranks: readonly Me['rank'][] = ['user', 'operator', 'root'];
-/** nginx holds answers back without the second one. */
+/** nginx buffers responses without `x-accel-buffering`. */
 const headers = { 'content-type': 'application/x-ndjson', 'x-accel-buffering': 'no', 'cache-control': 'no-store' };
 
-/** Undefined when there is no such call, or the user may not make it. */
+/** Returns `unknown` if there is no such call, and `forbidden` if the user is not authorized to make it. */
 export async function itemsOf(
   request: HttpRequest,
   caller: Caller,
@@ -44,7 +44,7 @@ export async function itemsOf(
   return call.run(isBytes ? { query: Object.fromEntries(request.query), body } : parseJson(body), caller);
 }
 
-/** Items that are there at once leave together; none waits for the next one. */
+/** Items that are ready at the same time are sent together. No item waits for the next. */
 export function inLines(items: AsyncIterable<unknown>, told: Told, turn: () => Promise<undefined>): HttpReply {
   async function* body(): AsyncGenerator<Uint8Array, void, undefined> {
     const iterator = items[Symbol.asyncIterator]();

@@ -1,10 +1,11 @@
-// The page and its scripts, which the build has packed into the program. Every page has the same HTML; the other files have their hash in their names.
+// Serves the page and its scripts, which the build embeds in the program. Every page has the same HTML; the other files
+// have a content hash in their names.
 
 import { brotliDecompressSync, gzipSync } from 'node:zlib';
 import type { HttpRequest } from '../../http/request.ts';
 import type { HttpReply } from '../../http/reply.ts';
 
-/** By scripts/build/console.mjs: JSON of each file's path, with its brotli in base64. */
+/** Set by scripts/build/console.mjs: JSON that maps each file's path to its brotli-compressed content in base64. */
 declare const OFFSHORE_CONSOLE: string | undefined;
 
 const types: Readonly<Record<string, string>> = {
@@ -14,7 +15,7 @@ const types: Readonly<Record<string, string>> = {
   svg: 'image/svg+xml',
 };
 
-/** No script but ours, and no way from a text to HTML: attackers choose file names. */
+/** Allows only our own scripts, and no conversion of strings to HTML: attackers choose file names. */
 const policy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -37,7 +38,7 @@ export function isPagePath(path: string): boolean {
   return /^\/(?:$|(?:browse|search|activity|trash|links|connect|cluster)(?:\/|$))/.test(path);
 }
 
-/** Undefined for a path that is no file of the console. */
+/** Undefined if the path is not an asset of the console. */
 export function assetReply({ path, header, base }: HttpRequest): HttpReply | undefined {
   packed ??= new Map(
     Object.entries(
@@ -47,7 +48,7 @@ export function assetReply({ path, header, base }: HttpRequest): HttpReply | und
   const name = isPagePath(path) ? '/page.html' : path;
   const base64 = packed.get(name);
   if (base64 === undefined) return undefined;
-  // Browsers take brotli only over TLS, and on their own machine.
+  // Browsers accept brotli only over TLS and from localhost.
   const coding = ['br', 'gzip'].find((each) => header('accept-encoding')?.includes(each));
   const isMoved = name === '/page.html' && base !== '';
   const bytes = isMoved

@@ -1,5 +1,5 @@
-// A call of the page: who may make it, what it takes, and what it answers, one JSON line each. It runs with the key of the user who is logged in, so the
-// trackers judge it as they judge that user's shell.
+// Defines a console API call: the rank it requires, its parameters, and its results, one JSON line each. It runs with
+// the logged-in user's key, so the trackers authorize it as they would that user's shell.
 
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
@@ -15,7 +15,7 @@ export interface Me {
   readonly uid: number;
   readonly gid: number;
   readonly groups: readonly number[];
-  /** In an open cluster everybody is root, and there is no key. */
+  /** In an open cluster every user is root, and there is no key. */
   readonly rank: 'user' | 'operator' | 'root';
   readonly key: string | undefined;
 }
@@ -28,20 +28,20 @@ export interface Caller {
   readonly reserve: (bytes: number) => void;
   /** The name of this gateway, and its requests of the last day. */
   readonly ownLoad: () => { readonly name: string; readonly minutes: readonly Minute[] };
-  /** Names the changes of this call in the log. */
+  /** Identifies this call's changes in the log. */
   readonly operationId: string;
   readonly drawKey: () => KeyPair & { readonly hash: string };
-  /** The files as they were, until the call ends; without a moment as they are. */
+  /** The files at a point in time, or the current files without one. Valid until the call completes. */
   readonly filesAt: (moment: string | undefined) => Promise<RemoteFiles>;
 }
 
 export interface Call<Ask, Line> {
   readonly who: Me['rank'];
-  /** Throws `bad-request` for a body of another form. */
+  /** Throws `bad-request` for an invalid body. */
   run(ask: Ask, caller: Caller): AsyncIterable<Line>;
 }
 
-/** One that answers many lines. */
+/** Defines a call that responds with many lines. */
 export function lines<const Entries extends v.ObjectEntries, Line>(
   who: Me['rank'],
   entries: Entries,

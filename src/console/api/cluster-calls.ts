@@ -1,4 +1,4 @@
-// The calls about people, keys and links, and those of the cluster's operators.
+// The API calls for users, keys and links, and for the cluster's operators.
 
 import * as v from 'valibot';
 import { OffshoreError } from '../../base/errors.ts';
@@ -28,7 +28,7 @@ export const clusterCalls = {
     return me.uid !== 0 && (await statIfThere(files, home, 'final-symlink', signal)) !== undefined ? home : '/';
   }),
 
-  /** `path`: of the link on a gateway. */
+  /** The returned `path` is the link's URL path on a gateway. */
   share: one('user', { path, kind: v.picklist(['read', 'add']), lastsMs: count }, async (ask, { files, signal }) => {
     const node = await files.stat(ask.path, 'final-symlink', signal);
     const { token, endsMs, gateway } = await files.shares.make({ kind: ask.kind, path: ask.path }, ask.lastsMs, signal);
@@ -95,7 +95,7 @@ export const clusterCalls = {
       if (event.kind === 'file' && event.outlook === 'lost') yield event;
   }),
 
-  /** `story`: what happened to the cluster. `troubles`: the warnings and errors of each node. */
+  /** `story`: cluster events. `troubles`: the warnings and errors of each node. */
   events: one('operator', { of: v.picklist(['story', 'troubles']) }, async ({ of }, { files, signal }) => {
     const wanted =
       of === 'story' ? ({ scope: 'cluster', level: 'info' } as const) : ({ scope: 'node', level: 'warn' } as const);
@@ -114,7 +114,7 @@ export const clusterCalls = {
       fields,
     }));
   }),
-  /** Trackers do not know the addresses of gateways, so only this one is among the nodes. */
+  /** Trackers do not know the addresses of gateways, so this gateway is the only one included. */
   load: one('operator', {}, async (_, { files, signal, ownLoad }) => [
     ...(await files.nodes.day(signal)),
     { ...ownLoad(), role: 'gateway' },

@@ -1,4 +1,4 @@
-// `/files/PATH`: the bytes of a file as it is or was, its thumbnail, or a folder as a zip.
+// `/files/PATH`: the content of a current or past file, its thumbnail, or a folder as a zip.
 
 import { concatBytes } from '../../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
@@ -24,7 +24,7 @@ export async function fileBytes(request: HttpRequest, caller: Caller): Promise<H
   const file = await files.open(path, signal);
   if (query.has('thumbnail')) {
     const bytes = await thumbnailOf(file, baseName(path), caller);
-    // Its URL has the content id, so browsers may keep it for good.
+    // The URL contains the content id, so browsers may cache the response indefinitely.
     const kept =
       query.get('thumbnail') === file.node.contentId ? { 'cache-control': 'private, max-age=31536000, immutable' } : {};
     return bytes === undefined
@@ -42,7 +42,7 @@ export async function fileBytes(request: HttpRequest, caller: Caller): Promise<H
     : reply;
 }
 
-/** Owner and content id are those of the picture that the user could open, never the URL's. */
+/** The owner and content id come from the picture that the user was able to open, never from the URL. */
 async function thumbnailOf(
   picture: RemoteFile,
   name: string,

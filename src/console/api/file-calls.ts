@@ -1,4 +1,4 @@
-// The calls about files: looking, searching, changing, and the past.
+// The API calls for files: listing, search, changes and history.
 
 import * as v from 'valibot';
 import { mapLimit } from '../../async/for-each-limit.ts';
@@ -23,15 +23,15 @@ export interface Entry {
   readonly kind: NodeInfo['kind'];
   readonly bytes: number;
   readonly mtimeMs: number;
-  /** Of a folder that the user may read. */
+  /** Set for a folder that the user may read. */
   readonly children?: number | undefined;
-  /** Of a file that the user may read. */
+  /** Set for a file that the user may read. */
   readonly content?: string | undefined;
   readonly mayWrite: boolean;
   readonly isOwn: boolean;
 }
 
-/** `done` of the paths were changed by the operation; `problem` says why the first of the others was not. */
+/** `done`: the number of paths that the operation changed. `problem`: the reason for the first failure. */
 export interface Changed {
   readonly operation: string;
   readonly done: number;
@@ -59,7 +59,7 @@ export const fileCalls = {
     },
   ),
 
-  /** Those of the names that are there, and the room for more. */
+  /** The entries that exist among these names, and the users who hold edit locks in the folder. */
   existing: one('user', { folder: path, names }, async (ask, { files, me, signal }) => {
     const [folder, entries] = [await statIfThere(files, ask.folder, 'final-symlink', signal), [] as Entry[]];
     if (folder === undefined) return { entries, editors: [] };
@@ -134,7 +134,7 @@ export const fileCalls = {
     ),
   ),
 
-  /** From the present, or back from the past. No byte travels. */
+  /** Copies current files, or restores them from history. No data is transferred. */
   copy: one(
     'user',
     { pairs: v.pipe(v.array(v.tuple([path, path])), v.maxLength(limits.consoleNamesMax)), at: moment },
@@ -146,7 +146,7 @@ export const fileCalls = {
         try {
           await files.history.copy({ path: from, when }, to, options);
         } catch (error) {
-          // The copies before it stay, so the page must say that, and offer Undo.
+          // The earlier copies remain, so the page must report them and offer Undo.
           if (done === 0 || !isOffshoreError(error)) throw error;
           return { operation: operationId, done, problem: `${baseName(to)}: ${error.message}` };
         }
@@ -191,7 +191,7 @@ export const fileCalls = {
     };
   }),
 
-  /** Versions with equal bytes are one line: Explorer makes three for each save. */
+  /** Consecutive versions with identical content are one line: Explorer creates three for each save. */
   versions: lines('user', { path }, async function* versions(ask, { files, me, signal }) {
     const users = new Map<number, string>();
     for await (const { index, user } of firstOf(
@@ -206,7 +206,10 @@ export const fileCalls = {
     }
   }),
 
-  /** The seeders that have the first chunks of a file; none where the user's reads of a small file go through the trackers. */
+  /**
+   * The seeders that hold the first chunks of a file. Empty if the user's reads of a small file go through the
+   * trackers.
+   */
   disks: one('user', { path }, async (ask, { files, signal }) => {
     const seeders = new Set<string>();
     for await (const place of firstOf(files.places(ask.path, signal), 64))
@@ -236,7 +239,7 @@ export const fileCalls = {
         parents: 'make',
       };
       if ((await statIfThere(caller.files, ask.to, 'never', signal)) !== undefined) throw new OffshoreError('exists');
-      // The folder is created only together with what returns into it.
+      // The folder is created in the same transaction as the entries that are restored into it.
       const size = limits.togetherOperationsMax - 1;
       const first = await change(caller, [{ kind: 'together', operations: [folder, ...parts.slice(0, size)] }]);
       if (parts.length <= size) return first;

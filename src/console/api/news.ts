@@ -1,5 +1,5 @@
-// `/api/live`: one answer that does not end, with the state of the cluster and the changes of the folder on screen. The gateway asks for the state once
-// for all pages.
+// `/api/live`: a streaming response with the state of the cluster and the changes to the folder on screen. The gateway
+// polls the state once for all pages.
 
 import { anySignal } from '../../async/abort.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -23,7 +23,7 @@ export interface Watching {
   readonly folder: string | undefined;
   readonly after: number | undefined;
   readonly withStatus: boolean;
-  /** For a proxy that holds answers back until they end. */
+  /** Limits the duration, for a proxy that buffers responses until they are complete. */
   readonly lastsMs: number;
 }
 
@@ -62,7 +62,7 @@ export class Newsroom {
       }))
         tell({ index, changed: changes.length > 0 });
     };
-    // The page lists the folder again, and then hears what is wrong with it.
+    // If the watch fails, the page lists the folder again and gets the error that way.
     if (folder !== undefined) watch(folder).catch(() => Object.assign(seen, { isLost: true }));
     try {
       yield {};
@@ -92,7 +92,8 @@ export class Newsroom {
     if (this.#last !== undefined && clock.monotonicMs() < this.#last.untilMs) return this.#last.news;
     const news = files.status(new AbortController().signal).then(
       (status): News => ({ status, sentence: sentenceOf(status, verdictOf(status)) }),
-      // The login of the page that has asked may have ended, or its user may be over a limit: that is no news for the others.
+      // The requesting page's login may have expired, or its user may be over a limit. Other pages must not see that as
+      // an outage.
       (error: unknown): News =>
         isOffshoreError(error) && (error.row.status < 500 || error.code === 'overloaded')
           ? {}

@@ -1,11 +1,12 @@
-// The one sentence at the top of every page: is the data safe, and what is to be done? It words the verdict of `status`, so the two never disagree.
+// The status sentence at the top of every page: whether the data is safe, and what to do. It is derived from the
+// verdict of `status`, so the two never disagree.
 
 import type { ClusterStatus } from '../../protocol/status-api.ts';
 import { countText, durationText, listText, sizeText } from '../../base/words.ts';
 
 export interface Verdict {
   readonly alarm: 'none' | 'look' | 'act';
-  /** As `status` begins: `OK`, `DEGRADED`. */
+  /** The word that `status` begins with, such as `OK` or `DEGRADED`. */
   readonly word: string;
   readonly text: string;
 }
@@ -14,7 +15,7 @@ export type Sentence = Pick<Verdict, 'alarm' | 'text'>;
 
 export function sentenceOf(status: ClusterStatus, verdict: Verdict): Sentence {
   const { alarm, text } = mainSentence(status, verdict);
-  // The verdict adds this to a worse or a lesser one.
+  // The verdict may mention this in addition to a more or less severe condition.
   if (!verdict.text.includes('cannot be stored') || text.includes('cannot be stored')) return { alarm, text };
   const which = verdict.text.includes('New files cannot be stored') ? 'New files' : 'In some folders, new files';
   return { alarm, text: `${text} ${which} cannot be stored.` };

@@ -1,5 +1,6 @@
-// Uploads of the page. No request is larger than 16 MiB: small files come many in one, and a large file in pieces, which are files in `/.offshore/uploads`
-// until one step joins them. So any gateway may take any piece, and no user sees half a file.
+// Uploads from the console. No request exceeds 16 MiB: small files are batched, and a large file is sent in pieces,
+// which are files in `/.offshore/uploads` until they are joined atomically. So any gateway can accept any piece, and no
+// user sees a partial file.
 
 import { hash } from 'node:crypto';
 import * as v from 'valibot';
@@ -52,7 +53,7 @@ export const uploadCalls = {
     return numbers;
   }),
 
-  /** A repeated one gets its answer again. */
+  /** Idempotent: a repeated request succeeds again. */
   publish: one(
     'user',
     {
@@ -98,9 +99,9 @@ export const uploadCalls = {
   ),
 };
 
-/** Calls whose body is bytes; the rest of what they take is in the query. */
+/** Calls with a binary body. Their other parameters are in the query string. */
 export const byteCalls = {
-  /** A line of JSON and the bytes, for each file. */
+  /** The body has one line of JSON for each file, followed by its bytes. */
   files: withBytes({ operation: drawnId }, async ({ operation }, body, { files, signal }) => {
     const refused: { readonly path: string; readonly code: string; readonly message: string }[] = [];
     const all = filesIn(body);
@@ -112,7 +113,7 @@ export const byteCalls = {
     )) {
       if (outcome.ok) continue;
       const { error } = outcome;
-      // The page sends all of them again.
+      // The page retries the whole batch.
       if (!isOffshoreError(error) || error.row.status === 401 || (error.row.status >= 499 && error.row.status !== 507))
         throw error;
       refused.push({ path: outcome.path, code: error.code, message: error.message });
@@ -132,7 +133,7 @@ export const byteCalls = {
     },
   ),
 
-  /** Only the owner of a picture keeps its thumbnail, and only where none is stored. */
+  /** Stores a thumbnail only for the picture's owner, and only if none exists. */
   thumbnail: withBytes({ path, content: v.string() }, async (ask, body, caller) => {
     const { files, me, signal } = caller;
     const node = await files.stat(ask.path, 'final-symlink', signal);
@@ -174,7 +175,7 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
   return {
     who: 'user',
     async *run({ query, body }, caller) {
-      // Bad memory and bad radio links have been caught so.
+      // Detects corruption by faulty memory or wireless links.
       if (query.sha256 !== undefined && query.sha256 !== hash('sha256', body))
         throw new OffshoreError('unreachable', {}, { message: 'The bytes were damaged on their way' });
       yield await run(mustFit(v.object(entries), query), body, caller);
@@ -182,7 +183,7 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
   };
 }
 
-/** Creates a folder that is closed to other users, unless it exists. */
+/** Creates a folder that other users cannot access, unless it exists. */
 async function ownFolder(caller: Caller, folder: string): Promise<void> {
   const { files, signal } = caller;
   if ((await statIfThere(files, folder, 'never', signal)) === undefined) {

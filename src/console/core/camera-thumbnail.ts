@@ -1,4 +1,5 @@
-// The small picture that a camera has put into a JPEG (Exif 2.32, 4.5.8). One that would have to be turned is passed over.
+// Extracts the thumbnail that a camera has embedded in a JPEG (Exif 2.32, 4.5.8). A thumbnail that would need rotating
+// is skipped.
 
 /** `head`: the first bytes of the file; Exif ends within 64 KiB. */
 export function cameraThumbnail(head: Uint8Array): Uint8Array | undefined {
@@ -26,7 +27,7 @@ export function cameraThumbnail(head: Uint8Array): Uint8Array | undefined {
     const picture = head.subarray(tiff + start, tiff + start + bytes);
     return picture.length === bytes && isJpeg(picture) ? picture : undefined;
   } catch {
-    // An offset leads out of the bytes.
+    // An offset is out of bounds.
     return undefined;
   }
 }

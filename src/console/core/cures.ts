@@ -1,4 +1,4 @@
-// What an operator does about an event, for the events that need a person (docs/operations.md, "Alarms").
+// The suggested fix for each event that needs an operator (docs/operations.md, "Alarms").
 
 const ended = 'The node has stopped. Read its log, then start it again.';
 const dying = 'The copy is fetched again. If it happens often, change this disk.';

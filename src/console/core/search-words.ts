@@ -1,10 +1,10 @@
-// Turns the words of a search into tests of names for the trackers.
+// Converts the words of a search into name tests for the trackers.
 
 import type { FindTest } from '../../model/find-test.ts';
 
 const wordsMax = 8;
 
-/** A name must match every word, and one of the endings if there are any. */
+/** A name must match every word, and one of the extensions if any are given. */
 export function nameTests(words: string, endings: readonly string[]): readonly FindTest[] {
   const tests = words.split(/\s+/).filter(Boolean).slice(0, wordsMax).map(patternsOf);
   return [...tests, ...(endings.length === 0 ? [] : [endings.map((ending) => `*.${ending}`)])].map((patterns) => ({

@@ -1,4 +1,4 @@
-// The console in a browser: logs in, then shows the page that the address names.
+// The console's entry point in the browser: logs in, then shows the page for the current URL.
 
 import { useSignal } from '@preact/signals';
 import { type FunctionComponent, render } from 'preact';

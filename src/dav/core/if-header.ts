@@ -1,4 +1,5 @@
-// The header `If` (RFC 4918, 10.4). It has two meanings, which are kept apart: whether it is true, and which lock tokens it submits.
+// The `If` header (RFC 4918, 10.4). Its two roles are handled separately: it is a precondition, and it submits lock
+// tokens.
 
 export interface Condition {
   readonly isNot: boolean;
@@ -6,13 +7,16 @@ export interface Condition {
   readonly value: string;
 }
 
-/** All conditions of a list must hold; one true list makes the header true. `resource` is absent for that of the request. */
+/**
+ * All conditions of a list must hold; one true list makes the header true. `resource` is undefined for the request's
+ * own resource.
+ */
 export interface ConditionList {
   readonly resource: string | undefined;
   readonly conditions: readonly Condition[];
 }
 
-/** Undefined for a header of another form. */
+/** Undefined for a malformed header. */
 export function parseIf(header: string): readonly ConditionList[] | undefined {
   const lists: ConditionList[] = [];
   let [resource, open, isNot, end]: [string | undefined, Condition[] | undefined, boolean, number] = [
@@ -39,12 +43,12 @@ export function parseIf(header: string): readonly ConditionList[] | undefined {
   return open === undefined && lists.length > 0 && header.slice(end).trim() === '' ? lists : undefined;
 }
 
-/** 32 hex digits as the URI that clients get. */
+/** Formats 32 hex digits as the token URI that clients receive. */
 export function tokenUri(token: string): string {
   return `urn:uuid:${token.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}`;
 }
 
-/** All of ours that a header names. */
+/** All lock tokens of our format in a header. */
 export function tokensIn(header: string | undefined): readonly string[] {
   return [...(header ?? '').matchAll(/urn:uuid:([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?![\w-])/g)].map(
     ([, uuid = '']) => uuid.replaceAll('-', ''),

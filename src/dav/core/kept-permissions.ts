@@ -1,9 +1,10 @@
-// The permissions of a file that replaces another by MOVE or COPY. WebDAV clients cannot see or set modes, so the name keeps the ones that it had, as with PUT.
+// The permissions of a file that replaces another by MOVE or COPY. WebDAV clients cannot see or set modes, so the path
+// keeps its permissions, as with PUT.
 
 import type { AttributeChange } from '../../model/operation.ts';
 import type { Owned, User } from '../../model/permission.ts';
 
-/** For a file that the user owns, and that has the group `gid` now, if that is known. */
+/** For a file that the user owns. `gid` is its current group, if known. */
 export function keptPermissions(user: User, gid: number | undefined, replaced: Owned): AttributeChange {
   const mode = replaced.mode & 0o777;
   if (user.uid === 0) return { mode, uid: replaced.uid, gid: replaced.gid };

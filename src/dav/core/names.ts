@@ -1,5 +1,6 @@
-// Names between URLs and the tree. Explorer cannot open some characters: it gets U+F000 plus each of them instead, as from Cygwin. They are turned back for
-// Office too, because Explorer hands names on to it. For all other clients these are ordinary characters.
+// Maps names between URLs and the namespace. Explorer cannot open names with certain characters, so it receives them
+// offset by U+F000, as in Cygwin. They are mapped back for Office too, because Explorer passes names on to it. For all
+// other clients these are ordinary characters.
 
 import { limits } from '../../base/limits.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';

@@ -1,4 +1,5 @@
-// XML with namespaces, as WebDAV keeps and writes it. Every element declares its own namespace, so that a stored one fits into any answer.
+// XML with namespaces, as WebDAV stores and writes it. Every element declares its own namespace, so that a stored
+// element is valid in any response.
 
 export interface DavElement {
   readonly space: string;
@@ -14,7 +15,7 @@ export const xmlHead = '<?xml version="1.0" encoding="utf-8"?>\n';
 const xmlSpace = 'http://www.w3.org/XML/1998/namespace';
 const nameForm = /^[\p{L}_][\p{L}\p{N}\p{M}_.·-]*$/u;
 
-/** A character that XML cannot hold becomes U+FFFD: a client's parser would give up at it. */
+/** A character that XML cannot represent becomes U+FFFD: a client's parser would fail on it. */
 export function escapeXml(text: string): string {
   return text
     .replace(/[&<>"\r]/g, (sign) => `&#${sign.charCodeAt(0)};`)
@@ -30,7 +31,7 @@ export function writeXml(node: DavElement | string): string {
   return `<${node.name} xmlns="${escapeXml(node.space)}"${attributes.join('')}>${node.children.map(writeXml).join('')}</${node.name}>`;
 }
 
-/** Stored elements are users' input: only these are written again. */
+/** Stored elements are user input, so they are validated before they are written to a response. */
 export function isElement(value: unknown, depth: number): value is DavElement {
   const { space, name, attributes = [], children } = Object(value) as Record<string, unknown>;
   const isAttribute = (each: unknown): boolean =>

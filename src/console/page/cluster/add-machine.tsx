@@ -1,4 +1,4 @@
-// Adding a machine: an invitation, the line to run there, and the wait until it is here.
+// Adds a machine: creates an invitation, shows the command to run there, and waits for the node to join.
 
 import { useState } from 'preact/hooks';
 import { sizeText } from '../../../base/words.ts';

@@ -1,4 +1,4 @@
-// `/cluster/…`: the pages for those who run the cluster.
+// `/cluster/…`: the pages for operators.
 
 import { Page } from '../parts/page.tsx';
 import { href, place } from '../state/place.ts';

@@ -1,4 +1,4 @@
-// Changing a disk: first what it would mean, then the button.
+// The dialog for changing a disk. It shows the effect of a change before asking for confirmation.
 
 import { durationText, listText, sizeText } from '../../../base/words.ts';
 import { Choice, closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';
@@ -66,7 +66,7 @@ export async function askReplace(name: string): Promise<void> {
   if (seeder !== undefined) await plan(replacement(seeder));
 }
 
-/** As `seeder replace`: once the old seeder is removed, the empty one that waits under its name joins. */
+/** Like `seeder replace`: once the old seeder is removed, the empty seeder that is waiting under its name joins. */
 function replacement({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): Option {
   return {
     text: 'Replace it: its disk was exchanged',

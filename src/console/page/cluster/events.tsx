@@ -1,4 +1,4 @@
-// What has happened: to the cluster, to its nodes, and what administrators did or strangers tried.
+// Cluster events, node warnings, the audit log and refused requests.
 
 import { useState } from 'preact/hooks';
 import { Button, type Column, Page, Table } from '../parts/page.tsx';

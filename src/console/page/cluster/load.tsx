@@ -1,4 +1,4 @@
-// The last day in six charts. Each has its numbers as a table too, for those who cannot see it.
+// The load of the last day in six charts. Each also has a table of its numbers, for accessibility.
 
 import { numberText, sizeText } from '../../../base/words.ts';
 import { Loading, Page, Table, Trouble } from '../parts/page.tsx';
@@ -11,7 +11,7 @@ type Minute = NonNullable<Item<'load'>[number]['minutes']>[number];
 interface Measure {
   readonly title: string;
   readonly role: string;
-  /** From the minutes of one bar, by node. */
+  /** Computes one bar from its minutes, grouped by node. */
   readonly value: (nodes: readonly (readonly Minute[])[]) => number;
   readonly text: (value: number) => string;
 }

@@ -1,4 +1,4 @@
-// A box for each machine, with its disks and trackers. Ticking one takes it away on paper.
+// A box for each machine, with its disks and trackers. Selecting one simulates its loss.
 
 import { useState } from 'preact/hooks';
 import { durationText, sizeText } from '../../../base/words.ts';

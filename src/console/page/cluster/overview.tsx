@@ -1,4 +1,4 @@
-// What needs the operator, how much space there is, and what the cluster is working on.
+// The overview: problems that need attention, space, and running jobs.
 
 import type { ComponentChildren } from 'preact';
 import { countText, durationText, numberText, sizeText } from '../../../base/words.ts';

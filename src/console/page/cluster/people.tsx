@@ -1,4 +1,4 @@
-// The users and their keys. Operators look; root invites, and locks out.
+// The users and their keys. Operators can view them; root can invite and disable users.
 
 import { useState } from 'preact/hooks';
 import { countText } from '../../../base/words.ts';

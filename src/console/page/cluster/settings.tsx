@@ -1,4 +1,4 @@
-// The settings of the cluster: what each does, its usual value, and a look at the change before it is made.
+// The cluster's settings, with descriptions, defaults, and a preview of each change.
 
 import { lossText } from '../../../model/retention.ts';
 import { closeDialog, Field, Form, showDialog } from '../parts/dialog.tsx';

@@ -1,4 +1,4 @@
-// What the loss of some nodes would mean: at once in bytes, and on request by the names of the files.
+// The effect of losing some nodes: immediately in bytes, and on request as a list of files.
 
 import { countText, durationText, listText, sizeText } from '../../../base/words.ts';
 import { Close, showDialog } from '../parts/dialog.tsx';

@@ -1,4 +1,5 @@
-// The changes that a user makes to files. Each is one operation, and ends with a line that offers Undo; so none asks "Are you sure?".
+// A user's changes to files. Each is one operation and is followed by a notice that offers Undo, so none asks for
+// confirmation.
 
 import { signal } from '@preact/signals';
 import type { Entry } from '../../api/file-calls.ts';
@@ -9,11 +10,11 @@ import { change, notice } from '../state/notice.ts';
 import { below, href, nameOf } from '../state/place.ts';
 import { numbered } from './kinds.ts';
 
-/** What Ctrl+X or Ctrl+C has taken. */
+/** The entries that were cut or copied with Ctrl+X or Ctrl+C. */
 export const clipboard = signal<
   { readonly folder: string; readonly names: string[]; readonly how: 'move' | 'copy' } | undefined
 >(undefined);
-/** Servers and proxies refuse longer ones. */
+/** Servers and proxies refuse longer URLs. */
 const urlCharsMax = 7000;
 
 function what(names: readonly string[], count = names.length): string {
@@ -62,7 +63,10 @@ export function bringBack(folder: string, names: readonly string[], at: string):
   );
 }
 
-/** For each name itself, or the first of `name (2)`, `name (3)` that the folder does not have. `avoided` are about to be taken. */
+/**
+ * Maps each name to the first of `name`, `name (2)`, `name (3)` … that is free in the folder. `avoided`: names that are
+ * about to be taken.
+ */
 export async function freeNames(
   folder: string,
   names: readonly string[],
@@ -88,7 +92,7 @@ export async function freeNames(
   return free;
 }
 
-/** `editors`: who has a file open for editing, by its path. */
+/** `editors`: the user who has a file open for editing, by path. */
 export async function existing(
   folder: string,
   names: readonly string[],

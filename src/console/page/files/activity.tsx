@@ -1,4 +1,4 @@
-// `/activity/PATH`: who did what in a folder, newest first, each with its Undo.
+// `/activity/PATH`: the operations in a folder and their users, newest first, each with Undo.
 
 import { Button, Page, Table } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';

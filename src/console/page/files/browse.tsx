@@ -1,4 +1,4 @@
-// `/browse/PATH`: a folder or a file, as it is or as it was.
+// `/browse/PATH`: a folder or a file, in its current state or at a point in time.
 
 import { useEffect, useRef } from 'preact/hooks';
 import { Loading, Title, Trouble } from '../parts/page.tsx';
@@ -23,7 +23,7 @@ export function Browse() {
       watched.value = undefined;
     };
   }, [path, at, isThere]);
-  // A file that another program has changed is loaded again, like one that this page has changed.
+  // Reload a file that another program has changed, as after this page's own changes.
   useEffect(() => {
     const first = folderNews.peek();
     return folderNews.subscribe((news) => {

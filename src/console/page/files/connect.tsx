@@ -1,4 +1,5 @@
-// `/connect`: what to type in Explorer, Finder, rclone or on a phone, with a key made for that program and one folder.
+// `/connect`: connection settings for Explorer, Finder, rclone or a phone, with a new key for that program, limited to
+// one folder.
 
 import { useState } from 'preact/hooks';
 import { CopyText } from '../parts/copy-text.tsx';

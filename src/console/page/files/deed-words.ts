@@ -1,4 +1,4 @@
-// An operation of the log as a sentence: "anna deleted “Trips” and 213 more".
+// Describes a logged operation in a sentence: "anna deleted “Trips” and 213 more".
 
 import { countText, numberText } from '../../../base/words.ts';
 import type { Item } from '../state/api.ts';

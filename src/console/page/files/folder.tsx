@@ -1,4 +1,4 @@
-// A folder: its head with the buttons, its entries, and the bar for those that are chosen. Files may be dropped anywhere on it.
+// A folder: its header with buttons, its entries, and the bar for the selection. Files can be dropped anywhere on it.
 
 import { useComputed, useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
@@ -155,7 +155,7 @@ function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly ma
   );
 }
 
-/** After this page's own changes, and after news of others'. */
+/** Reloads the listing after this page's own changes, and when notified of other clients' changes. */
 function useReloads(listing: Listing, entry: Entry): void {
   const seen = useRef(entry);
   seen.current = entry;
@@ -169,7 +169,7 @@ function useReloads(listing: Listing, entry: Entry): void {
     const stops = [
       ownChanges.subscribe(() => listing.reload()),
       folderNews.subscribe((news) => {
-        // Loading a long list again would take the user's place in it away.
+        // Reloading a long list would lose the user's position in it.
         if (news === first || listing.at !== undefined || listing.entries.peek().length > sortedMax) return;
         if (news.changed === 'yes') listing.reload();
         else look().catch(() => undefined);
@@ -182,7 +182,10 @@ function useReloads(listing: Listing, entry: Entry): void {
   }, [listing]);
 }
 
-/** Whether files are held over the page. Without a folder they are refused, so that the browser does not open them in place of the console. */
+/**
+ * Whether files are being dragged over the page. Without a folder the drop is refused, so that the browser does not
+ * open the files in place of the console.
+ */
 function useDrops(folder: string | undefined): boolean {
   const isOver = useSignal(false);
   useEffect(() => {

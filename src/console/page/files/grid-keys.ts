@@ -1,4 +1,4 @@
-// The keyboard in a folder, while its list has the focus.
+// Keyboard handling for a folder's list while it has the focus.
 
 import { below, go, href, parentOf } from '../state/place.ts';
 import { askName, clipboard, paste, remove } from './actions.tsx';

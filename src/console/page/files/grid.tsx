@@ -1,4 +1,5 @@
-// The entries of a folder as rows or tiles. They stand in blocks, and in a long list only the blocks near the window have elements.
+// The entries of a folder as rows or tiles. They are grouped in blocks, and a long list renders only the blocks near
+// the viewport.
 
 import { useComputed } from '@preact/signals';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -19,9 +20,9 @@ interface Shown {
   readonly mayChange: boolean;
 }
 
-/** Each number of columns that tiles can have divides it. */
+/** Divisible by every possible number of tile columns. */
 const blockRows = 60;
-/** Up to so many rows all stay, for the browser's own search. */
+/** Lists up to this length are rendered in full, so that the browser's find-in-page works. */
 const keptRowsMax = 2000;
 const draggedType = 'application/x-offshore-names';
 
@@ -29,7 +30,7 @@ export function Grid({ listing, look, mayChange }: Shown) {
   const entries = listing.entries.value;
   const [grid, end] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const [keptBlocks, setKeptBlocks] = useState(1);
-  // The first paint has only the rows that fit into a window.
+  // The first paint renders only the rows that fit in the viewport.
   const [isFirstPaint, setFirstPaint] = useState(true);
   useEffect(() => setFirstPaint(false), []);
   const blocks = useMemo(
@@ -43,7 +44,7 @@ export function Grid({ listing, look, mayChange }: Shown) {
   useEffect(() => {
     if (!document.activeElement?.closest('[data-keeps-focus], dialog')) focusAfterMove(grid.current);
   }, []);
-  // One block a turn, so that no click waits for a thousand rows.
+  // Render one block at a time, so that no click waits for a thousand rows.
   useEffect(() => {
     const timer =
       entries.length <= keptRowsMax && keptBlocks < blocks.length
@@ -144,7 +145,7 @@ function Block({
     return () => observer.disconnect();
   }, []);
   const isFilled = isKept || isNear;
-  // The same elements again spare their rows all work when the keyboard moves.
+  // Memoized, so that keyboard navigation does not render the rows again.
   const filling = useMemo(
     () =>
       isFilled &&

@@ -1,4 +1,4 @@
-// What a file is by its name, for its icon, its viewer and the search.
+// Classifies a file by its extension, for icons, the viewer and search.
 
 import type { Entry } from '../../api/file-calls.ts';
 

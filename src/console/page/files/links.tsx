@@ -1,4 +1,4 @@
-// `/links`: the links that still work, and their ends.
+// `/links`: lists and revokes active links.
 
 import { closeDialog, Form, showDialog } from '../parts/dialog.tsx';
 import { Button, Page, Table } from '../parts/page.tsx';
@@ -50,7 +50,7 @@ export function Links() {
   );
 }
 
-/** This cannot be undone, so it asks. */
+/** Asks for confirmation, because this cannot be undone. */
 function askEnd(link: Item<'links'> | undefined): Promise<void> {
   const what = link === undefined ? 'all links' : `the link to “${nameOf(link.path)}”`;
   const end = async (): Promise<void> => {

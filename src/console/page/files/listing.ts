@@ -1,5 +1,5 @@
-// The entries of the folder on screen, their order, and which of them are chosen. A folder of up to 10,000 is read whole and can be sorted; a larger one
-// is read on as the user scrolls, in the order of the cluster.
+// The entries of the folder on screen, their order, and the selection. A folder of up to 10,000 entries is loaded whole
+// and can be sorted; a larger one is loaded as the user scrolls, in the cluster's order.
 
 import { batch, computed, signal } from '@preact/signals';
 import { isExtraFile, systemPath } from '../../../model/console.ts';
@@ -24,9 +24,9 @@ export class Listing {
   readonly state = signal<'loading' | 'more' | 'whole'>('loading');
   readonly failure = signal<Failure | undefined>(undefined);
   readonly chosen = signal<ReadonlySet<string>>(new Set());
-  /** The name that the keyboard is on. */
+  /** The entry that has the keyboard focus. */
   readonly active = signal<string | undefined>(undefined);
-  /** In the past: what has become of each name. */
+  /** When viewing history: how each entry has changed since. */
   readonly marks = signal<ReadonlyMap<string, 'gone' | 'changed'>>(new Map());
   readonly #read = signal<readonly Entry[]>([]);
   readonly entries = computed(() =>
@@ -42,7 +42,9 @@ export class Listing {
     this.isLarge = isLarge;
   }
 
-  /** What is on screen stays until the new list is whole. Calls that come meanwhile make one more round. */
+  /**
+   * The old list stays on screen until the new one is complete. Calls during a load are coalesced into one more reload.
+   */
   reload(): void {
     if (this.#reading !== undefined) this.#isStale = true;
     else
@@ -75,7 +77,7 @@ export class Listing {
     this.chosen.value = new Set(entries.slice(0, sortedMax).map(({ name }) => name));
   }
 
-  /** The chosen entries; without any, the one that the keyboard is on. */
+  /** The selected entries or, if there are none, the entry that has the keyboard focus. */
   meant(): readonly Entry[] {
     const chosen = this.chosen.value;
     return this.entries.value.filter(({ name }) => (chosen.size > 0 ? chosen.has(name) : name === this.active.peek()));

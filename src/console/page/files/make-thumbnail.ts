@@ -1,4 +1,4 @@
-// Browsers make the thumbnails, once for everybody: the machines of the cluster decode no picture.
+// Browsers generate the thumbnails, once for all users: the cluster's machines never decode an image.
 
 import type { Entry } from '../../api/file-calls.ts';
 import { sendBytes } from '../state/api.ts';
@@ -7,7 +7,7 @@ import { kindOf } from './kinds.ts';
 export const originalBytesMax = 20_000_000;
 const edgePixels = 384;
 
-/** A JPEG, because Safari cannot write WebP. Rejects when this browser cannot read the file. */
+/** Produces a JPEG, because Safari cannot encode WebP. Rejects if this browser cannot decode the file. */
 export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | undefined> {
   const source = await (kindOf(entry) === 'film' ? frameOf(url) : pictureOf(url));
   const [width, height] =
@@ -22,7 +22,7 @@ export async function makeThumbnail(url: string, entry: Entry): Promise<Blob | u
   Object.assign(context, { fillStyle: '#fff', imageSmoothingQuality: 'high' });
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.drawImage(source, 0, 0, canvas.width, canvas.height);
-  // A film would go on loading, and keep its connection.
+  // A video would otherwise continue to load, and hold its connection.
   if (!(source instanceof Image)) {
     source.removeAttribute('src');
     source.load();

@@ -1,4 +1,5 @@
-// Markdown as elements. The tokens of marked never become HTML text, HTML in the file is shown as it was typed, and pictures come only from the cluster.
+// Renders Markdown as elements. The tokens of marked are never converted to an HTML string, HTML in the file is shown
+// literally, and images load only from the cluster.
 
 import { Lexer, type MarkedToken, type Token } from 'marked';
 import { type ComponentChildren, h } from 'preact';

@@ -1,4 +1,4 @@
-// Choosing the folder to move or copy to: the way without dragging.
+// The dialog for choosing the destination of a move or copy, as an alternative to dragging.
 
 import { useRef, useState } from 'preact/hooks';
 import { systemPath } from '../../../model/console.ts';

@@ -43,7 +43,7 @@ const filters = [
   },
 ] as const;
 const hourMs = 3_600_000;
-/** The gateway stops after so many. */
+/** The gateway returns at most this many results. */
 const foundMax = 1000;
 
 export function Search() {

@@ -1,4 +1,4 @@
-// Making a link for people without a login: to see a file or folder, or to send files into a folder.
+// Creates a link that lets people without a login view a file or folder, or upload files into a folder.
 
 import type { Entry } from '../../api/file-calls.ts';
 import { CopyLink } from '../parts/copy-text.tsx';

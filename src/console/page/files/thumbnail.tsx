@@ -1,4 +1,5 @@
-// The picture of a tile. It is asked for when the tile comes near the window, two at a time, so that clicks find a free connection.
+// A tile's thumbnail. It is requested when the tile nears the viewport, two at a time, so that connections stay free
+// for clicks.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Entry } from '../../api/file-calls.ts';

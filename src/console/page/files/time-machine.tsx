@@ -1,4 +1,5 @@
-// The slider through a folder's past. It goes from change to change, so one can stop right before the change that did the harm.
+// The slider through a folder's history. It steps from change to change, so the user can stop just before a harmful
+// one.
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Entry } from '../../api/file-calls.ts';

@@ -1,4 +1,4 @@
-// `/trash`: what was deleted and can come back, newest first.
+// `/trash`: deleted entries that can be restored, newest first.
 
 import { durationText, sizeText } from '../../../base/words.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -54,7 +54,7 @@ export function Trash() {
   );
 }
 
-/** Under a numbered name, when another file has taken its own. */
+/** Restores under a numbered name if the original name is taken. */
 function putBack({ ino, path }: Item<'trash'>): Promise<boolean> {
   const folder = parentOf(path);
   let name = nameOf(path);

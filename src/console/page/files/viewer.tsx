@@ -1,4 +1,4 @@
-// One file: what the browser can show of it, its neighbours, and its details with every version.
+// One file: its preview, links to its neighbours, and its details and versions.
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
@@ -23,7 +23,7 @@ interface Viewed {
 const textBytesMax = 500_000;
 /** As in `base/limits.ts`, which is too large for the page. Both are part of the format. */
 const [inlineBytesMax, bundledBytesMax] = [1024, 65_536];
-/** Of the file that was viewed last: leafing through a folder reads it once. */
+/** The listing for the last viewed file, so that paging through a folder loads it once. */
 let neighbours: Listing | undefined;
 
 export function Viewer({ path, at, entry }: Viewed) {
@@ -77,7 +77,7 @@ export function Viewer({ path, at, entry }: Viewed) {
 
 function Content({ path, at, entry }: Viewed) {
   const [hasFailed, setFailed] = useState(false);
-  // The content id makes a new version a new address, which no browser has kept.
+  // The content id gives each version its own URL, so the browser's cache is never stale.
   const url = href('files', path, { at, content: entry.content });
   const [kind, fail] = [kindOf(entry), (): void => setFailed(true)];
   if (entry.content === undefined && entry.bytes > 0) return <p class="empty">You may not read this file.</p>;
@@ -133,7 +133,7 @@ function Text({
   );
 }
 
-/** Windows programs save UTF-16 with a mark at the start, and old ones their code page. */
+/** Windows programs save UTF-16 with a byte order mark, and old ones use their code page. */
 function decoded(bytes: Uint8Array): string {
   const marked = { 65534: 'utf-16le', 65279: 'utf-16be' }[(bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)];
   try {
@@ -191,7 +191,7 @@ function placeText({ bytes }: Entry, disks: readonly string[]): string {
     : 'No disk reports a part of this file: it contains only zeros, or its disks are offline.';
 }
 
-/** The addresses of the files before and after this one; the arrow keys lead there. */
+/** The URLs of the previous and next files, which the arrow keys navigate to. */
 function useNeighbours(folder: string, at: string | undefined, name: string): readonly (string | undefined)[] {
   const listing = useMemo(() => {
     if (

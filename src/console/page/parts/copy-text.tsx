@@ -1,4 +1,4 @@
-// A text to take elsewhere, with its button; and a link with its QR code.
+// A text with a Copy button, and a link with its QR code.
 
 import { useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
@@ -7,7 +7,7 @@ import { QrCode } from './qr-code.tsx';
 
 export function CopyText({ label, text }: { readonly label: string; readonly text: string }) {
   const [element, isCopied] = [useRef<HTMLPreElement>(null), useSignal(false)];
-  // `navigator.clipboard` is missing on pages that came by plain HTTP.
+  // `navigator.clipboard` is not available on pages served over plain HTTP.
   const copy = (): void => {
     if (element.current !== null) getSelection()?.selectAllChildren(element.current);
     isCopied.value = document.execCommand('copy');

@@ -1,4 +1,4 @@
-// One dialog at a time, in the browser's own element, which keeps the focus in it and gives it back.
+// One modal dialog at a time, using the native element, which traps the focus and restores it.
 
 import { signal, useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
@@ -15,7 +15,7 @@ interface Shown {
 
 const shown = signal<Shown | undefined>(undefined);
 
-/** Resolves when it is closed, or another takes its place. */
+/** Resolves when the dialog is closed or replaced. */
 export function showDialog(title: string, content: ComponentChildren): Promise<void> {
   shown.peek()?.closed();
   return new Promise((closed) => {
@@ -47,7 +47,7 @@ export function Dialogs() {
   );
 }
 
-/** A failure is shown in the form, and what was typed stays. */
+/** A failure is shown in the form, and the input is kept. */
 export function Form({
   verb,
   does,
@@ -115,7 +115,7 @@ export function Field({
   );
 }
 
-/** Pairs of value and text. The first is chosen. */
+/** `options` are pairs of value and label. The first is selected. */
 export function Choice({
   label,
   name,

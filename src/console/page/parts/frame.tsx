@@ -1,4 +1,4 @@
-// What is around every page: the menu, the waterline with its sentence, and the lines at the bottom.
+// The frame around every page: the menu, the status bar (`Waterline`), and the notices at the bottom.
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';

@@ -1,4 +1,4 @@
-// The console's few icons, as strokes on a grid of 24. A word always goes with them, so screen readers pass over them.
+// The console's icons, as strokes on a 24×24 grid. Each is accompanied by a label, so screen readers skip them.
 
 const strokes = {
   folder: 'M3 6a1 1 0 0 1 1-1h5l2 2.500h9a1 1 0 0 1 1 1V18a1 1 0 0 1-1 1H4a1 1 0 0 1-1-1z',

@@ -1,4 +1,4 @@
-// The keys of one user: what each opens, when it was used, and the button that ends it.
+// The keys of one user, each with its scope, its last use, and a button to revoke it.
 
 import { listText } from '../../../base/words.ts';
 import { call, type Item } from '../state/api.ts';
@@ -11,7 +11,7 @@ import { Time } from './time.tsx';
 
 type Key = Item<'keys'>[number];
 
-/** Without a user, those of the one who is logged in. */
+/** Shows the logged-in user's keys if `user` is undefined. */
 export function KeyTable({ user }: { readonly user: string | undefined }) {
   const keys = useAnswer('keys', { user });
   return (

@@ -1,4 +1,4 @@
-// The page before the console. A code is spent only by the button: chat programs and mail scanners open links too.
+// The login page. A login code is redeemed only by the button, because chat programs and mail scanners open links too.
 
 import { useEffect, useState } from 'preact/hooks';
 import { findLoginCode, parseLoginCode } from '../../../model/console.ts';
@@ -15,7 +15,7 @@ export function Login() {
   const user = me.value?.name;
   useEffect(() => {
     let isOver = code !== undefined;
-    // The link may be opened again in a browser that it has logged in already.
+    // The link may be opened again in a browser that has already logged in with it.
     if (isOver) learnMe().catch(() => undefined);
     void (async () => {
       for (let failures = 0; !isOver; await backOff(failures++))

@@ -1,4 +1,4 @@
-// What most pages are made of: a head, a table, and the words for loading, for nothing, and for a failure.
+// The common parts of pages: a heading, a table, and the loading, empty and error states.
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -53,7 +53,7 @@ export function Trouble({ failure }: { readonly failure: Failure | undefined }) 
 
 export interface Column<Row> {
   readonly head: string;
-  /** `main` takes the room that is left. `actions` has a head only for screen readers. */
+  /** `main` takes the remaining width. `actions` has a header only for screen readers. */
   readonly kind?: 'main' | 'number' | 'actions';
   readonly cell: (row: Row) => ComponentChildren;
 }
@@ -97,7 +97,7 @@ export function Table<Row>({
   );
 }
 
-/** It fades in late, so that a quick answer shows no flicker. */
+/** Fades in after a delay, so that a fast response causes no flicker. */
 export function Loading() {
   return <p class="empty loading">Loading…</p>;
 }

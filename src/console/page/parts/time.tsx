@@ -1,4 +1,5 @@
-// Times as people say them, in the browser's zone; the exact one is the title. `Intl` would delay the first paint.
+// Human-friendly times in the browser's time zone, with the exact time as the tooltip. `Intl` would delay the first
+// paint.
 
 const weekdays = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
 const months = 'January February March April May June July August September October November December'.split(' ');

@@ -1,4 +1,5 @@
-// The calls of the gateway, with the types of its own table. An answer is lines of JSON, of which the last says how it ended.
+// The client for the gateway's API, typed by the gateway's own table of calls. A response is JSON lines; the last
+// reports success or failure.
 
 import { signal } from '@preact/signals';
 import type { calls, Line, Problem } from '../../api/answer-call.ts';
@@ -13,7 +14,7 @@ export type Ask<Name extends CallName> = Parameters<Calls[Name]['run']>[0];
 type ItemOf<Each> = Each extends Call<never, infer Item> ? Item : never;
 export type Item<Name extends CallName> = ItemOf<Calls[Name]>;
 
-/** `status` is 0 when no answer came, or half of one. */
+/** `status` is 0 if the response was missing or truncated. */
 export class Failure extends Error {
   readonly problem: Problem;
 
@@ -22,7 +23,7 @@ export class Failure extends Error {
     this.problem = problem;
   }
 
-  /** The same request may work later. */
+  /** Whether the failure is transient, so that a retry may succeed. */
   get isPassing(): boolean {
     const { status } = this.problem;
     return status === 0 || status === 401 || status === 429 || (status >= 499 && status !== 507);
@@ -39,7 +40,7 @@ export function toFailure(error: unknown): Failure {
     : new Failure({ code: 'no-answer', status: 0, message: 'The gateway does not answer' });
 }
 
-/** For an answer that the first page will need: its request travels beside the one that asks who is logged in. */
+/** Prefetches a response that the first page will need, in parallel with the request for the logged-in user. */
 export function askEarly<Name extends CallName>(name: Name, ask: Ask<Name>): void {
   const body = JSON.stringify(ask);
   const unused = new AbortController();
@@ -50,7 +51,7 @@ export function askEarly<Name extends CallName>(name: Name, ask: Ask<Name>): voi
   setTimeout(forget, 2000);
 }
 
-/** Yields the items that came together. */
+/** Yields items in the batches in which they arrive. */
 export async function* request<Each>(
   path: string,
   body: BodyInit,
@@ -102,7 +103,7 @@ export async function call<Name extends CallName>(
   return (await gathered(stream(name, ask, abort)))[0] as Item<Name>;
 }
 
-/** Browsers can hash only on pages that came by TLS or from their own machine. */
+/** Adds a checksum if it can: browsers provide hashing only in secure contexts (TLS or localhost). */
 export async function sendBytes<Name extends keyof ByteCalls>(
   name: Name,
   query: Readonly<Record<string, string>>,

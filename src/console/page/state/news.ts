@@ -1,4 +1,5 @@
-// Follows `/api/live`: the sentence, the cluster's state, and changes of the folder on screen. A hidden tab holds no connection.
+// Follows `/api/live`: the status sentence, the cluster's state, and changes to the folder on screen. A hidden tab
+// holds no connection.
 
 import { computed, effect, signal } from '@preact/signals';
 import type { News } from '../../api/news.ts';
@@ -8,9 +9,9 @@ import { me, otherTabs } from './session.ts';
 
 export const sentence = signal<News['sentence']>(undefined);
 export const status = signal<News['status']>(undefined);
-/** When the gateway last answered, while it does not. */
+/** While the gateway is unreachable, the time of its last response. */
 export const lostMs = signal<number | undefined>(undefined);
-/** The page keeps what it shows, and its buttons rest. */
+/** The page keeps its content, and disables its buttons. */
 export const isResting = computed(() => lostMs.value !== undefined || hasLoginEnded.value);
 export const watched = signal<string | undefined>(undefined);
 /** `maybe`: the watch has just begun, and may have missed a change. */
@@ -18,10 +19,10 @@ export const folderNews = signal<{ readonly changed: 'yes' | 'maybe' }>({ change
 
 const isHidden = signal(false);
 const sleepers = new Set<() => void>();
-/** Behind a proxy that holds an answer back until it ends. */
+/** Set behind a proxy that buffers responses until they are complete. */
 let mustWait = false;
 
-/** 1, 2, 4 … 30 s; less when there is a sign that the next try may work. */
+/** Waits 1, 2, 4 … 30 s. Wakes early on a sign that the next attempt may succeed. */
 export function backOff(failures: number): Promise<void> {
   return new Promise((resolve) => {
     const wake = (): void => {
@@ -88,7 +89,7 @@ async function follow(
         [failures, heardMs, lostMs.value, hasLoginEnded.value] = [0, Date.now(), undefined, false];
         for (const news of lines) after = hear(news, after);
       }
-      // The folder cannot be watched now, and the answer ended at once.
+      // The folder cannot be watched at the moment, so the response closed immediately.
       if (after === 0 && folder !== undefined) await backOff(1);
     } catch (error) {
       if (over.aborted) return;
@@ -101,7 +102,7 @@ async function follow(
   }
 }
 
-/** Answers the index to go on from. */
+/** Returns the index to resume from. */
 function hear(news: News, after: number): number {
   if (news.sentence !== undefined && news.sentence.text !== sentence.peek()?.text) sentence.value = news.sentence;
   if (news.status !== undefined) status.value = news.status;

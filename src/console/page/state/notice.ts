@@ -1,4 +1,4 @@
-// The line at the bottom that says what was done, with its Undo, or why it was not.
+// The notice at the bottom of the page: the result of an action with Undo, or the reason it failed.
 
 import { signal } from '@preact/signals';
 import type { Changed } from '../../api/file-calls.ts';
@@ -7,19 +7,19 @@ import { call, type Failure, toFailure } from './api.ts';
 export interface Notice {
   readonly text: string;
   readonly isTrouble?: boolean;
-  /** That Undo takes back. */
+  /** The operation that Undo reverts. */
   readonly operation?: string | undefined;
 }
 
 export const notice = signal<Notice | undefined>(undefined);
-/** Counts the changes that this page has made; what is on screen loads again. */
+/** Counts this page's own changes. Views reload when it increases. */
 export const ownChanges = signal(0);
 
 export function failureText({ problem: { message, hint } }: Failure): string {
   return [message, hint].flatMap((text) => (text === undefined ? [] : [text.replace(/([^.?])$/, '$1.')])).join(' ');
 }
 
-/** `failed` begins the sentence about a failure. Answers undefined after one. */
+/** `failed` is the start of the error notice. Returns undefined after a failure. */
 export async function attempt<Result>(failed: string, work: () => Promise<Result>): Promise<Result | undefined> {
   try {
     return await work();

@@ -1,4 +1,4 @@
-// Where the user is: the address, read into page, path and query. Links of the console change it without a new load.
+// The router: parses the URL into page, path and query. The console's links navigate without a page load.
 
 import { signal } from '@preact/signals';
 import { parseLoginCode } from '../../../model/console.ts';
@@ -8,9 +8,9 @@ export interface Place {
   readonly page: string;
   readonly path: string;
   readonly query: URLSearchParams;
-  /** A moment of the past. */
+  /** A point in time in history. */
   readonly at: string | undefined;
-  /** That logs a browser in. */
+  /** A login code. */
   readonly code: string | undefined;
 }
 
@@ -37,7 +37,7 @@ export function go(url: string, how: 'push' | 'replace' = 'push'): void {
   place.value = readPlace();
 }
 
-/** A new page takes the focus, so that keyboards and screen readers go on there. The first page leaves it at the top. */
+/** Moves the focus to a new page, for keyboard and screen reader users. The first page leaves the focus at the top. */
 export function focusAfterMove(element: HTMLElement | null): void {
   if (hasMoved) element?.focus({ preventScroll: true });
 }

@@ -1,4 +1,4 @@
-// Who is logged in. A login in one tab counts in all of them.
+// The logged-in user. A login in one tab applies to all tabs.
 
 import { signal } from '@preact/signals';
 import type { Me } from '../../api/call.ts';

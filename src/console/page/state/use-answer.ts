@@ -1,4 +1,5 @@
-// What a page shows of a call: loaded when it opens, and again after each change that the page makes. The old answer stays until the new one is there.
+// A hook for the result of a call: loaded on mount, and again after each change that the page makes. The old result
+// stays until the new one arrives.
 
 import { useEffect, useState } from 'preact/hooks';
 import { type Ask, type CallName, type Failure, type Item, stream, toFailure } from './api.ts';
@@ -7,7 +8,7 @@ import { ownChanges } from './notice.ts';
 
 export interface Answer<Each> {
   readonly items: readonly Each[];
-  /** Of a call that answers one line. */
+  /** The result of a call that responds with one line. */
   readonly item: Each | undefined;
   readonly isDone: boolean;
   readonly failure?: Failure;
@@ -15,7 +16,7 @@ export interface Answer<Each> {
 
 const nothing = { items: [], item: undefined, isDone: false };
 
-/** Without `ask` nothing is asked. `everyMs`: it is asked again after so long. */
+/** Sends no request if `ask` is undefined. `everyMs`: the polling interval. */
 export function useAnswer<Name extends CallName>(
   name: Name,
   ask: Ask<Name> | undefined,

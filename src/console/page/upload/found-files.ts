@@ -1,4 +1,4 @@
-// The files that a user has dropped or picked, with their places below the folder on screen.
+// The files that a user has dropped or picked, with their paths relative to the folder on screen.
 
 import { isExtraFile } from '../../../model/console.ts';
 
@@ -12,7 +12,7 @@ export async function* picked(files: readonly File[]): AsyncGenerator<Found, voi
   for (const file of files) if (!isExtraFile(file.name)) yield { below: file.webkitRelativePath || file.name, file };
 }
 
-/** The entries must be taken before the event ends. */
+/** The entries must be read before the event handler returns. */
 export function dropped(transfer: DataTransfer): AsyncIterable<Found> {
   const entries = [...transfer.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
   return entries.length === 0 ? picked([...transfer.files]) : walk(entries, '');
@@ -32,7 +32,7 @@ async function* walk(entries: readonly FileSystemEntry[], above: string): AsyncG
     const reader = (entry as FileSystemDirectoryEntry).createReader();
     const read = (): Promise<FileSystemEntry[]> =>
       new Promise((resolve, reject) => reader.readEntries(resolve, reject));
-    // Chrome gives 100 names a call.
+    // Chrome returns at most 100 entries per call.
     let some = await read();
     if (some.length === 0) yield { below };
     for (; some.length > 0; some = await read()) yield* walk(some, `${below}/`);

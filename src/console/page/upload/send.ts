@@ -1,5 +1,5 @@
-// Sends files so that any interruption is survived. Small ones go many in a request. A large one goes in pieces, and the browser remembers the
-// upload's id: after a reload only the missing pieces travel.
+// Sends files so that an upload survives any interruption. Small files are batched. A large file is sent in pieces, and
+// the browser stores the upload's id: after a reload only the missing pieces are sent.
 
 import { call, drawId, Failure, sendBytes, toFailure } from '../state/api.ts';
 import { backOff } from '../state/news.ts';
@@ -15,13 +15,13 @@ export interface Progress {
   readonly abort: AbortSignal;
   sent(files: number, bytes: number): void;
   refused(path: string, why: string): void;
-  /** With the reason while a request waits for its next try. */
+  /** Called with the failure while a request waits to be retried. */
   waits(failure: Failure | undefined): void;
 }
 
 const pieceBytes = 8 * 2 ** 20;
 const batchFilesMax = 200;
-/** Of a browser's six connections, news take one and two stay free for clicks. */
+/** Of a browser's six connections, `/api/live` takes one and two stay free for clicks. */
 const requestsAtOnce = 3;
 
 export async function sendAll(files: readonly Sending[], progress: Progress): Promise<void> {
@@ -34,7 +34,7 @@ export async function sendAll(files: readonly Sending[], progress: Progress): Pr
   }
 }
 
-/** Tries until it works, is refused for good, or the user stops it. */
+/** Retries until the work succeeds or fails permanently, or the user stops it. */
 export async function patiently<Result>(progress: Progress, work: () => Promise<Result>): Promise<Result> {
   for (let failures = 0; ; failures += 1) {
     progress.abort.throwIfAborted();
@@ -99,7 +99,7 @@ async function sendLarge({ path, file }: Sending, progress: Progress): Promise<v
     ];
   };
   const earlier = remembered(key);
-  // The folder of an earlier try may have expired, and another user may have its name now.
+  // The folder of an earlier attempt may have expired, and another user may have taken its name.
   const [upload, there] = await begin(earlier ?? drawId()).catch((error: unknown) =>
     earlier !== undefined && toFailure(error).problem.status === 403 ? begin(drawId()) : Promise.reject(error),
   );

@@ -1,4 +1,4 @@
-// The line at the bottom while files go up. It stays when the user browses on.
+// The progress line at the bottom during an upload. It stays while the user navigates.
 
 import { useEffect } from 'preact/hooks';
 import { countText, durationText, numberText, sizeText } from '../../../base/words.ts';

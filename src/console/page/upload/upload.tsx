@@ -1,4 +1,5 @@
-// One upload after the other: finds out which files are there already and whether the rest fits, sends it, and says how it ended.
+// Runs uploads one at a time: checks which files already exist and whether the rest fit, sends them, and reports the
+// result.
 
 import { signal } from '@preact/signals';
 import { countText, listText, sizeText } from '../../../base/words.ts';
@@ -19,7 +20,7 @@ export interface Running {
   readonly bytes: number;
   readonly filesSent: number;
   readonly bytesSent: number;
-  /** Absent while the files are being looked at. */
+  /** Absent while the files are being scanned. */
   readonly beganMs?: number;
   readonly waits?: Failure | undefined;
   readonly stop: () => void;
@@ -70,7 +71,7 @@ async function run(folder: string, found: AsyncIterable<Found>): Promise<void> {
         call('makeFolders', { paths: folders.slice(at, at + 200), operation: progress.operation }),
       );
     await sendAll(files, progress);
-    // The tiles make those that are missing.
+    // Tiles generate any missing thumbnails later.
     makeThumbnails(files).catch(() => undefined);
   } catch (error) {
     trouble = stopped.signal.aborted
@@ -110,7 +111,7 @@ function byFolder(files: readonly Sending[]): ReadonlyMap<string, readonly Sendi
 
 const namesOf = (files: readonly Sending[]): string[] => files.map(({ path }) => nameOf(path));
 
-/** A file of equal name, size and time is passed over. The user says what happens to other names that exist. */
+/** Skips files with the same name, size and time. The user decides about other existing names. */
 async function withoutClashes(all: readonly Sending[], progress: Progress): Promise<readonly Planned[]> {
   const [fresh, clashing, editors] = [[] as Planned[], [] as Planned[], new Set<string>()];
   const folders = byFolder(all);
@@ -184,7 +185,7 @@ async function mustFit(folder: string, files: readonly Planned[], progress: Prog
   });
 }
 
-/** From the files on this device, which may be the only one that reads their format. */
+/** Uses the local files, because this device may be the only one that can decode their format. */
 async function makeThumbnails(files: readonly Sending[]): Promise<void> {
   const pictures = files.filter(
     ({ file }) => kindOf({ name: file.name, kind: 'file' }) === 'picture' && file.size <= originalBytesMax,
