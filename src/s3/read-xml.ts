@@ -1,4 +1,4 @@
-// Reads the XML of a request into elements. It refuses a DOCTYPE, and so every entity of the sender's own.
+// Parses the XML of a request into elements. Rejects a DOCTYPE, so the sender cannot define entities.
 
 import { SaxesParser } from 'saxes';
 import { limits } from '../base/limits.ts';
@@ -12,7 +12,7 @@ interface Open {
   text: string;
 }
 
-/** Throws `MalformedXML`, also when the outermost element has none of these names. */
+/** Throws `MalformedXML` if the XML is invalid or its root element has none of these names. */
 export function readXml(bytes: Uint8Array, ...names: readonly string[]): Xml {
   const parser = new SaxesParser();
   const open: Open[] = [{ name: '', children: [], text: '' }];

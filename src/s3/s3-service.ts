@@ -1,4 +1,4 @@
-// S3 as a service of the HTTP frame: from the head of a request to its operation, and from an error to its document.
+// The S3 service of the HTTP framework. Routes each request to its operation, and renders errors as XML documents.
 
 import { hash } from 'node:crypto';
 import { AssertionError } from '../base/assert.ts';
@@ -117,7 +117,7 @@ export class S3Service implements HttpService {
 
   async #cors({ bucket, method, headers }: S3Request, signal: AbortSignal): Promise<ReturnType<typeof corsHeaders>> {
     if (!isBucketName(bucket)) return undefined;
-    // What is wrong with the bucket is for the operation to tell.
+    // Errors about the bucket are left for the operation to report.
     const place = await this.#shared.cluster.bucket(bucket, signal).catch(() => undefined);
     return place && corsHeaders(bucketRecordOf(place.bucket).cors, method, headers);
   }

@@ -1,5 +1,6 @@
-// Tells who signed a request. A tracker checks the first signature of a key and answers the signing key of that day, which the role keeps for a minute.
-// It never learns a key's secret. Trackers still judge every request by the key, so a key that was removed is refused at once.
+// Authenticates signed requests. A tracker verifies the first signature of a key and returns that day's signing key,
+// which the S3 role caches for a minute. The role never learns a key's secret. Trackers still authorize every request
+// against the key, so a revoked key is rejected immediately.
 
 import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -25,7 +26,7 @@ export class Signatures {
     this.#deps = deps;
   }
 
-  /** Throws `SignatureDoesNotMatch`, and `InvalidAccessKeyId` or `key-refused`. */
+  /** Throws `SignatureDoesNotMatch`, `InvalidAccessKeyId` or `key-refused`. */
   async check({ id, day, texts, signature }: Claim, signal: AbortSignal): Promise<S3Ticket> {
     const { cluster, clock } = this.#deps;
     if (!keyIdForm.test(id)) throw new S3Error('InvalidAccessKeyId');

@@ -1,12 +1,13 @@
-// X.509 certificates for P-256 keys, written as DER (RFC 5280). They are valid from 1970 to 9999: boards without a clock start in 1970, and a cluster that was
-// off for years must start. The list of nodes revokes a certificate; no date does.
+// X.509 certificates for P-256 keys, encoded as DER (RFC 5280). They are valid from 1970 to 9999, because boards
+// without a clock boot in 1970 and a cluster that was off for years must still start. Certificates are revoked through
+// the node list and never expire.
 
 import { createHash, createPublicKey, ECDH, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import type { NodeRole } from '../model/access.ts';
 
 export interface Subject {
   readonly role: NodeRole | 'authority';
-  /** Of an authority: the number of its secret. */
+  /** For an authority, the number of its secret. */
   readonly name: string;
 }
 
@@ -15,10 +16,13 @@ export interface Issuer {
   readonly privateKey: KeyObject;
 }
 
-/** Every node's certificate has this host name, for programs that insist on one. Our own programs look at role and key. */
+/** The host name in every node's certificate, for clients that require one. Our own programs check role and key. */
 export const serverName = 'offshore';
 
-/** Our own programs offer this ALPN name, so that a gateway whose owner's certificate also has `serverName` can tell them from browsers. */
+/**
+ * Our own programs offer this ALPN name. It lets a gateway distinguish them from browsers even if its owner's
+ * certificate also contains `serverName`.
+ */
 export const ownProtocol = 'offshore/1';
 
 export const curve = 'prime256v1';
@@ -51,10 +55,10 @@ const ids = {
 } as const;
 /** A bit string with one unused bit: keyCertSign and cRLSign. */
 const signsCertificates = Buffer.of(1, 0x06);
-/** What stands before an uncompressed P-256 point in a SubjectPublicKeyInfo. */
+/** The bytes that precede an uncompressed P-256 point in a SubjectPublicKeyInfo. */
 const publicKeyHead = '3059301306072a8648ce3d020106082a8648ce3d030107034200';
 
-/** As DER. */
+/** Returns the certificate as DER. */
 export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer: Issuer): Buffer {
   const algorithm = der(tags.sequence, id(ids.ecdsaWithSha256));
   const yes = der(tags.boolean, Buffer.of(0xff));
@@ -89,7 +93,7 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
   return der(tags.sequence, body, algorithm, der(tags.bits, Buffer.of(0), sign('sha256', body, issuer.privateKey)));
 }
 
-/** False for the certificates of older releases, which strict verifiers refuse. It looks at the first certificate of a chain. */
+/** Checks the first certificate of a chain. False for certificates of older releases, which strict verifiers reject. */
 export function hasKeyIds(pem: string): boolean {
   const { raw, publicKey } = new X509Certificate(pem);
   return raw.includes(keyIdOf(publicKey));
@@ -102,7 +106,7 @@ export function toPem(certificate: Uint8Array): string {
   return `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`;
 }
 
-/** The name of a key on the list of nodes: SHA-256 of its uncompressed point. */
+/** The name of a key in the node list: the SHA-256 of its uncompressed point. */
 export function keyName(point: Uint8Array): string {
   return createHash('sha256').update(point).digest('hex');
 }
@@ -111,7 +115,7 @@ export function pointOf(publicKey: KeyObject): Buffer {
   return publicKey.export({ type: 'spki', format: 'der' }).subarray(publicKeyHead.length / 2);
 }
 
-/** A public key as 66 hex digits, and back. */
+/** Encodes a public key as 66 hex digits. `expand` is the inverse. */
 export function compress(publicKey: KeyObject): string {
   return String(ECDH.convertKey(pointOf(publicKey), curve, undefined, 'hex', 'compressed'));
 }

@@ -1,5 +1,6 @@
-// The secret of a cluster, and everything that HKDF-SHA-256 makes from it: the certificate authority, root's first key, the keys of tickets, and invitations.
-// Only trackers hold it. It lives in a private field, so that no log line and no dump of an object shows it.
+// The cluster secret and everything derived from it with HKDF-SHA-256: the certificate authority, root's first key,
+// ticket keys and invitations. Only trackers hold it. It is kept in a private field, so that it never appears in a log
+// line or an object dump.
 
 import {
   createECDH,
@@ -16,7 +17,7 @@ import { type GuestRole, type KeyPair, secretString } from '../model/access-stri
 import { compress, curve, type Issuer, issueCertificate, type Subject } from './certificate.ts';
 import { keyPairOf, keyPairBytes } from './key-pair.ts';
 
-/** How many points P-256 has. */
+/** The group order of P-256. */
 const order = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 const nonceBytes = 16;
 
@@ -40,7 +41,7 @@ export class ClusterSecret {
     return new ClusterSecret(number, randomBytes(32).toString('hex'));
   }
 
-  /** Undefined for text that is no secret. */
+  /** Returns undefined if the text is not a secret. */
   static parse(number: number, given: string): ClusterSecret | undefined {
     const hex = secretString.parse(given);
     return hex === undefined ? undefined : new ClusterSecret(number, hex);
@@ -54,7 +55,10 @@ export class ClusterSecret {
     return issueCertificate(subject, publicKey, this.#issuer);
   }
 
-  /** A certificate for the authority of `next`; for this secret itself, the one that other programs take as their root. */
+  /**
+   * Issues a certificate for the authority of `next`. If `next` is this secret, the result is the self-signed root
+   * certificate that other programs trust.
+   */
   endorse(next: ClusterSecret): Buffer {
     return this.issue(next.#issuer.subject, createPublicKey(next.#issuer.privateKey));
   }
@@ -68,12 +72,12 @@ export class ClusterSecret {
     return keyPairOf(this.#derive('first key', keyPairBytes));
   }
 
-  /** What the node with this key checks tickets with that were made on this day of cluster age. It is good for no other node. */
+  /** The key with which `node` verifies tickets issued on this day of cluster age. It is valid for no other node. */
   ticketKey(node: string, day: number): Buffer {
     return this.#derive(`ticket ${node} ${day}`, 32);
   }
 
-  /** The token of an invitation that needs no leader: for a cluster that is not founded yet. */
+  /** Creates an invitation token that needs no leader, for a cluster that has not been bootstrapped yet. */
   invite(guest: { readonly role: GuestRole; readonly name: string }): string {
     const nonce = randomBytes(nonceBytes);
     return Buffer.concat([nonce, this.#seal(guest, nonce)]).toString('hex');
@@ -99,7 +103,7 @@ export class ClusterSecret {
   }
 }
 
-/** From 64 bits more than the curve has, so that all keys are equally likely (FIPS 186-5, A.2.1). */
+/** Uses 64 bits more than the size of the curve, so that all keys are equally likely (FIPS 186-5, A.2.1). */
 function privateKeyOf(bytes: Buffer): KeyObject {
   const d = Buffer.from(
     ((BigInt(`0x${bytes.toString('hex')}`) % (order - 1n)) + 1n).toString(16).padStart(64, '0'),

@@ -1,5 +1,5 @@
-// Keys of people and programs: an id of 20 characters and a secret of 40, the sizes that S3 clients expect. The state has the SHA-256 of the secret;
-// 240 random bits need no slow hash.
+// Keys for people and programs: a 20-character id and a 40-character secret, the sizes that S3 clients expect. The
+// state stores the SHA-256 of the secret; 240 random bits do not need a slow hash.
 
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { KeyPair } from '../model/access-strings.ts';
@@ -17,7 +17,7 @@ export function keyPairOf(bytes: Buffer): KeyPair {
   return { id, secret: bytes.subarray(idLength).toString('base64url') };
 }
 
-/** As 64 hex digits; also for tokens of invitations and links. */
+/** Returns 64 hex digits. Also used for invitation and link tokens. */
 export function hashOfSecret(secret: string): string {
   return hash('sha256', secret);
 }
@@ -30,7 +30,7 @@ export function toBearer({ id, secret }: KeyPair): string {
   return `Bearer ${id}.${secret}`;
 }
 
-/** Undefined for a header of another form. */
+/** Returns undefined if the header has any other format. */
 export function parseBearer(header: string): KeyPair | undefined {
   const [, id, secret] = /^Bearer ([A-Z2-7]{20})\.([\w-]{40})$/.exec(header) ?? [];
   return id === undefined || secret === undefined ? undefined : { id, secret };

@@ -1,4 +1,5 @@
-// The token of a link that is a row of the state: format 2, the id of the row, and a secret whose hash the row has.
+// The token of a link that is stored as a row in the state. It consists of the format (2), the row's id, and a secret
+// whose hash is stored in the row.
 
 import { randomBytes } from 'node:crypto';
 
@@ -16,7 +17,7 @@ export function drawLinkToken(): string {
   return Buffer.concat([Buffer.of(format), randomBytes(idBytes + secretBytes)]).toString('base64url');
 }
 
-/** Undefined for a signed token, and for any other text. */
+/** Returns undefined for a signed token and for any other text. */
 export function parseLinkToken(token: string): LinkToken | undefined {
   const bytes = /^[\w-]{44}$/.test(token) ? Buffer.from(token, 'base64url') : undefined;
   if (bytes?.[0] !== format) return undefined;

@@ -1,15 +1,16 @@
-// Judges the other end of a TLS connection. Host names and dates count for nothing: a node is its key on the list of nodes.
-// A tracker that is not on the list yet counts when the newest known authority vouches for it, or a later one that this authority has endorsed.
+// Authenticates the peer of a TLS connection. Host names and dates are ignored: a node is identified by its key in the
+// node list. A tracker that is not listed yet is accepted if its certificate was issued by the newest known authority,
+// or by a later authority which that one has endorsed.
 
 import { X509Certificate } from 'node:crypto';
 import { type Authority, type NodeRole, type Trust, type TrustedNode, isFront } from '../model/access.ts';
 import { compress, expand, keyName } from './certificate.ts';
 
-/** What a handshake proved: the other end has the private key of `point`. */
+/** The result of a handshake, which proves that the peer has the private key of `point`. */
 export interface PeerCertificate {
-  /** Its public key, uncompressed. */
+  /** The peer's public key, uncompressed. */
   readonly point: Uint8Array;
-  /** As DER: its own certificate, then those of its issuers, as far as it sent them. Nothing in them is checked yet. */
+  /** The peer's certificate, then the issuer certificates that it sent, as DER. None has been verified yet. */
   readonly chain: readonly Uint8Array[];
 }
 
@@ -21,7 +22,7 @@ export type Peer =
       readonly key: string;
       readonly incarnation: string;
     }
-  /** It holds the secret of `authority`. */
+  /** An unlisted tracker that holds the secret of `authority`. */
   | {
       readonly standing: 'vouched';
       readonly role: 'tracker';
@@ -31,7 +32,7 @@ export type Peer =
     }
   | { readonly standing: 'unknown'; readonly key: string };
 
-/** One version of the list. */
+/** One version of the node list. */
 export class Peers {
   readonly trust: Trust;
   readonly #byKey: ReadonlyMap<string, TrustedNode>;
@@ -41,7 +42,7 @@ export class Peers {
   constructor(trust: Trust) {
     this.trust = trust;
     this.#byKey = new Map(trust.nodes.map((node) => [node.key, node]));
-    // A gateway's address is where links lead, and may be any.
+    // A gateway's address is the target of links and can be anything, so other roles take precedence on a clash.
     const present = trust.nodes.filter(({ state }) => state !== 'removed');
     this.#byUrl = new Map(
       [...present.filter(({ role }) => isFront(role)), ...present.filter(({ role }) => !isFront(role))].map((node) => [
@@ -100,13 +101,13 @@ function vouchedTracker(
         const number = Number(/^OU=authority\nCN=(\d{1,9})$/.exec(issuer.subject)?.[1]);
         return number > known.number ? { name, authority: { number, key: compress(issuer.publicKey) } } : undefined;
       }
-      // Only an authority vouches for others; a seeder's certificate does not.
+      // Only an authority may issue certificates. A seeder's certificate cannot vouch for another node.
       const above = certificates[at + 1];
       if (above?.ca !== true || !certificate.verify(above.publicKey)) return undefined;
     }
     return undefined;
   } catch {
-    // The other end may send any bytes, and a key of any kind.
+    // The peer may send arbitrary bytes, and a key of any type.
     return undefined;
   }
 }

@@ -1,17 +1,17 @@
-// The arithmetic of S3's signatures, versions 4 and 2. Signed texts have one character a byte, as Node gives headers.
+// Computes S3 signatures, versions 4 and 2. Signed strings have one character per byte, as Node delivers headers.
 
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
 export interface SigningDay {
-  /** `20261226`. */
+  /** For example, `20261226`. */
   readonly date: string;
   readonly region: string;
 }
 
-/** Of SHA-256. */
+/** The block size of SHA-256. */
 const blockBytes = 64;
 
-/** As hex digits. It signs for one day and one region. */
+/** Returns the signing key as hex digits. It is valid for one day and one region. */
 export function signingKeyOf(secret: string, { date, region }: SigningDay): string {
   return [date, region, 's3', 'aws4_request']
     .reduce((key, part) => createHmac('sha256', key).update(part).digest(), Buffer.from(`AWS4${secret}`))
@@ -34,12 +34,12 @@ export function signV2(secret: string, text: string): string {
   return createHmac('sha1', secret).update(text, 'latin1').digest('base64');
 }
 
-/** What trackers take from an S3 role in place of the key's secret. No request can be signed with it. */
+/** The credential that trackers accept from an S3 role in place of the key's secret. It cannot sign requests. */
 export function dayProofOf(secret: string, day: number): string {
   return createHmac('sha256', secret).update(`offshore s3 ${day}`).digest('base64url');
 }
 
-/** In a time that does not tell where they differ. */
+/** Compares in constant time. */
 export function isSameSecret(left: string, right: string): boolean {
   const [one, other] = [Buffer.from(left), Buffer.from(right)];
   return one.length === other.length && timingSafeEqual(one, other);

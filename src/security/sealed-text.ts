@@ -1,11 +1,11 @@
-// Short secrets in the state, encrypted by AES-256-GCM: a backup has them, and cannot read them.
+// Encrypts short secrets in the state with AES-256-GCM, so that a backup contains them but does not reveal them.
 
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 
 const nonceBytes = 12;
 const tagBytes = 16;
 
-/** `name` says whose secret it is: under another name it does not open. */
+/** `name` identifies the secret's owner. It is authenticated, so decryption fails under any other name. */
 export function seal(key: Uint8Array, name: string, secret: string): string {
   const nonce = randomBytes(nonceBytes);
   const cipher = createCipheriv('aes-256-gcm', key, nonce).setAAD(Buffer.from(name));
@@ -13,7 +13,7 @@ export function seal(key: Uint8Array, name: string, secret: string): string {
   return Buffer.concat([nonce, cipher.getAuthTag(), body]).toString('base64url');
 }
 
-/** Undefined when it was sealed with another key or name. */
+/** Returns undefined if the text was sealed with another key or name. */
 export function unseal(key: Uint8Array, name: string, sealed: string): string | undefined {
   const bytes = Buffer.from(sealed, 'base64url');
   try {

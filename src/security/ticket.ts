@@ -1,5 +1,5 @@
-// Tickets: what a tracker tells seeders and gateways about a client. The client sends the ticket with a proof that is made for one node,
-// so that a node in wrong hands can use nothing that it hears anywhere else.
+// Tickets: a tracker's statement about a client, for seeders and gateways. The client sends the ticket with a proof
+// that is specific to one node, so a compromised node cannot replay what it receives to any other node.
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
@@ -8,9 +8,9 @@ import { day } from '../base/limits.ts';
 import { count, oneOf, struct, text } from '../base/shape.ts';
 
 export interface Ticket {
-  /** A user's name, or a seeder's. */
+  /** The name of a user or a seeder. */
   readonly name: string;
-  /** The id of a user's key, or a seeder's key on the list of nodes. */
+  /** The id of a user's key, or a seeder's key in the node list. */
   readonly key: string;
   readonly party: 'link' | 'user' | 'operator' | 'root' | 'seeder';
   readonly chunks: 'read' | 'write';
@@ -41,7 +41,10 @@ export function proofOf(ticket: string, key: Uint8Array): string {
   return createHmac('sha256', key).update(ticket).digest('base64url');
 }
 
-/** The ticket in a header `TICKET.PROOF`, if the key of its day proves it. Whether it has ended is the caller's question. */
+/**
+ * Returns the ticket in a `TICKET.PROOF` header if the proof verifies with the key of the day it was issued. The caller
+ * must check whether it has expired.
+ */
 export function readTicket(header: string, keyOf: (day: number) => Uint8Array | undefined): Ticket | undefined {
   const [, body, proof] = /^([\w-]{1,512})\.([\w-]{43})$/.exec(header) ?? [];
   if (body === undefined || proof === undefined) return undefined;

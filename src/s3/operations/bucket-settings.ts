@@ -1,5 +1,6 @@
-// The settings of a bucket: versioning, object lock, policy, tags, CORS, lifecycle and the public access block. They are one record on its directory.
-// Only the owner changes them, with a key that has every right on the whole bucket.
+// Bucket settings: versioning, object lock, policy, tags, CORS, lifecycle and the public access block. They are stored
+// as one record on the bucket's directory. Only the owner may change them, with a key that has all rights on the whole
+// bucket.
 
 import { decodeTextFile, notTextReason } from '../../base/text-file.ts';
 import type { HttpReply } from '../../http/reply.ts';
@@ -121,7 +122,7 @@ export const cors: Methods = {
   DELETE: removing({ cors: undefined }),
 };
 
-/** Terraform waits until it reads back the header that it has sent, or its default. */
+/** Terraform polls until it reads back the value that it sent in this header, or the default value. */
 const smallestMoved = { 'x-amz-transition-default-minimum-object-size': 'all_storage_classes_128K' };
 
 export const lifecycle: Methods = {
@@ -151,7 +152,7 @@ export const publicAccessBlock: Methods = {
   DELETE: removing({ publicBlock: undefined }),
 };
 
-/** For settings that no bucket has. Terraform and others read them all. */
+/** Returns a fixed response, for settings that no bucket has. Terraform and other clients read every setting. */
 export function always(answer: Element | S3Code): Methods {
   return { GET: reading(() => answer) };
 }
@@ -160,7 +161,7 @@ export async function configurationIn(call: Call, ...names: readonly string[]): 
   return checkDocument(await xmlIn(call, ...names));
 }
 
-/** Some clients send a configuration file as it was saved. */
+/** Decodes the body as a text file, because some clients send a configuration file exactly as an editor saved it. */
 async function xmlIn(call: Call, ...names: readonly string[]): Promise<Xml> {
   const text = decodeTextFile(await smallBody(call));
   if (text === undefined) throw new S3Error('MalformedXML', `The configuration is ${notTextReason}`);

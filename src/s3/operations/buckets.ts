@@ -1,4 +1,4 @@
-// Making, listing and deleting buckets, and their ACL. A bucket is a directory in `/s3`.
+// Creates, lists and deletes buckets, and reads and sets their ACLs. A bucket is a directory in `/s3`.
 
 import { isOffshoreError, OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -33,7 +33,7 @@ import { bucketLabel, lockLabel } from './bucket-settings.ts';
 
 const usualRegion = 'us-east-1';
 
-/** Those that the user owns, or is in the group of; root sees all. */
+/** Lists the buckets that belong to the user or to one of the user's groups. Root sees all buckets. */
 export async function listBuckets(call: Call): Promise<HttpReply> {
   const { user, scopes } = mustSign(call);
   const { query } = call.request;
@@ -72,7 +72,7 @@ export async function listBuckets(call: Call): Promise<HttpReply> {
   ]);
 }
 
-/** Making one's own bucket again changes nothing, as in AWS's first region. */
+/** Creating one's own bucket again succeeds and changes nothing, as in the AWS region us-east-1. */
 export async function createBucket(call: Call): Promise<HttpReply> {
   const { user, scopes } = mustSign(call);
   const {
@@ -134,7 +134,10 @@ export async function getLocation(call: Call): Promise<HttpReply> {
   return xmlReply(['LocationConstraint', region === usualRegion ? '' : region]);
 }
 
-/** Directories go one by one, each only if it is empty: an object that arrives meanwhile keeps its bucket. Open uploads and symbolic links go with the bucket. */
+/**
+ * Removes directories one by one, each only if it is empty, so an object written concurrently keeps its bucket. Open
+ * uploads and symbolic links are removed with the bucket.
+ */
 export async function deleteBucket(call: Call): Promise<HttpReply> {
   const {
     request: { bucket },
@@ -155,7 +158,7 @@ export async function deleteBucket(call: Call): Promise<HttpReply> {
   return noContent;
 }
 
-/** Parents first. Throws where one of them is sure to fail, so that a refused request removes nothing. */
+/** Returns the removals, parents first. Throws if one is certain to fail, so a rejected request removes nothing. */
 async function removalsOf(call: Call, entered: Entered): Promise<Operation[]> {
   const uploads = pathIn(call.request.bucket, [reserved.uploads]);
   const removals: Operation[] = [];
@@ -185,7 +188,7 @@ export async function getBucketAcl(call: Call): Promise<HttpReply> {
   );
 }
 
-/** The directories that S3 has made in the bucket get its mode too, unless a user gave them another one. */
+/** Also applies the new mode to the directories that S3 created in the bucket, unless a user changed their mode. */
 export async function putBucketAcl(call: Call): Promise<HttpReply> {
   const entered = await enter(call, { right: 'all', need: 'owner' });
   const owner = await call.cluster.userName(entered.state.place.bucket.uid, call.signal);
@@ -216,7 +219,7 @@ function mustSign({ ticket }: Call): S3Ticket {
   return ticket;
 }
 
-/** A key whose folders lie in buckets cannot list `/s3`. */
+/** A key whose scopes are inside buckets cannot list `/s3`, so its buckets are derived from the scopes. */
 async function* candidates(call: Call): AsyncGenerator<DirectoryEntry, void, undefined> {
   const { scopes } = mustSign(call);
   const { files } = clientFor(call, { as: 'caller' });
@@ -231,7 +234,7 @@ async function* candidates(call: Call): AsyncGenerator<DirectoryEntry, void, und
   }
 }
 
-/** Parents first, the bucket itself among them. */
+/** Yields parents before children, starting with the bucket itself. */
 async function* nodesIn(
   { request, signal }: Call,
   { client }: Entered,
@@ -246,7 +249,7 @@ async function* nodesIn(
   }
 }
 
-/** Answers the outcome of the last one. */
+/** Returns the outcome of the last operation. */
 async function runAll({ signal, id: operationId }: Call, { client }: Entered, operations: readonly Operation[]) {
   let outcomes: Awaited<ReturnType<typeof client.files.run>> = [];
   for (const part of partsOf(operations, limits.s3PageMax))

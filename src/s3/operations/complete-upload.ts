@@ -1,5 +1,6 @@
-// CompleteMultipartUpload. The object names the chunks of its parts. One step removes the upload and publishes the object: of two completions, or a
-// completion and an abort, one wins, and no quota counts the bytes twice.
+// CompleteMultipartUpload. The object references the chunks of its parts. One transaction removes the upload and
+// publishes the object, so only one of two completions (or of a completion and an abort) succeeds, and no quota counts
+// the bytes twice.
 
 import { hash } from 'node:crypto';
 import { mapLimit } from '../../async/for-each-limit.ts';
@@ -38,7 +39,7 @@ export async function completeUpload(call: Call): Promise<HttpReply> {
     throw new S3Error('MalformedXML', 'An upload must have 1 to 10,000 parts');
   const announced = new AnnouncedVersion(entered, call.id);
   const done = join(call, entered, { named, announced }).catch(async (error: unknown): Promise<Stored> => {
-    // The object remembers its upload, so that a repeated request gets its answer again.
+    // The object records its upload id, so a retried request gets the same response.
     const { current } =
       error instanceof S3Error || isOffshoreError(error, 'not-found') ? await entered.look() : entered.state;
     if (current === undefined || current.record.writer !== query.get('uploadId')) throw error;
@@ -143,7 +144,7 @@ async function openPart({ client }: Entered, upload: Upload, named: Xml, signal:
   return part;
 }
 
-/** A part that was uploaded without this algorithm is read. */
+/** Reads the part to compute its checksum if it was not uploaded with this algorithm. */
 async function checksumOf(
   { file, record: { checksum } }: Part,
   algorithm: ChecksumAlgorithm,
@@ -153,7 +154,7 @@ async function checksumOf(
   return digestOf(algorithm, file.read({ start: 0, end: file.node.bytes }, { signal, chunksInFlight: 1 }));
 }
 
-/** The algorithm is that of the upload, or else the one that this request gives a value for. */
+/** Uses the upload's algorithm or, if it has none, the algorithm of the checksum in this request. */
 async function checksumsOf(
   { request: { headers }, signal }: Call,
   upload: Upload,

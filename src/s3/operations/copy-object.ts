@@ -1,4 +1,5 @@
-// CopyObject, and the source of a copy for UploadPartCopy. A copy names the chunks of its source again: no byte travels, unless the storage class differs.
+// CopyObject, and the copy source for UploadPartCopy. A copy references the chunks of its source, so no data is
+// transferred unless the storage class differs.
 
 import type { ByteRange } from '../../base/byte-range.ts';
 import type { FileSource } from '../../client/remote-files.ts';
@@ -21,7 +22,7 @@ import { enterToCreate } from './new-object.ts';
 import { checkWrite, store, versionHeader } from './store.ts';
 
 export interface CopySource extends Opened {
-  /** It is the newest version of the key that the request writes. */
+  /** Whether the source is the current version of the destination key. */
   readonly isTarget: boolean;
   readonly headers: Readonly<Record<string, string>>;
 }
@@ -63,7 +64,7 @@ export async function copyObject(call: Call): Promise<HttpReply> {
   return patiently(
     call,
     (async () => {
-      // The copy has the parts of its source, so a composite checksum holds for it too.
+      // The copy has the same parts as its source, so a composite checksum remains valid.
       const isKept =
         algorithm === undefined || (algorithm === old.checksum?.algorithm && old.checksum.type === 'FULL_OBJECT');
       const checksum = isKept ? old.checksum : await checksumOf(call, source, range, algorithm);
@@ -96,7 +97,7 @@ export async function copyObject(call: Call): Promise<HttpReply> {
   );
 }
 
-/** `tags`: the copy also takes the tags of its source. */
+/** With `tags`, the caller must also be authorized to read the source's tags. */
 export async function openSource(call: Call, copies: 'bytes' | 'tags' = 'bytes'): Promise<CopySource> {
   const { request } = call;
   const { bucket = '', key = '', version: id } = copySourceOf(request) ?? {};

@@ -74,7 +74,10 @@ export async function deleteObjects(call: Call): Promise<HttpReply> {
   );
 }
 
-/** Without a look at the key, in a folder where the caller has just written. False when the key needs one. */
+/**
+ * Fast path: deletes without looking up the key, in a directory where the caller has just written. Returns false if the
+ * lookup is needed.
+ */
 async function removeKnown(call: Call): Promise<boolean> {
   const folder = call.folders.find(call, 'DELETE');
   if (folder === undefined) return false;
@@ -86,7 +89,7 @@ async function removeKnown(call: Call): Promise<boolean> {
   );
 }
 
-/** Answers the name of the version that went, or of the delete marker that came; undefined in a bucket without versions. */
+/** Returns the name of the deleted version or of the new delete marker, or undefined in an unversioned bucket. */
 async function remove(call: Call, deletion: Deletion): Promise<string | undefined> {
   const id = mustVersionId(deletion.id);
   if (deletion.key === '') throw new S3Error('InvalidArgument', 'The key is empty');
@@ -105,7 +108,7 @@ async function remove(call: Call, deletion: Deletion): Promise<string | undefine
     if (version !== undefined) judgeDelete(deletion, version);
     if (id === undefined) return deleteKey(state, random);
     const lock = version && lockOf(version.node);
-    // Trackers refuse the rest.
+    // Trackers enforce the lock in all other cases.
     return deleteVersion(
       state,
       id,
@@ -115,11 +118,14 @@ async function remove(call: Call, deletion: Deletion): Promise<string | undefine
   return entered.settings.versioning === undefined ? undefined : change.version;
 }
 
-/** In a bucket without versions most keys are plain files, which go in one entry of the log. Answers those that are gone. */
+/**
+ * In an unversioned bucket most keys are plain files, which can all be removed in one log entry. Returns the deletions
+ * that are complete.
+ */
 async function removePlain(call: Call, deletions: readonly Deletion[]): Promise<ReadonlySet<Deletion>> {
   const { request, ticket, signal, id: operationId } = call;
   const entered = await enter(call, { right: 'any', need: 'object' }).catch((error: unknown) => {
-    // The policy may still allow single keys.
+    // The policy may still allow individual keys.
     if (toS3Error(error).code !== 'AccessDenied') throw error;
   });
   if (ticket === undefined || entered?.has('member') !== true || entered.settings.versioning !== undefined)

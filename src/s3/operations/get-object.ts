@@ -1,4 +1,5 @@
-// GetObject, HeadObject and GetObjectAttributes. Headers and bytes are of one version, also while other requests replace it.
+// GetObject, HeadObject and GetObjectAttributes. Headers and body always come from the same version, even if other
+// requests replace the object concurrently.
 
 import { type ByteRange, formatContentRange } from '../../base/byte-range.ts';
 import { isOffshoreError } from '../../base/errors.ts';
@@ -25,7 +26,7 @@ import { expiryHeader, versionHeader } from './store.ts';
 
 export interface Opened {
   readonly version: Version;
-  /** Absent for a key that ends with a slash: its bytes are in its record. */
+  /** Undefined for a key that ends with a slash, whose content is stored in its record. */
   readonly file: RemoteFile | undefined;
 }
 
@@ -138,7 +139,7 @@ export async function getObjectAttributes(call: Call): Promise<HttpReply> {
   });
 }
 
-/** Looks again when the file was replaced or moved between the look and the opening. */
+/** Retries the lookup if the file was replaced or moved before it could be opened. */
 export async function openVersion(entered: Entered, signal: AbortSignal): Promise<Opened> {
   for (let tries = 0; tries < limits.s3TriesMax; tries += 1) {
     const version = entered.mustVersion('r', tries === 0 ? entered.state : await entered.look());
@@ -203,7 +204,7 @@ function wantedPart(
   return { range, headers: { 'content-range': formatContentRange(range, bytes) } };
 }
 
-/** Only a signed request chooses the headers of its answer: else a link could turn any public file into a page. */
+/** Only a signed request may override response headers. Otherwise a link could turn any public file into a web page. */
 function overridden({ request, ticket }: Call): Readonly<Record<string, string>> {
   const given = contentHeaders.flatMap((name) => {
     const value = request.query.get(`response-${name}`);

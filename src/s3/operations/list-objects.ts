@@ -1,4 +1,5 @@
-// ListObjects in both versions, and ListObjectVersions. Trackers walk the tree; a token is the last key of its page.
+// ListObjects (versions 1 and 2) and ListObjectVersions. Trackers walk the tree. A continuation token is the last key
+// of the previous page.
 
 import { fromBase64Url, toBase64Url } from '../../base/base64.ts';
 import { limits } from '../../base/limits.ts';
@@ -19,7 +20,7 @@ export interface ListOptions {
   readonly prefix: string;
   readonly delimiter: string;
   readonly count: number;
-  /** A key as the answer has it. */
+  /** Encodes a key for the response. */
   readonly shown: (key: string | undefined) => string | undefined;
   readonly common: readonly Element[];
 }
@@ -76,7 +77,8 @@ export async function listVersions(call: Call): Promise<HttpReply> {
       ['Prefix', shown(prefix)],
       ['KeyMarker', shown(after ?? '')],
       ['VersionIdMarker', afterVersion ?? ''],
-      // The place of a version still says where to go on when the version has been deleted; the id `null` would not.
+      // A version's sort position still identifies where to resume after the version is deleted. The id `null` would
+      // not.
       ['NextKeyMarker', shown(last?.key)],
       ['NextVersionIdMarker', last?.version && orderOf(last.version.name)],
       ['MaxKeys', count],
@@ -110,7 +112,7 @@ export function pageSize(query: Query, name: string): number {
   return Math.min(countIn(query.get(name), name) ?? limits.s3PageMax, limits.s3PageMax);
 }
 
-/** `last` is there when more follows. */
+/** `last` is set only if more rows follow. */
 async function page(
   call: Call,
   { prefix, delimiter, count }: ListOptions,
@@ -138,7 +140,7 @@ async function page(
   return { rows: rows.slice(0, count), last: rows.length > count ? rows[count - 1] : undefined };
 }
 
-/** Each key comes from one of the two listings, with its versions in their order. */
+/** Takes each key from only one of the two listings, and preserves the order of its versions. */
 function merged(first: readonly KeyRow[], second: readonly KeyRow[]): readonly KeyRow[] {
   const keys = new Set(first.map(({ key }) => key));
   return [...first, ...second.filter(({ key }) => !keys.has(key))].sort((left, right) =>
@@ -159,7 +161,7 @@ async function toElements(
     if (object === undefined) return undefined;
     const name = names.get(object.uid);
     const isMarker = version !== undefined && isDeleteMarker(version.name);
-    // Written directly: a page has a thousand of these.
+    // Builds the XML directly for speed: a page has up to a thousand entries.
     let xml = `<Key>${escapeText(shown(key) ?? '')}</Key>`;
     if (version !== undefined)
       xml += toXml(['VersionId', versionIdOf(version.name)]) + toXml(['IsLatest', version.isLatest]);

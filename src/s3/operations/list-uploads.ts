@@ -83,7 +83,7 @@ export async function listUploads(call: Call): Promise<HttpReply> {
   ]);
 }
 
-/** A key that may only write sees its parts too: clients ask for them to go on with an upload. */
+/** A write-only key may list its parts too, because clients need the list to resume an upload. */
 export async function listParts(call: Call): Promise<HttpReply> {
   const {
     request: { bucket, key, query },
@@ -136,7 +136,7 @@ export async function listParts(call: Call): Promise<HttpReply> {
   ]);
 }
 
-/** Whether the caller may list every folder above a key. Asks the trackers once for each folder. */
+/** Checks that the caller may list every directory above a key. Queries the trackers once per directory. */
 function folderCheck(
   { request: { bucket }, signal }: Call,
   { client, user }: Entered,

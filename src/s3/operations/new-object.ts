@@ -28,7 +28,7 @@ export async function enterToCreate(call: Call, { acl = 'private', tags }: Objec
       'AccessDenied',
       "Only the bucket's owner and group can lock objects, unless its policy allows it",
     );
-  // Writers of the other interfaces keep a file's mode, so their later bytes would be exposed too.
+  // Writes through the other interfaces preserve a file's mode, so their later content would be exposed too.
   const oldMode = entered.state.current?.node.mode ?? 0o777;
   if (!isMarker(key) && (objectMode(acl) & ~oldMode & 0o7) !== 0 && !entered.keyAllows('read'))
     throw new S3Error('AccessDenied', 'A key without the right read cannot give an existing object a more open ACL');

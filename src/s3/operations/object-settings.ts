@@ -1,4 +1,4 @@
-// Tags, ACL, retention and legal hold of one version of an object. None of them makes a new version.
+// Tags, ACL, retention and legal hold of an object version. Changing them does not create a new version.
 
 import type { Action } from '../../model/bucket-policy/actions.ts';
 import { owns } from '../../model/permission.ts';
@@ -58,7 +58,7 @@ export async function getObjectAcl(call: Call): Promise<HttpReply> {
   );
 }
 
-/** It can make the object public, so the caller must be allowed to read it. */
+/** An ACL can make the object public, so the caller must be allowed to read the object. */
 export async function putObjectAcl(call: Call): Promise<HttpReply> {
   const entered = await enterVersion(call, {
     right: 'write',
@@ -74,7 +74,7 @@ export async function putObjectAcl(call: Call): Promise<HttpReply> {
     aclInXml(readXml(await smallBody(call), 'AccessControlPolicy'), await call.cluster.userName(node.uid, call.signal));
   mustAllowAcl(entered.settings, acl);
   return changeVersion(entered, (state, version) => {
-    // The mode of a directory is about the keys below it.
+    // A directory's mode governs the keys below it, so it is left unchanged.
     if (version.node.kind !== 'file') return { operations: [] };
     const change = relabel(state, version, { acl });
     return {
@@ -158,7 +158,7 @@ async function changeLock(call: Call, action: Action, read: () => Promise<Partia
     if (weakens && headers.get('x-amz-bypass-governance-retention')?.toLowerCase() !== 'true')
       throw new S3Error('AccessDenied', 'The object is locked');
     if (weakens || (before.hold === 'ON' && after.hold !== 'ON')) {
-      // Trackers would take a caller whom the policy allows for the owner.
+      // Checked here because trackers treat a caller whom the policy admits as the owner.
       if (!entered.isOwner) throw new S3Error('AccessDenied', "Only the bucket's owner can lift a lock");
       mustHaveRight(entered, 'remove');
     }

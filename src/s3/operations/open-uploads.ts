@@ -11,12 +11,18 @@ import { S3Error } from '../core/errors.ts';
 import { pathIn } from '../core/keys.ts';
 import type { Entered } from '../entered.ts';
 
-/** Who starts an upload. Users that a policy lets in all act as the bucket's owner, so the uid does not tell them apart. */
+/**
+ * The name of the user who starts an upload. Users admitted by a policy all act as the bucket's owner, so the uid does
+ * not distinguish them.
+ */
 export function initiatorOf({ ticket }: Call): string {
   return ticket?.user.name ?? nobody.name;
 }
 
-/** `all`: the bucket's directory of uploads. A user may open one more while holding fewer than remain free, so there is always room for the next user. */
+/**
+ * `all` is the bucket's uploads directory. A user may open another upload while holding fewer than remain free, so
+ * there is always room for the next user.
+ */
 export async function checkUploadShare(call: Call, entered: Entered, all: NodeInfo | undefined): Promise<void> {
   const open = all?.children ?? 0;
   const free = limits.s3UploadsMax - open;

@@ -1,4 +1,5 @@
-// A small PutObject without conditions, ACL or lock, in a folder where the caller has just written: no look at its key.
+// Fast path for a small PutObject without conditions, ACL or lock, in a directory where the caller has just written. It
+// skips the lookup of the key.
 
 import { limits } from '../../base/limits.ts';
 import type { UploadSource } from '../../client/remote-files.ts';
@@ -15,20 +16,20 @@ import { isConditional } from '../core/conditions.ts';
 import { namesOf, pathIn } from '../core/keys.ts';
 import { expiryAfter, recordFor } from './store.ts';
 
-/** A body that has been read. The usual way publishes the same `content`, so that no second copy is left in a bundle. */
+/** A body that has been read. The regular path reuses `content`, so that no second copy is left in a bundle. */
 export interface Received {
   readonly payload: Payload;
   readonly source: UploadSource;
   readonly storageClass: string;
   readonly content: FileContent | undefined;
   readonly abandon?: (() => Promise<void>) | undefined;
-  /** Of the response, if the object is stored. */
+  /** The response headers. Set only if the object has been stored. */
   readonly headers?: NonNullable<HttpReply['headers']>;
 }
 
 const lockHeaders = ['mode', 'retain-until-date', 'legal-hold'].map((name) => `x-amz-object-lock-${name}`);
 
-/** Undefined when the request is not plain, and nothing of its body has been read. */
+/** Returns undefined, without reading the body, if the request does not qualify for the fast path. */
 export async function putPlain(call: Call, labels: ObjectLabels): Promise<Received | undefined> {
   const { request, signal, folders, clock } = call;
   const { bucket, key, headers } = request;

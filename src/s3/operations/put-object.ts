@@ -1,4 +1,4 @@
-// PutObject, and the form by which a browser uploads.
+// PutObject, and form uploads from a browser (POST).
 
 import { limits } from '../../base/limits.ts';
 import { decodeUtf8 } from '../../base/utf8.ts';
@@ -120,7 +120,7 @@ async function put(call: Call, labels: ObjectLabels, received?: Received): Promi
   return { ...stored.headers, ...checksumHeaders(stored.record.checksum) };
 }
 
-/** Fields by their names in lower case. Those behind the file count for nothing. */
+/** Returns the fields by lower-case name. Fields after the file are ignored. */
 async function readFields({
   sent,
 }: Call): Promise<{ readonly fields: ReadonlyMap<string, string>; readonly file: FormPart }> {

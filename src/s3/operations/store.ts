@@ -1,4 +1,5 @@
-// What all requests that write an object end with: its bytes become durable, and one `together` publishes them with their labels, under the request's conditions.
+// The final step of every request that writes an object: makes the data durable, then publishes it with its metadata in
+// one transaction, subject to the request's conditions.
 
 import type { ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -21,17 +22,17 @@ import { inMemory } from '../../client/write/joined-source.ts';
 
 export interface Writing {
   readonly source: UploadSource;
-  /** The source, where it is stored already. */
+  /** The content of `source`, if it is already stored. */
   readonly content?: FileContent | undefined;
   readonly chunkBytes?: number | undefined;
-  /** Asked for when all bytes have been read. A request with the same `writer` as the object that is there changes nothing. */
+  /** Called after all data has been read. A request with the same `writer` as the existing object changes nothing. */
   readonly record: () => ObjectRecord;
   readonly lock: string | undefined;
-  /** Keeps the version id that an early response has announced. */
+  /** Preserves the version id that an early response has announced. */
   readonly announced?:
     | { plan(state: KeyState, random: string, write: (state: KeyState, random: string) => Change): Change }
     | undefined;
-  /** What happens first, in the same step. It may throw. */
+  /** Returns operations to run first, in the same transaction. May throw. */
   readonly before?: (state: KeyState) => Promise<readonly GroupedOperation[]>;
 }
 
@@ -40,7 +41,7 @@ export interface Stored {
   readonly headers: Readonly<Record<string, string | undefined>>;
 }
 
-/** Refuses before the body comes what would be refused after it. */
+/** Rejects a write that is bound to fail before its body is received. */
 export function checkWrite({ request }: Call, { state }: Entered, { acl, writer }: ObjectRecord): void {
   mustAllowAcl(state.settings, acl);
   if (!isRepeat(state, writer)) judgeWrite(request.headers, state.current);
@@ -62,7 +63,7 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
     bytes: number,
     write: (state: KeyState, random: string) => Change,
   ): Promise<Outcome | undefined> => {
-    // The settings of the bucket may have changed while the bytes came.
+    // The bucket's settings may have changed while the body was being received.
     if (clock.monotonicMs() - beganMs > limits.s3LookMsMax) await entered.look();
     let record = own;
     const { change, outcome } = await entered.change(async (state, random) => {
@@ -124,7 +125,7 @@ export async function store(call: Call, entered: Entered, writing: Writing): Pro
   return stored;
 }
 
-/** The record names its content, and has an ETag in any case. */
+/** The returned record always has a content id and an ETag. */
 export async function recordFor(
   content: FileContent,
   given: ObjectRecord,
@@ -137,14 +138,14 @@ export async function recordFor(
   return { record: { ...given, content: id, etag: given.etag ?? fastEtag(id) }, bytes };
 }
 
-/** A short body is read whole: a stream takes the memory of a full chunk. */
+/** Buffers a short body whole, because a stream allocates memory for a full chunk. */
 export async function sourceOf(payload: Payload): Promise<UploadSource> {
   return (payload.bytes ?? Number.POSITIVE_INFINITY) <= limits.wholeBodyBytesMax
     ? inMemory(await payload.whole())
     : { kind: 'stream', stream: payload.parts(), bytes: payload.bytes };
 }
 
-/** Absent in a bucket that never had versions. */
+/** Returns no header for a bucket that never had versioning. */
 export function versionHeader(
   { settings }: KeyState,
   { name }: Pick<Version, 'name'>,
@@ -153,7 +154,7 @@ export function versionHeader(
   return settings.versioning === undefined ? {} : { [header]: versionIdOf(name) };
 }
 
-/** Of the current object. `sinceMs` is used only with trackers that do not report its arrival. */
+/** The expiration header of the current object. `sinceMs` is used only if the trackers do not report its arrival. */
 export function expiryHeader(state: KeyState, object: Omit<Aging, 'key'>): Readonly<Record<string, string>> {
   return expiryAfter(state, { ...object, sinceMs: state.place.arrivedMs ?? object.sinceMs });
 }
@@ -168,7 +169,7 @@ export function expiryAfter(
     : { 'x-amz-expiration': `expiry-date="${new Date(expiry.atMs).toUTCString()}", rule-id="${encode(expiry.id)}"` };
 }
 
-/** AWS names no version in the answer to a write while versioning is suspended. */
+/** AWS returns no version id for a write while versioning is suspended. */
 function shownVersionId(name: string): string | undefined {
   return versionIdOf(name) === 'null' ? undefined : versionIdOf(name);
 }

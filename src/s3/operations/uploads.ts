@@ -1,5 +1,5 @@
-// Multipart uploads, from their beginning to their parts. An upload is a directory in the bucket's `.s3~uploads`, and part 7 is the file `00007` in it:
-// so parts may arrive at any S3 role, and outlive it.
+// Creates and aborts multipart uploads, and stores their parts. An upload is a directory in the bucket's `.s3~uploads`,
+// and part 7 is the file `00007` in it. Parts can therefore be sent to any S3 role, and survive its failure.
 
 import { isOffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -44,14 +44,14 @@ export async function createUpload(call: Call): Promise<HttpReply> {
   if (isMarker(key))
     throw new S3Error('InvalidArgument', 'A key that ends with a slash is a directory, and holds at most 1 KiB');
   mustAllowAcl(entered.settings, labels.acl);
-  // Some clients send their conditions only with this request, so they are stored and checked again at the completion.
+  // Some clients send their conditions only with this request, so they are stored and checked again on completion.
   const conditions = [...headers].filter(([name]) => name === 'if-match' || name === 'if-none-match');
   judgeWrite(headers, entered.state.current);
-  // The bucket's default retention counts from the completion.
+  // The bucket's default retention starts at completion.
   const lock = [...headers.keys()].some((name) => name.startsWith('x-amz-object-lock-'))
     ? lockOfNew(headers, entered.state, nowMs)
     : undefined;
-  // Ids sort by their time, as lists of uploads do.
+  // Ids sort by creation time, which is the order of upload listings.
   const id = Math.floor(nowMs).toString(16).padStart(12, '0') + call.id.slice(0, 20);
   const path = pathIn(bucket, [reserved.uploads, id]);
   await entered.change(async () => {
@@ -175,7 +175,7 @@ export function removalOf({ path }: Upload): GroupedOperation {
   return { kind: 'remove', path, what: 'tree', follow: 'none' };
 }
 
-/** Throws `NoSuchUpload`, also for the upload of another key. */
+/** Throws `NoSuchUpload` if the upload does not exist or belongs to another key. */
 export async function mustUpload({ request, signal }: Call, { client }: Entered): Promise<Upload> {
   const id = request.query.get('uploadId') ?? '';
   const path = pathIn(request.bucket, [reserved.uploads, id]);
