@@ -1,15 +1,15 @@
-// Failures that many files have in common: full disks, a quota, a cluster that does not answer. They are told together, once a cause, with how many files
-// it hit and some of their names.
+// Failures that affect many files: full disks, a quota, an unavailable cluster. Each cause is reported once, with the
+// number of affected files and some of their names.
 
 import { isOffshoreError } from '../base/errors.ts';
 import { counted } from './core/format.ts';
 import { exitStatus, quoteName, toFailure, type Failure } from './failure.ts';
 
-/** One file that something could not be done with. */
+/** A file on which an operation failed. */
 export interface FailedFile {
   /** As in `cannot VERB 3 files`. */
   readonly verb: string;
-  /** The sentence for this file alone. */
+  /** The message to use if only this file failed. */
   readonly what: string;
   readonly path: string;
 }
@@ -26,7 +26,7 @@ const namesShown = 3;
 export class SharedFailures {
   #causes = new Map<string, Cause>();
 
-  /** `own`: the cause lies in this file, which is to be told by itself. */
+  /** Returns `own` if the cause is specific to this file, which the caller must then report individually. */
   add(file: FailedFile, error: unknown): 'kept' | 'own' {
     if (!isShared(error)) return 'own';
     const failure = toFailure(error);
@@ -38,7 +38,7 @@ export class SharedFailures {
     return 'kept';
   }
 
-  /** A sentence for each cause, and forgets them. */
+  /** Returns one message per cause, and clears the causes. */
   take(): readonly {
     readonly message: string;
     readonly files: number;
@@ -56,7 +56,7 @@ export class SharedFailures {
   }
 }
 
-/** Whether the cause lies in the cluster, or in the disk that everything goes to, and not in the file. */
+/** Whether the cause is in the cluster or the destination disk, rather than in the file. */
 export function isShared(error: unknown): boolean {
   return (
     isOffshoreError(error) &&

@@ -1,5 +1,5 @@
-// Says on standard error, once a command, what keeps the cluster from answering it: while the command still waits, or when it has given up.
-// `status` words it. Scripts that read --json get nothing of it.
+// Explains on standard error, once per command, why the cluster is not responding: while the command is waiting, or
+// after it has failed. The wording comes from `status`. Nothing is printed with --json.
 
 import type { TrackerContact, ClusterLook, SilentTracker } from '../../client/wire/tracker-contact.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -11,13 +11,13 @@ import { headlineOf } from '../reports/health-text.ts';
 import { storageShortage } from '../reports/seeder-shortage.ts';
 
 export interface TroubledCommand {
-  /** `status` and the like find out themselves. */
+  /** Commands such as `status` report the cluster's condition themselves. */
   readonly tells: 'nothing' | 'how the cluster is';
   readonly signal: AbortSignal;
   say(text: string): Promise<void>;
 }
 
-/** Headlines that explain why a command waits or fails; of others the user hears from `status`. */
+/** Headlines that explain why a command waits or fails. Only `status` shows the others. */
 const explaining: readonly string[] = ['NO SEEDER', 'READ-ONLY', 'FULL', 'NOT ALL READABLE'];
 
 const waitingText = 'Waiting for the cluster until --timeout; press Ctrl-C to stop';
@@ -33,7 +33,7 @@ export class ClusterTrouble {
     this.#clock = clock;
   }
 
-  /** What `call` answers, an exit status. Commands that run inside of others, or beside them in a pipe, share one message. */
+  /** Returns the exit status of `call`. Nested commands and the commands of a pipeline share one message. */
   async during(command: TroubledCommand, call: () => Promise<number>): Promise<number> {
     if (this.#running === 0) this.#isTold = false;
     this.#running += 1;
@@ -51,7 +51,7 @@ export class ClusterTrouble {
     }
   }
 
-  /** Whether no file can be stored or read now, for that reason. */
+  /** Whether the cluster is currently unable to store or read any file for this reason. */
   async stopsFiles(why: 'no-space' | 'unavailable', signal: AbortSignal): Promise<boolean> {
     const found = await this.#contact.look(signal);
     if (found === undefined) return false;
@@ -78,19 +78,19 @@ export class ClusterTrouble {
   }
 }
 
-/** Undefined when the cluster works, or the command has said it. */
+/** Returns undefined if the cluster works, or if the command has already reported the problem. */
 export function troubleText(found: ClusterLook, told: TroubledCommand['tells'] = 'nothing'): string | undefined {
   if (found.kind === 'silent') return `no tracker answers. ${silenceText(found.trackers)}`;
   if (told !== 'nothing') return undefined;
   const headline = headlineOf(found.status);
   const shortage = storageShortage(found.status);
-  // Whatever else is wrong: the seeders that are missing must be started or added.
+  // Missing seeders must be started or added whatever else is wrong, so they are reported first.
   const { word, text } = headline.word !== 'NO LEADER' && shortage?.word === 'NO SEEDER' ? shortage : headline;
   if (word === 'NO LEADER') return `the cluster is not available: ${text}`;
   return explaining.includes(word) ? `${word}: ${text}` : undefined;
 }
 
-/** Trackers that are silent for one reason are one sentence. */
+/** Groups trackers that are unreachable for the same reason into one sentence. */
 function silenceText(trackers: readonly SilentTracker[]): string {
   const reasons = [...new Set(trackers.map(({ reason }) => reason))];
   return reasons

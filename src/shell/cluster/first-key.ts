@@ -1,8 +1,9 @@
-// Root's first key is made from the secret, and ends when the secret is rotated. A shell that uses it takes a key of its own before it does anything that rotates.
+// Root's first key is derived from the cluster secret, so rotating the secret revokes it. A shell that uses this key
+// switches to a key of its own before any action that causes a rotation.
 
 import type { ShellSession } from '../session.ts';
 
-/** Does nothing for any other key, and for one that comes from the environment. */
+/** Does nothing if another key is in use, or if the key comes from the environment. */
 export async function leaveFirstKey(session: ShellSession, signal: AbortSignal): Promise<void> {
   const { access } = await session.remote();
   const isGiven = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'].some((name) => (session.options.env[name] ?? '') !== '');

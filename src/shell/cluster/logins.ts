@@ -1,31 +1,32 @@
-// Port: the keys that this machine's user keeps, and what the shell needs of cryptography. Implementation: roles/shell/machine-logins.
+// Port: the local user's saved keys, and the cryptography that the shell needs. Implementation:
+// roles/shell/machine-logins.
 
 import type { Authority } from '../../model/access.ts';
 import type { Credential, Invitation, KeyPair } from '../../model/access-strings.ts';
 
 export interface DrawnKey extends KeyPair {
-  /** SHA-256 of the secret: all that trackers are told. */
+  /** SHA-256 of the secret. Trackers receive only this hash. */
   readonly hash: string;
 }
 
 export interface Logins {
   drawKey(): Promise<DrawnKey>;
-  /** The string of a new cluster's secret. */
+  /** Generates the secret for a new cluster, as a string. */
   drawSecret(): Promise<string>;
-  /** What a secret makes; undefined for text that is no secret. */
+  /** Derives the authority and root's first key from a secret. Returns undefined if the text is not a secret. */
   openSecret(
     text: string,
     number: number,
   ): Promise<{ readonly authority: Authority; readonly firstKey: KeyPair } | undefined>;
-  /** Root's first key, from the secret in a tracker's data folder. */
+  /** Derives root's first key from the secret in a tracker's data directory. */
   firstKeyIn(data: string): Promise<(KeyPair & { readonly authority: Authority }) | undefined>;
-  /** Turns an invitation into a key with this name. */
+  /** Exchanges an invitation for a key with this name. */
   accept(invitation: Invitation, name: string, signal: AbortSignal): Promise<Credential>;
-  /** Answers the user of a key. Throws when the cluster does not take it. */
+  /** Returns the key's user. Throws if the cluster rejects the key. */
   check(credential: Credential, signal: AbortSignal): Promise<string>;
-  /** For its trackers from now on. Answers the file. */
+  /** Saves the credential as the one to use for its trackers. Returns the path of the file. */
   keep(credential: Credential): Promise<string>;
-  /** False when no key was kept for these trackers. */
+  /** Returns false if no key was saved for these trackers. */
   forget(trackers: readonly string[]): Promise<boolean>;
   /** The name of this machine. */
   readonly machine: string;

@@ -1,10 +1,11 @@
-// Which seeders `repair --wait` waits for. A seeder that was just stopped or killed looks well for some seconds: its last
-// heartbeat is young, and what it reported still counts. So each of them has to be heard again after the waiting began.
+// Determines which seeders `repair --wait` waits for. A seeder that was just stopped or killed appears healthy for a
+// few seconds, because its last heartbeat is recent and its reports still count. Every seeder must therefore send a
+// heartbeat after the wait began.
 
 import { limits } from '../../base/limits.ts';
 import type { SeederRow } from '../../protocol/seeder-admin-api.ts';
 
-/** Says of each seeder that is not proved to be here what it is waited for. `watchedMs`: how long the caller has been looking. */
+/** Describes each seeder that is not confirmed to be up. `watchedMs` is how long the caller has been waiting. */
 export function missingSeeders(seeders: readonly SeederRow[], watchedMs: number): readonly string[] {
   const silent: string[] = [];
   const away = seeders.flatMap((seeder): readonly string[] => {

@@ -1,8 +1,8 @@
-// A table that fits its screen: a line that breaks is harder to read than one that says less.
+// Fits a table to the screen by dropping columns, because a wrapped line is harder to read than a shorter one.
 
 import { displayWidth, toTable } from './format.ts';
 
-/** Lines of the rows. `spare`: columns to leave out where they are too wide, the one that is missed least first. */
+/** Returns the table's lines. `spare` lists the columns to drop if the table is too wide, least important first. */
 export function fitTable(
   rows: readonly (readonly string[])[],
   { width, spare }: { readonly width: number; readonly spare: readonly number[] },

@@ -1,12 +1,12 @@
-// Text for a terminal of a certain width: lines break between words, and go on under the column where they began.
+// Wraps text to the width of a terminal. Lines break between words and continue in the column where they began.
 
 import { wrapWords } from '../../base/wrap-words.ts';
 import { displayWidth, padEnd } from './format.ts';
 
-/** Columns between a name and what is said of it are at most this far in. */
+/** The maximum width of the name column. */
 const nameWidthMax = 26;
 
-/** Paragraphs, one a line. Lines with two spaces in them, one after the other, are a table of two columns. */
+/** Each input line is a paragraph. Consecutive lines that contain two adjacent spaces form a two-column table. */
 export function wrapText(text: string, width: number): string[] {
   const lines: string[] = [];
   let table: (readonly [string, string])[] = [];
@@ -28,7 +28,7 @@ export function wrapText(text: string, width: number): string[] {
   return lines;
 }
 
-/** Names, and what each means, under each other. */
+/** Formats names and their descriptions as two aligned columns. */
 export function wrapRows(rows: readonly (readonly [string, string])[], width: number): string[] {
   const column = Math.min(nameWidthMax, Math.max(0, ...rows.map(([name]) => displayWidth(name)))) + 4;
   return rows.flatMap(([name, text]) => rowOf(`  ${name}`, text, { width, column }));

@@ -1,4 +1,4 @@
-// The path of a directory without links in it, to see whether one directory is inside another.
+// Resolves the symbolic links in a directory's path, to check whether one directory is inside another.
 
 import { joinPath } from '../../base/fs-path.ts';
 import { OffshoreError } from '../../base/errors.ts';

@@ -1,5 +1,5 @@
-// What the end of a typed path says: `x/` and `x/.` mean a directory, and the one that a link leads to. Paths are made normal before anything else sees
-// them, so commands ask here first.
+// Interprets the end of a path as the user typed it: `x/` and `x/.` require a directory, and follow a link to it.
+// Normalization removes these endings before other code sees the path, so commands check here first.
 
 import { OffshoreError } from '../../base/errors.ts';
 import type { RemoteFiles } from '../../client/remote-files.ts';
@@ -11,7 +11,7 @@ interface Typed {
   readonly path: string;
 }
 
-/** `.`, `..`, `a/.` or `a/../`: a directory by a name that it does not have in its parent. */
+/** `.`, `..`, `a/.` or `a/../`: the path refers to a directory, but not by its name in its parent. */
 export function endsInDots(typed: string): boolean {
   return /(?:^|\/)\.{1,2}\/*$/.test(typed);
 }
@@ -21,8 +21,9 @@ export function saysDirectory(typed: string): boolean {
 }
 
 /**
- * Refuses `file/`, and an empty operand, which is no path (POSIX). `never`: a link to a directory is refused too, because the link itself would be changed.
- * `missing`: whether the directory may still be made.
+ * Rejects `file/`, and an empty operand, which is not a path (POSIX). `follow: 'never'` also rejects a link to a
+ * directory, because the link itself would be changed. `missing` says whether the directory may be absent and created
+ * later.
  */
 export async function mustBeAsTyped(
   files: Pick<RemoteFiles, 'stat'>,
@@ -31,14 +32,17 @@ export async function mustBeAsTyped(
   signal: AbortSignal,
 ): Promise<void> {
   if (typed === '') throw new OffshoreError('not-found', {});
-  // `.` and `../..` are directories that somebody stands in.
+  // `.` and `../..` are the working directory and its ancestors.
   if (!saysDirectory(typed) || path === '/' || /^[./]+$/.test(typed)) return;
   const node = await statIfThere(files, path, wish.follow, signal);
   if (node === undefined && wish.missing === 'refused') throw new OffshoreError('not-found', { path });
   if (node !== undefined && node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
 }
 
-/** Files that one command puts into a directory: two of one name are a mistake, and the first of them would be lost (GNU). */
+/**
+ * The names that one command has created in a directory. As in GNU tools, a duplicate is an error, because the first
+ * file would be lost.
+ */
 export class FreshNames {
   readonly #names = new Set<string>();
 
@@ -52,7 +56,7 @@ export class FreshNames {
     this.#names.add(to);
   }
 
-  /** No file has got this name after all. */
+  /** Releases a name under which no file was created after all. */
   release(to: string): void {
     this.#names.delete(to);
   }

@@ -1,4 +1,5 @@
-// What `help COMMAND` and `COMMAND --help` print, and docs/commands.md is made from: how a command is written, what it does, its options, examples.
+// The output of `help COMMAND` and `COMMAND --help`, from which docs/commands.md is also generated: a command's
+// synopsis, description, options and examples.
 
 import { ShellCommand, type ShellCommandClass } from './base-command.ts';
 import { shapeOf, type Operands } from './command-options.ts';
@@ -7,7 +8,7 @@ import { wrapRows, wrapText } from '../core/wrap-text.ts';
 /** Wider lines are hard to read. */
 export const helpWidthMax = 100;
 
-/** What stands for an option's value; VALUE for the others. */
+/** The placeholder for each option's value. Other options use VALUE. */
 const values: Readonly<Record<string, string>> = {
   '--age': 'TIME',
   '--algorithm': 'NAME',
@@ -103,12 +104,12 @@ export function pageOf(commandClass: ShellCommandClass): CommandPage {
   };
 }
 
-/** What stands behind the options: `REMOTE… [LOCAL]`. */
+/** The operands in the synopsis, such as `REMOTE… [LOCAL]`. */
 export function operandsText(commandClass: ShellCommandClass): string {
   return shapeOf(commandClass).operands.map(operandText).join(' ');
 }
 
-/** `columns`: the width of the screen. */
+/** `columns` is the width of the screen. */
 export function helpText(commandClass: ShellCommandClass, columns: number): string {
   const width = Math.min(columns, helpWidthMax);
   const { aliases, synopsis, description, details, options, examples } = pageOf(commandClass);
@@ -125,7 +126,7 @@ export function helpText(commandClass: ShellCommandClass, columns: number): stri
   return `${lines.join('\n')}\n`;
 }
 
-/** A line to copy is never broken: where it is too long, its meaning stands below. */
+/** Never wraps an example, so that it can be copied. If it is too long, its description goes on the next line. */
 function exampleLines(examples: CommandPage['examples'], width: number): string[] {
   const ends = examples.map(([what, line]) => ({ what, line, end: line.length + 4 }));
   const column = Math.max(0, ...ends.flatMap(({ what, end }) => (end + what.length <= width ? [end] : [])));
@@ -146,16 +147,16 @@ function optionRows(commandClass: ShellCommandClass): (readonly [string, string]
   });
 }
 
-/** `PATH`, `[PATH]`, `PATH…`, `[PATH]…`; a name that says all of this itself stays. */
+/** Formats `PATH`, `[PATH]`, `PATH…` or `[PATH]…`. A name that already has its own notation is kept. */
 function operandText({ name, need, count }: Operands): string {
   if (!/^[a-z]+$/.test(name)) return name.includes('|') ? verbsText(name, need) : name;
   const shown = need === 'required' ? name.toUpperCase() : `[${name.toUpperCase()}]`;
   return count === 'many' ? `${shown}…` : shown;
 }
 
-/** The forms of such a command stand below it, so its usage names the verbs alone. */
+/** The help lists such a command's forms below the synopsis, so the synopsis shows only the verbs. */
 function verbsText(name: string, need: Operands['need']): string {
-  // No pattern: the bundle is read as one byte a character, and patterns keep theirs.
+  // No regular expression: the bundle is read as one byte per character, and regex literals are not escaped.
   const verbs = name.endsWith(' …') ? name.slice(0, -2) : name;
   return need === 'required' || verbs.startsWith('[') ? verbs : `[${verbs}]`;
 }

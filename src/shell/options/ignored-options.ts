@@ -1,4 +1,5 @@
-// Finds options that would be accepted and have no effect: unknown ones in a profile, and those of another subcommand.
+// Finds options that would be accepted but have no effect: unknown options in a profile, and options of another
+// subcommand.
 
 import type { ShellCommandClass } from '../framework/base-command.ts';
 import { shapeOf } from '../framework/command-options.ts';
@@ -12,7 +13,7 @@ export const profileOnlyOptions: readonly string[] = ['tracker', 'cwd'];
 
 const verbAliases: Readonly<Record<string, string>> = { rm: 'remove', list: 'ls' };
 
-/** Every long option as `transfers`, and with its command as `put.transfers`. */
+/** Every long option, both plain (`transfers`) and qualified by its command (`put.transfers`). */
 export function allOptionNames({ classes }: Registry): ReadonlySet<string> {
   return new Set(
     classes.flatMap((each) =>
@@ -25,7 +26,7 @@ export function allOptionNames({ classes }: Registry): ReadonlySet<string> {
 
 export function profileWarnings(profile: Profile, registry: Registry): readonly string[] {
   const names = [...profile.keys()].filter((name) => !profileOnlyOptions.includes(name));
-  // Inspecting all commands takes milliseconds, which most profiles need not cost.
+  // Inspecting all commands takes milliseconds, and most profiles do not need it.
   if (names.length === 0) return [];
   const known = allOptionNames(registry);
   return names.flatMap((name) => {
@@ -39,8 +40,8 @@ export function profileWarnings(profile: Profile, registry: Registry): readonly 
 }
 
 /**
- * The help of an option begins with the subcommands that take it: `remove, replace: …`. Those of `ls`, the default, and of `set`, which can be
- * implied, are left to their commands.
+ * An option's help text begins with the subcommands that accept it: `remove, replace: …`. Options of `ls` (the default)
+ * and of `set` (which can be implied) are left for their commands to check.
  */
 export function subcommandWarnings(commandClass: ShellCommandClass, words: readonly string[]): readonly string[] {
   const typed = words.map((word) => word.split('=')[0] ?? '');

@@ -3,7 +3,7 @@
 /** In order of precedence. */
 export const keyVariables: readonly string[] = ['OFFSHORE_KEY', 'OFFSHORE_KEY_FILE'];
 
-/** They select the cluster and the key, and are read from the environment of the process only. */
+/** These variables select the cluster and the key, and are read only from the process environment. */
 export const startVariables: readonly string[] = [
   ...keyVariables,
   'OFFSHORE_TRACKER',

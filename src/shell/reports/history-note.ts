@@ -1,9 +1,10 @@
-// How much space removed files and older versions take, and how to have it back: said wherever somebody looks for space.
+// A note on how much space removed files and older versions use, and how to free it. Shown wherever users check space
+// usage.
 
 import { MiB } from '../../base/limits.ts';
 import { formatSize } from '../core/format.ts';
 
-/** Less is not worth a line. */
+/** Whether the amount is large enough to report. */
 export function isMuch(bytes: number): boolean {
   return bytes >= MiB;
 }

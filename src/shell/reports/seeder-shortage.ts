@@ -1,4 +1,4 @@
-// Whether there are seeders enough to store files on, in words that say which ones to start or how another one is added.
+// Checks whether there are enough seeders to store files, and says which ones to start or how to add one.
 
 import { limits } from '../../base/limits.ts';
 import { minDurable, parseStorageClass, widthOf } from '../../model/storage-class.ts';
@@ -9,7 +9,10 @@ export interface Shortage {
   readonly text: string;
 }
 
-/** Why no file can be stored now; undefined when enough seeders take some. A tracker that does not lead knows of no full disk. */
+/**
+ * Why no file can be stored now, or undefined if enough seeders accept writes. Only the leader knows which disks are
+ * full.
+ */
 export function storageShortage({
   seeders,
   trackers,
@@ -46,7 +49,7 @@ export function storageShortage({
   return undefined;
 }
 
-/** Erasure-coded classes that need more seeders for a write than can write now, although other classes work. */
+/** Reports erasure-coded classes that need more writable seeders than there are, although other classes work. */
 export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classes' | 'seeders'>): string | undefined {
   const open = seeders.filter((each) => isWorking(each) && each.condition !== 'full').length;
   const blocked = classes.filter(({ storageClass }) => {
@@ -59,7 +62,7 @@ export function blockedClasses({ classes, seeders }: Pick<ClusterStatus, 'classe
   return `Files of class ${blocked.map(({ storageClass }) => storageClass).join(', ')} cannot be stored`;
 }
 
-/** What brings these seeders back. Starting helps neither one with an empty disk nor one whose disk has failed. */
+/** How to recover these seeders. Starting a seeder does not help if its disk is empty or has failed. */
 export function cureFor(seeders: readonly SeederStatus[]): string {
   const wiped = seeders.filter((each) => each.wiped === true);
   const failed = seeders.filter((each) => !wiped.includes(each) && isThere(each) && each.condition === 'closed');
@@ -71,12 +74,12 @@ export function cureFor(seeders: readonly SeederStatus[]): string {
   ].join('; ');
 }
 
-/** The command that adds a seeder, with what is known filled in. */
+/** The command that adds a seeder, with the known values filled in. */
 export function addingSeeder(trackerUrls: string): string {
   return `offshore --role=seeder --id=seeder-1 --listen=HOST:7101 --data=FOLDER --trackers=${trackerUrls}`;
 }
 
-/** Classes that want more seeders than the cluster has: no repair helps them. */
+/** Reports classes that need more seeders than the cluster has. Repair cannot fix this. */
 export function missingSeeders(classes: readonly ClassHealth[], seeders: readonly SeederStatus[]): string | undefined {
   const widest = Math.max(0, ...classes.map(({ storageClass }) => widthOfName(storageClass)));
   if (widest <= seeders.length) return undefined;

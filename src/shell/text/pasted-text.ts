@@ -1,4 +1,4 @@
-// Reads an invitation, a key or a secret from a terminal or a pipe. It may be wrapped over several lines of a mail.
+// Reads an invitation, a key or a secret from a terminal or a pipe. An email may have wrapped it over several lines.
 
 import { limits } from '../../base/limits.ts';
 import { hasAccessString } from '../../model/access-strings.ts';

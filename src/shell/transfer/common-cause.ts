@@ -1,5 +1,5 @@
-// Notices that what one file failed of stops all others too, so that thousands of them need not be tried one by one: full disks, a quota, a cluster
-// that does not answer. Where space is short, smaller files are still tried.
+// Detects when one file's failure would affect all others too (full disks, a quota, an unavailable cluster), so that
+// thousands of files need not be tried one by one. When space is short, smaller files are still tried.
 
 import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -9,7 +9,10 @@ import { exitStatus } from '../failure.ts';
 
 interface Promising<File> {
   readonly failed: (file: File, error: unknown) => Promise<void>;
-  /** How often to wait for a cluster that does not answer before the next file is given up: never while it can be tried again later. */
+  /**
+   * How many times to wait for an unavailable cluster before failing the next file. Zero while the file can still be
+   * retried later.
+   */
   readonly waitsMax: () => number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -20,15 +23,17 @@ export class CommonCause {
   #found: { readonly error: unknown; readonly bytes: number } | undefined;
   #failures = 0;
   #nextLook = 1;
-  /** Since the cluster last answered. */
+  /** Waits since the cluster last responded. */
   #waits = 0;
 
-  /** `stopsAll` asks the cluster, or the disk. */
+  /** `stopsAll` queries the cluster or the disk. */
   constructor(stopsAll: (error: unknown) => Promise<boolean>) {
     this.#stopsAll = stopsAll;
   }
 
-  /** Those that may work. What would fail as others did is not tried. */
+  /**
+   * Yields the files that may succeed. Files that are bound to fail in the same way are reported without an attempt.
+   */
   async *promising<File extends { readonly node: { readonly bytes: number } }>(
     files: AsyncIterable<File> | readonly File[],
     { failed, waitsMax, clock, signal }: Promising<File>,
@@ -49,7 +54,7 @@ export class CommonCause {
     this.forget();
   }
 
-  /** What a file of this length would fail of; undefined when it may work. */
+  /** The error that a file of this size would fail with, or undefined if it may succeed. */
   errorFor(bytes: number): unknown {
     return this.#found !== undefined && bytes >= this.#found.bytes ? this.#found.error : undefined;
   }
@@ -57,18 +62,18 @@ export class CommonCause {
   async failed(error: unknown, bytes: number): Promise<void> {
     if (this.errorFor(bytes) !== undefined) return;
     this.#failures += 1;
-    // Where only some files fail, the question is asked less and less often.
+    // Back off exponentially when only some files fail.
     if (this.#found === undefined && this.#failures < this.#nextLook) return;
     this.#nextLook = this.#failures * 2;
     if (!(await this.#stopsAll(error))) return;
-    // A quota may be one of names: then an empty file is too much as well.
+    // A quota may limit inodes, in which case even an empty file exceeds it.
     const isShort =
       isOffshoreError(error) && error.row.exit === exitStatus.noSpace && error.details['inodes'] === undefined;
-    // Others may have been told meanwhile.
+    // Other failures may have been recorded in the meantime.
     this.#found = { error, bytes: Math.min(isShort ? bytes : 0, this.#found?.bytes ?? Number.POSITIVE_INFINITY) };
   }
 
-  /** Before files are tried again. */
+  /** Call before files are retried. */
   forget(): void {
     this.#found = undefined;
     this.#failures = 0;

@@ -1,5 +1,6 @@
-// Extended attributes of files on the local disk, a link's own. Node.js has no call for them: an addon makes those of the system. Where it cannot be
-// loaded, files travel without them, and that is said.
+// Reads and writes extended attributes on the local disk, without following links. Node.js has no API for them, so an
+// addon makes the system calls. If it cannot be loaded, files are transferred without their attributes, and the user is
+// warned.
 
 import { InlineCalls } from '../../async/inline-calls.ts';
 import { fromBase64, toBase64 } from '../../base/base64.ts';
@@ -9,12 +10,12 @@ import type { DiskAttributes, ShellDeps } from '../shell-io.ts';
 import { fromDiskName, toDiskName } from './s3/s3-labels.ts';
 
 /**
- * Access lists belong to the machine's own users, and the labels of its security modules to its rules: neither means anything elsewhere (rsync -X leaves
- * out the former).
+ * ACLs refer to the machine's own users, and security module labels to its own policy, so neither is meaningful
+ * elsewhere (rsync -X also omits ACLs).
  */
 const machinesOwn = /^(?:system\.|security\.(?:selinux|SMACK64.*|apparmor|ima|evm)$)/;
 
-/** Is told of a file whose attributes cannot be read, and why. */
+/** Called with the reason when a file's attributes cannot be read. */
 export type Unreadable = (path: string, reason: string) => void;
 
 export class DiskLabels {
@@ -29,14 +30,14 @@ export class DiskLabels {
     this.#inline = new InlineCalls(deps.clock);
   }
 
-  /** Of each path in turn; none where they cannot be read. */
+  /** Returns the attributes of each path, in order. The list is empty where they cannot be read. */
   async read(paths: readonly string[]): Promise<readonly (readonly ExtendedAttribute[])[]> {
     const calls = await this.#loaded();
     if (calls === undefined) return paths.map(() => []);
     return Promise.all(paths.map((path) => this.#readAll(calls, path)));
   }
 
-  /** Undefined when it worked, else why not. */
+  /** Returns undefined on success, or the reason for the failure. */
   async write(path: string, { name, value }: ExtendedAttribute): Promise<string | undefined> {
     const calls = await this.#loaded();
     if (calls === undefined) return 'this program was built without the addon for them';
@@ -58,7 +59,7 @@ export class DiskLabels {
     return found;
   }
 
-  /** A file that went, or a disk without them, has none. */
+  /** Returns no names if the file has disappeared, or if the file system has no extended attributes. */
   async #namesAt(calls: DiskAttributes, path: string): Promise<readonly string[]> {
     try {
       return await this.#inline.run(
@@ -66,7 +67,8 @@ export class DiskLabels {
         () => calls.listAttributes(path),
       );
     } catch (error) {
-      // What the system refuses has a number; this is the addon, which takes no name that is not UTF-8. Nor does the cluster.
+      // System errors carry an errno. Any other error comes from the addon, which rejects names that are not UTF-8, as
+      // the cluster does.
       if (!/ \(os error \d+\)$/.test(messageOf(error))) this.#unreadable(path, 'a name among them is not UTF-8');
       return [];
     }
@@ -78,7 +80,7 @@ export class DiskLabels {
   }
 }
 
-/** The addon ends what the system says with its number. */
+/** The addon appends the errno to the system's error message. */
 function reasonOf(error: unknown): string {
   const [, text = messageOf(error), number = ''] = /^(.*) \(os error (\d+)\)$/.exec(messageOf(error)) ?? [];
   return number === '95' ? 'This disk has no extended attributes' : text;

@@ -1,4 +1,5 @@
-// Whether writing to what has a name would change something that is not under this name: what a link leads to, or a file that has other names.
+// Whether writing to a name would also change something outside it: the target of a symbolic link, or a file with other
+// hard links.
 
 import type { TreeNode } from './tree-side.ts';
 

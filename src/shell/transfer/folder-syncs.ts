@@ -1,16 +1,16 @@
-// Makes new names in a local folder durable. Files that get their names at the same time share one fsync of the folder;
-// a sync that has begun already counts for none of them, because it may have missed their names.
+// Makes new entries in a local directory durable. Concurrent callers share one fsync of the directory. They never join
+// an fsync that has already started, because it may have missed their entries.
 
 export class FolderSyncs {
   readonly #sync: (folder: string) => Promise<void>;
-  /** The last sync of each folder that has not ended, and whether it has begun. */
+  /** The latest unfinished fsync of each directory, and whether it has started. */
   readonly #last = new Map<string, { readonly ended: Promise<void>; hasBegun: boolean }>();
 
   constructor(sync: (folder: string) => Promise<void>) {
     this.#sync = sync;
   }
 
-  /** Resolves when a sync of the folder that began after this call has ended. */
+  /** Resolves when an fsync of the directory that started after this call has completed. */
   sync(folder: string): Promise<void> {
     const before = this.#last.get(folder);
     if (before?.hasBegun === false) return before.ended;

@@ -1,28 +1,29 @@
-// Files of the source that have several names: the first one that is met travels, and the others become names of it at the target.
+// Tracks hard links in the source. The first name found is transferred, and the others become hard links to it at the
+// target.
 
 import type { Planned } from './carrier.ts';
 import type { TreeNode } from './tree-side.ts';
 
 interface First {
   readonly planned: Planned;
-  /** `same`: the target has it already. */
+  /** `same`: the target already has the file. */
   readonly how: 'carried' | 'same';
-  /** Names that may still come. */
+  /** The number of names not seen yet. */
   left: number;
 }
 
 export class HardLinks {
   readonly #firsts = new Map<string, First>();
-  /** First names that did not arrive. */
+  /** First names whose transfer failed. */
   readonly #lost = new Set<string>();
 
-  /** The first name of a file that was met before under another. Asked once for each name. */
+  /** Returns the first name of a file that was already seen under another name. Call it once per name. */
   firstOf(node: TreeNode): Pick<First, 'planned' | 'how'> | undefined {
     const key = keyOf(node);
     const first = key === undefined ? undefined : this.#firsts.get(key);
     if (key === undefined || first === undefined) return undefined;
     first.left -= 1;
-    // A tree of millions of such files is not held whole.
+    // Drop finished entries, so that a tree with millions of hard links is not held in memory.
     if (first.left === 0) this.#firsts.delete(key);
     return first;
   }
@@ -45,7 +46,7 @@ export function isSameInode(one: TreeNode | undefined, other: TreeNode | undefin
   return one !== undefined && other !== undefined && one.ino === other.ino && one.dev === other.dev;
 }
 
-/** Undefined for what has one name. */
+/** Undefined for directories and for nodes with a single name. */
 function keyOf({ kind, links, ino, dev }: TreeNode): string | undefined {
   return kind !== 'directory' && links > 1 ? `${dev ?? ''}:${ino}` : undefined;
 }

@@ -1,15 +1,16 @@
-// Owner, mode and times of what comes to the local disk. Root gives everything back as it was; others keep what is theirs, as with tar and cp -a: the owner
-// is who runs the command, the group stays if the user is in it, and a set-id bit never stands for somebody else than it did.
+// Sets the owner, mode and times of downloaded files. Root restores all of them. For other users it works like tar and
+// cp -a: the user becomes the owner, the group is kept if the user is a member, and a set-id bit is kept only if its
+// owner or group is unchanged.
 
 import * as fs from 'node:fs/promises';
 import type { NodeInfo } from '../../model/node-info.ts';
 import { errnoOf, guarded } from '../files/local-files.ts';
 import { openPlace } from './open-place.ts';
 
-/** `uid` and `gid` are absent where the owner is whoever made it. */
+/** `uid` and `gid` are absent if the creating user should remain the owner. */
 export type Worn = Pick<NodeInfo, 'mode'> & { readonly mtimeMs: number; readonly uid?: number; readonly gid?: number };
 
-/** What an open file and a path have in common. */
+/** The operations that an open file and a path have in common. */
 export interface Wearer {
   chown(uid: number, gid: number): Promise<void>;
   chmod(mode: number): Promise<void>;
@@ -18,17 +19,17 @@ export interface Wearer {
 
 const setUid = 0o4000;
 const setGid = 0o2000;
-/** Leaves an id as it is. */
+/** Tells chown(2) to leave an id unchanged. */
 const same = -1;
 
-/** The owner first: changing it takes the set-id bits away. */
+/** Sets the owner first, because chown clears the set-id bits. */
 export async function dress(it: Wearer, node: Worn): Promise<void> {
   const kept = node.uid === undefined || node.gid === undefined ? 0 : await give(it, { uid: node.uid, gid: node.gid });
   await it.chmod(node.mode & (0o1777 | kept));
   await dateIt(it, node.mtimeMs);
 }
 
-/** The thing that has this name now, a link itself; never what a link leads to. */
+/** Applies to the node that currently has this name, and never follows a symbolic link. */
 export async function dressPath(path: string, node: Worn, kind: 'symlink' | 'other'): Promise<void> {
   return guarded(path, async () => {
     const place = await openPlace(path);
@@ -65,7 +66,7 @@ export function isDressed(there: Required<Worn>, node: Required<Worn>, kind: 'sy
   return there.mtimeMs === node.mtimeMs && (kind === 'symlink' || there.mode === (node.mode & (0o1777 | kept)));
 }
 
-/** Answers the set-id bits that still mean the same. */
+/** Sets the owner and group as far as permitted. Returns the set-id bits that keep their meaning. */
 async function give(it: Wearer, { uid, gid }: { readonly uid: number; readonly gid: number }): Promise<number> {
   const me = process.geteuid?.();
   if (me === 0) return (await isGiven(it, uid, gid)) ? setUid | setGid : 0;
@@ -77,15 +78,15 @@ async function isGiven(it: Wearer, uid: number, gid: number): Promise<boolean> {
     await it.chown(uid, gid);
     return true;
   } catch (error) {
-    // Not this user's to give, or a disk that knows no owners.
+    // The user may not assign this owner, or the file system has no owners.
     if (['EPERM', 'EINVAL', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP'].includes(errnoOf(error) ?? '')) return false;
     throw error;
   }
 }
 
 /**
- * Node.js hands on seconds as a double and cuts them to microseconds: a little more keeps .238 from becoming .237999. A number below 0 would mean "now"
- * to it, and a Date means what it says.
+ * Node.js passes seconds as a double and truncates them to microseconds, so a small offset keeps .238 from becoming
+ * .237999. It would treat a negative number as "now", so times before 1970 are passed as a Date.
  */
 function dateIt(it: Wearer, ms: number): Promise<void> {
   const time = ms < 0 ? new Date(ms) : ms / 1000 + 3e-7;

@@ -1,5 +1,6 @@
-// Ways into a tree of the local disk that no symbolic link can bend: each directory is opened from the one above it, without following links, and stays
-// the same one for as long as it is used. A link that stands in the tree, or is put there meanwhile, is refused.
+// Accesses a local tree so that symbolic links cannot redirect it. Each directory is opened relative to its parent
+// without following links, and is held open while in use. A link on the path is rejected, even if it is created
+// concurrently.
 
 import { constants } from 'node:fs';
 import type * as fs from 'node:fs/promises';
@@ -10,7 +11,7 @@ import { escapeControls } from '../core/format.ts';
 import { checked, guarded, statLocal } from '../files/local-files.ts';
 import { openPlace } from './open-place.ts';
 
-/** A directory in use, and how many calls use it. */
+/** An open directory, and the number of calls that are using it. */
 interface Folder {
   readonly opened: Promise<{ readonly path: string; readonly handle: fs.FileHandle | undefined }>;
   users: number;
@@ -19,21 +20,24 @@ interface Folder {
 export class LocalTree {
   readonly #top: string;
   readonly #topLink: 'follow' | 'refuse';
-  /** By path below the top, the one used last at the end. */
+  /** Open directories by relative path, in LRU order (most recently used last). */
   readonly #folders = new Map<string, Folder>();
 
-  /** `topLink`: whether the top itself may be a link to a directory. */
+  /** `topLink` says whether the top itself may be a link to a directory. */
   constructor(options: { readonly top: string; readonly topLink: 'follow' | 'refuse' }) {
     this.#top = options.top;
     this.#topLink = options.topLink;
   }
 
-  /** As people name it. */
+  /** The path as shown to the user. */
   pathOf(below: string): string {
     return below === '' ? this.#top : joinPath(this.#top, below);
   }
 
-  /** Works on a path that means this name of this very directory. Throws `not-a-directory` when a part of the way is a link. */
+  /**
+   * Runs `work` with a path that refers to this name in the opened parent directory. Throws `not-a-directory` if a
+   * component of the path is a link.
+   */
   async at<T>(below: string, work: (path: string) => Promise<T>): Promise<T> {
     if (below === '') return work(this.#top);
     const parent = below.includes('/') ? below.slice(0, below.lastIndexOf('/')) : '';
@@ -50,14 +54,14 @@ export class LocalTree {
     }
   }
 
-  /** Once nothing is under way. */
+  /** Call only when no operation is in progress. */
   async close(): Promise<void> {
     await this.#closeIdle(0);
   }
 
   #folder(below: string): Folder {
     const folder = this.#folders.get(below) ?? { opened: this.#open(below), users: 0 };
-    // It may be there the next time.
+    // Do not cache a failure: the directory may exist next time.
     folder.opened.catch(() => this.#folders.delete(below));
     this.#folders.delete(below);
     this.#folders.set(below, folder);
@@ -71,7 +75,7 @@ export class LocalTree {
       guarded(this.pathOf(below), async () => {
         const place = await openPlace(checked(path), flags);
         if (place !== undefined) return place;
-        // A system without such ways: the look before is the best there is.
+        // Without O_PATH handles, checking before use is the best that can be done.
         const { kind } = await statLocal(path, isFollowed ? 'final-symlink' : 'never');
         if (kind !== 'directory')
           throw Object.assign(new Error('not a directory'), { code: 'ENOTDIR', syscall: 'open' });
@@ -90,7 +94,7 @@ export class LocalTree {
   }
 }
 
-/** The error says the path that people know. */
+/** Replaces the descriptor path in an error message with the path that the user knows. */
 function named(error: unknown, { path, shown }: { readonly path: string; readonly shown: string }): unknown {
   if (path === shown || !isOffshoreError(error) || !error.message.includes(`${path}/`)) return error;
   const message = error.message.replaceAll(`${path}/`, joinPath(escapeControls(shown), ''));

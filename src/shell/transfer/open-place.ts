@@ -1,22 +1,22 @@
-// Opens a name without reading it (O_PATH of Linux): a handle on the very thing that is there, be it a directory, a file that may not be read, or a link.
-// Its path among this process's descriptors leads to that thing, wherever the name leads meanwhile.
+// Opens a name without reading it (Linux O_PATH). The handle refers to the node itself, whether it is a directory, an
+// unreadable file or a link. Its path in /proc keeps referring to that node, even if the name is replaced.
 
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
 import { errnoOf } from '../files/local-files.ts';
 
-/** Of open(2) on every processor that Node.js runs on; Node.js has no name for it. */
+/** O_PATH of open(2), which Node.js does not export. The value is the same on all architectures that it supports. */
 const pathOnly = 0o10000000;
 
 export interface Place {
   readonly handle: fs.FileHandle;
-  /** Of other programs too, for as long as the handle is open. */
+  /** Also valid in other processes, as long as the handle is open. */
   readonly path: string;
 }
 
 let looked: Promise<string | undefined> | undefined;
 
-/** Undefined where the system has no such handles. */
+/** Returns undefined if the system has no O_PATH handles. */
 export async function openPlace(path: string, flags: number = constants.O_NOFOLLOW): Promise<Place | undefined> {
   looked ??= findDescriptors();
   const descriptors = await looked;
@@ -25,7 +25,9 @@ export async function openPlace(path: string, flags: number = constants.O_NOFOLL
   return { handle, path: `${descriptors}/${handle.fd}` };
 }
 
-/** /proc knows best which process this is there: in a container that shows the processes of another one, numbers differ. */
+/**
+ * Reads the process id from /proc, because it differs in a container that mounts the /proc of another PID namespace.
+ */
 async function findDescriptors(): Promise<string | undefined> {
   if (process.platform !== 'linux') return undefined;
   try {

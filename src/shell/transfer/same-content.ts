@@ -1,4 +1,5 @@
-// Whether two files have the same bytes, when their content ids differ: those name how a file is cut too, and one that is changed in place is cut finer.
+// Checks whether two files have the same bytes although their content ids differ. A content id also depends on the
+// chunk size, and a file that is modified in place uses smaller chunks.
 
 import { limits } from '../../base/limits.ts';
 import type { FileSource, RemoteFile, RemoteFiles } from '../../client/remote-files.ts';
@@ -6,7 +7,7 @@ import type { NodeInfo } from '../../model/node-info.ts';
 import { comparedRemote, firstDifference } from '../files/compared-file.ts';
 import type { TreeNode, TreeSide } from './tree-side.ts';
 
-/** Reads the local file once more only when the other one is cut in another way than uploads are. */
+/** Reads the local file a second time only if the remote file's chunk size differs from the upload default. */
 export async function hasContentOf(
   source: FileSource,
   remote: { readonly path: string; readonly node: Pick<NodeInfo, 'contentId'> },

@@ -1,4 +1,5 @@
-// Extended attributes that one node has and another lacks. What only the target has stays: people give files in the cluster notes of their own.
+// Finds the extended attributes that the source has and the target lacks. Attributes that only the target has are kept,
+// because users add their own to files in the cluster.
 
 import { isOffshoreError } from '../../base/errors.ts';
 import { type ExtendedAttribute, usersAttributes } from '../../model/extended-attribute.ts';
@@ -16,7 +17,7 @@ export function lackingLabels(
   return wanted.filter(({ name, value }) => there.get(name) !== value);
 }
 
-/** Whether a file was refused for its extended attributes only. */
+/** Whether a file was rejected only because of its extended attributes. */
 export function isUnfitLabel(error: unknown): boolean {
   return (
     isOffshoreError(error, 'attributes-full') ||

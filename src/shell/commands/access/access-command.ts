@@ -1,4 +1,5 @@
-// Base of the commands about access: verbs with their operands, tables, secrets that are read from standard input, and questions before a change.
+// Base class of the access commands: subcommands and their operands, tables, reading secrets from standard input, and
+// confirmation prompts.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { exactMillis } from '../../../base/units.ts';
@@ -9,7 +10,7 @@ import { exitStatus, UsageProblem } from '../../failure.ts';
 import { readPasted } from '../../text/pasted-text.ts';
 
 export interface Verb {
-  /** As the help shows it: `add NAME`. Words in capitals are operands; in brackets they may be left out. */
+  /** The syntax as shown in the help: `add NAME`. Upper-case words are operands, and those in brackets are optional. */
   readonly form: string;
   readonly run: (...operands: string[]) => Promise<unknown>;
 }
@@ -25,7 +26,7 @@ export abstract class AccessCommand extends ShellCommand {
     return (await this.remote()).access;
   }
 
-  /** Without a word the first verb runs. */
+  /** Runs the first verb if the user gave none. */
   protected async runVerb(verbs: readonly [Verb, ...Verb[]]): Promise<number> {
     const [typed, ...operands] = this.words.map((word) => this.literal(word));
     const nameOf = ({ form }: Verb): string => form.split(' ')[0] ?? '';
@@ -39,7 +40,7 @@ export abstract class AccessCommand extends ShellCommand {
     return typeof status === 'number' ? status : exitStatus.ok;
   }
 
-  /** As JSON lines of this type, or as a table. */
+  /** Prints the rows as JSON lines of this type, or as a table. */
   protected async table<Row extends object>(
     type: string,
     rows: readonly Row[],
@@ -75,7 +76,7 @@ export abstract class AccessCommand extends ShellCommand {
     return ms;
   }
 
-  /** From the terminal or a pipe, so that `ps` does not show it. */
+  /** Reads from the terminal or a pipe, so that the secret does not appear in `ps`. */
   protected async readSecret(what: string): Promise<string> {
     const { stdin } = this.run;
     const input = stdin.isTerminal ? this.session.options.stdin : stdin;

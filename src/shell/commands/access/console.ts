@@ -1,4 +1,4 @@
-// console: the address of the web console, with a code that logs one browser in.
+// console: prints the URL of the web console, with a code that logs in one browser.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { invitationString } from '../../../model/access-strings.ts';
@@ -40,7 +40,7 @@ export class Console extends AccessCommand {
   }
 }
 
-/** Undefined when the cluster knows no gateway. What stands behind `#` reaches no server's log. */
+/** Returns undefined if the cluster has no known gateway. The code is in the URL fragment, which no server logs. */
 export async function consoleUrl(
   files: Pick<RemoteFiles, 'settings'>,
   invitation: string | undefined,

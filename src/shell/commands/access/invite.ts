@@ -1,4 +1,4 @@
-// invite and node: which machines and people may come in, and which nodes are in.
+// invite and node: manage invitations for machines and people, and list and revoke the keys of nodes.
 
 import { limits } from '../../../base/limits.ts';
 import { nodeRoles } from '../../../model/access.ts';

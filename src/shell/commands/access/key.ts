@@ -1,4 +1,5 @@
-// key: keys for programs and further machines. The secret of a key is drawn here and printed once; trackers get only its hash.
+// key: manages keys for programs and additional machines. The shell generates the secret and prints it once. Trackers
+// receive only its hash, except with --s3, because verifying S3 signatures requires the secret.
 
 import { limits } from '../../../base/limits.ts';
 import { type Right, rights } from '../../../model/access.ts';

@@ -1,4 +1,4 @@
-// login, logout and whoami: the key that this machine's user keeps for a cluster.
+// login, logout and whoami: manage the local user's saved key for a cluster.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { type Credential, invitationString, keyString, secretString } from '../../../model/access-strings.ts';
@@ -62,7 +62,7 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
       );
     const key = keyString.parse(text);
     if (key !== undefined) return key;
-    // Its number is unknown here. The key that takes the place of root's first one has the right one.
+    // The secret's number is unknown here. The key that replaces root's first key gets the correct number.
     const secret = await logins.openSecret(text, 0);
     if (secret === undefined)
       throw new OffshoreError(
@@ -80,7 +80,10 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
     return { ...key, trackers: await this.session.trackers() };
   }
 
-  /** So that the next command finds the cluster without --tracker. A profile that names another cluster stays as it is. */
+  /**
+   * Saves the trackers, so that the next command finds the cluster without --tracker. A profile that names another
+   * cluster is left unchanged.
+   */
   async #useTrackers(trackers: readonly string[]): Promise<void> {
     const { configuration } = this.session.options;
     const known = await this.session.trackers();
@@ -124,7 +127,7 @@ export class Whoami extends AccessCommand {
     if (this.words.length > 0) throw new UsageProblem('whoami takes no operand');
     const access = await this.access();
     const me = await access.me(this.signal);
-    // A closed cluster says here that a key is missing.
+    // A closed cluster rejects this request with an error that says that a key is missing.
     if (me === undefined) await (await this.remote()).stat('/', 'never', this.signal);
     if (this.json) await this.jsonLine({ type: 'user', ...(me ?? { name: 'anyone' }) });
     else await this.line(me?.name ?? 'anyone');

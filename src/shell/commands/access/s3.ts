@@ -1,4 +1,4 @@
-// s3: buckets, which are directories in /s3, and the two settings of a bucket that S3 itself has no request for.
+// s3: lists and creates buckets (directories in /s3), and changes the two bucket settings that the S3 API lacks.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { formatSize } from '../../core/format.ts';

@@ -1,4 +1,5 @@
-// secret: the one string that founds a closed cluster. Only trackers hold it, and its owner keeps a copy for the day when they are all lost.
+// secret: manages the string from which a closed cluster is created. Only trackers hold it. The cluster's owner keeps a
+// copy in case all trackers are lost.
 
 import { mustExist } from '../../../base/assert.ts';
 import { OffshoreError } from '../../../base/errors.ts';

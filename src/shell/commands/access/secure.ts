@@ -1,4 +1,4 @@
-// secure: closes a cluster that was founded open, and opens it again. Without a word it says what the next step is.
+// secure: closes a cluster that was created open, or reopens it. Without a subcommand it prints the next step.
 
 import type { AccessAnswer } from '../../../protocol/access-api.ts';
 import { Option } from '../../framework/base-command.ts';
@@ -39,7 +39,7 @@ The cluster runs all the time. docs/security.md has the steps.`,
     const survey = await remote.access.survey(this.signal);
     const isReady = survey.access === 'open' && survey.nodes.every(({ identity }) => identity === 'listed');
     if (isReady) {
-      // An open cluster let every machine add nodes and rules: this is the moment to look at them.
+      // Any machine could add nodes and rules while the cluster was open, so show them for review.
       const { users } = await remote.access.users(this.signal);
       const { usual, rules } = await remote.retentions(undefined, this.signal);
       await this.note(`Nodes: ${survey.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);

@@ -1,4 +1,4 @@
-// user: who may use the cluster, and in which groups.
+// user: manages the cluster's users and their groups.
 
 import { limits } from '../../../base/limits.ts';
 import { userNameForm, userNameRule } from '../../../model/access.ts';
@@ -96,7 +96,7 @@ function namesIn(lists: readonly string[]): readonly string[] {
     .map(mustName);
 }
 
-/** `Anna` is `anna`. */
+/** Validates a name and converts it to lower case: `Anna` becomes `anna`. */
 export function mustName(typed: string): string {
   const name = typed.trim().toLowerCase();
   if (!userNameForm.test(name)) throw new UsageProblem(`the name of a user or group ${userNameRule}`);

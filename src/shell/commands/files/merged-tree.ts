@@ -1,5 +1,6 @@
-// What a tree meets that is copied into one that is there: directories join, and nothing goes through a link to a directory, as with GNU cp. Asked for
-// parents before children, and for all names of a directory in a row.
+// Detects conflicts when a tree is copied into an existing tree. As in GNU cp, directories are merged and nothing is
+// written through a link to a directory. Callers must query parents before children, and all names of a directory
+// consecutively.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import { baseName } from '../../../base/fs-path.ts';
@@ -9,16 +10,16 @@ import type { NodeKind } from '../../../model/node-info.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { quoteName } from '../../failure.ts';
 
-/** `free`: it can be made. `there`: a directory that is joined, or a file that is written over. */
+/** `free`: the path can be created. `there`: a directory to merge into, or a file to overwrite. */
 export type Way = 'free' | 'there' | 'below-refused' | OffshoreError;
 
 export class MergedTree {
   readonly #files: RemoteFiles;
   readonly #signal: AbortSignal;
-  /** Directories that are new, so that nothing can be in them. */
+  /** Newly created directories, which cannot contain conflicts. */
   readonly #fresh = new Set<string>();
   readonly #refused: string[] = [];
-  /** Of the directory that was asked about last. */
+  /** The cached listing of the most recently queried directory. */
   #listed: { readonly directory: string; readonly kinds: ReadonlyMap<string, NodeKind> } | undefined;
 
   constructor(files: RemoteFiles, signal: AbortSignal) {

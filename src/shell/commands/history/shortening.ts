@@ -1,12 +1,13 @@
-// What `config set` and `retention` do before they make the cluster keep less: on a terminal they ask, and in a script they warn and go on.
+// Guards `config set` and `retention` when they shorten history: asks for confirmation on a terminal, and warns and
+// continues in a script.
 
 import { type HistoryLoss, lossText } from '../../../model/retention.ts';
 
 export interface Shortening {
-  /** `history-age from 7d to 30s`. */
+  /** For example, `history-age from 7d to 30s`. */
   readonly what: string;
   readonly loss: HistoryLoss;
-  /** `ask`: a person can answer, and has not passed --yes or --dry-run. */
+  /** `ask`: the session is interactive, and neither --yes nor --dry-run was given. */
   readonly mode: 'ask' | 'warn';
 }
 
@@ -25,7 +26,7 @@ export async function mayShorten({ what, loss, mode }: Shortening, dialogue: Dia
   return true;
 }
 
-/** For the message that refuses a time without a unit. */
+/** An addition to the error message for a duration without a unit. */
 export function secondsWould(value: string, loss: HistoryLoss | undefined): string {
   if (loss === undefined || loss.versions + loss.files === 0) return '';
   return `. ${value} seconds would permanently delete ${lossText(loss)}`;

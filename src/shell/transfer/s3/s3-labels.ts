@@ -35,7 +35,10 @@ export function s3Labels({ extended = [] }: Labelled): readonly ExtendedAttribut
   return carried.flatMap((name) => extended.filter((each) => each.name === name));
 }
 
-/** What a node from a local disk gets in the cluster. Metadata that the cluster already has is kept: an old copy must not reopen or lock a bucket. */
+/**
+ * The S3 attributes to set when a local node is uploaded. Existing metadata in the cluster is kept, because an old copy
+ * must not reopen or lock a bucket.
+ */
 export function restoredS3Labels(node: Labelled, target: Labelled | undefined): readonly ExtendedAttribute[] {
   if (target !== undefined && s3Labels(target).length > 0) return [];
   return s3Labels(node).map((label) => {

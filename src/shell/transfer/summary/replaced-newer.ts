@@ -1,4 +1,5 @@
-// The files that a tree transfer replaced although the target's were newer: usually the edits of someone else.
+// Records the files that a tree transfer replaced although the target was newer, usually because someone else had
+// edited it.
 
 import { limits } from '../../../base/limits.ts';
 import { quoteName } from '../../failure.ts';
@@ -17,7 +18,7 @@ export class ReplacedNewer {
     return `${this.#paths.map(quoteName).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
   }
 
-  /** For the JSON summary; absent when there were none. */
+  /** Fields for the JSON summary. Empty if no newer file was replaced. */
   get fields(): object {
     return this.count === 0 ? {} : { newerReplaced: this.count, newerPaths: this.#paths };
   }
