@@ -1,5 +1,5 @@
-// Index rows of small chunks that are durable in a segment, and are written with the next batch of the index
-// (docs/decisions/0289). After a crash, replay makes them again.
+// Index rows of small chunks that are already durable in a segment. They are written with the next index batch
+// (docs/decisions/0289). After a crash, replay rebuilds them.
 
 import { compareBytes } from '../../base/bytes.ts';
 import { limits } from '../../base/limits.ts';
@@ -10,7 +10,7 @@ import { type ChunkRow, encodeChunkRow, rowKey } from './core/index-codec.ts';
 import type { IndexChange } from './index-change.ts';
 
 export class DeferredRows {
-  /** All deferred changes as one. */
+  /** All deferred changes, merged into one. */
   #sum: IndexChange | undefined;
   #changes = 0;
   /** The chunks of `#sum`, encoded by the first scan that needed them. */
@@ -36,7 +36,7 @@ export class DeferredRows {
     return this.#sum?.chunks.get(keyText(key))?.value;
   }
 
-  /** The chunks of the range, in no order. */
+  /** The chunks in the range, unordered. */
   within({ from, to }: KvRange): readonly KvEntry[] {
     this.#entries ??= [...(this.#sum?.chunks.values() ?? [])].flatMap(({ name, value }) =>
       value === undefined ? [] : [{ key: rowKey('chunk', name), value: encodeChunkRow(value) }],
@@ -52,7 +52,7 @@ export class DeferredRows {
   }
 }
 
-/** The entries of both, in order of key. Where both have a key, `newer` wins. */
+/** Merges both lists in key order. For duplicate keys, `newer` wins. */
 export function mergeEntries(stored: readonly KvEntry[], newer: readonly KvEntry[]): readonly KvEntry[] {
   if (newer.length === 0) return stored;
   const all = [...newer, ...stored].sort((left, right) => compareBytes(left.key, right.key));

@@ -1,5 +1,5 @@
-// Overwrites deleted chunks where they lie, when nobody may find their bytes on the disk any more. Their records stay whole but for that: a rebuilt index takes such a
-// chunk for damaged.
+// Overwrites deleted chunks in place, when their data must not be recoverable from the disk. The rest of each record
+// stays intact, so a rebuilt index treats such a chunk as damaged.
 
 import { limits } from '../../base/limits.ts';
 import type { FileIo } from '../file-io.ts';
@@ -15,7 +15,10 @@ export class Eraser {
     this.#io = deps.io;
   }
 
-  /** Durable when resolved. Only in the writer's turn: nothing is appended meanwhile. */
+  /**
+   * The erasure is durable when this resolves. Call it only in the writer's turn, so that nothing is appended
+   * concurrently.
+   */
   async erase(rows: readonly QuarantineRow[]): Promise<void> {
     for (const slot of new Set(rows.map(({ at }) => at.slot))) {
       const handle = await this.#io.open(segmentPath(this.#folder, slot), 'update');

@@ -1,5 +1,6 @@
-// Runs a query on the applied rows, written or not. Where reads and changes alternate, pinning would cost a synced write
-// of the state for each read (docs/decisions/0282). Only single rows can be read so, and only until the state changes.
+// Runs a query on the applied rows, including those not yet written to disk. When reads and changes alternate, pinning
+// would cost one synced write of the state per read (docs/decisions/0282). This supports only single-row reads, and
+// only until the state changes.
 
 import type { LogIndex } from '../../base/ids.ts';
 import type { KvPin } from '../kv/kv.ts';
@@ -7,14 +8,14 @@ import type { Rows } from './core/records/tables.ts';
 import type { PinnedView } from './pinned-view.ts';
 
 export interface AppliedRows extends Rows {
-  /** Of the rows. Undefined while some may be ahead of others. */
+  /** The log index of the rows. Undefined while some rows may be ahead of others. */
   index(): LogIndex | undefined;
   hasUnwritten(): boolean;
 }
 
 const needsPin = new Error('The query must run on a pinned state');
 
-/** Undefined when the query must run on a pin, whatever it made of the error that told it so. */
+/** Returns undefined if the query must run on a pinned state, even if the query caught the error that signals this. */
 export async function tryOnApplied<Answer>(
   rows: AppliedRows,
   query: (view: PinnedView, pin: KvPin) => Promise<Answer>,

@@ -1,12 +1,12 @@
-// Which of the newest entries of the log hold nothing but changes that the holder of a lease made in its own memory.
-// That client knows them, so its watch need not read them again. Only a shortcut: a tracker that has just started, or
-// has forgotten an entry, tells the client of its own changes too.
+// Tracks which recent log entries contain only a lease holder's write-back. That client already knows these changes, so
+// its watch can skip them. This is only an optimization: a tracker that has just started, or has evicted an entry,
+// reports the client's own changes too.
 
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Command } from './core/command.ts';
 
-/** In place of the holder, for an entry that no watch needs to read. */
+/** Used in place of the holder for an entry that no watch needs to read. */
 const noChange = '';
 
 export class HolderEntries {
@@ -23,7 +23,10 @@ export class HolderEntries {
     if (this.#holders.size > limits.holderEntriesMax && oldest !== undefined) this.#holders.delete(oldest);
   }
 
-  /** The last entry up to which only `holder` has changed anything since `after`. Without a holder: nobody has. */
+  /**
+   * The last index up to which only `holder` has made changes since `after`. Without a holder, the last index up to
+   * which nothing has changed.
+   */
   lastInRow(holder: string | undefined, after: LogIndex): LogIndex {
     const isSkipped = (by: string | undefined): boolean => by !== undefined && (by === noChange || by === holder);
     let last = after;

@@ -1,18 +1,21 @@
-// Rows in memory, with their values one after the other in one array, so that the garbage collector has only the keys to
-// look after. Bytes are never overwritten: a value that is replaced keeps its room until all rows are dropped.
+// In-memory rows whose values are packed into one array, so that the garbage collector only has to trace the keys.
+// Bytes are never overwritten: a replaced value occupies its space until all rows are dropped.
 
 import { getU32, putU32 } from '../../base/codec.ts';
 import { type Key, tableAt, tablesMax } from './core/records/key.ts';
 
 const noRow = -1;
-/** Each value follows its length. */
+/** Each value is prefixed with its length. */
 const lengthBytes = 4;
 const firstBytes = 4096;
 
 export class PackedRows {
   #memory = new Uint8Array(0);
   #end = 0;
-  /** By table: a lookup in a large map misses the processor's caches several times, and most tables have few rows here. */
+  /**
+   * One map per table, because a lookup in a large map causes several CPU cache misses, and most tables have few rows
+   * here.
+   */
   readonly #places = new Array<Map<Key, number> | undefined>(tablesMax).fill(undefined);
 
   get count(): number {
@@ -23,7 +26,7 @@ export class PackedRows {
     return this.#places[key.charCodeAt(tableAt)]?.has(key) === true;
   }
 
-  /** `null`: there is no such row. `undefined`: not known here. */
+  /** Returns `null` if the row is known not to exist, and `undefined` if it is unknown here. */
   get(key: Key): Uint8Array | null | undefined {
     const at = this.#places[key.charCodeAt(tableAt)]?.get(key);
     return at === undefined ? undefined : this.#valueAt(at);

@@ -1,4 +1,5 @@
-// Questions about bundles: which have bytes that no file needs, and what lies in them; also which small files still have a chunk of their own.
+// Queries about bundles: which contain unused bytes, and which files they hold. Also finds small files that still have
+// a chunk of their own.
 
 import { assert, mustExist } from '../../base/assert.ts';
 import type { ClusterAge, PageId } from '../../base/ids.ts';
@@ -26,7 +27,7 @@ import { defaultSettings } from './core/settings.ts';
 import { below } from './past-view.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView, type ScannedRow } from './pinned-view.ts';
 
-/** Where the bytes of a small file are: in a bundle, or all of a chunk. */
+/** The location of a small file's bytes: part of a bundle, or a whole chunk. */
 export interface SmallFile extends ClassPage {
   readonly content: ContentNumber;
   readonly chunk: BundleChunk;
@@ -46,7 +47,10 @@ export function bundleOf(view: PinnedView, name: ClassPage): BundleChunk {
   return { chunk: entry.chunk, bytes: entry.bytes };
 }
 
-/** Bundles that must lose the bytes of deleted files now. As chunks without a file go: at once when `gc run --now` was asked for since, and after the grace where the trash was emptied. */
+/**
+ * Bundles that must be rewritten now to drop the bytes of deleted files. The timing is the same as for unreferenced
+ * chunks: immediately after `gc run --now`, and after the grace period if the trash was emptied.
+ */
 export async function bundlesDue(
   view: PinnedView,
   limit: number,
@@ -81,7 +85,7 @@ function gapIn(body: string): ClassPage {
   return { classCode: readU16(body, 9) as ClassCode, page: readHex(body, 11, 32) as PageId };
 }
 
-/** Of a page of those that lost files, the ones of which less than this share is in use. */
+/** Scans one page of the bundles that have lost files, and returns those whose used fraction is below `inUseMax`. */
 export async function emptyingBundles(
   view: PinnedView,
   after: string | undefined,
@@ -102,7 +106,7 @@ export async function emptyingBundles(
   return { bundles, ...(last === undefined ? {} : { next: last }) };
 }
 
-/** At most as many as one command moves. */
+/** Returns at most as many files as one command can move. */
 export async function filesOfBundle(view: PinnedView, name: ClassPage): Promise<readonly SmallFile[]> {
   if (view.get(pageTable, name) === undefined) return [];
   const chunk = bundleOf(view, name);
@@ -119,7 +123,7 @@ export async function filesOfBundle(view: PinnedView, name: ClassPage): Promise<
   return files.slice(0, limits.bundleFilesMax);
 }
 
-/** Small files of one span that have a chunk which nothing else needs. */
+/** The small files of one span that have an unshared chunk of their own. */
 export async function lonelyFiles(view: PinnedView, span: number): Promise<readonly SmallFile[]> {
   const found = (await contentsIn(view, span)).flatMap(({ body, row }) => {
     const page = row.kind === 'pages' && row.pages.length === 1 ? row.pages[0] : undefined;
@@ -139,8 +143,8 @@ export async function lonelyFiles(view: PinnedView, span: number): Promise<reado
 }
 
 /**
- * Files of one span whose bundles are worth rewriting: the small ones that concurrent requests make, and those with the
- * bytes of a file that was refused. `isSpoiled`: the second kind.
+ * The files of one span whose bundles are worth rewriting: small bundles from concurrent requests, and bundles that
+ * contain the bytes of a rejected file. `isSpoiled` marks the second kind.
  */
 export async function filesToMerge(
   view: PinnedView,
@@ -159,14 +163,14 @@ export async function filesToMerge(
   for (const files of bundles.values()) {
     const name = mustExist(files[0], 'a bundle was found by a file');
     const bundle = { chunk: bundleOf(view, name), isSpoiled: await isSpoiled(view, name) };
-    // Many files are enough too, or a span of tiny files would be merged forever.
+    // A bundle with many files does not count as small, or a span of tiny files would be merged forever.
     const isSmall = bundle.chunk.bytes < limits.bundleSmallBytes && files.length < limits.bundleFilesMax / 2;
     if (isSmall || bundle.isSpoiled) found.push(...files.map((file) => ({ ...file, ...bundle })));
   }
   return found;
 }
 
-/** It has lost no file, and still has bytes that no file names. */
+/** Whether the bundle contains unreferenced bytes although it has lost no file. */
 async function isSpoiled(view: PinnedView, name: ClassPage): Promise<boolean> {
   const { gap, bytes = 0 } = view.get(pageCountTable, name) ?? {};
   return gap === undefined && (await bytesInUse(view, name)) < bytes;

@@ -1,4 +1,4 @@
-// The edit locks around a path, and those that have long ended.
+// Queries for the edit locks around a path, and for locks that expired long ago.
 
 import { limits } from '../../base/limits.ts';
 import { hasEnded, type Moment } from '../../model/access.ts';
@@ -10,10 +10,10 @@ import { rowsOf } from './held/rows-of.ts';
 import type { PinnedView } from './pinned-view.ts';
 import { once } from './read-once.ts';
 
-/** Those above the path, on it and below it, as far as they bind there. */
+/** The locks above, on and below the path, if they apply there. */
 export async function editLocks(view: PinnedView, path: string, now: Moment): Promise<readonly EditLock[]> {
   const top = utf8(path === '/' ? '' : path);
-  // `0` is the character behind the slash.
+  // `0` is the character after the slash.
   const below = await view.scan(editLockTable, { from: `${top}/\0`, to: `${top}0` }, limits.editLocksShownMax);
   const rows = [
     ...[...pathsAbove(path), path].map((at) => [at, view.get(editLockTable, at) ?? []] as const),

@@ -1,4 +1,5 @@
-// Questions about leases on trees that need more than the leases themselves, which are in the machine's memory (`machine.ts`).
+// Queries about tree leases that need more than the leases themselves, which the state machine keeps in memory
+// (`machine.ts`).
 
 import type { ClusterAge, Ino } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -9,7 +10,7 @@ import { above } from './core/leases/tree-reach.ts';
 import { rowsOf } from './held/rows-of.ts';
 import { clockOf, type PinnedView } from './pinned-view.ts';
 
-/** Whose holders will not come back. */
+/** The leases whose holders have been silent for so long that they are considered gone. */
 export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): readonly Ino[] {
   const leases = view.get(treeLeasesFact, 'only') ?? [];
   return leases
@@ -17,7 +18,10 @@ export function leasesDue(view: PinnedView, now: ClusterAge = clockOf(view)): re
     .map(({ top }) => top);
 }
 
-/** Looks through the quotas, or where there are many through the tree. True also when both are too large to tell. */
+/**
+ * Whether there is a quota at or below `top`. Scans the quotas or, if there are many, the tree. Also returns true if
+ * both are too large to scan.
+ */
 export async function isBoundedBelow(view: PinnedView, top: Ino): Promise<boolean> {
   const rows = await view.scan(quotaTable, {}, limits.leaseQuotasMax);
   if (rows.length < limits.leaseQuotasMax)

@@ -1,5 +1,5 @@
-// Which versions are due for thinning. Changes are in order of time, so that each step of the rule follows them with a place of its own: a change is
-// looked at once a step, however long history is.
+// Finds the versions that are due for thinning. Changes are ordered by time, so each step of the rule follows them with
+// its own cursor. A change is examined once per step, however long history is.
 
 import type { ClusterAge } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -22,7 +22,7 @@ import { type BriefFile, isBrief, isPassing } from './core/history/thinning.ts';
 import { below, endOf } from './past-view.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 
-/** Where each step of a rule goes on. Places of another rule mean nothing. */
+/** The cursor of each step of a rule. Cursors are not valid for another rule. */
 export interface ThinningPlaces {
   readonly rule: string;
   readonly after: readonly (string | undefined)[];
@@ -31,10 +31,10 @@ export interface ThinningPlaces {
 export interface Thinnable {
   readonly versions: readonly ReplacedFile[];
   readonly files: readonly BriefFile[];
-  /** For the next look, once what is named here is done. */
+  /** The cursors for the next query, once these versions and files have been thinned. */
   readonly next: ThinningPlaces;
   readonly rest: 'none' | 'maybe-more';
-  /** Of the cluster, when the next change is old enough for a step. */
+  /** The cluster age at which the next change becomes old enough for a step. */
   readonly dueAge?: number;
 }
 
@@ -71,7 +71,7 @@ export async function thinnable(
 interface ChangesPage {
   readonly changes: readonly { readonly change: Since; readonly row: ChangeRow }[];
   readonly last?: string;
-  /** Of the cluster, when the one behind them is old enough too. */
+  /** The cluster age at which the following change becomes old enough too. */
   readonly dueAge?: number;
 }
 
@@ -81,7 +81,7 @@ async function changesOf(
   { after, step, age }: { readonly after: string | undefined; readonly step: ThinningStep; readonly age: ClusterAge },
 ): Promise<ChangesPage> {
   const from = after === undefined ? '' : bodyBehind(after);
-  // Most of the time nothing is due, and one row must tell.
+  // Usually nothing is due, and reading one row is enough to find that out.
   const isDue = (row: ChangeRow): boolean => row.age + step.afterMs <= age;
   const [first] = await view.scan(changeTable, { from }, 1);
   if (first === undefined) return { changes: [] };
@@ -123,7 +123,7 @@ async function replacedBy(
   return { versions, files };
 }
 
-/** When the name was removed or replaced for the next time after a change; nothing while it is as it was since. */
+/** The next change after `change` that removed or replaced the name. Empty if there has been none. */
 async function nextEnd(view: PinnedView, name: DirentName, change: Since): Promise<Pick<BriefFile, 'again'>> {
   const prefix = historyPrefix({ kind: 'dirent', ...name });
   const from = `${prefix}${u64(change.index)}${u32(change.position + 1)}`;

@@ -1,5 +1,5 @@
-// How long a file at a path may be under the quotas above it. It mirrors `checkQuotas`, and errs towards allowing: other names of a
-// replaced file are not followed.
+// Computes the maximum size of a file at a path under the quotas above it. It mirrors `checkQuotas` and errs toward
+// allowing: it ignores the other hard links of a replaced file.
 
 import { inodeTable } from './core/records/records-names.ts';
 import { resolve } from './core/namespace/resolve.ts';
@@ -12,7 +12,7 @@ export interface TightestQuota {
   readonly fileBytesMax: number;
 }
 
-/** The caller has made sure that the user may publish a file there. */
+/** The caller must have checked that the user may publish a file there. */
 export function tightestQuota(view: PinnedView, path: string): TightestQuota | undefined {
   const found = resolve(view, path, 'final-symlink');
   if (found.kind === 'root') return undefined;

@@ -1,4 +1,5 @@
-// What gives way when disks are nearly full: the oldest history first, without that of directories which ask for it. Snapshots keep what they show.
+// Finds history to discard when disks are nearly full, oldest first. History that a directory's rule retains is exempt,
+// and snapshots keep their data.
 
 import type { ClusterAge } from '../../base/ids.ts';
 import { u64 } from './core/records/key.ts';
@@ -10,7 +11,7 @@ import { displacedBy } from './core/retention/displaced.ts';
 import { defaultSettings } from './core/settings.ts';
 import { bodyBehind, clockOf, mustBeFounded, type PinnedView } from './pinned-view.ts';
 
-/** `bytes`: of the versions and files that its history holds. */
+/** `bytes` is the size of the versions and files that the change retains in history. */
 export interface YieldableChange {
   readonly change: Since;
   readonly user: string;
@@ -19,9 +20,9 @@ export interface YieldableChange {
 
 export interface Yieldable {
   readonly changes: readonly YieldableChange[];
-  /** The last change that was looked at. */
+  /** The last change that was examined. */
   readonly last?: string;
-  /** Pass as `after` for the next look; absent at the end of history. */
+  /** Pass as `after` in the next query. Absent at the end of history. */
   readonly next?: string;
 }
 
@@ -33,7 +34,7 @@ export async function yieldable(
   mustBeFounded(view);
   const judgement = { settings: view.get(settingsFact, 'only') ?? defaultSettings, age: now };
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
-  // Unless users have shares, what is left of the time before is what some directory asks for.
+  // Unless users have shares, all remaining history before `prunedThrough` is retained by directory rules.
   const first = hasRules(view) && !sharesHistory(view) ? u64(prunedThrough + 1) : '';
   const from = after === undefined || after < first ? first : bodyBehind(after);
   const rows = await view.scan(changeTable, { from }, limit);

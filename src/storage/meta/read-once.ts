@@ -1,4 +1,4 @@
-// Rows of a pinned state, each looked up once: facts, and the directories above a node, are asked for again and again.
+// Memoizes the row lookups of a pinned state, because facts and a node's ancestors are read repeatedly.
 
 import type { Rows, Table } from './core/records/tables.ts';
 

@@ -15,16 +15,16 @@ export interface SharedViewsDeps {
   readonly kv: Kv;
   readonly emptyScans: EmptyScans;
   readonly applied: () => LogIndex;
-  /** Brings the store up to `applied`; undefined when it is there. */
+  /** Flushes the store up to `applied`. Returns undefined if it is already up to date. */
   readonly flush: () => Promise<void> | undefined;
-  /** A row as of `applied`. `null`: there is none. `undefined`: not in memory. */
+  /** A row as of `applied`: `null` if it does not exist, `undefined` if it is not cached. */
   readonly cached: (key: Key) => Uint8Array | null | undefined;
 }
 
 interface Shared {
   readonly pin: KvPin;
   readonly view: PinnedView;
-  /** Queries that run on it, and one more while it is the newest. */
+  /** Reference count: one for each running query, plus one while this is the newest view. */
   users: number;
 }
 
@@ -51,7 +51,7 @@ export class SharedViews {
     }
   }
 
-  /** When the store has changed, and before it is closed. */
+  /** Call when the store has changed, and before it is closed. */
   expire(): void {
     if (this.#newest !== undefined) leave(this.#newest);
     this.#newest = undefined;
@@ -80,7 +80,7 @@ export class SharedViews {
       return bytes === undefined ? null : table.decode(bytes);
     };
     const get = <K, V>(table: Table<K, V>, name: K) => (rows.get(table, name, find) ?? undefined) as V | undefined;
-    // Sync tools and file managers list the same directories again and again.
+    // Cache directory pages, because sync tools and file managers list the same directories repeatedly.
     const scan = async <K, V>(table: Table<K, V>, range: ScanRange, limit: number) => {
       if (table.number !== tableNumbers.dirent) return plain.scan(table, range, limit);
       const name = `${limit} ${range.order} ${rangeName(range)}`;
@@ -99,6 +99,6 @@ const rowOverheadBytes = 200;
 
 function leave(shared: Shared): void {
   shared.users -= 1;
-  // Releasing fails only in a store that is closed.
+  // Releasing fails only if the store is closed.
   if (shared.users === 0) shared.pin.release().catch(() => undefined);
 }

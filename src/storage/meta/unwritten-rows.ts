@@ -1,5 +1,6 @@
-// Rows that entries have changed and that the store does not have yet. The log holds those entries durably, so a crash
-// loses nothing: they are applied again. A row that changes many times in between is written once.
+// A write-back buffer for rows that log entries have changed but that are not in the store yet. The entries are durable
+// in the log, so a crash loses nothing: they are applied again. A row that changes many times between flushes is
+// written once.
 
 import type { KvWrite } from '../kv/kv.ts';
 import type { RowChange } from './core/draft.ts';
@@ -8,17 +9,17 @@ import { PackedRows } from './packed-rows.ts';
 
 export class UnwrittenRows {
   #waiting = new PackedRows();
-  /** Waiting rows that the store has, or will get from a write under way. */
+  /** Waiting rows that already exist in the store, or will after a write that is in flight. */
   #stored = new Set<Key>();
-  /** Handed to the store, newest first. */
+  /** Batches that are being written to the store, newest first. */
   #writing: readonly PackedRows[] = [];
 
-  /** Of the rows that were not handed to the store yet. */
+  /** The number of rows not yet handed to the store. */
   get count(): number {
     return this.#waiting.count;
   }
 
-  /** `null`: the row was removed. `undefined`: the store has its newest value. */
+  /** Returns `null` if the row was removed, and `undefined` if the store has its newest value. */
   get(key: Key): Uint8Array | null | undefined {
     let value = this.#waiting.get(key);
     for (const rows of this.#writing) if (value === undefined) value = rows.get(key);
@@ -32,7 +33,7 @@ export class UnwrittenRows {
     else this.#waiting.set(key, after ?? null);
   }
 
-  /** `store` must keep the order of its calls. Rows that it fails to write stay readable. */
+  /** `store` must preserve the order of its calls. Rows that it fails to write remain readable. */
   async writeWith(store: (writes: KvWrite[]) => Promise<void>): Promise<void> {
     const rows = this.#waiting;
     this.#waiting = new PackedRows();

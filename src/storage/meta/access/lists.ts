@@ -1,4 +1,5 @@
-// Lists of what the state knows about access: nodes, users, keys, links and deeds. Whether a caller may see a list is for its route to say.
+// Lists the access records in the state: nodes, users, keys, links and audit records. The route must authorize the
+// caller.
 
 import { limits } from '../../../base/limits.ts';
 import type { Moment, Scope, Trust } from '../../../model/access.ts';
@@ -23,7 +24,7 @@ export function trustOf(rows: Rows, { changed, access, chunks, authority }: Acce
   return { changed, access, chunks, authority, nodes: rows.get(nodesFact, 'only') ?? [] };
 }
 
-/** Those that have not ended, by id. */
+/** The user's valid keys, each with its id. */
 export function keysOfUser(rows: Rows, user: string, now: Moment): readonly (readonly [string, KeyRow])[] {
   return (rows.get(userTable, user)?.keys ?? []).flatMap((id) => {
     const key = liveKey(rows, id, now);
@@ -61,7 +62,7 @@ export async function linkPage(view: PinnedView, after: string | undefined, now:
   return { links, ...(next === undefined ? {} : { next }) };
 }
 
-/** Links that have ended, and from format level 5 on those that are not bound to a target yet. */
+/** Links that are no longer valid and, from format level 5 on, links that are not bound to a target yet. */
 export async function linksToSweep(
   view: PinnedView,
   after: string | undefined,

@@ -1,5 +1,6 @@
-// What a user sees of one pinned state: which nodes with which fields, which changes, and which parts of the past.
-// The past must be open then and now: a `chmod 600` hides old versions, and moving a draft to a public directory does not show them.
+// Filters one pinned state for a user: which nodes, fields, changes and history the user may see. History must be
+// accessible both then and now: `chmod 600` hides old versions, and moving a draft to a public directory does not
+// expose them.
 
 import { isOffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex } from '../../../base/ids.ts';
@@ -21,7 +22,7 @@ import { once } from '../read-once.ts';
 export class Sight {
   readonly may: May;
   readonly #view: PinnedView;
-  /** A page of changes names few directories, many times. */
+  /** Cached, because a page of changes refers to a few directories many times. */
   readonly #listable = new Map<Ino | string, boolean>();
 
   constructor(view: PinnedView, actor: Actor) {
@@ -29,12 +30,12 @@ export class Sight {
     this.may = new May(once(view), actor);
   }
 
-  /** Whether the user may read the file, or list the directory, that is at this place. */
+  /** Whether the user may read the file, or list the directory, at this place. */
   canRead(node: NodeInfo, place: Place): boolean {
     return this.may.has(node, 'r') && this.may.grants(place, rightFor(node));
   }
 
-  /** The node without what only a reader may know. */
+  /** Returns the node, without the fields that reveal its content unless the user may read it or owns it. */
   shown(node: NodeInfo, place: Place): NodeInfo {
     return this.canRead(node, place) || (owns(this.may.actor, node) && this.may.grants(place, rightFor(node)))
       ? node
@@ -42,8 +43,8 @@ export class Sight {
   }
 
   /**
-   * Walks the path as it was. Throws `permission-denied` where it is closed then or now, and where a bucket policy denies `right` at that path,
-   * even if the node has moved out of the policy's reach since.
+   * Resolves a path at a point in time. Throws `permission-denied` if it was inaccessible then or is now, or if a
+   * bucket policy denies `right` at that path, even if the node has since moved out of the policy's reach.
    */
   async reachAt(past: PastView, path: string, follow: Follow, right?: Right): Promise<Ino> {
     const { may } = this;
@@ -62,7 +63,7 @@ export class Sight {
     return ino;
   }
 
-  /** Of a version that a path of the past led to. */
+  /** Whether the user may read a version that was reached through a historical path. */
   async canReadOld(node: NodeInfo): Promise<boolean> {
     const { may } = this;
     if (!may.has(node, 'r') || !may.has(await this.#last(node.ino), 'r')) return false;
@@ -75,7 +76,10 @@ export class Sight {
     return (await this.canReadOld(node)) ? node : withoutContents(node);
   }
 
-  /** For a version that is named by its number: it is the user's own, or the node's path led to it while it was the present one. */
+  /**
+   * Authorizes a version that is requested by number. The user must own it, or must have been able to reach it by the
+   * node's path while it was current.
+   */
   async wasOpen(
     ino: Ino,
     version: Pick<Inode, 'uid'>,
@@ -93,7 +97,10 @@ export class Sight {
     return false;
   }
 
-  /** A change shows paths, so the user must be able to list the directories that it touched, and those that its paths name now. */
+  /**
+   * A change reveals paths, so the user must be able to list the directories that it touched, and the directories that
+   * its paths refer to now.
+   */
   seesChange({ user, records, paths }: ChangeRow): boolean {
     const { may } = this;
     if (user === may.actor.name && may.actor.scopes.length === 0 && may.actor.link === undefined) return true;
@@ -105,7 +112,7 @@ export class Sight {
     return isTouchedOpen && paths.every((path) => this.seesPath(path));
   }
 
-  /** Whether the user may list the directory that has this name, or would have it. */
+  /** Whether the user may list the directory that contains, or would contain, this path. */
   seesPath(path: string): boolean {
     const directory = path.slice(0, Math.max(1, path.lastIndexOf('/')));
     return this.#remembered(directory, () => {
@@ -121,7 +128,7 @@ export class Sight {
     });
   }
 
-  /** Of a removed file or tree. */
+  /** Whether the user may see a removed file or tree. */
   seesRemoved(ino: Ino): boolean {
     return this.may.namesOf(ino).some(({ parent }) => this.#canList(parent));
   }
@@ -145,7 +152,7 @@ export class Sight {
     return known;
   }
 
-  /** The node as it is; if only a snapshot has it, as it was last. */
+  /** The current inode or, if only a snapshot has the node, its last version. */
   async #last(ino: Ino): Promise<Inode | undefined> {
     const present = this.may.inode(ino);
     if (present !== undefined) return present;
@@ -162,7 +169,7 @@ function rightFor({ kind }: NodeInfo): Right {
   return kind === 'directory' ? 'list' : 'read';
 }
 
-/** A mount needs its own attribute to tell a pipe from a file. */
+/** Keeps `offshore.posix`, which a mount needs to distinguish a pipe from a file. */
 function withoutContents(node: NodeInfo): NodeInfo {
   const {
     contentId: _id,

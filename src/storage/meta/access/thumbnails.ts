@@ -1,5 +1,5 @@
-// Who may read a stored thumbnail. Its folder is closed to everyone but its owner, so this is the only way in for other users, and it closes together with
-// the picture.
+// Authorizes reads of stored thumbnails. Only the owner can access a thumbnail's directory, so this is the only path
+// for other users. They lose access to the thumbnail when they lose access to the picture.
 
 import { limits } from '../../../base/limits.ts';
 import { thumbnailsPath } from '../../../model/console.ts';
@@ -18,7 +18,7 @@ export async function isOpenThumbnail(view: PinnedView, { may }: Sight, target: 
   if (contentId === undefined || found?.kind !== 'entry' || found.dirent.kind !== 'file') return false;
   const [folder, file] = [view.get(inodeTable, found.parent), view.get(inodeTable, found.dirent.ino)];
   const uid = Number(owner);
-  // Any user can create a folder with another user's number, and link or move that user's files into it.
+  // Any user can create a directory named after another user's uid, and link or move that user's files into it.
   if (folder?.uid !== uid || file?.kind !== 'file' || file.uid !== uid || file.bytes > limits.thumbnailBytesMax)
     return false;
   const isReadable = ({ node }: ContentMatch): boolean =>

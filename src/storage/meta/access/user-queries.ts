@@ -1,5 +1,6 @@
-// Reads of the namespace for one client. Each looks up the client's key in the state that it answers from, refuses what the user may not read, and leaves out
-// of lists what the user may not see. Routes that answer clients read through this class and never through `MetaQueries`.
+// Namespace reads on behalf of one client. Each query looks up the client's key in the same state that it reads,
+// rejects unauthorized reads, and filters listings. Routes that serve clients must read through this class, never
+// through `MetaQueries`.
 
 import { OffshoreError } from '../../../base/errors.ts';
 import type { Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
@@ -45,10 +46,10 @@ import { editLocks } from '../query-edit-locks.ts';
 import * as names from '../query-names.ts';
 import * as past from '../query-past.ts';
 
-/** `sight` is undefined where nothing is hidden: for root, and in an open cluster. */
+/** `sight` is undefined when nothing is filtered: for root, and in an open cluster. */
 type Query<Answer> = (view: PinnedView, sight: Sight | undefined, actor: Actor | undefined) => Promise<Answer>;
 
-/** `hidden`: the bundle of a small file holds other users' files too, so its name must not be told. */
+/** `hidden`: a small file's bundle also holds other users' files, so its chunk id must not be disclosed. */
 export type SeenManifest = FileManifest & { readonly bundles: 'named' | 'hidden' };
 
 export class UserQueries {
@@ -75,7 +76,7 @@ export class UserQueries {
     });
   }
 
-  /** A list has attributes, so it needs the right to search the directory as well as to read it. */
+  /** A listing includes attributes, so it requires both read and search permission on the directory. */
   list(path: string, page: ListPage, at?: LogIndex): Promise<Listing> {
     const follow = page.follow ?? 'final-symlink';
     return this.#at(async (view, sight) => {
@@ -128,7 +129,10 @@ export class UserQueries {
     });
   }
 
-  /** For `copy-node`: throws `permission-denied` for a replaced version whose directories were closed to the user at its time. */
+  /**
+   * For `copy-node`: throws `permission-denied` for a replaced version whose directories the user could not access
+   * while it was current.
+   */
   mustHaveBeenOpen({ ino, until }: NodeVersion): Promise<void> {
     return this.#at(async (view, sight) => {
       const stored =
@@ -136,7 +140,7 @@ export class UserQueries {
           ? undefined
           : view.get(historyTable, { of: { kind: 'inode', ino }, until });
       if (sight === undefined || until === undefined) return;
-      // A version that is replaced a moment from now must not pass unseen.
+      // A version that is about to be replaced must not escape this check.
       const version = stored === undefined ? undefined : inodeTable.decode(stored);
       if (
         version === undefined
@@ -256,7 +260,7 @@ export class UserQueries {
     });
   }
 
-  /** Without a name it is the last operation of the same key. Only root is told of other users' operations. */
+  /** Without a named target, undoes the last operation of the same key. Only root may see other users' operations. */
   planUndo(target: UndoTarget): Promise<UndoPlan> {
     const by = this.#by;
     return this.#queries.pinned(async (view, rehearse) => {
@@ -282,7 +286,7 @@ export class UserQueries {
     });
   }
 
-  /** The directory at this path, for the scope of a key of `user`. */
+  /** Resolves the directory for the scope of a key of `user`. */
   directoryAt(path: string, user: string): Promise<Ino> {
     return this.#at(async (view, sight, actor) => {
       sight?.may.reach(path, 'final-symlink');

@@ -1,17 +1,21 @@
-// Format levels: which behaviour of `apply` the trackers agreed on. The level is in the state, so that old and new programs apply one log alike until
-// the owner raises it; docs/formats.md says what each level added.
+// Format levels: the behavior of `apply` that the trackers have agreed on. The level is stored in the state, so that
+// old and new programs apply the same log identically until the owner raises it. docs/formats.md lists what each level
+// added.
 
 import { levelOfOperation } from '../../../model/operation.ts';
 import type { Command } from './command.ts';
 import { levelOfSetting } from './settings.ts';
 
-/** Level of clusters and programs from before levels were told. */
+/** The level of clusters and programs that predate format levels. */
 export const firstLevel = 1;
 
 /** Newest level this program can apply. */
 export const supportedLevel = 5;
 
-/** The level that a state must have before its log may hold the command: at a lower one there may be trackers that stop at it. */
+/**
+ * The level that the state must have before its log may contain the command. At a lower level, some trackers might be
+ * unable to apply it and stop.
+ */
 export function levelOf(command: Command): number {
   switch (command.kind) {
     case 'batch':

@@ -1,11 +1,11 @@
-// What was found under the name of a row. Building and hashing its key would cost more than most reads do otherwise, and
-// one operation reads the same directories a dozen times.
+// Memoizes row lookups by row name. Building and hashing a key would cost more than the rest of most reads, and one
+// operation reads the same directories a dozen times.
 
 import type { DirentName } from './records/records-names.ts';
 import { type Table, tableNumbers } from './records/tables.ts';
 
 export class RowMemo<Found> {
-  /** By the number of the table. */
+  /** Indexed by table number. */
   #tables: (Map<unknown, Found> | undefined)[] = [];
   readonly #directories = new Map<number, Map<unknown, Found>>();
 

@@ -1,5 +1,5 @@
-// A batch runs as far as it goes, unless it comes into a tree that another client has a lease on: then nothing of it happened, its session does not remember it, and
-// the leader proposes it again once the lease is given back.
+// Applies a batch as far as it can go, unless it enters a tree that is leased to another client. In that case the whole
+// batch is rolled back, its session does not record it, and the leader proposes it again once the lease is released.
 
 import type { Ino } from '../../../base/ids.ts';
 import { askerName } from '../../../model/access.ts';
@@ -57,7 +57,7 @@ function* applyWhole(context: Context, batch: BatchCommand, leased: ReadonlySet<
   context.position = position;
   context.wallMs = context.enteredMs;
   context.given = undefined;
-  // So that the leader recalls in one go what it can know of.
+  // Collect all leases that the batch is known to need, so that the leader can recall them at once.
   for (const operation of singlesOf(batch.operations)) {
     for (const ino of treesChanged(draft, operation, leased)) reached.add(ino);
     yield;
@@ -65,7 +65,10 @@ function* applyWhole(context: Context, batch: BatchCommand, leased: ReadonlySet<
   return { kind: 'refused', code: 'leased', details: { trees: [...reached].map(String) } };
 }
 
-/** Also by leases that are over: the leader ends them first, so that their holders learn that other clients were let in. */
+/**
+ * Includes expired leases. The leader removes those first, so that their holders learn that other clients were
+ * admitted.
+ */
 function leasedToOthers({ draft }: Context, { holder }: BatchCommand): ReadonlySet<Ino> {
   const leases = leasesOf(draft);
   return leases.length === 0

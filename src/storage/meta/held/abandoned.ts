@@ -1,4 +1,5 @@
-// What revoked keys and links still hold. The leader names it for expiry, and apply checks each item again.
+// Finds the resources that revoked keys and links still hold. The leader proposes them for expiry, and apply checks
+// each one again.
 
 import type { SessionId } from '../../../base/ids.ts';
 import type { Moment } from '../../../model/access.ts';
@@ -13,7 +14,7 @@ import { rowsOf } from './rows-of.ts';
 
 export interface Abandoned {
   readonly sessions: SessionId[];
-  /** Of advisory locks and WebDAV locks. */
+  /** Paths of advisory locks and WebDAV locks. */
   readonly paths: string[];
   readonly uploads: string[];
 }

@@ -1,5 +1,6 @@
-// Which sessions are evicted when the table is full: the least recently used ones of the heaviest credential of the heaviest user. Their clients
-// register again by themselves. So one key can use all sessions while nobody else needs any, and locks out nobody.
+// Chooses the sessions to evict when the table is full: the least recently used sessions of the heaviest credential of
+// the heaviest user. Their clients register again automatically. One key can thus use all sessions while there is no
+// other demand, but cannot lock anyone out.
 
 import type { SessionId } from '../../../base/ids.ts';
 import { keyTable, linkTable } from '../core/access/records.ts';
@@ -17,7 +18,7 @@ interface Session {
   readonly usedAge: number;
 }
 
-/** None when the credential that asks is itself the heaviest. */
+/** Returns none if the requesting credential is itself the heaviest. */
 export async function crowdingSessions(view: PinnedView, asking: string, limit: number): Promise<readonly SessionId[]> {
   const all: Session[] = [];
   for await (const { body, row } of rowsOf(view, sessionTable))

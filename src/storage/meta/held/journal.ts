@@ -13,7 +13,7 @@ import { manifest, pathOf, policy } from '../query-names.ts';
 import type { FileManifest } from '../query-types.ts';
 
 export interface StoredJournal {
-  /** Of the leased directory. */
+  /** The path of the leased directory. */
   readonly path: string;
   readonly streams: readonly { readonly file: Ino; readonly records: readonly Uint8Array[] }[];
   /** The largest file that the trackers store themselves. */
@@ -43,7 +43,7 @@ export async function hasWitnessedStreams(pin: StatePin): Promise<boolean> {
   }
 }
 
-/** With all of its pages. Undefined if the file has been removed, or its stream has been replayed. */
+/** Returns the file with its pages. Undefined if the file has been removed, or its stream has been replayed. */
 export async function journaledFile(
   view: PinnedView,
   { top, file: ino }: { readonly top: Ino; readonly file: Ino },
@@ -57,7 +57,7 @@ export async function journaledFile(
   const file = { path, node, storageClass: node.storageClass ?? (await newFileClass(view, path)) };
   if (body.kind !== 'chunked') return { ...file, body };
   const pages = [...body.pages];
-  // A patch that keeps more pages than these is refused.
+  // A patch that keeps more pages than this is rejected.
   while (pages.length < Math.min(body.pageCount, limits.journalFilePagesMax)) {
     const next = (await read(pages.length)).body;
     assert(next.kind === 'chunked', 'a pinned file does not change');
@@ -66,7 +66,10 @@ export async function journaledFile(
   return { ...file, body: { ...body, pages } };
 }
 
-/** The path may not be valid before the rest of its group has run. Then the nearest valid directory above it decides. */
+/**
+ * The path may not be valid until the rest of its group has run. In that case the nearest valid ancestor determines the
+ * class.
+ */
 export async function newFileClass(view: PinnedView, path: string): Promise<string> {
   const directory = path.slice(0, Math.max(0, path.lastIndexOf('/'))) || '/';
   try {

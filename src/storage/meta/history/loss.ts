@@ -1,4 +1,5 @@
-// What a shorter retention would cost, so that root can be asked first. It evaluates the rules that expire history twice: as they are, and as they would be.
+// Estimates what a shorter retention would delete, so that root can be asked to confirm. It evaluates the expiry rules
+// twice: with the current settings and with the proposed ones.
 
 import type { ClusterAge, Ino } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
@@ -23,18 +24,18 @@ interface Policy {
   readonly settings: Settings;
 }
 
-/** Undefined when the settings keep no less than the present ones. */
+/** Returns undefined if the new settings retain at least as much as the current ones. */
 export async function lossBySettings(view: PinnedView, wanted: Settings): Promise<HistoryLoss | undefined> {
   const settings = settingsOf(view);
   const isLower = (['historyAgeMs', 'historyVersions'] as const).some((field) => wanted[field] < settings[field]);
   const thins = wanted.historyThinning !== settings.historyThinning && wanted.historyThinning !== 'off';
   if (isLower || thins) return countLoss(view, { rows: view, settings: wanted });
-  // These delete no version, but end the time in which deleted data can still be recovered.
+  // These settings delete no version, but shorten the time in which deleted data can be recovered.
   const isSooner = (['collectGraceMs', 'quarantineMs'] as const).some((field) => wanted[field] < settings[field]);
   return isSooner ? { versions: 0, files: 0, more: false } : undefined;
 }
 
-/** Undefined when the directory would keep no less with this rule, or without one. */
+/** Returns undefined if the directory would retain at least as much after the rule is set or removed. */
 export async function lossByRule(
   view: PinnedView,
   path: string,
@@ -52,7 +53,7 @@ export async function lossByRule(
 async function countLoss(view: PinnedView, wanted: Policy): Promise<HistoryLoss> {
   const age = (clockOf(view) + limits.lossWithinMs) as ClusterAge;
   const level = view.get(foundedFact, 'only')?.level ?? 1;
-  // Otherwise versions that are thinned within the hour would seem not to be lost by a shorter age.
+  // Otherwise versions that would be thinned within the hour would not count as lost to a shorter age.
   const thinning = wanted.settings.historyThinning === settingsOf(view).historyThinning ? 'ignored' : 'counted';
   const loss = { versions: 0, files: 0 };
   let from = '';

@@ -1,5 +1,5 @@
-// From the key or link that a request names to the user it acts for. Apply and queries both ask here, so a key that ended a moment ago counts for neither.
-// Whether the caller knows the secret is for the tracker's gate to check.
+// Resolves the key or link of a request to the user it acts for. Both apply and queries use this, so an expired or
+// revoked key is rejected by both immediately. The tracker's gate verifies the caller's secret.
 
 import { type Actor, type Asker, hasEnded, type Moment, nobody, type Scope } from '../../../../model/access.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
@@ -19,8 +19,9 @@ import {
 import { s3Actor } from '../s3/actor.ts';
 
 /**
- * Undefined when nothing needs to be judged: for a request without a key in an open cluster. Throws `key-refused`, `link-over`, and `permission-denied` for
- * a request without a key in a closed cluster. Apply passes the format `level`; queries use the newest rules at every level.
+ * Returns undefined if no authorization is needed: for a request without a key in an open cluster. Throws
+ * `key-refused`, `link-over`, or `permission-denied` for a request without a key in a closed cluster. Apply passes the
+ * format `level`; queries use the newest rules at every level.
  */
 export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment, level = Infinity): Actor | undefined {
   if (asker !== undefined) return mustActor(rows, asker, now, level);
@@ -44,7 +45,7 @@ export function mustActor(rows: Rows, asker: Asker, now: Moment, level = Infinit
   return actorWithUid(rows, asker.as === 0 ? nobody.uid : asker.as);
 }
 
-/** Undefined for a key that is unknown or has ended. Its user may be off. */
+/** Returns undefined for an unknown, expired or revoked key. Does not check whether its user is disabled. */
 export function liveKey(rows: Rows, id: string, now: Moment): KeyRow | undefined {
   const key = rows.get(keyTable, id);
   const fact = rows.get(accessFact, 'only');
@@ -52,7 +53,7 @@ export function liveKey(rows: Rows, id: string, now: Moment): KeyRow | undefined
   return key.made >= fact.keysFrom || id === fact.firstKey ? key : undefined;
 }
 
-/** Undefined for a link that is unknown or has ended, by itself or with the key that made it. */
+/** Returns undefined if the link is unknown, expired or revoked, or if the key that created it is no longer valid. */
 export function liveLink(rows: Rows, id: string, now: Moment): LinkRow | undefined {
   const link = rows.get(linkTable, id);
   if (link === undefined || hasEnded(link.ends, now) || link.made < (rows.get(accessFact, 'only')?.linksFrom ?? 0))
@@ -67,7 +68,7 @@ function actorNamed(rows: Rows, name: string, scopes: readonly Scope[]): Actor |
   return { name, uid: user.uid, gid: user.uid, groups: [user.uid, ...user.groups], scopes };
 }
 
-/** A uid that is no user of the cluster has a group of its own and no other. */
+/** A uid that is not a user of the cluster belongs only to the group `nobody`. */
 function actorWithUid(rows: Rows, uid: number): Actor {
   const name = rows.get(peopleFact, 'only')?.users.find(({ id }) => id === uid)?.name;
   if (name === undefined) return { name: `#${uid}`, uid, gid: nobody.uid, groups: [nobody.uid], scopes: [] };
@@ -76,7 +77,7 @@ function actorWithUid(rows: Rows, uid: number): Actor {
   return actor;
 }
 
-/** A link allows what its maker may do now, and only where it was created for. */
+/** A link grants its creator's current permissions, limited to the target that it was created for. */
 function actorOfLink(rows: Rows, id: string, now: Moment, level: number): Actor {
   const link = liveLink(rows, id, now);
   const scopes = link?.key === undefined ? [] : (rows.get(keyTable, link.key)?.scopes ?? []);

@@ -1,5 +1,5 @@
-// Applies a change of access: closing and opening, the secret, and the deeds of administrators. People, nodes and links have files beside this one.
-// A change by a user is written down as a deed in the same step.
+// Applies access changes: closing and opening the cluster, the secret, and audit records. Users, nodes and links are
+// handled in the neighboring files. A user's change and its audit record are written atomically.
 
 import { unreachable } from '../../../../base/assert.ts';
 import type { LogIndex } from '../../../../base/ids.ts';
@@ -164,14 +164,17 @@ function begin(context: Context, { access, chunks, authority, firstKey }: Change
   if (access === 'closed') endLinks(context);
 }
 
-/** Anyone could make links while the cluster was open: they end when it closes. */
+/** Anyone could create links while the cluster was open, so closing it revokes them. */
 function setAccess(context: Context, { access }: ChangeOf<'set-access'>): void {
   if (mustFact(context).access === access) return;
   changeFact(context, { access, changed: context.index });
   if (access === 'closed') endLinks(context);
 }
 
-/** Signed links end with their key. The leader draws the next one when an open cluster needs it, so that backups of a closed one hold none. */
+/**
+ * Removing the signing key revokes all signed links. The leader generates a new key only when an open cluster needs
+ * one, so backups of a closed cluster contain none.
+ */
 function endLinks(context: Context): void {
   changeFact(context, { linksFrom: context.index });
   context.draft.remove(shareKeyFact, 'only');
@@ -204,13 +207,16 @@ function rotate(context: Context, { replaces, authority, endorsement, firstKey, 
     endorsement === undefined ? [] : [endorsement, ...fact.endorsements].slice(0, limits.endorsementsMax);
   dropKey(context, fact.firstKey);
   changeFact(context, { authority, endorsements, secret: 'unsaved', firstKey: firstKey.id, changed: index });
-  // The old secret lets no guest in any more, so its spent invitations need not be remembered.
+  // The old secret no longer admits anyone, so its spent invitations can be forgotten.
   draft.update(invitationsFact, 'only', (before) => ({ ...(why === 'stolen' ? { open: [] } : before), spent: [] }));
   if (why === 'stolen') changeFact(context, { keysFrom: index, linksFrom: index });
   putFirstKey(context, firstKey);
 }
 
-/** The trackers of the backup's time are gone, and so is the knowledge of which invitations and links were used or ended since. */
+/**
+ * Removes the backup's trackers, which no longer exist. Revokes all invitations and links, because it is unknown which
+ * were used or revoked after the backup.
+ */
 function closeRestored(context: Context, { keys }: ChangeOf<'close-restored'>): void {
   const { draft, index } = context;
   draft.update(nodesFact, 'only', (nodes) =>

@@ -1,4 +1,5 @@
-// Writes audit records. From format level 5 on each user has a ring of their own, so that no user can push another's records out of the log.
+// Writes audit records. From format level 5 on, each user has a separate ring buffer, so that no user can evict another
+// user's records.
 
 import { limits } from '../../../../base/limits.ts';
 import { rootUser } from '../../../../model/access.ts';
@@ -6,7 +7,10 @@ import type { Context } from '../context.ts';
 import { momentOf } from './fact.ts';
 import { type DeedRow, deedRingTable, deedsFact, deedTable } from './records.ts';
 
-/** A client that repeats a request, or polls the progress of a change, leaves one record. Without a `user` the change is the cluster's own. */
+/**
+ * A client that repeats a request, or polls the progress of a change, leaves one record. Without a `user`, the change
+ * is attributed to the cluster.
+ */
 export function writeAuditRecord(
   context: Context,
   { user, key, what }: Pick<DeedRow, 'key' | 'what'> & { readonly user: string | undefined },

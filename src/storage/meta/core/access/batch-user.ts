@@ -1,5 +1,6 @@
-// The user of a batch, and what follows for the nodes that the batch makes and writes: they belong to their maker, and no write leaves a program that runs
-// as another user. Root, and clients without a key in an open cluster, name owners as they like.
+// Determines the user of a batch, and the ownership of the nodes that it creates and writes. New nodes belong to their
+// creator, and no write leaves a program that runs as another user. Root, and clients without a key in an open cluster,
+// may set any owner.
 
 import { type Actor, type Asker, askerName } from '../../../../model/access.ts';
 import { modeGiven, type Owned, owns, permits, withoutSetIds } from '../../../../model/permission.ts';
@@ -12,15 +13,15 @@ import { isSealed, treeLeasesFact } from '../records/records-leases.ts';
 import { actorOf } from './actor.ts';
 import { momentOf } from './fact.ts';
 
-/** Until a client has a key, it is this user. */
+/** The user name of a client without a key. */
 export const anyone = 'anyone';
 
-/** What a session is registered under. */
+/** The owner under which a session is registered. */
 export function sessionOwner(by: Asker | undefined): string {
   return by === undefined ? anyone : askerName(by);
 }
 
-/** Throws when the key has ended, and when the session or the operation id is another's. */
+/** Throws if the key is no longer valid, or if the session or operation id belongs to someone else. */
 export function actorOfBatch(context: Context, batch: BatchCommand): Actor | undefined {
   if (isLeadersOwn(batch)) return undefined;
   if (context.level >= 5 && isSealed(batch)) return actorOfReplay(context, batch);
@@ -29,7 +30,7 @@ export function actorOfBatch(context: Context, batch: BatchCommand): Actor | und
   const session = batch.session === undefined ? undefined : draft.get(sessionTable, batch.session.id);
   if (session !== undefined && session.user !== (batch.by === undefined ? batch.user : sessionOwner(batch.by)))
     throw refusal('permission-denied', { reason: 'the session belongs to another key' });
-  // A journal record is no change, so its operation id is not kept.
+  // A journal record is not a change, so its operation id is not stored.
   if (actor === undefined || batch.operations.every(({ kind }) => kind === 'journal')) return actor;
   const last = draft.get(operationTable, batch.operation)?.last;
   const user = last === undefined ? undefined : draft.get(changeTable, last)?.user;
@@ -44,7 +45,10 @@ function actorOfReplay({ draft }: Context, { holder }: BatchCommand): Actor | un
   return draft.get(journalTable, lease.top)?.actor;
 }
 
-/** The leader stages pages without a key when it converts a file. Such a batch changes no file, and the gate lets no client send one. */
+/**
+ * The leader stages pages without a key when it converts a file. Such a batch changes no file, and the gate rejects it
+ * from clients.
+ */
 function isLeadersOwn({ by, session, operations }: BatchCommand): boolean {
   return (
     by === undefined &&
@@ -53,7 +57,7 @@ function isLeadersOwn({ by, session, operations }: BatchCommand): boolean {
   );
 }
 
-/** `named`: the node keeps its group if its maker is a member. */
+/** With `named`, the node keeps its group if its creator is a member. */
 export function asMadeBy<Node extends Owned>(actor: Actor | undefined, node: Node, group: 'named' | 'own'): Node {
   if (actor === undefined || actor.uid === 0) return node;
   return { ...node, uid: actor.uid, gid: group === 'named' && actor.groups.includes(node.gid) ? node.gid : actor.gid };
@@ -71,8 +75,9 @@ export function modeAfterWrite(actor: Actor | undefined, mode: number): number {
 }
 
 /**
- * A user who may change the directory, but not write the file, replaces it as an editor does: the old file is removed, and a new one belongs to that user.
- * So no bytes appear under another owner, or under the file's other names.
+ * A user who may modify the directory but not write the file replaces it as an editor does: the old file is removed,
+ * and the new one belongs to that user. The new content thus never appears under another owner, or under the file's
+ * other names.
  */
 export function isTakenOver(actor: Actor | undefined, file: Owned): boolean {
   return actor !== undefined && !owns(actor, file) && !permits(actor, file, 'w');

@@ -1,5 +1,5 @@
-// Changes of access as the log has them, with their bytes. The route decides which kind of caller may ask for one; `apply.ts` beside this file
-// looks at everything else again.
+// Access changes as log entries, and their encoding. The route decides which kind of caller may request a change;
+// `apply.ts` validates everything else again.
 
 import { count, hexOf, kinds, listOf, maybe, oneOf, struct, text } from '../../../../base/shape.ts';
 import {
@@ -37,14 +37,17 @@ export interface HashedKey {
   readonly hash: string;
 }
 
-/** Why a newcomer is let in. `number`: of the secret that the leader checked the token or the certificate with. */
+/**
+ * The grounds for admitting a node or user. `number` identifies the secret with which the leader verified the token or
+ * certificate.
+ */
 export type Admission =
   | { readonly kind: 'invitation'; readonly hash: string }
   | { readonly kind: 'made-from-secret'; readonly hash: string; readonly number: number }
   | { readonly kind: 'holds-secret'; readonly number: number };
 
 export type AccessChange =
-  /** The first secret: makes root, nobody and the group of operators. */
+  /** Installs the first secret, and creates root, nobody and the operators group. */
   | {
       readonly kind: 'begin';
       readonly access: Access;
@@ -55,7 +58,7 @@ export type AccessChange =
   | { readonly kind: 'set-access'; readonly access: Access }
   | { readonly kind: 'set-chunks'; readonly chunks: ChunkTransport }
   | { readonly kind: 'note-saved'; readonly number: number }
-  /** `stolen` ends all keys, links and invitations, and the old authority vouches for nothing. */
+  /** `stolen` revokes all keys, links and invitations, and the old authority is no longer trusted. */
   | {
       readonly kind: 'rotate';
       readonly replaces: number;
@@ -64,7 +67,7 @@ export type AccessChange =
       readonly firstKey: HashedKey;
       readonly why: 'planned' | 'stolen';
     }
-  /** The state came from a backup. `keys: 'root'` ends all keys but root's first one. */
+  /** The state was restored from a backup. `keys: 'root'` revokes all keys except root's first key. */
   | { readonly kind: 'close-restored'; readonly keys: 'all' | 'root' }
   | { readonly kind: 'add-user'; readonly name: string; readonly uid?: number; readonly groups: readonly string[] }
   | {
@@ -91,12 +94,12 @@ export type AccessChange =
       readonly user: string;
       readonly key: HashedKey;
       readonly name: string;
-      /** The key of a browser lasts a day, or as long as it is in use. */
+      /** A browser key expires after a day, or stays valid as long as it is in use. */
       readonly browser?: 'day' | 'in-use';
     }
   | { readonly kind: 'join'; readonly admission: Admission; readonly node: TrustedNode }
   | { readonly kind: 'remove-node'; readonly name: string; readonly role?: NodeRole }
-  /** What became of the tracker with this incarnation. */
+  /** Records the new state of the tracker with this incarnation. */
   | { readonly kind: 'mark-tracker'; readonly incarnation: string; readonly state: 'seated' | 'erased' | 'removed' }
   | {
       readonly kind: 'add-link';
@@ -107,15 +110,15 @@ export type AccessChange =
     }
   | { readonly kind: 'remove-link'; readonly id: string }
   | { readonly kind: 'end-links' }
-  /** Removes the rows of those links that have ended, and binds the others to their targets. */
+  /** Removes the rows of links that are no longer valid, and binds the others to their targets. */
   | { readonly kind: 'forget-links'; readonly ids: readonly string[] }
   | { readonly kind: 'note-use'; readonly used: Asker }
   | { readonly kind: 'deed'; readonly what: string }
-  /** The key that encrypts the secrets of S3's keys, itself encrypted by the secret with this authority. */
+  /** The key that encrypts the secrets of S3 keys. It is itself encrypted with the cluster secret of this authority. */
   | { readonly kind: 'keep-s3-key'; readonly authority: string; readonly sealed: string }
-  /** The encrypted secret of a key, which the same entry has added. */
+  /** The encrypted secret of a key that the same entry has added. */
   | { readonly kind: 'keep-s3-secret'; readonly key: HashedKey; readonly sealed: string }
-  /** New users and groups get numbers from `freeFrom` on. Format level 5. */
+  /** New users and groups get ids starting at `freeFrom`. Format level 5. */
   | { readonly kind: 'reserve-ids'; readonly freeFrom: number };
 
 export const askerShape = kinds<Asker>({

@@ -1,11 +1,15 @@
-// A change of access in the words of `log --admin`. The text is stored, so a change of these words needs a new format level.
+// The audit record text of an access change, as `log --admin` shows it. The text is stored, so changing the wording
+// requires a new format level.
 
 import { unreachable } from '../../../../base/assert.ts';
 import type { Rows } from '../records/tables.ts';
 import type { AccessChange } from './change.ts';
 import { keyTable, nodesFact } from './records.ts';
 
-/** As the state is before the change. Undefined for what is no deed: links, and the cluster's own bookkeeping. */
+/**
+ * Call before applying the change. Returns undefined for changes that are not audited: single links, and the cluster's
+ * own bookkeeping.
+ */
 export function deedText(rows: Rows, change: AccessChange): string | undefined {
   switch (change.kind) {
     case 'begin':

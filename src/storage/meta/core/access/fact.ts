@@ -1,11 +1,11 @@
-// The one row that says how a cluster is closed, for the changes that read and write it.
+// Helpers that read and write the single row with the cluster's access configuration.
 
 import type { WallMillis } from '../../../../base/ids.ts';
 import type { Actor, Asker, Moment } from '../../../../model/access.ts';
 import { type Context, refusal } from '../context.ts';
 import { type AccessFact, accessFact } from './records.ts';
 
-/** The user that asks for a change, and by which credential; both are absent for the cluster's own changes. */
+/** The user who requests a change, and the credential used. Both are undefined for the cluster's own changes. */
 export interface Asking {
   readonly actor: Actor | undefined;
   readonly by: Asker | undefined;
@@ -21,7 +21,7 @@ export function changeFact(context: Context, change: Partial<AccessFact>): void 
   context.draft.put(accessFact, 'only', { ...mustFact(context), ...change });
 }
 
-/** A board without a clock starts in 1970, and may count backwards from there. */
+/** Clamps the time at zero: a board without a clock boots in 1970, and its clock may step back from there. */
 export function momentOf({ age, enteredMs }: Context): Moment {
   return { age, wallMs: Math.max(0, enteredMs) as WallMillis };
 }

@@ -1,5 +1,5 @@
-// The identity and the path of a directory, by which keys and links recognize the directory that they were created for.
-// A restore creates new inodes, so the identity is the number of the first directory in a line of copies.
+// The identity and path of a directory, by which keys and links recognize the directory that they were created for. A
+// restore creates new inodes, so the identity is the inode number of the original in a chain of copies.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -21,7 +21,10 @@ export function identityOf(rows: Rows, directory: Ino): Ino {
   return (inode?.kind === 'directory' ? inode.origin : undefined) ?? directory;
 }
 
-/** The names of a node; for the top of a removed tree, the last name that it had. None for the root, and for a tree that is still being built. */
+/**
+ * The names of a node or, for the top of a removed tree, its last name. Empty for the root, and for a tree that is
+ * still being built.
+ */
 export function lastNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {
   const standing = rows.get(standingTable, ino);
   if (standing === undefined) return [];
@@ -36,7 +39,7 @@ export function lastNamesOf(rows: Rows, ino: Ino): readonly DirentName[] {
   return listed ?? [];
 }
 
-/** The path without symbolic links; for a removed node, its last path while history has it. */
+/** The path without symbolic links. For a removed node it is the last path, as long as history retains it. */
 export function lastPathOf(rows: Rows, ino: Ino): string | undefined {
   const names: string[] = [];
   for (let at = ino; at !== rootIno; ) {
@@ -48,7 +51,10 @@ export function lastPathOf(rows: Rows, ino: Ino): string | undefined {
   return `/${names.reverse().join('/')}`;
 }
 
-/** Throws `permission-denied` if the path passes a symbolic link of a user other than root and `trusted`: that user would choose what is granted. */
+/**
+ * Throws `permission-denied` if the path follows a symbolic link owned by a user other than root and `trusted`, because
+ * that user would control what is granted.
+ */
 export function mustTrustSymlinks(rows: Rows, path: string, trusted: readonly number[]): void {
   resolve(rows, path, 'final-symlink', (ino) => {
     const inode = rows.get(inodeTable, ino);

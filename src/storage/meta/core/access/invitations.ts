@@ -1,4 +1,5 @@
-// Invitations: each lets one machine or person in, once, under one name. Those that have ended go whenever the list changes.
+// Invitations. Each admits one machine or person, once, under one name. Expired invitations are removed whenever the
+// list changes.
 
 import { unreachable } from '../../../../base/assert.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -9,7 +10,7 @@ import type { Admission, ChangeOf } from './change.ts';
 import { momentOf, mustFact } from './fact.ts';
 import { type InvitationRow, type InvitationsFact, invitationsFact, userTable } from './records.ts';
 
-/** A new invitation takes the place of an earlier one for the same guest. */
+/** A new invitation replaces an earlier one for the same guest. */
 export function invite(context: Context, { invitation }: ChangeOf<'invite'>, by: Asker | undefined): void {
   const { role, name } = invitation;
   if (role === 'user' && context.draft.get(userTable, name) === undefined)
@@ -28,7 +29,10 @@ export function withdraw(context: Context, { name }: ChangeOf<'withdraw'>): void
   save(context, { ...fact, open: fact.open.filter((each) => each.name !== name) });
 }
 
-/** Withdraws the invitations that a revoked key created. Those of format level 4 name no key: any for the key's user may be its device code. */
+/**
+ * Withdraws the invitations that a revoked key created. Invitations of format level 4 do not record their key, so any
+ * invitation for the key's user is withdrawn: it may be that key's device code.
+ */
 export function withdrawMadeBy(context: Context, key: { readonly id: string; readonly user: string }): void {
   const fact = present(context);
   const makers = new Map(fact.makers?.map((maker) => [maker.hash, maker.key]));
@@ -43,7 +47,7 @@ export function makerOf(context: Context, admission: Admission): string | undefi
   return present(context).makers?.find(({ hash }) => hash === admission.hash)?.key;
 }
 
-/** Uses the invitation up. Throws `invitation-refused`, and says no more: the caller has proved nothing. */
+/** Consumes the invitation. Throws `invitation-refused` without details, because the caller is unauthenticated. */
 export function admit(
   context: Context,
   admission: Admission,

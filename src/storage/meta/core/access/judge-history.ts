@@ -1,5 +1,5 @@
-// What bringing something back needs: undo, copies of old versions, and attaching a removed tree. These operations name nodes and changes by number,
-// so they are judged by the names that lead there, or led there last.
+// Authorizes operations that restore data: undo, copying old versions, and attaching a removed tree. They refer to
+// nodes and changes by number, so they are authorized against the current or last names of those nodes.
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { SingleOperation } from '../../../../model/operation.ts';
@@ -21,7 +21,7 @@ import type { May } from './may.ts';
 
 type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
 
-/** A user takes back own changes only, and needs for each step what doing it by hand would need. */
+/** Users may undo only their own changes, and each step requires the same permissions as doing it by hand. */
 export function judgeTakeBack(context: Context, may: May, { change }: Of<'take-back'>): boolean {
   const row = context.draft.get(changeTable, change);
   if (row === undefined) return true;
@@ -31,7 +31,9 @@ export function judgeTakeBack(context: Context, may: May, { change }: Of<'take-b
   );
 }
 
-/** Whether the directories above the version were open at its time is for the leader to check: apply cannot search history. */
+/**
+ * The leader checks whether the version's directories were accessible at the time, because apply cannot search history.
+ */
 export function judgeCopyNode({ draft }: Context, may: May, { source, into }: Of<'copy-node'>): boolean {
   const stored =
     source.until === undefined
@@ -61,7 +63,10 @@ export function judgeAttach(may: May, { ino, path, follow, replace }: Of<'attach
   );
 }
 
-/** Whether the user may take the node from where it is, or was last. A tree that was built out of sight is its builder's. */
+/**
+ * Whether the user may move the node from its current or last location. A tree that was built detached belongs to its
+ * builder.
+ */
 function mayFetch(may: May, ino: Ino): boolean {
   const [name] = may.namesOf(ino);
   if (name === undefined) return may.isOwn(ino);
@@ -96,7 +101,7 @@ function objectRecordOf({ extended }: Inode): string | undefined {
   return extended?.find(({ name }) => name === s3Attributes.object)?.value;
 }
 
-/** Quota and retention: taking a change of them back may shorten the past, which only root does. */
+/** Quota and retention. Undoing a change to them can shorten history, which only root may do. */
 function boundsOf(inode: Inode): string {
   return inode.kind === 'directory'
     ? [inode.quota?.bytes, inode.quota?.inodes, inode.retention?.ageMs, inode.retention?.versions].join()

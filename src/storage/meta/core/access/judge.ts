@@ -1,5 +1,6 @@
-// What each operation needs (docs/security.md, "Who may do what"). It runs in apply, right before the operation, so that a `chmod` that came a moment earlier
-// counts. Where an operation fails for every user, such as on a missing name, it says nothing and lets the operation tell.
+// Authorizes each operation (docs/security.md, "Who may do what"). It runs in apply, immediately before the operation,
+// so that even the latest `chmod` takes effect. If an operation would fail for every user, such as on a missing name,
+// it is allowed here and reports its own error.
 
 import { unreachable } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
@@ -28,7 +29,7 @@ import { s3Attributes } from '../../../../model/s3.ts';
 
 type Of<Kind extends SingleOperation['kind']> = Extract<SingleOperation, { readonly kind: Kind }>;
 
-/** The operation as it may run: without owners and modes that this user cannot give. Throws `permission-denied`. */
+/** Returns the operation without the owners and modes that this user may not set. Throws `permission-denied`. */
 export function judge(context: Context, may: May, operation: SingleOperation): SingleOperation {
   if (operation.kind === 'publish') return judgePublish(context, may, operation);
   if (operation.kind === 'set-attributes') return judgeAttributes(context, may, operation);
@@ -57,7 +58,7 @@ function isAllowed(
       return mayCopy(may, operation);
     case 'link': {
       const follow = operation.follow ?? 'never';
-      // Another name for a file outside the scopes would bring it inside.
+      // A hard link to a file outside the scopes would bring the file into them.
       const isUsable = (node: Inode, found: Found): boolean =>
         mayLink(actor, node) && may.grants(placeOf(found), 'read') && may.grants(placeOf(found), 'write');
       return (
@@ -69,7 +70,7 @@ function isAllowed(
       return atNode(may, operation.path, operation.follow, (node, found) => {
         const place = placeOf(found);
         if (!mayLabel(may, node, operation.name)) return false;
-        // A policy that denies everything must not keep the owner from changing it.
+        // A policy that denies everything must not prevent the owner from changing it.
         if (rulesBucket(node, operation.name))
           return owns(actor, node) && rights.every((right) => may.scopesGrant(place, right));
         return (
@@ -107,7 +108,7 @@ function isAllowed(
         (node, found) => may.has(node, 'rwx') && rights.every((right) => may.grants(placeOf(found), right)),
       );
     case 'journal': {
-      // A patch keeps bytes of the file, so it also requires the right to read them.
+      // A patch preserves part of the file's content, so it also requires read permission.
       const mayPatch = (node: Inode, found: Found): boolean =>
         mayWriteInPlace(may, found) && may.has(node, 'r') && may.grants(placeOf(found), 'read');
       return operation.file === undefined || atNode(may, operation.file.path, 'none', mayPatch);
@@ -117,7 +118,7 @@ function isAllowed(
       const found = may.reach(path, 'final-symlink');
       const node = may.inode(placeOf(found).ino ?? (0 as Ino));
       if (step.kind === 'drop' || step.kind === 'heed') return true;
-      // A lock keeps writers out, so a reader gets none.
+      // A lock blocks writers, so a user who can only read may not take one.
       return (
         may.grants(placeOf(found), 'write') &&
         (node === undefined ? actor.uid === 0 : owns(actor, node) || (step.kind === 'take' && may.has(node, 'w')))
@@ -133,7 +134,7 @@ function isAllowed(
         ) ||
         (actor.scopes.length === 0 && actor.link === undefined)
       );
-    // The client names these by random numbers that only it knows.
+    // These refer to random ids that only the client knows.
     case 'close-upload':
     case 'drop-lock':
     case 'renew-lease':
@@ -150,7 +151,7 @@ function isAllowed(
   }
 }
 
-/** True also when nothing is there. */
+/** Also true if the path does not exist. */
 function atNode(may: May, path: string, follow: Follow, test: (node: Inode, found: Found) => boolean): boolean {
   const found = may.reach(path, follow);
   const { ino } = placeOf(found);
@@ -158,13 +159,13 @@ function atNode(may: May, path: string, follow: Follow, test: (node: Inode, foun
   return node === undefined || test(node, found);
 }
 
-/** For a new name, which may take the place of another node. */
+/** Authorizes a new name, which may replace an existing node. */
 function mayTakeName(may: May, found: Found, replace: 'allowed' | 'never'): boolean {
   if (found.kind === 'vacant') return found.rest.length > 0 || may.canMake(found);
   return found.kind === 'root' || replace === 'never' || may.canUnlink(found, found.dirent.ino, 'write');
 }
 
-/** Removing a tree is judged like moving it away: it can come back. */
+/** Removing a tree is authorized like moving it away, because it can be restored. */
 function mayRemove({ draft }: Context, may: May, { path, follow, what }: Of<'remove'>): boolean {
   const found = may.reach(path, follow ?? 'never');
   if (found.kind !== 'entry') return true;
@@ -181,7 +182,8 @@ function mayRename({ level }: Context, may: May, { from, to, follow, replace }: 
   const mayLeave = (entry: typeof source, there: typeof target): boolean => {
     const { ino } = entry.dirent;
     const [before, after] = [placeOf(entry), { parent: there.parent, name: there.name }];
-    // A key that may not read a file must not move it to where it may, or its user's other keys, or more users.
+    // A key that may not read a file must not move it to where this key, the user's other keys or more users can read
+    // it.
     const gains =
       !may.grants(before, 'read') &&
       (may.grants(after, 'read') ||
@@ -230,18 +232,18 @@ function judgePublish({ level }: Context, may: May, operation: Of<'publish'>): O
   if (isBlind && operation.extended?.some(isAclOrLock) === true) throw denied(path);
   if (there?.kind !== 'file') return withGivenAttributes(may, operation, there);
   const attributes = isBlind ? narrowed(operation.attributes, there) : operation.attributes;
-  // A file that takes the place of another user's file must not be more open than that was.
+  // A file that replaces another user's file must not be more accessible than the old one.
   const kept =
     isTakenOver(may.actor, there) && attributes.mode === undefined ? { mode: there.mode & 0o777, gid: there.gid } : {};
   return withGivenAttributes(may, { ...operation, attributes: { ...kept, ...attributes } }, there);
 }
 
-/** Without what would open the file, and with it its older versions, to other users. */
+/** Drops the changes that would expose the file, and with it its older versions, to other users. */
 function narrowed({ uid: _uid, gid: _gid, mode, ...rest }: AttributeChange, file: Inode): AttributeChange {
   return mode === undefined ? rest : { ...rest, mode: withoutWidening(mode, file.mode) };
 }
 
-/** Without the owners and modes that this user cannot give. `there`: the node that has the name now. */
+/** Drops the owners and modes that this user may not set. `there` is the node that currently has the name. */
 function withGivenAttributes({ actor }: May, operation: Of<'publish'>, there: Inode | undefined): Of<'publish'> {
   if (actor.uid === 0) return operation;
   if (operation.extended?.some(({ name }) => isRootsAttribute(name)) === true) throw denied(operation.path);
@@ -277,14 +279,17 @@ function judgeAttributes(
       hint: 'A key must have the rights read and list to open a file or directory to other users.',
     });
   const { gid = node.gid } = change;
-  // chown(2) clears the set-id bits of a file, for root too, and also when the owner stays.
+  // chown(2) clears the set-id bits of a file, even for root, and even if the owner is unchanged.
   const isChown = node.kind === 'file' && (change.uid ?? change.gid) !== undefined;
   const mode =
     change.mode ?? (isChown && node.mode !== withoutSetIds(node.mode) ? withoutSetIds(node.mode) : undefined);
   return { ...operation, change: mode === undefined ? change : { ...change, mode: modeGiven(actor, mode, gid) } };
 }
 
-/** A change that also sets the mode or the time copies all attributes of another node, as `cp -p` does: owners that the user cannot give count for nothing. */
+/**
+ * A change that also sets the mode or time is copying all attributes of another node, as `cp -p` does. Owners that the
+ * user may not set are then ignored.
+ */
 function withoutCopiedOwner({ actor }: May, change: AttributeChange): AttributeChange {
   if (change.mode === undefined && change.mtimeMs === undefined) return change;
   const { uid: _uid, gid, ...rest } = change;
@@ -305,13 +310,13 @@ function isRootsAttribute(name: string): boolean {
   return name.startsWith('trusted.') || name.startsWith('security.');
 }
 
-/** A mount keeps fine times in an attribute of the system, which the owner sets whatever the mode is. */
+/** A mount stores high-resolution times in a system attribute, which the owner may set regardless of the mode. */
 function mayLabel(may: May, node: Inode, name: string): boolean {
   if (isRootsAttribute(name)) return may.actor.uid === 0;
   return may.has(node, 'w') || (name.startsWith('offshore.') && owns(may.actor, node));
 }
 
-/** Only root shortens the past, so that a stolen key cannot remove it. */
+/** Only root may shorten history, so that a stolen key cannot destroy it. */
 function keepsAsLong({ draft, settings }: Context, directory: Ino, wished: Retention | undefined): boolean {
   const inherited = <Field extends keyof Retention>(field: Field): number | undefined => {
     for (let ino = directory; ino !== rootIno; ) {
@@ -331,12 +336,15 @@ function keepsAsLong({ draft, settings }: Context, directory: Ino, wished: Reten
   );
 }
 
-/** As with flock(2), a user locks a file that this user can open; a name without a file, where the user could make one. */
+/**
+ * As with flock(2), users may lock any file that they can open. They may lock a name without a file if they could
+ * create one there.
+ */
 function mayLock(may: May, path: string): boolean {
   const canOpen = (node: Inode | undefined): boolean =>
     may.has(node, 'r') || may.has(node, 'w') || (node !== undefined && owns(may.actor, node));
   const ino = lockedIno(path);
-  // A mount may lock a file before it has told the trackers of it.
+  // A mount may lock a file before it has flushed the file to the trackers.
   if (ino !== undefined) return may.inode(ino) === undefined || (canOpen(may.inode(ino)) && may.canReach(ino));
   try {
     const found = may.reach(path, 'never');

@@ -1,5 +1,5 @@
-// What a link's path leads to, and whether that is still what the link was created for (docs/security.md, "Links").
-// A link to a file is bound to the file's directory and name, so that it survives an editor's save-by-rename.
+// Resolves a link's path, and checks that it still leads to the target that the link was created for (docs/security.md,
+// "Links"). A link to a file is bound to the file's directory and name, so that it survives an editor's save-by-rename.
 
 import { joinPath } from '../../../../base/fs-path.ts';
 import type { Ino, LogIndex } from '../../../../base/ids.ts';
@@ -13,12 +13,12 @@ import { lookUp } from '../leases/tree-reach.ts';
 import { identityOf, lastPathOf } from './folders.ts';
 import type { LinkRow, LinkTarget } from './records.ts';
 
-/** The part of a link's row that says what it was created for. A signed link has no user. */
+/** The fields of a link's row that identify its target. A signed link has no user. */
 export type BoundLink = Pick<LinkRow, 'share' | 'made' | 'target'> & { readonly user?: string };
 
 export const nowhere: Scope = { ino: 0 as Ino, rights: [] };
 
-/** The part of the tree that the path means now, whatever the link was created for. */
+/** The scope that the path currently resolves to, regardless of the link's original target. */
 export function scopeAtPath(rows: Rows, share: Share): Scope {
   const rights = share.kind === 'read' ? (['read', 'list'] as const) : (['write'] as const);
   const found = lookUpShare(rows, share);
@@ -38,7 +38,7 @@ export function targetOf(rows: Rows, share: Share): LinkTarget | undefined {
   return targetOfScope(rows, scopeAtPath(rows, share));
 }
 
-/** Undefined if the path leads to something other than what the link was created for. */
+/** Returns undefined if the path no longer leads to the link's original target. */
 export function boundScope(rows: Rows, link: BoundLink): Scope | undefined {
   const scope = scopeAtPath(rows, link.share);
   if (link.target === undefined) return wasRedirected(rows, link) ? undefined : scope;

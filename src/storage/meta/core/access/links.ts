@@ -1,4 +1,5 @@
-// Links of a closed cluster are rows, so that they can be listed and ended one by one. Also when a key or link was last used.
+// Stores the links of a closed cluster as rows, so that they can be listed and revoked individually. Also records when
+// a key or link was last used.
 
 import { limits } from '../../../../base/limits.ts';
 import { type Context, refusal } from '../context.ts';
@@ -14,7 +15,7 @@ import { type Actor, later } from '../../../../model/access.ts';
 import type { Share } from '../../../../model/share.ts';
 import type { Rows } from '../records/tables.ts';
 
-/** What the link allows is judged at each use, by what its maker may do then. */
+/** A link is authorized on every use, against its creator's permissions at that time. */
 export function addLink(
   context: Context,
   { id, hash, share, ends }: ChangeOf<'add-link'>,
@@ -49,7 +50,10 @@ export function addLink(
   draft.put(userTable, actor.name, { ...user, links: user.links + 1 });
 }
 
-/** What a new link of this user would be bound to. Throws if the user cannot reach it, or another user controls the way there. */
+/**
+ * The target that a new link of this user would be bound to. Throws if the user cannot reach it, or if another user
+ * controls the path to it.
+ */
 export function mustTarget(rows: Rows, actor: Actor, share: Share): LinkTarget {
   new May(rows, actor).reach(share.path, 'final-symlink');
   mustTrustSymlinks(rows, share.path, [actor.uid]);
@@ -89,7 +93,10 @@ export function noteUse(context: Context, { used: { kind, id } }: ChangeOf<'note
     draft.update(linkTable, id, (row) => ({ ...row, usedMs }));
 }
 
-/** A link that was redirected ends, because the evidence lasts only as long as history. One whose file or directory is missing stays unbound. */
+/**
+ * Revokes a link that was redirected, because the evidence lasts only as long as history. A link whose file or
+ * directory is missing stays unbound.
+ */
 function bind(context: Context, id: string, link: LinkRow): void {
   const { draft } = context;
   const isMissing = link.share.kind !== 'write' && lookUpShare(draft, link.share)?.kind === 'vacant';

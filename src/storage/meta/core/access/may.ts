@@ -1,5 +1,5 @@
-// What a user may do at a place of the tree: the mode of the node, the directories on the way there, and the scopes of the key.
-// Changes (`judge.ts`) and reads (`../../access/`) ask the same functions. It reads rows and writes none.
+// Permission checks for a place in the tree, based on the node's mode, its ancestor directories and the key's scopes.
+// Changes (`judge.ts`) and reads (`../../access/`) use the same functions. It never writes rows.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -14,7 +14,7 @@ import { isClosedByS3 } from '../s3/closed-directories.ts';
 import type { Rows, Table } from '../records/tables.ts';
 import { lastNamesOf } from './folders.ts';
 
-/** A name in a directory, and the node that has it; the root has no name. */
+/** A directory entry and its node. The root has no name. */
 export interface Place extends Partial<DirentName> {
   readonly ino?: Ino;
 }
@@ -35,8 +35,8 @@ export class May {
   readonly #owners: 'by-mode' | 'unhindered';
 
   /**
-   * `unhindered`: the mode keeps no owner out. That is for changes that the holder of a lease judged one by one and then joined, such as a file
-   * with its last mode; an owner could change the mode anyway.
+   * With `unhindered`, the mode never restricts the owner. This is for changes that a lease holder authorized
+   * individually and then merged, such as a new file with its final mode. An owner could change the mode anyway.
    */
   constructor(rows: Rows, actor: Actor, owners: 'by-mode' | 'unhindered' = 'by-mode') {
     this.#rows = rows;
@@ -56,7 +56,10 @@ export class May {
     );
   }
 
-  /** Like `resolve`, and throws `permission-denied` at the first directory that the user may not search. What lies outside the key's scopes is never told. */
+  /**
+   * Like `resolve`, but throws `permission-denied` at the first directory that the user may not search. Reveals nothing
+   * about paths outside the key's scopes.
+   */
   reach(path: string, follow: Follow): Found {
     const passesScopes = this.#scopeCheck();
     const get = <K, V>(table: Table<K, V>, name: K): V | undefined => {
@@ -74,7 +77,7 @@ export class May {
     return found;
   }
 
-  /** Whether the place is inside the scopes, or a directory on the way to one. */
+  /** Whether the place is inside the scopes, or is an ancestor directory of one. */
   sees(place: Place): boolean {
     const { scopes, link } = this.actor;
     return this.#touches(scopes, place) && (link === undefined || this.#touches([link], place));
@@ -84,12 +87,15 @@ export class May {
     return this.scopesGrant(place, right) && !this.isDenied(place, right);
   }
 
-  /** By a bucket policy, which binds the user with every key. */
+  /** Whether a bucket policy denies the right. A policy applies to all of the user's keys. */
   isDenied(place: Place, right: Right): boolean {
     return isDeniedByPolicy(this.#rows, this, place, right);
   }
 
-  /** Whether the scopes give the right there. A scope covers its own directory only where `place` names that directory's inode. */
+  /**
+   * Whether the scopes grant the right at this place. A scope covers its own directory only if `place` includes that
+   * directory's inode.
+   */
   scopesGrant(place: Place, right: Right): boolean {
     const { scopes, link } = this.actor;
     const gives = (scope: Scope): boolean => scope.rights.includes(right) && this.#covers(scope, place);
@@ -100,7 +106,7 @@ export class May {
     return this.has(this.inode(parent), 'wx') && this.grants({ parent, name }, 'write');
   }
 
-  /** Whether the node may lose this name. Replacing it takes the right `write`. */
+  /** Whether the user may remove this name of the node. Replacing it requires the right `write`. */
   canUnlink({ parent, name }: DirentName, ino: Ino, right: 'remove' | 'write'): boolean {
     const [directory, node] = [this.inode(parent), this.inode(ino)];
     if (directory === undefined || node === undefined) return false;
@@ -109,13 +115,16 @@ export class May {
     );
   }
 
-  /** A directory that leaves its parent must be writable itself (rename(2)). */
+  /** A directory that moves to another parent must itself be writable (rename(2)). */
   canMoveAway(name: DirentName, ino: Ino): boolean {
     const node = this.inode(ino);
     return this.canUnlink(name, ino, 'remove') && (node?.kind !== 'directory' || this.has(node, 'w'));
   }
 
-  /** Whether the user may search the directory and every one above it. Above a removed tree these are the directories that it was removed from. */
+  /**
+   * Whether the user may search the directory and all its ancestors. The ancestors of a removed tree are the
+   * directories that it was removed from.
+   */
   canEnter(directory: Ino): boolean {
     let top: Ino = directory;
     for (const ino of this.#upFrom(directory)) {
@@ -133,7 +142,10 @@ export class May {
     );
   }
 
-  /** For requests that name a node by its number: one way to it must be open. Without a right it is enough that the scopes show the node. */
+  /**
+   * For requests that refer to a node by number: at least one path to it must be accessible. Without `right`, the node
+   * only has to be visible in the scopes.
+   */
   canReach(ino: Ino, right?: Right): boolean {
     const isAllowed = (place: Place): boolean => (right === undefined ? this.sees(place) : this.grants(place, right));
     if (ino === rootIno) return isAllowed({ ino });
@@ -151,12 +163,12 @@ export class May {
     return lastNamesOf(this.#rows, ino);
   }
 
-  /** Whether the scopes let the key see all that is at the place. A key that cannot must not open the place to other users. */
+  /** Whether the key may read everything at the place. A key that may not must not expose the place to other users. */
   canExpose(place: Place, { kind }: Pick<Owned, 'kind'>): boolean {
     return this.grants(place, 'read') && (kind !== 'directory' || this.grants(place, 'list'));
   }
 
-  /** Whether group or others may search the way to `to` where they may not search the way to `from`. Directories above both do not count. */
+  /** Whether group or others may search the path to `to` but not the path to `from`. Common ancestors are ignored. */
   isMoreOpen({ from, to }: { readonly from: Ino; readonly to: Ino }): boolean {
     const searchBits = (directory: Ino, other: Ino): number => {
       const common = new Set(this.#upFrom(other));
@@ -197,7 +209,7 @@ export class May {
     for (let ino: Ino | undefined = directory; ino !== undefined; ino = this.#stepUp(ino, steps++)) yield ino;
   }
 
-  /** Not by `#upFrom`: every operation of a limited key asks several times, and a generator is slower. */
+  /** Avoids `#upFrom`, because every operation of a limited key calls this several times, and a generator is slower. */
   #isWithin(inside: Ino, top: Ino): boolean {
     let steps = 0;
     for (let ino: Ino | undefined = inside; ino !== undefined; ino = this.#stepUp(ino, steps++))

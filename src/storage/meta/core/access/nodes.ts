@@ -1,5 +1,6 @@
-// The list of nodes: a node is its key, and taking the key off the list revokes it. Removed keys stay for a while, so that their nodes hear why they are refused.
-// An address belongs to one node, so that a client knows which key it must find there.
+// The node list. A node is identified by its key, and removing the key from the list revokes it. Removed keys are kept
+// for a while, so that their nodes learn why they are rejected. Each address belongs to one node, so that a client
+// knows which key to expect there.
 
 import { limits } from '../../../../base/limits.ts';
 import { isLoopbackUrl, type TrustedNode, isFront } from '../../../../model/access.ts';
@@ -26,7 +27,7 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
     throw refusal('too-many', { hint: `A cluster has at most ${limits.nodesMax} nodes.` });
   const others = nodes.map((other): TrustedNode => {
     const isNamesake = other.role === node.role && other.name === node.name;
-    // A node that lost its key, or a gateway that lost its folder, takes its own place.
+    // A node that lost its key, or a gateway that lost its data directory, replaces its old entry.
     if (isNamesake && other.incarnation === node.incarnation) return { ...other, state: 'removed' };
     if (isNamesake || other.url !== node.url || !isPresent(other) || isFront(node.role)) return other;
     if (other.role === 'tracker' && node.role !== 'tracker') throw addressTaken(other);
@@ -35,7 +36,7 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
   keep(context, [...others, { ...node, state: 'joined' }]);
 }
 
-/** A listed tracker, gateway or S3 role that joins again has moved. Seeders move by `noteAddress`. */
+/** A listed tracker, gateway or S3 role that joins again has changed its address. Seeders use `noteAddress`. */
 function move(context: Context, own: TrustedNode, url: string): void {
   if (own.role === 'seeder' || own.url === url) return;
   const isDisplaced = (node: TrustedNode): boolean =>
@@ -48,7 +49,7 @@ function move(context: Context, own: TrustedNode, url: string): void {
   );
 }
 
-/** Members of the Raft group leave by `tracker remove`. */
+/** Members of the Raft group must be removed with `tracker remove` instead. */
 export function removeNode(context: Context, { name, role }: ChangeOf<'remove-node'>): void {
   const named = nodesOf(context).filter((node) => node.name === name && (role === undefined || node.role === role));
   if (named.length === 0) throw refusal('no-such-node', { name });
@@ -73,7 +74,7 @@ export function markTracker(context: Context, { incarnation, state }: ChangeOf<'
     );
 }
 
-/** When a seeder leaves the cluster for good. */
+/** Revokes the key of a seeder that leaves the cluster permanently. */
 export function endKeyOfSeeder(
   context: Context,
   { name, incarnation }: Pick<TrustedNode, 'name' | 'incarnation'>,
@@ -82,7 +83,7 @@ export function endKeyOfSeeder(
     takeOff(context, (node) => node.role === 'seeder' && node.name === name && node.incarnation === incarnation);
 }
 
-/** When a seeder registers. It takes no address from a tracker, or from a seeder that is up. */
+/** Records a seeder's address when it registers. It cannot take the address of a tracker, or of a seeder that is up. */
 export function noteAddress(
   context: Context,
   { name, incarnation, url }: Pick<TrustedNode, 'name' | 'incarnation' | 'url'>,
@@ -107,7 +108,7 @@ function isUp({ draft }: Context, { name }: TrustedNode): boolean {
   return id !== undefined && draft.get(seederTable, id)?.state === 'up';
 }
 
-/** The other node may be on its way out, so the newcomer asks again. */
+/** A retryable error, because the other node may be about to leave. */
 function addressTaken({ name, url }: TrustedNode): Error {
   return refusal('starting', { name, hint: `${name} has the address ${url}.` });
 }
@@ -120,7 +121,7 @@ function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
   });
 }
 
-/** A tracker's disk has the secret, unless the administrator said that it is erased. */
+/** Removing a tracker exposes the secret on its disk, unless the administrator has declared the disk erased. */
 function takeOff(context: Context, isMeant: (node: TrustedNode) => boolean): void {
   const nodes = nodesOf(context);
   const going = nodes.filter((node) => isPresent(node) && isMeant(node));

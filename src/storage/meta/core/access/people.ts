@@ -1,5 +1,5 @@
-// Users, groups and keys. Users and groups share one range of numbers, because each user has a group of the same name and number.
-// A change that was made already is no error, so that a client may send it again.
+// Users, groups and keys. Users and groups share one id range, because each user has a group with the same name and id.
+// Repeating a change that was already applied is not an error, so that clients can retry.
 
 import { mustExist } from '../../../../base/assert.ts';
 import type { LogIndex } from '../../../../base/ids.ts';
@@ -48,7 +48,7 @@ export function changeUser(context: Context, { name, state, groups }: ChangeOf<'
   });
 }
 
-/** A key cannot make one that may do more, or lasts longer, than itself. */
+/** A key cannot create a key that has more rights, or expires later, than itself. */
 export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-key'>, { actor, by }: Asking): void {
   const isOwn = actor?.name === wish.user && actor.scopes.length === 0 && wish.use === 'files';
   if (!isOwn && !isRoot(actor)) throw refusal('permission-denied');
@@ -67,7 +67,10 @@ export function addKey(context: Context, { key, ends, ...wish }: ChangeOf<'add-k
   });
 }
 
-/** A key with scopes may end itself and no other. A browser key that removes itself logs out, which keeps its links and invitations. */
+/**
+ * A key with scopes may revoke only itself. A browser key that removes itself is a logout, which keeps its links and
+ * invitations.
+ */
 export function removeKey(context: Context, { id }: ChangeOf<'remove-key'>, { actor, by }: Asking): void {
   const row = context.draft.get(keyTable, id);
   const isOwn = row !== undefined && actor?.name === row.user && (actor.scopes.length === 0 || by?.id === id);
@@ -120,7 +123,7 @@ export function mustUser({ draft }: Context, name: string): UserRow {
   return user;
 }
 
-/** A browser's key has none: it lasts as long as it is in use. */
+/** The key's fixed expiry. A browser key has none, because it stays valid as long as it is in use. */
 export function fixedEndOf(key: KeyRow | undefined): Moment | undefined {
   return key?.use === 'browser' ? undefined : key?.ends;
 }
@@ -147,7 +150,7 @@ function revokeLinks(context: Context, key: string, { user, made }: KeyRow): voi
   );
 }
 
-/** Browsers that were never logged out must not keep a user from logging in. */
+/** Browsers that were never logged out must not prevent a user from logging in. */
 function evictIdleBrowser(context: Context, user: string): void {
   const keys = mustUser(context, user).keys.filter((id) => liveKey(context.draft, id, momentOf(context)) !== undefined);
   if (keys.length < limits.keysPerUserMax) return;
@@ -159,7 +162,7 @@ function evictIdleBrowser(context: Context, user: string): void {
   if (idlest !== undefined) dropKey(context, idlest.id);
 }
 
-/** The user's keys that have ended make room. */
+/** First drops the user's expired and revoked keys, so that they do not count toward the limit. */
 function putKey(context: Context, { id, hash }: HashedKey, wish: NewKey): void {
   const { draft } = context;
   const now = momentOf(context);
@@ -188,7 +191,7 @@ function earlier(left: Moment | undefined, right: Moment | undefined): Moment | 
   };
 }
 
-/** Makes the groups that are new. */
+/** Creates any groups that do not exist yet. */
 function groupIds(context: Context, names: readonly string[]): readonly number[] {
   const ids = [...new Set(names)].map((name) => {
     const people = peopleOf(context);

@@ -1,5 +1,5 @@
-// Rows of access, format level 4: how the cluster is closed, its nodes, users, keys, invitations, links, and the deeds of administrators.
-// They hold secrets as hashes, or encrypted, so that a backup gives nobody the right to act.
+// The access rows of format level 4: the cluster's access configuration, nodes, users, keys, invitations, links and
+// audit records. Secrets are stored hashed or encrypted, so that a backup contains no usable credentials.
 
 import type { ContentId, Ino, LogIndex, WallMillis } from '../../../../base/ids.ts';
 import {
@@ -35,25 +35,25 @@ import { type Table, tableNumbers } from '../records/tables.ts';
 export interface AccessFact {
   readonly access: Access;
   readonly chunks: ChunkTransport;
-  /** The last entry that changed what nodes and clients judge their peers by. */
+  /** The last entry that changed the data with which nodes and clients authenticate their peers. */
   readonly changed: LogIndex;
   readonly authority: Authority;
-  /** Certificates by which each authority vouches for the next one, newest first, in base64. */
+  /** The certificates with which each authority endorses the next, newest first, in base64. */
   readonly endorsements: readonly string[];
   /** `unsaved` until the owner has shown a copy of the secret. `exposed`: a removed tracker has it, so the leader rotates it. */
   readonly secret: 'unsaved' | 'saved' | 'exposed';
-  /** Id of root's key that the secret makes. */
+  /** The id of root's first key, which is derived from the secret. */
   readonly firstKey: string;
-  /** Keys and links made before these entries have ended. */
+  /** Keys and links created before these entries are revoked. */
   readonly keysFrom: LogIndex;
   readonly linksFrom: LogIndex;
-  /** Ids of keys that read metrics and nothing else. */
+  /** Ids of the keys that may only read metrics. */
   readonly metricsKeys: readonly string[];
 }
 
 export interface UserRow {
   readonly uid: number;
-  /** Besides the user's own group, which has the uid as its number. */
+  /** Groups other than the user's own, whose gid equals the uid. */
   readonly groups: readonly number[];
   readonly state: 'on' | 'off';
   readonly keys: readonly string[];
@@ -65,21 +65,21 @@ export interface NamedId {
   readonly id: number;
 }
 
-/** Names and numbers of all users and groups. */
+/** Names and ids of all users and groups. */
 export interface PeopleFact {
   readonly users: readonly NamedId[];
   readonly groups: readonly NamedId[];
-  /** New users and groups get numbers from here on, because files belong to lower ones. Level 5. */
+  /** New users and groups get ids starting here, because lower ids already own files. Level 5. */
   readonly freeFrom?: number;
 }
 
 export interface KeyRow {
   readonly user: string;
-  /** `laptop`. */
+  /** For example, `laptop`. */
   readonly name: string;
   /** SHA-256 of its secret. */
   readonly hash: string;
-  /** `browser`: like `files`, and each use moves its end. */
+  /** `browser`: like `files`, but each use extends its expiry. */
   readonly use: 'files' | 'metrics' | 'browser';
   readonly scopes: readonly Scope[];
   readonly ends?: Moment;
@@ -92,10 +92,10 @@ export interface KeyRow {
   readonly folders?: readonly KeyFolder[];
 }
 
-/** What identifies the directory of a scope after a restore. */
+/** Identifies the directory of a scope after a restore. */
 export interface KeyFolder {
   readonly identity: Ino;
-  /** When the key was created. */
+  /** The directory's path when the key was created. */
   readonly path: string;
   /** Directories that the scope had before restores, newest first. */
   readonly earlier: readonly Ino[];
@@ -111,13 +111,13 @@ export interface InvitationRow {
 
 export interface InvitationsFact {
   readonly open: readonly InvitationRow[];
-  /** Hashes of invitations that were made from the secret, without the log, and have been used. */
+  /** Hashes of used invitations that were derived from the secret, without a log entry. */
   readonly spent: readonly string[];
   /** The keys that created the open invitations. Level 5. */
   readonly makers?: readonly { readonly hash: string; readonly key: string }[];
 }
 
-/** What a link was created for. */
+/** The target that a link was created for. */
 export interface LinkTarget {
   /** Identity of the shared directory, or of the shared file's directory. */
   readonly folder: Ino;
@@ -125,7 +125,10 @@ export interface LinkTarget {
   readonly path: string;
 }
 
-/** A revoked browser key. It ends the links that it created; of links that name no creator, and without `key`, all that were created in its lifetime. */
+/**
+ * A revoked browser key. It revokes the links that the key created. If a link records no creator, or `key` is absent,
+ * it revokes the link if it was created during the key's lifetime.
+ */
 export interface Revocation {
   readonly key?: string;
   readonly from: LogIndex;
@@ -136,7 +139,10 @@ export interface Revocation {
 
 export interface LinkRow {
   readonly user: string;
-  /** The link ends with this key. Absent for root's first key, which changes with the secret, and for a browser's, which ends at logout. */
+  /**
+   * The link is valid only as long as this key. Absent for root's first key, which changes with the secret, and for a
+   * browser key, which is removed at logout.
+   */
   readonly key?: string;
   readonly hash: string;
   readonly share: Share;
@@ -144,13 +150,13 @@ export interface LinkRow {
   readonly made: LogIndex;
   readonly madeMs: WallMillis;
   readonly usedMs?: WallMillis;
-  /** Where `key` is absent: the key that created the link. Level 5. */
+  /** The key that created the link, if `key` is absent. Level 5. */
   readonly madeBy?: string;
   /** Level 5. */
   readonly target?: LinkTarget;
 }
 
-/** A command of an administrator. */
+/** An audit record of an administrative command. */
 export interface DeedRow {
   readonly wallMs: WallMillis;
   readonly user: string;
@@ -160,7 +166,7 @@ export interface DeedRow {
 
 export const hashShape = hexOf(32);
 export const accessShape = oneOf(['open', 'closed']);
-/** The next number is for sealed chunks. */
+/** The next number is reserved for sealed chunks. */
 export const transportShape = oneOf(['tls', 'local']);
 export const keyUseShape = oneOf(['files', 'metrics', 'browser']);
 export const userStateShape = oneOf(['on', 'off']);
@@ -216,16 +222,16 @@ export const invitationsFact = fact(
     { makers: maybe(listOf(struct({ hash: hashShape, key: text }))) },
   ),
 );
-/** How many deeds there have been. */
+/** The total number of audit records ever written. */
 export const deedsFact = fact(18, count());
 
-/** It counts while `authority` is that of the cluster's secret. */
+/** Valid only while `authority` matches the cluster's current secret. */
 export const s3KeyFact = fact(
   19,
   struct<{ readonly authority: string; readonly sealed: string }>({ authority: text, sealed: text }),
 );
 
-/** By the id of the key; encrypted. */
+/** Encrypted S3 secrets, by key id. */
 export const s3SecretTable = table<string, string>(tableNumbers.s3Secret, utf8, text);
 
 export const userTable = table<string, UserRow>(
@@ -262,7 +268,7 @@ export const keyTable = table<string, KeyRow>(
   ),
 );
 
-/** By 16 hex digits. */
+/** Keyed by link id (16 hex digits). */
 export const linkTable = table<string, LinkRow>(
   tableNumbers.link,
   hex,
@@ -281,7 +287,7 @@ export const linkTable = table<string, LinkRow>(
   ),
 );
 
-/** By their number, from 1. */
+/** Audit records by sequence number, starting at 1. */
 export const deedTable = table<number, DeedRow>(
   tableNumbers.deed,
   u64,

@@ -1,5 +1,6 @@
-// Moves keys that are limited to a directory over to the directory's restored copy, and back when the restore is undone.
-// Apply cannot list a tree, so it checks the keys instead: once per batch, and only after a batch that can bring a directory back.
+// Rebinds keys that are limited to a directory to the directory's restored copy, and back when the restore is undone.
+// Apply cannot list a tree, so it checks the keys instead: once per batch, and only after a batch that can restore a
+// directory.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -58,7 +59,7 @@ function successorOf(context: Context, removed: Ino, { identity, path, earlier }
   return [...earlier, ...copies].find((ino) => topOf(draft, ino) === rootIno && hasJustArrived(context, ino));
 }
 
-/** Whether this entry gave the directory, or one above it, its name. */
+/** Whether this log entry gave the directory, or one of its ancestors, its name. */
 function hasJustArrived({ draft, index }: Context, directory: Ino): boolean {
   return [...above(draft, directory)].some((ino) => {
     const { parent = 0, name = '' } = draft.get(standingTable, ino) ?? {};

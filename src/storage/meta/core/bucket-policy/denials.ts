@@ -1,5 +1,6 @@
-// The Deny statements of a bucket policy, for the interfaces other than S3 (docs/s3.md, "Bucket policies"). Trackers authorize an operation on a tree
-// at its top, so a folder is refused when a Deny could match anything below it.
+// Enforces the Deny statements of a bucket policy for interfaces other than S3 (docs/s3.md, "Bucket policies").
+// Trackers authorize an operation on a tree at its top, so a directory is denied if a Deny could match anything below
+// it.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -48,25 +49,25 @@ export function isDeniedByPolicy(rows: Rows, may: Authorizer, place: Place, righ
   const below = (action: Action): boolean =>
     denials.some((each) => applies(each, { action, key: prefix, isPrefix: true, context }));
   const kind = ino === undefined ? undefined : rows.get(inodeTable, ino)?.kind;
-  // A symbolic link is not an object. What it leads to is authorized at its own place.
+  // A symbolic link is not an object. Its target is authorized at the target's own place.
   if (right === 'read' && kind === 'symlink' && place.ino !== undefined) return false;
   const isFolder = kind === 'directory';
   const hasEntries = isFolder && ino !== undefined && (rows.get(standingTable, ino)?.tally?.children ?? 0) > 0;
   const own = isFolder ? prefix : key;
   if (right === 'list') return at(isOlder ? 'ListBucketVersions' : 'ListBucket', '');
-  // A lease requires `read` on its folder, and its holder must not acknowledge changes that the trackers then refuse.
-  // A place without a node is the target of a rename: there the question is whether a file of that name could be read.
+  // A lease requires `read` on its directory, and its holder must not acknowledge changes that the trackers then
+  // reject. A place without a node is the target of a rename, so check whether a file with that name could be read.
   if (right === 'read')
     return isFolder && place.ino !== undefined
       ? dataActions.some(below)
       : at(isOlder ? 'GetObjectVersion' : 'GetObject', key);
   // Removing a file also removes its version.
   if (right === 'remove') return hasEntries ? dataActions.some(below) : at('DeleteObjectVersion', own);
-  // A rename can put a whole tree at a new name, or in place of an empty folder.
+  // A rename can put a whole tree at a new name, or in place of an empty directory.
   return at('PutObject', own) || ((ino === undefined || (isFolder && !hasEntries)) && below('PutObject'));
 }
 
-/** An S3 role of the last release would ignore a Deny, so it is refused such buckets. */
+/** An S3 role of an older release would ignore a Deny, so it is denied access to such buckets. */
 export function mustUnderstandPolicy(
   rows: Rows,
   bucket: Labelled,

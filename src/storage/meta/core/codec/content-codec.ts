@@ -1,4 +1,4 @@
-// Bytes of a file's content inside log entries. Frozen, like the operations that carry it.
+// The encoding of a file's content in log entries. The format is frozen, like the operations that contain it.
 
 import { type ByteReader, type ByteWriter, DecodeError } from '../../../../base/codec.ts';
 import type { ChunkId, ContentId, LogIndex, PageId } from '../../../../base/ids.ts';

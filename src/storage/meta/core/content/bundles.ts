@@ -1,5 +1,6 @@
-// Small files that share a chunk, the bundle: how they are found, and since when it has bytes that no file needs. The bundle's page is held by each of its
-// files, so that references, feed and stamps are those of any chunk.
+// Bookkeeping for bundles, the chunks that small files share: how to find a bundle's files, and since when it has
+// contained unused bytes. Each file references the bundle's page, so reference counts, the feed and stamps work as for
+// any other chunk.
 
 import { mustExist } from '../../../../base/assert.ts';
 import type { ClusterAge } from '../../../../base/ids.ts';
@@ -8,7 +9,7 @@ import type { Draft } from '../draft.ts';
 import { bundleTable, type ClassPage, type Gap, gapTable, pageCountTable } from '../records/records-content.ts';
 import type { ContentNumber } from '../records/records-names.ts';
 
-/** Contents in one span: those of a batch have neighbouring numbers. */
+/** The number of contents in one span. The contents of a batch have adjacent numbers. */
 export const contentsPerSpan = 1024;
 
 export interface BundledFile {
@@ -20,7 +21,7 @@ export function spanOf(content: ContentNumber): number {
   return Math.floor(content / contentsPerSpan);
 }
 
-/** The file holds the bundle's page already. */
+/** The file must already reference the bundle's page. */
 export function joinBundle(draft: Draft, name: ClassPage, { content, bytes }: BundledFile): void {
   const span = { classCode: name.classCode, page: name.page, span: spanOf(content) };
   const old = draft.get(bundleTable, span) ?? { files: 0, bytes: 0 };
@@ -28,7 +29,7 @@ export function joinBundle(draft: Draft, name: ClassPage, { content, bytes }: Bu
   draft.update(pageCountTable, name, (page) => ({ ...page, files: (page.files ?? 0) + 1 }));
 }
 
-/** The file still holds the page. */
+/** Call while the file still references the page. */
 export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, { content, bytes }: BundledFile): void {
   const span = { classCode: name.classCode, page: name.page, span: spanOf(content) };
   const old = mustExist(draft.get(bundleTable, span), 'files of a bundle are counted');
@@ -41,12 +42,12 @@ export function leaveBundle({ draft, age, forGood }: Context, name: ClassPage, {
     return;
   }
   draft.update(pageCountTable, name, (row) => ({ ...row, files: files - 1 }));
-  // Where a file was all of the chunk, the others have the same bytes.
+  // If the file was the whole chunk, the remaining files have the same bytes, so there is no gap.
   if (bytes !== page.bytes)
     setGap(draft, name, widened(gap, { since: age, why: forGood === true ? 'for-good' : 'aged' }));
 }
 
-/** The bundle has bytes that no file needs; undefined: it has none. */
+/** Records that the bundle contains unused bytes. Undefined clears the record. */
 export function setGap(draft: Draft, name: ClassPage, gap: Gap | undefined): void {
   const { gap: old, ...page } = mustExist(draft.get(pageCountTable, name), 'a held page is counted');
   if (old?.since === gap?.since && old?.why === gap?.why) return;

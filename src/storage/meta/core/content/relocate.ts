@@ -1,5 +1,6 @@
-// Moves small files into another bundle: out of one that has lost files, or out of chunks of their own. Their bytes are the same, so that versions, history and
-// snapshots see nothing of it. The leader had the new chunk made; here its stamp and each file are looked at again, so a second such command does nothing.
+// Moves small files into another bundle, either from a bundle that has lost files or from chunks of their own. Their
+// content is unchanged, so versions, history and snapshots are unaffected. The leader has had the new chunk written.
+// Its stamp and each file are validated again here, which makes the command idempotent.
 
 import type { PageId } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -21,14 +22,17 @@ import { collectionFact, noCollection } from '../records/records-facts.ts';
 
 type Relocate = Extract<Command, { kind: 'relocate' }>;
 
-/** All files of the new chunk are in one command, so that the state knows whether it has bytes of others. */
+/** One command lists all files of the new chunk, so that the state knows whether the chunk contains unused bytes. */
 export function* relocate(context: Context, command: Relocate): Steps<CommandResult> {
   const { draft, age } = context;
   const { classCode, files } = command;
   const fact = draft.get(collectionFact, 'only') ?? noCollection;
   const { dropChunksBefore: marked } = fact;
   const gaps = new Map(files.map(({ from }) => [from, draft.get(pageCountTable, { classCode, page: from })?.gap]));
-  /** What `gc run --now` was about waits for nothing. Other chunks are kept for a while: a backup of the state may name them for files that still exist. */
+  /**
+   * Chunks covered by `gc run --now` are condemned immediately. Others are kept for a while, because a backup of the
+   * state may reference them for files that still exist.
+   */
   const isMarked = (from: PageId): boolean => marked.index > 0 && (gaps.get(from)?.since ?? Infinity) <= marked.age;
   const idle: ClassChunk[] = [];
   const purging: Context = { ...context, idle };
@@ -42,7 +46,7 @@ export function* relocate(context: Context, command: Relocate): Steps<CommandRes
     page ??= to;
     yield;
   }
-  // The bytes of a file that was deleted meanwhile are in the new chunk too.
+  // The new chunk also contains the bytes of any file that was deleted in the meantime.
   const unneeded = gone.filter(({ offset }) => !needed.has(offset));
   const gap = unneeded.reduce<Gap | undefined>(
     (all, { from }) => widened(all, gaps.get(from) ?? { since: age, why: 'for-good' }),
@@ -54,7 +58,7 @@ export function* relocate(context: Context, command: Relocate): Steps<CommandRes
   return { kind: 'counted', accepted: files.length - gone.length, skipped: gone.length };
 }
 
-/** Answers the page of the new chunk; undefined when the file is not where it was. */
+/** Returns the page of the new chunk, or undefined if the file is no longer in its old location. */
 function relocateOne(
   context: Context,
   { classCode, bundle, stamp }: Relocate,
@@ -78,7 +82,7 @@ function relocateOne(
   return page;
 }
 
-/** The length of a content that has this page and no other; undefined for what is somewhere else by now, or no small file. */
+/** The length of a content that uses only this page. Undefined if it has moved since, or is not a small file. */
 function bytesIn({ draft }: Context, row: Exclude<Content, { kind: 'inline' }>, from: PageId): number | undefined {
   if (row.kind === 'bundled') return row.page === from ? row.bytes : undefined;
   const body =

@@ -1,5 +1,6 @@
-// Where a lock keeps WebDAV clients out: only where its holder may write (format level 5). Otherwise a lock on a directory that all users share would
-// reach into their private directories, and a reader's lock would stop writers. Apply and queries ask the same function.
+// Decides where a lock blocks WebDAV clients: only where its holder may write (format level 5). Otherwise a lock on a
+// shared directory would extend into other users' private directories, and a reader's lock would block writers. Apply
+// and queries use the same function.
 
 import type { Actor, Moment } from '../../../../model/access.ts';
 import { owns } from '../../../../model/permission.ts';

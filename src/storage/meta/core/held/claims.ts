@@ -1,5 +1,6 @@
-// Who holds each lock and upload session (format level 5), so that every user and credential has a share, and revoking a credential frees what it held.
-// What was taken at a lower level has no claim: it counts for nobody, and expires by itself.
+// Records who holds each lock and upload session (format level 5), so that every user and credential has a limited
+// share, and revoking a credential releases what it held. Resources acquired at a lower level have no claim: they count
+// toward no share, and expire on their own.
 
 import { limits } from '../../../../base/limits.ts';
 import { count, maybe, struct, text } from '../../../../base/shape.ts';
@@ -16,7 +17,7 @@ const resources = {
   upload: { perUser: limits.uploadSessionsMax, code: 'overloaded', noun: 'unfinished uploads' },
 } as const;
 
-/** `id` has no space, and tells the holders of one path apart. `path` is empty for an upload. */
+/** `id` contains no space, and distinguishes the holders of one path. `path` is empty for an upload. */
 export interface Held {
   readonly resource: keyof typeof resources;
   readonly id: string;
@@ -25,7 +26,7 @@ export interface Held {
 
 export interface Claim {
   readonly user: string;
-  /** As `askerName` writes it. */
+  /** In the format of `askerName`. */
   readonly credential?: string;
 }
 
@@ -38,7 +39,7 @@ export const claimTable = table<Held, Claim>(
 /** By `key CREDENTIAL RESOURCE`, `links USER RESOURCE` and `user USER RESOURCE`. */
 export const claimCountTable = table<string, number>(tableNumbers.claimCount, utf8, count());
 
-/** Throws when the running batch's user or credential has used up its share. */
+/** Throws if the current batch's user or credential has exhausted its share. */
 export function claim(context: Context, held: Held, user: string): void {
   const { draft, credential } = context;
   if (context.level < 5) return;
@@ -63,13 +64,13 @@ export function release({ draft, level }: Context, held: Held): void {
   }
 }
 
-/** Whether the key or link that took it has been revoked or has expired. */
+/** Whether the key or link that acquired the resource has been revoked or has expired. */
 export function isAbandoned(rows: Rows, held: Held, now: Moment): boolean {
   const credential = rows.get(claimTable, held)?.credential;
   return credential !== undefined && isRevoked(rows, credential, now);
 }
 
-/** False for names that stand for no key or link, such as that of clients without a key. */
+/** False for names that are neither a key nor a link, such as the name of clients without a key. */
 export function isRevoked(rows: Rows, credential: string, now: Moment): boolean {
   const link = linkIdOf(credential);
   if (link !== undefined) return liveLink(rows, link, now) === undefined;

@@ -1,4 +1,4 @@
-// The bytes of the steps of the edit-lock operation.
+// The encoding of the steps of the edit-lock operation.
 
 import { count, hexOf, kinds, listOf, oneOf, text } from '../../../../base/shape.ts';
 import type { EditLockStep } from '../../../../model/edit-lock.ts';

@@ -5,7 +5,10 @@ import type { Context } from '../context.ts';
 import { type StagedPage, stagedTable, uploadTable } from '../records/records-data.ts';
 import { countsFact } from '../records/records-facts.ts';
 
-/** Pages that are given back in steps: as those of an upload that was closed. `holder` is the number of what held them, never used again. */
+/**
+ * Releases the pages incrementally, like the pages of a closed upload. `holder` is the number of the content that held
+ * them, which is never reused.
+ */
 export function releaseInSteps(context: Context, holder: number, pages: readonly StagedPage[]): void {
   const { draft } = context;
   const upload = freeUpload(context, holder);
@@ -15,7 +18,7 @@ export function releaseInSteps(context: Context, holder: number, pages: readonly
   draft.put(countsFact, 'only', { ...counts, uploads: counts.uploads + 1 });
 }
 
-/** Clients draw the names of theirs at random, but nobody makes them. */
+/** Finds an unused upload id. Clients normally generate random ids, but nothing enforces that. */
 function freeUpload(context: Context, holder: number): string {
   for (let attempt = 0; ; attempt += 1) {
     const upload = attempt.toString(16).padStart(16, '0') + holder.toString(16).padStart(16, '0');

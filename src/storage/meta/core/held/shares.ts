@@ -1,9 +1,12 @@
-// Shares of small tables whose rows name their user.
+// Per-user limits for small tables whose rows record their user.
 
 import { limits } from '../../../../base/limits.ts';
 import type { Context } from '../context.ts';
 
-/** Whether the user holds three times as much as is still free. That leaves room for others, however many users there are. */
+/**
+ * Whether the user holds three times as many rows as remain free. This leaves room for others, however many users there
+ * are.
+ */
 export function isOverShare(
   { level, actor }: Context,
   rows: readonly { readonly user: string }[],
@@ -13,7 +16,10 @@ export function isOverShare(
   return rows.filter(({ user }) => user === actor.name).length >= limits.userShareOfFree * (max - rows.length);
 }
 
-/** Whether a shared lock has no room for one more holder of this user. From format level 5 on, every user gets at least one place. */
+/**
+ * Whether a shared lock has no room for another holder of this user. From format level 5 on, every user gets at least
+ * one slot.
+ */
 export function isCrowded({ level }: Context, holders: readonly { readonly user: string }[], user: string): boolean {
   if (level < 5) return holders.length >= limits.lockHoldersMax;
   const own = holders.filter((each) => each.user === user).length;

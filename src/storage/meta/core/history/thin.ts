@@ -1,5 +1,5 @@
-// Takes the bytes of versions that a program made within moments, once they are old enough (`thinning.ts`). That there were such versions stays known
-// as long as their changes are.
+// Discards the content of short-lived versions once they are old enough (`thinning.ts`). The versions stay listed in
+// history as long as their changes do.
 
 import { mustExist } from '../../../../base/assert.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -13,8 +13,8 @@ import type { ReplacedFile } from '../retention/retention.ts';
 import { type BriefFile, isBrief, isPassing } from './thinning.ts';
 
 /**
- * Chunks that nothing needs after it are condemned at once: the time for which all versions are kept was their grace. An upload that relied on one sends
- * it again, and seeders keep it in quarantine.
+ * Chunks that become unreferenced are condemned immediately, because the period in which all versions are kept served
+ * as their grace period. An upload that relied on such a chunk sends it again, and seeders keep it in quarantine.
  */
 export function thin(
   context: Context,

@@ -1,5 +1,6 @@
-// Which versions lose their bytes as they age, because a program made them within moments. A version stays when it was there at a mark (each full minute,
-// later each full hour, by cluster age), so that the past can still be read as of every mark. Queries and apply ask the same functions.
+// Decides which short-lived versions lose their content as they age. A version is kept if it existed at a mark (each
+// full minute, later each full hour, of cluster age), so that history can still be read as of every mark. Queries and
+// apply use the same functions.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { limits } from '../../../../base/limits.ts';
@@ -19,14 +20,17 @@ import {
 import { shownBy } from './snapshots.ts';
 import type { Rows } from '../records/tables.ts';
 
-/** A removed file whose name was taken again soon. `again`: the change that ended that, too; absent while the name is taken. */
+/**
+ * A removed file whose name was soon reused. `again` is the change that removed or replaced the name once more, and is
+ * absent while the name is still in use.
+ */
 export interface BriefFile {
   readonly since: Since;
   readonly ino: Ino;
   readonly again?: Since;
 }
 
-/** Whether a replaced version lived between two marks. Directories with a rule of their own keep what that says. */
+/** Whether a replaced version existed only between two marks. Directories with their own retention rule are exempt. */
 export function isPassing(
   rows: Rows,
   { ino, until }: ReplacedFile,
@@ -39,7 +43,10 @@ export function isPassing(
   return isBetweenMarks(rows, { since: inode.since, until }, step) && shownBy(rows, inode.since, until) === undefined;
 }
 
-/** Whether marks decide what stays of a file. Who asks for fewer versions than is usual, or for a directory of its own, gets that instead. */
+/**
+ * Whether marks decide which versions of a file are kept. They do not if the cluster keeps fewer versions than the
+ * default, or if a directory has its own rule.
+ */
 export function isThinned(rows: Rows, ino: Ino, judgement: Judgement & { readonly level: number }): boolean {
   const { level, settings } = judgement;
   const isUsual = settings.historyVersions >= limits.historyVersionsDefault;
@@ -49,8 +56,8 @@ export function isThinned(rows: Rows, ino: Ino, judgement: Judgement & { readonl
 }
 
 /**
- * Whether a version stays although there are more newer ones than are kept: a database with a commit each second has a thousand of them within minutes,
- * and its past of each minute and hour is to be read all the same.
+ * Whether a version is kept despite the limit on the number of versions. A database that commits every second creates a
+ * thousand versions within minutes, and must still be readable as of each minute and hour.
  */
 export function isMarked(
   rows: Rows,
@@ -64,8 +71,8 @@ export function isMarked(
 }
 
 /**
- * Whether a removed file lived between two marks, and its name was taken again soon after: journals of databases come and go like that. A file that was
- * removed by mistake is the last of its name, and stays.
+ * Whether a removed file existed only between two marks and its name was reused soon after, as with database journals.
+ * A file that was removed by mistake is the last one with its name, so it is kept.
  */
 export function isBrief(rows: Rows, file: BriefFile, inode: Inode, judgement: Judgement): inode is FileInode {
   const { since, ino, again } = file;

@@ -16,7 +16,7 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
   const { draft, index, age, actor } = context;
   const { top, granted, record } = operation;
   const holder = mustHolder(batch);
-  // Without a session, a request that is sent again would be appended twice.
+  // Without a session, a retried request would be appended twice.
   if (batch.session === undefined) throw refusal('bad-request', { reason: 'a journal requires a session' });
   if (batch.by !== undefined && batch.by.kind !== 'key') throw refusal('permission-denied');
   const leases = leasesOf(draft);
@@ -27,7 +27,7 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
     removeStream(draft, { top, file });
     return { ok: true, index };
   }
-  // Of nested leases at most one may have records, so that a replay is alone in its tree.
+  // At most one of several nested leases may have records, so that no other replay runs in the same tree.
   if (lease.recalled !== undefined || (leases.length > 1 && nestedWith(draft, top).length > 1))
     throw refusal('busy', { reason: 'the lease is ending' });
   const { streams: before = [], witnessed = [] } = draft.get(journalTable, top) ?? {};
@@ -49,7 +49,7 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
   return isWitnessed ? { ok: true, index, version: index } : { ok: true, index };
 }
 
-/** The holder has published the file, with everything that it had synced. */
+/** Called when the holder has published the file, including everything that it had synced. */
 export function supersedeFile({ draft }: Context, { holder }: BatchCommand, file: Ino): void {
   for (const lease of leasesOf(draft)) if (lease.holder === holder) removeStream(draft, { top: lease.top, file });
 }

@@ -1,5 +1,5 @@
-// The rows of journals (docs/decisions/0294). A journal belongs to one lease, and has a stream of records for the
-// holder's next group and one for each large file. `apply` never looks into a record.
+// The rows of journals (docs/decisions/0294). A journal belongs to one lease. It has one stream of records for the
+// holder's next group, and one for each large file. Records are opaque to `apply`.
 
 import type { ClusterAge, Ino, LogIndex } from '../../../../base/ids.ts';
 import { blob, count, extendedStruct, listOf, maybe, struct, text } from '../../../../base/shape.ts';
@@ -10,7 +10,7 @@ import type { Draft } from '../draft.ts';
 import { u64 } from '../records/key.ts';
 import { type Rows, tableNumbers } from '../records/tables.ts';
 
-/** In place of a file's inode number: the stream of the next group. */
+/** Used in place of a file's inode number for the stream of the next group. */
 export const groupStream = 0 as Ino;
 
 export interface JournalStream {
@@ -19,16 +19,18 @@ export interface JournalStream {
   readonly bytes: number;
 }
 
-/** Says that witnesses may have further records of a stream. */
+/** Indicates that witnesses may hold more records of a stream. */
 export interface WitnessMark {
   readonly file: Ino;
   readonly opened: LogIndex;
-  /** They accept records until then. Zero once the leader has begun to recover the stream. */
+  /** Witnesses accept records until this age. Zero once the leader has begun to recover the stream. */
   readonly until: ClusterAge;
 }
 
 export interface Journal {
-  /** The user at the last append to the log. A replay has these rights, also if the key has been revoked since. */
+  /**
+   * The user at the last append to the log. A replay runs with these rights, even if the key has since been revoked.
+   */
   readonly actor?: Omit<Actor, 'link' | 'linkMade'>;
   readonly streams: readonly JournalStream[];
   readonly witnessed?: readonly WitnessMark[];
@@ -40,7 +42,7 @@ interface RecordName {
   readonly number: number;
 }
 
-/** By the top of the lease. The row lasts from the first append to the end of the lease. */
+/** Keyed by the top of the lease. The row exists from the first append until the lease is removed. */
 export const journalTable = table<Ino, Journal>(
   tableNumbers.journal,
   u64,

@@ -1,5 +1,5 @@
-// Takes the records of a witnessed stream into the state. Two recoveries of one stream may overlap: each has all the
-// records that were acknowledged, so the first to finish ends both.
+// Copies the records of a witnessed stream into the state. Two recoveries of one stream may overlap. Each has all
+// acknowledged records, so the first to finish completes both.
 
 import type { ClusterAge } from '../../../../base/ids.ts';
 import type { CommandResult, RecoverStreamCommand } from '../command.ts';

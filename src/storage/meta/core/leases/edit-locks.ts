@@ -1,5 +1,6 @@
-// Edit locks: their rows, and the one operation that takes, drops and heeds them. Apply reads no ranges, so it sees the locks on a path and above it;
-// the gateway looks for those below a tree before it moves or locks one.
+// Edit locks: their rows, and the single operation that acquires, releases and checks them. Apply cannot scan ranges,
+// so it sees only the locks on a path and its ancestors. The gateway checks for locks inside a tree before it moves or
+// locks the tree.
 
 import { limits } from '../../../../base/limits.ts';
 import { count, listOf, struct, text } from '../../../../base/shape.ts';
@@ -32,7 +33,7 @@ export const editLockTable = table<string, readonly EditHold[]>(
   listOf(struct<EditHold>({ ...wishFields, user: text, ends: momentShape })),
 );
 
-/** How many each user holds. */
+/** The number of edit locks that each user holds. */
 const editLockCountTable = table<string, number>(tableNumbers.editLockCount, utf8, count());
 
 export function editLock(
@@ -62,12 +63,12 @@ export function editLock(
   return { ok: true, index: context.index };
 }
 
-/** Tokens are shown to other users, so the name of the claim has the user too. */
+/** Tokens are visible to other users, so the claim's name includes the user. */
 export function heldAt(path: string, { token, user }: EditHold): Held & { readonly user: string } {
   return { resource: 'edit', id: `${token}/${user}`, path, user };
 }
 
-/** Whether a lock that has ended still counts for its holder. */
+/** Whether an expired lock can still be used by its holder. */
 export function isRevivable(rows: Rows, path: string, { ends }: EditHold, now: Moment): boolean {
   const found = lookUp(rows, { path, follow: 'final-symlink' });
   const inode = found?.kind === 'entry' ? rows.get(inodeTable, found.dirent.ino) : undefined;
@@ -110,7 +111,7 @@ function heed(
   checkShellLock(context, path);
 }
 
-/** The locks on `at` that reach at least so far, and bind a change of `path`. */
+/** The locks on `at` that have at least this depth and apply to a change of `path`. */
 function holdsOver(
   context: Context,
   { at, path }: { readonly at: string; readonly path: string },
@@ -141,7 +142,7 @@ function live(context: Context, holds: readonly EditHold[]): readonly EditHold[]
 function keep(context: Context, path: string, holds: readonly EditHold[]): void {
   const { draft } = context;
   const before = draft.get(editLockTable, path) ?? [];
-  // A refresh makes a new hold, which then belongs to the key that sent it.
+  // A refresh creates a new hold, which belongs to the key that sent the refresh.
   for (const hold of before) if (!holds.includes(hold)) release(context, heldAt(path, hold));
   for (const hold of holds) if (!before.includes(hold)) claim(context, heldAt(path, hold), hold.user);
   for (const user of new Set([...before, ...holds].map((hold) => hold.user))) {

@@ -1,5 +1,7 @@
-// Groups of operations that the holder of a lease did before, in its own memory: they must lie in its trees, their nodes have the times and the numbers that it
-// gave them, and they renew its leases. A group that comes after the end of the lease is refused whole: other clients were let in, and saw nothing of it.
+// Applies write-back: groups of operations that a lease holder has already performed in its own memory. They must be
+// inside its leased trees, their nodes keep the times and inode numbers that it assigned, and they renew its leases. A
+// group that arrives after the lease is lost is rejected entirely, because other clients have since accessed the tree
+// without seeing it.
 
 import type { Ino, WallMillis } from '../../../../base/ids.ts';
 import type { GroupedOperation } from '../../../../model/operation.ts';
@@ -13,13 +15,13 @@ import type { Rows } from '../records/tables.ts';
 import { keepLeases, leasesOf, mustHolder } from './tree-leases.ts';
 import { above, type Look, lookUp, reachOf } from './tree-reach.ts';
 
-/** The leases of a holder by their tops, as the group has used them so far. */
+/** A holder's leases by their tops, as updated by the group so far. */
 export type Telling = Map<Ino, TreeLease>;
 
-/** They bring trees from elsewhere, or bound them: that concerns other clients. */
+/** These operations bring in trees from elsewhere or limit them, which affects other clients. */
 const notAlone: ReadonlySet<GroupedOperation['kind']> = new Set(['take-back', 'attach', 'set-quota']);
 
-/** Changes of a node itself, which the directory at the top is too; other changes are about a name in a directory. */
+/** Operations that change a node itself, which may be the top directory. Other operations change a directory entry. */
 const ofNodes: ReadonlySet<GroupedOperation['kind']> = new Set([
   'set-attributes',
   'set-extended',
@@ -30,19 +32,19 @@ const ofNodes: ReadonlySet<GroupedOperation['kind']> = new Set([
 export function beginTelling(context: Context, batch: BatchCommand): Telling {
   const holder = mustHolder(batch);
   const isReplay = context.level >= 5 && isSealed(batch);
-  // A group that its client gave up must not come late, when it has another lease: its session sees to that.
+  // The session prevents a group that its client has abandoned from being applied later, under another lease.
   if (batch.session === undefined && !isReplay)
     throw refusal('bad-request', { reason: 'only a session tells what was done before' });
   const own = leasesOf(context.draft).filter((lease) => lease.holder === holder);
   if (own.length === 0) throw refusal('lease-lost');
-  // A replay has no session. It runs once because it removes its records.
+  // A replay has no session. It runs only once because it removes its records.
   const isReplayed = ({ top }: TreeLease): boolean =>
     streamsOf(context.draft, top).every(({ file }) => file !== groupStream);
   if (isReplay && own.every(isReplayed)) throw refusal('lease-lost');
   return new Map(own.map((lease) => [lease.top, lease]));
 }
 
-/** Before the operation runs. */
+/** Call before the operation runs. */
 export function prepareTold(context: Context, telling: Telling, operation: GroupedOperation, done: DoneBefore): void {
   if (notAlone.has(operation.kind))
     throw refusal('bad-request', { reason: `a lease does not cover ${operation.kind}` });
@@ -62,7 +64,7 @@ export function prepareTold(context: Context, telling: Telling, operation: Group
   if (done.ino !== undefined) useNumber(telling, done.ino);
 }
 
-/** After it ran. */
+/** Call after the operation has run. */
 export function checkTold({ given }: Context): void {
   if (typeof given === 'number')
     throw refusal('bad-request', { reason: 'a number for a node, and none was made', ino: given });
@@ -76,7 +78,7 @@ export function endTelling({ draft }: Context, telling: Telling): void {
   );
 }
 
-/** The lease of the tree that a path leads into; where it is refused, the operation itself says why. */
+/** The lease on the tree that a path leads into. If the path does not resolve, the operation itself reports why. */
 function leaseOver(rows: Rows, telling: Telling, look: Look, part: 'node' | 'name'): TreeLease | undefined {
   let passed: TreeLease | undefined;
   const found = lookUp(rows, look, (ino) => {
@@ -92,7 +94,7 @@ function leaseOver(rows: Rows, telling: Telling, look: Look, part: 'node' | 'nam
   return undefined;
 }
 
-/** Numbers are given in order, so that none is ever given twice. */
+/** Inode numbers must be used in order, so that none is used twice. */
 function useNumber(telling: Telling, ino: Ino): void {
   for (const lease of telling.values()) {
     const at = lease.numbers.findIndex(({ next, end }) => next <= ino && ino < end);

@@ -1,6 +1,7 @@
-// Leases on trees: who gets one, how long others wait for it, and how it ends. What their holders tell later is `telling.ts`, what others reach `tree-reach.ts`. Ages
-// are cluster age, so that a cluster without a leader, a pause or a wrong clock only make a lease longer. A lease that is over goes on as long as no other client wants
-// the tree: its holder may come back.
+// Leases on trees: granting, renewal, recall and expiry. `telling.ts` applies a holder's write-back, and
+// `tree-reach.ts` finds the leases that other clients run into. Times are in cluster age, so a missing leader, a pause
+// or a wrong clock can only lengthen a lease. An expired lease stays in effect until another client needs the tree,
+// because its holder may come back.
 
 import { mustExist } from '../../../../base/assert.ts';
 import type { Ino } from '../../../../base/ids.ts';
@@ -30,7 +31,7 @@ import { isNearLocks } from '../s3/object-lock.ts';
 
 const stickyBit = 0o1000;
 
-/** Ends a batch that comes into trees of other clients. No refusal: nobody is told, because it is tried again. */
+/** Aborts a batch that enters trees leased to other clients. The client sees no error, because the batch is retried. */
 export class TreesLeased extends Error {
   readonly trees: ReadonlySet<Ino>;
 
@@ -45,7 +46,7 @@ export function checkUnleased({ draft, leased }: Context, operation: SingleOpera
   if (reached.size > 0) throw new TreesLeased(reached);
 }
 
-/** Whether a quota counts below the directory is for the leader to look at afterwards: here that could take any time. */
+/** The leader checks afterwards whether there is a quota below the directory. Here that could take unbounded time. */
 export function takeLease(
   context: Context,
   { path }: Extract<Operation, { kind: 'take-lease' }>,
@@ -53,7 +54,7 @@ export function takeLease(
 ): Outcome {
   const { draft, index, age } = context;
   const holder = mustHolder(batch);
-  // Another client may change a link on the way, and lead the holder to another tree.
+  // Follow no links: another client could change a link on the path and redirect the holder to another tree.
   const found = mustResolve(draft, path, 'none');
   if (found.kind === 'entry' && found.dirent.kind !== 'directory') throw refusal('not-a-directory', { path });
   const top = inoOf(found);
@@ -90,7 +91,7 @@ export function renewLease(
   const own = leases.find((lease) => lease.holder === holder && lease.top === top && lease.granted === granted);
   if (own === undefined) throw refusal('lease-lost');
   const isNew = ({ next }: NumberRange): boolean => after !== undefined && next > after;
-  // Those whose answer was lost are still there. Who does not use them gets no more.
+  // Ranges whose response was lost are still reserved. A holder that does not use its ranges gets no more.
   const needsMore = after !== undefined && !own.numbers.some(isNew) && own.numbers.length < limits.leaseNumbersMax;
   const numbers = needsMore && hasNumbers(draft) ? [...own.numbers, reserveNumbers(draft)] : own.numbers;
   keepLeases(
@@ -101,7 +102,7 @@ export function renewLease(
   return { ok: true, index, version: granted, ...(ino === undefined ? {} : { ino }) };
 }
 
-/** Giving back what one does not hold any more is no error. */
+/** Releasing a lease that is no longer held is not an error. */
 export function dropLease(
   context: Context,
   { top }: Extract<Operation, { kind: 'drop-lease' }>,
@@ -114,7 +115,7 @@ export function dropLease(
   return { ok: true, index: context.index };
 }
 
-/** Another client waits for them. The first recall counts. */
+/** Recalls leases that another client is waiting for. Only the first recall sets the deadline. */
 export function recallLeases(context: Context, tops: readonly Ino[]): CommandResult {
   const leases = leasesOf(context.draft);
   const isMeant = ({ top, recalled }: TreeLease): boolean => recalled === undefined && tops.includes(top);
@@ -127,14 +128,20 @@ export function recallLeases(context: Context, tops: readonly Ino[]): CommandRes
   return { kind: 'counted', accepted, skipped: Math.max(0, tops.length - accepted) };
 }
 
-/** Other clients are let in, or the holder was silent for very long. Those that were renewed meanwhile go on. */
+/**
+ * Removes expired leases, to admit other clients or after a long silence of the holder. Leases that were renewed in the
+ * meantime are kept.
+ */
 export function expireLeases({ draft, age }: Context, tops: readonly Ino[]): CommandResult {
   const over = leasesOf(draft).filter((lease) => tops.includes(lease.top) && endOf(lease) <= age);
   endLeases(draft, over);
   return { kind: 'counted', accepted: over.length, skipped: Math.max(0, tops.length - over.length) };
 }
 
-/** A lease with journal records is sealed instead, and the leases of its holder above and below it end. */
+/**
+ * Removes leases. A lease with journal records is sealed instead, and its holder's leases above and below it are
+ * removed.
+ */
 export function endLeases(draft: Draft, ending: readonly TreeLease[]): void {
   if (ending.length === 0) return;
   const tops = new Set(
@@ -172,7 +179,7 @@ export function mustHolder({ holder }: BatchCommand): string {
   return holder;
 }
 
-/** The leases that stay beside a new one. Those that are over give way to it, unless they have journal records. */
+/** The leases that remain alongside a new one. Expired leases are evicted, unless they have journal records. */
 function makeRoom(
   { draft, age }: Context,
   { top, holder, path }: Pick<TreeLease, 'top' | 'holder'> & { readonly path: string },
@@ -180,7 +187,8 @@ function makeRoom(
   const leases = leasesOf(draft);
   const near = new Set(nestedWith(draft, top).map((lease) => lease.top));
   const isNear = (lease: TreeLease): boolean => near.has(lease.top);
-  // A client that has to give a lease back gets no other one there before it did: else the clients that wait for it might wait for ever.
+  // A client with a recalled lease gets no new one there until it has released the old one. Otherwise waiting clients
+  // could starve.
   const isKept = (lease: TreeLease): boolean =>
     endOf(lease) > age && (lease.holder !== holder || lease.recalled !== undefined) && isNear(lease);
   const isInTheWay = (lease: TreeLease): boolean => (lease.holder === holder ? lease.top === top : isNear(lease));
@@ -194,7 +202,7 @@ function makeRoom(
   return left.filter((lease) => lease !== first);
 }
 
-/** A lease makes others wait, so a user gets none on a directory like `/tmp` or `/s3`. */
+/** A lease makes others wait, so a user cannot lease a shared directory such as `/tmp` or `/s3`. */
 function isSharedWithOthers({ draft, level, actor }: Context, top: Ino): boolean {
   const inode = level < 5 || actor === undefined ? undefined : draft.get(inodeTable, top);
   return inode !== undefined && actor !== undefined && (inode.mode & stickyBit) !== 0 && !owns(actor, inode);

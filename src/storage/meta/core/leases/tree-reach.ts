@@ -1,5 +1,6 @@
-// Which leased trees a client comes into that looks at a path, or changes something there. Every way into a tree leads through its top, whatever symbolic links
-// and `..` are on it; only a node with several names can be reached without. Runs on a draft in apply and on a pinned state in queries.
+// Finds the leased trees that a read or a change of a path enters. Every path into a tree passes through its top,
+// whatever symbolic links and `..` it contains. The only exception is a node with several hard links. Runs on a draft
+// in apply, and on a pinned state in queries.
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { Follow, SingleOperation } from '../../../../model/operation.ts';
@@ -12,11 +13,11 @@ import type { Rows } from '../records/tables.ts';
 export interface Look {
   readonly path: string;
   readonly follow: Follow;
-  /** `tree`: what is below the node counts too. */
+  /** `tree` includes everything below the node. */
   readonly extent: 'itself' | 'tree';
 }
 
-/** `everywhere`: any tree may be concerned. Numbers are those of nodes. */
+/** `everywhere`: any tree may be affected. `inos` are inode numbers. */
 export type Reach = 'everywhere' | { readonly looks: readonly Look[] } | { readonly inos: readonly Ino[] };
 
 type Tops = ReadonlySet<Ino>;
@@ -27,10 +28,10 @@ export function treesReached(rows: Rows, reach: Reach, tops: Tops): Tops {
   return new Set(reach.looks.flatMap((look) => treesOnTheWay(rows, look, tops)));
 }
 
-/** Operations that name no node by its path, and change none, reach nothing. */
+/** An operation that neither refers to a node by path nor changes one reaches no tree. */
 export function treesChanged(rows: Rows, operation: SingleOperation, tops: Tops): Tops {
   const reached = treesReached(rows, reachOf(rows, operation), tops);
-  // A tree that comes back may hold what was leased when it was removed.
+  // A restored tree may contain directories that were leased when it was removed.
   return operation.kind === 'attach' ? new Set([...reached, ...treesBelow(rows, operation.ino, tops)]) : reached;
 }
 
@@ -82,7 +83,7 @@ function at(
   return { looks: [{ path, follow: follow ?? usual, extent }] };
 }
 
-/** `usual` is about the second path: the first one is never followed. */
+/** `usual` applies to the second path. By default the first path is not followed. */
 function fromTo(
   { from, to, follow }: Following & { readonly from: string; readonly to: string },
   usual: Follow,
@@ -108,7 +109,7 @@ function treesOnTheWay(rows: Rows, look: Look, tops: Tops): readonly Ino[] {
   return reached;
 }
 
-/** What is there; undefined where the path is refused: the operation or the query itself then says why. */
+/** Resolves a path. Returns undefined if that fails, and leaves it to the operation or query to report why. */
 export function lookUp(
   rows: Rows,
   { path, follow }: Pick<Look, 'path' | 'follow'>,
@@ -122,7 +123,10 @@ export function lookUp(
   }
 }
 
-/** Also the node itself. Their ways up meet, and each directory is looked at once, however deep they lie. */
+/**
+ * The leased tops at or below the node. Their ancestor chains overlap, so each directory is visited only once, however
+ * deep the tops are.
+ */
 export function treesBelow(rows: Rows, ino: Ino, tops: Tops): readonly Ino[] {
   // Nothing is below a file.
   if (rows.get(standingTable, ino)?.tally === undefined) return [];
@@ -141,14 +145,14 @@ export function treesBelow(rows: Rows, ino: Ino, tops: Tops): readonly Ino[] {
   });
 }
 
-/** Those that any name of the node lies in. */
+/** The leased trees that contain any name of the node. */
 function treesAround(rows: Rows, ino: Ino, tops: Tops): readonly Ino[] {
   if (rows.get(standingTable, ino) === undefined) return [];
   const places = [ino, ...namesOf(rows, ino).map(({ parent }) => parent)];
   return places.flatMap((place) => [...above(rows, place)].filter((each) => tops.has(each)));
 }
 
-/** The node and every directory above it, as far as it hangs in any: what was leased may be removed, or forgotten. */
+/** Yields the node and its ancestors, as far as they exist: a leased directory may have been removed or purged. */
 export function* above(rows: Rows, ino: Ino): Generator<Ino, void, undefined> {
   for (let place: number = ino; place !== 0; ) {
     const standing = rows.get(standingTable, place as Ino);

@@ -1,5 +1,6 @@
-// Keeps users from shortening the past by moving or copying (format level 5). No move is refused: the node takes the retention of its old directory
-// along, for as long as that directory would have kept it. Every operation that moves a node is handled here, when its change is recorded.
+// Prevents users from shortening history by moving or copying (format level 5). No move is rejected. Instead the node
+// carries the retention of its old directory, for as long as that directory would have kept it. Every operation that
+// moves a node is handled here, when its change is recorded.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { isAlmighty } from '../../../../model/permission.ts';
@@ -12,12 +13,12 @@ import { rootIno } from '../namespace/resolve.ts';
 import { above, directoryOf, hasRules, lastNameOf, ruledBy, waysTo } from './retention.ts';
 import { type Hold, holdsTable, inForce, type Kept, longer } from './holds.ts';
 
-/** After an operation whose change is in the table. */
+/** Call after an operation's change has been recorded. */
 export function carryRetention(context: Context): void {
   const { draft, moved } = context;
   if (moved === undefined || context.level < 5 || !hasRules(draft)) return;
   for (const { ino, from } of moved) {
-    // Most are removals and renames within a directory.
+    // Most entries are removals, or renames within a directory.
     const hasOneName = draft.get(inodeTable, ino)?.links === 1 || draft.get(namesTable, ino) === undefined;
     if (hasOneName && from === directoryOf(draft, ino)) continue;
     const old = wayFrom(context, ino, from);
@@ -26,7 +27,7 @@ export function carryRetention(context: Context): void {
   }
 }
 
-/** Tells the directories above a node how long it is kept, because apply cannot look inside a tree that is removed. */
+/** Propagates a node's retention to its ancestors, because apply cannot look inside a tree that is being removed. */
 export function spreadRetention(context: Context, ino: Ino): void {
   const { draft, settings, age } = context;
   if (context.level < 5) return;
@@ -37,7 +38,7 @@ export function spreadRetention(context: Context, ino: Ino): void {
     if (directory !== ino && directory !== rootIno) raise(context, directory, 'inside', hold);
 }
 
-/** Root has said what the directory keeps. */
+/** Called when root sets the directory's retention explicitly. */
 export function dropCarried({ draft }: Context, ino: Ino): void {
   const { carried, inside } = draft.get(holdsTable, ino) ?? {};
   if (carried === undefined) return;
@@ -45,7 +46,9 @@ export function dropCarried({ draft }: Context, ino: Ino): void {
   else draft.put(holdsTable, ino, { inside });
 }
 
-/** A user's copy of a directory must not keep less than the cluster does: root made that choice for the original only. */
+/**
+ * A user's copy of a directory must not retain less than the cluster default. Root chose that for the original only.
+ */
 export function withoutShortRule({ actor, level, settings }: Context, node: InodeDraft): InodeDraft {
   if (level < 5 || node.kind !== 'directory' || node.retention === undefined) return node;
   if (actor === undefined || isAlmighty(actor)) return node;
@@ -58,7 +61,7 @@ export function withoutShortRule({ actor, level, settings }: Context, node: Inod
   return Object.keys(left).length === 0 ? rest : { ...rest, retention: left };
 }
 
-/** The directories that were above the node, nearest first. Undefined for a tree that was built out of sight, which has no past. */
+/** The node's former ancestors, nearest first. Undefined for a tree that was built detached, which has no history. */
 function wayFrom({ draft }: Context, ino: Ino, from: Ino | Since): readonly Ino[] | undefined {
   if (typeof from === 'number') return [...above(draft, from)];
   if (draft.get(changeTable, from) === undefined) return undefined;
@@ -80,13 +83,13 @@ function carry(context: Context, ino: Ino, old: readonly Ino[]): void {
   if (hold !== undefined) raise(context, ino, 'carried', hold);
 }
 
-/** A rule also protects against thinning and full disks, unless it is there to keep less. */
+/** A rule also protects against thinning and full disks, unless its purpose is to retain less. */
 function covers(kept: Kept, owed: Kept): boolean {
   const losesRule = owed.source === 'rule' && kept.source === 'cluster' && owed.ageMs >= kept.ageMs;
   return kept.ageMs >= owed.ageMs && kept.versions >= owed.versions && !losesRule;
 }
 
-/** The directory's own rule, if it keeps longer than the directory above. */
+/** The directory's own rule, if it retains history longer than its parent does. */
 function ruleOf({ draft, settings }: Context, ino: Ino): Hold | undefined {
   const inode = draft.get(inodeTable, ino);
   if (inode?.kind !== 'directory' || inode.retention?.ageMs === undefined) return undefined;

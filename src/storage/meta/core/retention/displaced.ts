@@ -1,4 +1,5 @@
-// What the history of one change still holds: the file versions that it replaced, and the files and trees that it removed.
+// The data that one change still retains in history: the file versions that it replaced, and the files and trees that
+// it removed.
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { Since } from '../records/record-parts.ts';
@@ -12,7 +13,7 @@ export interface Displaced {
   readonly ino: Ino;
   readonly inode: Inode;
   readonly bytes: number;
-  /** With everything below it. */
+  /** Including all descendants. */
   readonly nodes: number;
 }
 

@@ -1,5 +1,6 @@
-// Retention that belongs to a node instead of to its place (format level 5). Without it a move into a directory that keeps less, or the removal of a
-// directory above, would shorten the past. `carry.ts` writes these rows and `../retention.ts` reads them.
+// Retention that is attached to a node rather than to its location (format level 5). Without it, moving a node into a
+// directory with shorter retention, or removing an ancestor, would shorten history. `carry.ts` writes these rows and
+// `../retention.ts` reads them.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { count, maybe, oneOf, struct } from '../../../../base/shape.ts';
@@ -11,11 +12,11 @@ import { tableNumbers } from '../records/tables.ts';
 export interface Kept {
   readonly ageMs: number;
   readonly versions: number;
-  /** `rule`: a directory asked for it, so it is not thinned and does not give way to new files. */
+  /** `rule`: set by a directory's rule, so the history is neither thinned nor discarded to free space. */
   readonly source: 'cluster' | 'rule';
 }
 
-/** The least that is kept, whatever the directories say. */
+/** A minimum retention, regardless of the directories' rules. */
 export interface Hold extends Kept {
   /** The cluster age at which it expires. */
   readonly until: number;
@@ -24,7 +25,10 @@ export interface Hold extends Kept {
 export interface Holds {
   /** From directories that the node has left. Applies to the node and to everything below it. */
   readonly carried?: Hold;
-  /** The longest retention that was ever below the directory. Applies to its removal, which takes all of that along. */
+  /**
+   * The longest retention that ever applied below the directory. It applies to the directory's removal, which removes
+   * everything below it too.
+   */
   readonly inside?: Hold;
 }
 
@@ -38,7 +42,10 @@ export const holdsTable = table<Ino, Holds>(
   struct<Holds>({ carried: holdShape, inside: holdShape }),
 );
 
-/** What a hold requires at this age, if anything. One that came from the cluster's settings shrinks when root lowers them. */
+/**
+ * The retention that a hold requires at this age, if any. A hold that came from the cluster's settings shrinks when
+ * root lowers them.
+ */
 export function inForce(hold: Hold | undefined, settings: Settings, age: number): Hold | undefined {
   if (hold === undefined || hold.until <= age) return undefined;
   if (hold.source === 'rule') return hold;

@@ -1,5 +1,5 @@
-// Marks are the full minutes, hours and days of cluster age by which versions are thinned. A version that existed at a mark is part of the past that
-// people come back to; one that lived between two marks is not.
+// Marks are the full minutes, hours and days of cluster age by which versions are thinned. A version that existed at a
+// mark belongs to a point in time that users may return to. A version that existed only between two marks does not.
 
 import { limits } from '../../../../base/limits.ts';
 import { parseThinning, type ThinningStep } from '../../../../model/thinning.ts';
@@ -18,20 +18,22 @@ interface Now {
   readonly age: number;
 }
 
-/** The step that applies to what ended with a change; undefined while everything is kept. */
+/**
+ * The thinning step for a version that this change replaced or removed. Undefined while all versions are still kept.
+ */
 export function stepFor(rows: Rows, ended: Since, { settings, age }: Now): ThinningStep | undefined {
   const endedAge = ageOf(rows, ended);
   if (endedAge === undefined) return undefined;
   return parseThinning(settings.historyThinning)?.findLast(({ afterMs }) => endedAge + afterMs <= age);
 }
 
-/** What began before the oldest remembered change has existed for long. */
+/** False for a version that predates the oldest retained change, because it has existed for a long time. */
 export function isBetweenMarks(rows: Rows, { since, until }: Life, { everyMs }: ThinningStep): boolean {
   const [began, ended] = [ageOf(rows, since), ageOf(rows, until)];
   return began !== undefined && ended !== undefined && Math.floor(began / everyMs) === Math.floor(ended / everyMs);
 }
 
-/** With thinning off, the default marks count. */
+/** Uses the default marks if thinning is off. */
 export function existedAtMark(rows: Rows, life: Life, { settings, age }: Now): boolean {
   const [first] = parseThinning(settings.historyThinning) ?? [];
   if (first !== undefined) return !isBetweenMarks(rows, life, stepFor(rows, life.until, { settings, age }) ?? first);

@@ -1,5 +1,6 @@
-// The user that the S3 role acts for. It never leaves `/s3`. The role judges a key's scopes and a bucket's policy by each S3 key; trackers bound it by whole
-// buckets, because one S3 request also moves older versions and parts beside its key (docs/decisions/0179).
+// The user that the S3 role acts for, who is always confined to `/s3`. The role checks a key's scopes and the bucket's
+// policy for each S3 key. Trackers restrict it only to whole buckets, because one S3 request also moves older versions
+// and parts that are stored outside its key (docs/decisions/0179).
 
 import type { Ino } from '../../../../base/ids.ts';
 import { type Actor, type Asker, nobody, type Right, rights, type Scope } from '../../../../model/access.ts';

@@ -1,5 +1,6 @@
-// Object lock for what other interfaces put into a bucket, from format level 5 on: the default retention, a version id that lasts, and the changes that
-// would hide a locked version without touching it. `object-lock.ts` guards the files that are locked.
+// Object lock for files that other interfaces put into a bucket, from format level 5 on. Applies the default retention,
+// assigns a stable version id, and rejects changes that would hide a locked version without modifying it.
+// `object-lock.ts` protects the locked files themselves.
 
 import type { Ino } from '../../../../base/ids.ts';
 import {
@@ -42,7 +43,7 @@ export function lockArrival(context: Context, operation: SingleOperation, { ino,
   }
   const usual = defaultLock(bucket, enteredMs);
   const isWrite = operation.kind === 'publish' || operation.kind === 'copy';
-  // One entry of the log cannot visit every file of a tree.
+  // A single log entry cannot visit every file of a tree.
   if (usual !== undefined && operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode))
     throw locked(
       name.name,
@@ -68,7 +69,7 @@ export function lockArrival(context: Context, operation: SingleOperation, { ino,
   putInode(context, ino, withAttributes(inode, keepsLock ? [version] : [lock, version]), 'shared');
 }
 
-/** After `attribute` of a node in a bucket was set or removed. */
+/** Call after `attribute` of a node in a bucket was set or removed. */
 export function onLockLabel(
   context: Context,
   attribute: string,
@@ -76,7 +77,7 @@ export function onLockLabel(
 ): void {
   const inode = mustInode(context, ino);
   if (ino === location.bucket && attribute === s3Attributes.lock) {
-    // A mount with a lease answers programs from memory, and would accept writes that the lock refuses.
+    // A mount with a lease serves programs from memory, and would accept writes that the lock forbids.
     const leased = treesBelow(context.draft, ino, context.leased);
     if (leased.length > 0) throw new TreesLeased(new Set(leased));
   }
@@ -89,7 +90,10 @@ export function onLockLabel(
     putInode(context, ino, withAttributes(inode, [newVersion(context, ino)]), 'shared');
 }
 
-/** The id in the record of a current object counts only while every older version is older, so root and undo must not add a newer one. */
+/**
+ * The id in a current object's record is valid only while all of its other versions are older, so root and undo must
+ * not add a newer one.
+ */
 export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentName, bucket: Ino): void {
   const { draft } = context;
   const inode = mustInode(context, ino);
@@ -116,7 +120,7 @@ export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentNam
     );
 }
 
-/** After a chmod: the owner must still be able to read what is locked. */
+/** Call after a chmod. The owner must still be able to read locked files. */
 export function checkStaysReadable(context: Context, ino: Ino, { name }: DirentName, bucket: Ino): void {
   const inode = mustInode(context, ino);
   const needed = isHeld(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
@@ -132,7 +136,7 @@ function newVersion({ index }: Context, ino: Ino) {
   return toAttribute(versionAttribute, versionStamp(2 * index) + inodeDigits(ino));
 }
 
-/** The version name in S3's record, which counts only for the bytes that the record names. */
+/** The version name in the S3 record, which is valid only for the content that the record refers to. */
 function recordedVersion(inode: Inode): string | undefined {
   const version = recordField(inode, s3Attributes.object, 'version');
   const isValid = inode.kind === 'file' && recordField(inode, s3Attributes.object, 'content') === inode.contentId;

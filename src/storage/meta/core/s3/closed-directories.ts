@@ -1,4 +1,5 @@
-// Directories that S3 closes to a user whatever their mode says, from format level 5 on. `May` asks here, so this holds for every read and change.
+// Directories that S3 closes to a user regardless of their mode, from format level 5 on. `May` calls this, so it
+// applies to every read and change.
 
 import type { Actor } from '../../../../model/access.ts';
 import { blocksPublic, recordField } from '../../../../model/bucket-settings.ts';
@@ -9,8 +10,8 @@ import type { Rows } from '../records/tables.ts';
 import { isS3 } from './actor.ts';
 
 /**
- * A bucket that ignores public ACLs is closed to users outside its group. An open upload is closed to all but its owner, except through S3, which checks
- * the folders of its key.
+ * A bucket that ignores public ACLs is closed to users outside its group. An open upload is closed to everyone but its
+ * owner, except through S3, which checks the directories of its key.
  */
 export function isClosedByS3(rows: Rows, actor: Actor, node: Owned & Labelled): boolean {
   if (node.kind !== 'directory' || node.extended === undefined || owns(actor, node)) return false;

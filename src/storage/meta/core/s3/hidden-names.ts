@@ -6,21 +6,27 @@ import { type DirentName, direntTable } from '../records/records-names.ts';
 import { isS3 } from './actor.ts';
 import type { Location } from './location.ts';
 
-/** After a name was given or taken. A `.s3~self` or `.s3~empty` that exists holds current objects, and may be removed like any of them. */
+/**
+ * Call after a name was added or removed. An existing `.s3~self` or `.s3~empty` holds current objects, and may be
+ * removed like any other object.
+ */
 export function checkHiddenName(context: Context, running: Running, name: DirentName, { area }: Location): void {
   if (isExempt(context, running)) return;
   const isNew = name.name.startsWith(reservedPrefix) && context.draft.get(direntTable, name) !== undefined;
   if (area !== 'objects' || isNew) throw reservedName(name);
 }
 
-/** After a node changed. Modes and groups may change, so that `chgrp -R` gives a whole bucket to a team. */
+/** Call after a node has changed. Modes and groups may change, so that `chgrp -R` can give a whole bucket to a team. */
 export function checkHiddenNode(context: Context, running: Running, name: DirentName, at: Location | undefined): void {
   const { operation } = running;
   if (at === undefined || at.area === 'objects' || isExempt(context, running)) return;
   if (operation.kind !== 'set-attributes' || operation.change.mtimeMs !== undefined) throw reservedName(name);
 }
 
-/** Any key of root, a limited one too, as with `chown`; in an open cluster every caller. */
+/**
+ * True for any key of root, even a limited one, as with `chown`. In an open cluster it is true for callers without a
+ * key.
+ */
 export function actsAsRoot({ actor }: Context): boolean {
   return actor === undefined || actor.uid === 0;
 }

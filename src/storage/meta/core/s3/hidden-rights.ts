@@ -1,5 +1,6 @@
-// A user who may replace a key may keep its older version or upload it in parts, regardless of the modes of the bucket and its hidden directories.
-// So from format level 5 on, S3's steps there are authorized against modes that let them through.
+// A user who may replace a key may keep its older version or upload it in parts, regardless of the modes of the bucket
+// and its hidden directories. From format level 5 on, S3's operations in those directories are therefore authorized
+// against relaxed modes.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { splitText } from '../../../../base/split-text.ts';
@@ -12,7 +13,9 @@ import { direntTable, type Inode, inodeTable } from '../records/records-names.ts
 import type { Rows, Table } from '../records/tables.ts';
 import { bucketsIno, isS3 } from './actor.ts';
 
-/** The rows to authorize the operation by. Only steps that add something may enter a closed directory. */
+/**
+ * The rows against which to authorize the operation. Only operations that add something may enter a closed directory.
+ */
 export function rowsToAuthorize({ draft, level }: Context, actor: Actor, operation: SingleOperation): Rows {
   const step = level >= 5 && isS3(actor) ? hiddenStep(operation) : undefined;
   if (step === undefined) return draft;
@@ -53,7 +56,7 @@ function hiddenStep(
   return at(operation.from, false, true) ?? at(operation.to, true, true);
 }
 
-/** `names`: of the directories above the key. The last one that exists decides. */
+/** `names` are the directories above the key. The deepest one that exists must be writable. */
 function mayWriteKey(rows: Rows, actor: Actor, bucket: Ino, names: readonly string[]): boolean {
   const way = [bucket, ...directoriesOn(rows, bucket, names)].map((ino) => rows.get(inodeTable, ino));
   return way.every((node, at) => node !== undefined && permits(actor, node, at === way.length - 1 ? 'wx' : 'x'));

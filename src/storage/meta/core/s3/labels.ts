@@ -1,4 +1,5 @@
-// What follows in the state when a directory gets one of S3's extended attributes, from format level 4 on, and the attributes that `apply` sets itself.
+// The side effects of setting one of S3's extended attributes on a directory, from format level 4 on, and the
+// attributes that `apply` sets itself.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { keptDirectory } from '../../../../model/bucket-settings.ts';
@@ -24,19 +25,26 @@ export function afterLabel(context: Context, ino: Ino, name: string): void {
     putInode(context, top, withAttributes(mustInode(context, top), [lockMark]), 'shared');
   const isNew = inode.ordinal === 0 && inode.extended?.length === 1 && tally?.children === 0;
   if (name !== s3Attributes.implied || !isNew || [...above(draft, ino)].indexOf(top) < 2) return;
-  // An implied directory is as open as the one above it, and its owner can close it again. Among older versions only those directories are closed whose
-  // counterparts are (`version-directories.ts`), so that opening one again opens all below it.
+  // An implied directory inherits its parent's permissions, and its owner can restrict it afterwards. Among older
+  // versions, a directory is restricted only if its counterpart is (`version-directories.ts`), so reopening one
+  // directory reopens everything below it.
   const location = context.level < 5 ? undefined : locator(draft)({ parent: parent as Ino, name: own });
   const { uid, gid, mode } = mustInode(context, location?.area === 'versions' ? location.bucket : (parent as Ino));
   putInode(context, ino, { ...inode, uid, gid, mode }, 'shared');
 }
 
-/** Apply cannot look through the buckets, so `/s3` itself says that it must not go while one of them has object lock. For a bucket that arrives with it. */
+/**
+ * Apply cannot scan the buckets, so `/s3` itself is marked as unremovable while any bucket has object lock. Called for
+ * a bucket that already has object lock when it arrives.
+ */
 export function markTop({ draft }: Context, top: Ino): void {
   draft.update(inodeTable, top, (inode) => withAttributes(inode, [lockMark]));
 }
 
-/** After S3 took an entry from a directory. A user's empty directory is a key, and deleting one key must not create another. */
+/**
+ * Call after S3 has removed an entry from a directory. A user's empty directory is a key, and deleting one key must not
+ * create another.
+ */
 export function keepEmptied(context: Context, directory: Ino): void {
   const { draft } = context;
   if (tallyOf(draft, directory).children > 0 || hasAttribute(mustInode(context, directory), s3Attributes.implied))
@@ -46,7 +54,7 @@ export function keepEmptied(context: Context, directory: Ino): void {
   );
 }
 
-/** For the few short attributes of the system, which may exceed the limit that users have. */
+/** For the few short system attributes, which may exceed the size limit that applies to users. */
 export function withAttributes(inode: Inode, changes: readonly ExtendedChange[]): Inode {
   const { extended: before = [], ...rest } = inode;
   const extended = [

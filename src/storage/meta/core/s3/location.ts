@@ -1,4 +1,4 @@
-// Where a name is in `/s3`: in which bucket, and in which part of it.
+// Locates a name in `/s3`: its bucket, and the area within the bucket.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { reserved } from '../../../../model/s3.ts';
@@ -13,7 +13,7 @@ export interface Location {
   readonly area: 'objects' | 'versions' | 'uploads';
 }
 
-/** A node that has got a name among the objects of a bucket, or a file there that has got new bytes. */
+/** A node that has received a name among a bucket's objects, or a file there that has received new content. */
 export interface Arrival {
   readonly ino: Ino;
   readonly name: DirentName;
@@ -27,7 +27,7 @@ export interface Arrival {
 /** Undefined outside buckets, in removed trees, and for the name of a bucket itself. */
 export type Locate = (name: DirentName) => Location | undefined;
 
-/** It remembers the directories that it was asked about, so use it only while none of them moves. */
+/** Caches the directories that it has resolved, so use it only while none of them moves. */
 export function locator(rows: Rows): Locate {
   const top = bucketsIno(rows);
   const known = new Map<Ino, Location | undefined>();
@@ -42,7 +42,7 @@ export function locator(rows: Rows): Locate {
   };
   return (place) => {
     const location = top === undefined ? undefined : walkUp(place);
-    // From a bucket upwards, the answer depends on the name.
+    // At the bucket and above, the result depends on the name, so it cannot be cached by directory.
     if (location?.bucket !== place.parent && place.parent !== top && place.parent !== rootIno)
       known.set(place.parent, location);
     return location;

@@ -1,5 +1,6 @@
-// Object lock, format level 4. In a bucket that has it, no user and no program removes or changes a locked file, or moves it out; nor a directory that may
-// hold one. Every way to do so comes through the functions here, so the shell and the mount obey it as S3 does.
+// Object lock, format level 4. In a bucket with object lock, no user or program can remove, change or move out a locked
+// file, or a directory that may contain one. Every such operation passes through these functions, so the shell and the
+// mount obey the lock just as S3 does.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { recordField, versionAttribute } from '../../../../model/bucket-settings.ts';
@@ -20,7 +21,7 @@ import { rootIno } from '../namespace/resolve.ts';
 import type { Rows } from '../records/tables.ts';
 import { bucketsIno, isS3 } from './actor.ts';
 
-/** Before a node loses this name. `to`: it gets that one instead. */
+/** Call before a node loses this name. `to` is its new name, if it is being moved. */
 export function checkLeaving(context: Context, ino: Ino, from: DirentName, to?: DirentName): void {
   const { draft } = context;
   if (context.level < 4 || bucketsIno(draft) === undefined) return;
@@ -38,13 +39,16 @@ export function checkLeaving(context: Context, ino: Ino, from: DirentName, to?: 
   if (bucket !== undefined && !(mayMove && lockedBucketAt(draft, to) === bucket)) throw locked(from.name);
 }
 
-/** Before a file gets other bytes, or an earlier version of itself. */
+/** Call before a file's content is replaced, or reverted to an earlier version. */
 export function checkReplacing(context: Context, ino: Ino, inode: Inode): void {
   if (isHeld(context, inode) && lockedBucketsOf(context, ino).length > 0)
     throw locked(context.draft.get(standingTable, ino)?.name ?? '');
 }
 
-/** Before the extended attributes of a node change. Compliance never weakens; governance and a legal hold end by the bucket's owner or root. */
+/**
+ * Call before a node's extended attributes change. Compliance retention can never be weakened. Only the bucket's owner
+ * or root can lift governance retention or a legal hold.
+ */
 export function checkLabels(
   context: Context,
   ino: Ino,
@@ -81,7 +85,7 @@ function endsVersioning(before: Labelled, after: Labelled): boolean {
   return old?.['status'] === 'Enabled' && (next?.['status'] !== 'Enabled' || next['since'] !== old['since']);
 }
 
-/** The holder of a lease answers programs before the trackers are asked, so it could promise what they refuse. */
+/** A lease holder acknowledges changes before the trackers see them, so it could accept changes that they reject. */
 export function isNearLocks({ draft, level }: Context, directory: Ino): boolean {
   const top = level < 4 ? undefined : bucketsIno(draft);
   if (top === undefined) return false;
@@ -106,7 +110,7 @@ function lockedBucketsOf({ draft, level }: Context, file: Ino): readonly Ino[] {
   return names.flatMap((name) => lockedBucketAt(draft, name) ?? []);
 }
 
-/** Open uploads are outside: they are removed whole. */
+/** Open uploads are exempt, because they are removed as a whole. */
 function lockedBucketAt(rows: Rows, place: DirentName): Ino | undefined {
   const top = bucketsIno(rows);
   for (let { parent, name } = place; ; ) {

@@ -1,5 +1,5 @@
-// A private bucket lets other users pass through, for the sake of its public objects. So what other interfaces put there must not keep the 644 or 755 of
-// a usual umask. Format level 5.
+// A private bucket lets other users traverse it, so that they can reach its public objects. Nodes that other interfaces
+// put there therefore must not keep the 644 or 755 of a typical umask. Format level 5.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { blocksPublic, isPrivate, recordField } from '../../../../model/bucket-settings.ts';
@@ -27,7 +27,7 @@ export function closeArrival(context: Context, running: Running, arrival: Arriva
     operation.kind === 'publish' &&
     operation.extended?.some((each) => each.name === s3Attributes.object && each.value !== undefined);
   if (from === location.bucket || operation.kind === 'link' || inode.kind === 'symlink' || hasAcl === true) return;
-  // The files of a tree that moves in keep their modes, so its top must stop other users.
+  // The files in a tree that is moved in keep their modes, so its top directory must block other users.
   const isTree =
     (operation.kind === 'rename' || operation.kind === 'attach') &&
     inode.kind === 'directory' &&
@@ -40,8 +40,10 @@ export function closeArrival(context: Context, running: Running, arrival: Arriva
 }
 
 /**
- * `set-attributes`, without new rights for other users where the bucket withholds them. In a private bucket that concerns a change that also sets the time,
- * which copies the attributes of another file as `sync` does; with BlockPublicAcls also a plain chmod. It is not refused, because such programs set every mode.
+ * Runs `set-attributes` without granting other users rights that the bucket withholds. In a private bucket this applies
+ * to a change that also sets the time, which copies another file's attributes as `sync` does. With BlockPublicAcls it
+ * also applies to a plain chmod. The change is masked rather than rejected, because such programs set the mode of every
+ * file.
  */
 export function setAttributesMasked(
   context: Context,
@@ -72,7 +74,7 @@ export function setAttributesMasked(
       ? closed(wanted, kept, { bucket, parent: mustInode(context, found.parent) })
       : { mode: mode & (0o7770 | kept) }),
   };
-  // `sync` tries again on every run, which must not add a version of every file each time.
+  // `sync` retries on every run, which must not add a version of every file each time.
   const isSame =
     kind === 'file' &&
     operation.expect === undefined &&
@@ -82,7 +84,7 @@ export function setAttributesMasked(
     : setAttributes(context, { ...operation, change });
 }
 
-/** A command that creates the bucket itself restores a copy of it, whose files have the modes that they should have. */
+/** A command that creates the bucket itself is restoring a copy of it, whose files already have the right modes. */
 function closesNewNodes(context: Context, { command }: Running, bucket: Ino): boolean {
   const { draft } = context;
   if (!isPrivate(mustInode(context, bucket))) return false;
@@ -91,7 +93,7 @@ function closesNewNodes(context: Context, { command }: Running, bucket: Ino): bo
   return since === undefined || draft.get(changeTable, since)?.operation !== command;
 }
 
-/** `kept`: the bits that other users may have. */
+/** `kept` is the permission bits that other users may have. */
 function closed(
   node: Owned,
   kept: number,
@@ -101,6 +103,6 @@ function closed(
   const mode = (node.mode & (0o7770 | kept)) | inherited;
   if (node.gid === bucket.gid || (node.gid === parent.gid && (parent.mode & setGidBit) !== 0))
     return { gid: node.gid, mode };
-  // The members of the bucket were among the others, and keep what they had.
+  // The members of the bucket's group had the permissions of "others", and keep them.
   return { gid: bucket.gid, mode: (mode & ~0o070 & ~setGidBit) | ((node.mode & 0o007) << 3) | inherited };
 }

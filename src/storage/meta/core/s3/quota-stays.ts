@@ -1,5 +1,5 @@
-// Only root changes a quota, so from format level 5 on only root takes a directory that has one from its place. Otherwise its owner could create it again
-// without the quota.
+// Only root may change a quota, so from format level 5 on only root may move or remove a directory that has one.
+// Otherwise its owner could recreate it without the quota.
 
 import type { Context, Running } from '../context.ts';
 import { refusal } from '../context.ts';
@@ -9,7 +9,10 @@ import { tallyOf } from '../namespace/tree.ts';
 import type { Ino } from '../../../../base/ids.ts';
 import type { TreeQuota } from '../../../../model/tree-quota.ts';
 
-/** After an operation. A restored directory takes over the quota of the one that it replaces; any other copy that a user attaches has none. */
+/**
+ * Call after an operation. A restored directory inherits the quota of the directory that it replaces. Any other copy
+ * that a user attaches has no quota.
+ */
 export function checkQuotasStay(context: Context, { operation, departures, attachesCopy }: Running): void {
   const { draft, actor } = context;
   if (actor === undefined || actor.uid === 0) return;

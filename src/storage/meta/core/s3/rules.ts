@@ -1,5 +1,6 @@
-// The rules of buckets that bind every interface, from format level 5 on (docs/buckets.md). They run after each operation, on the names and inodes that it
-// wrote, so no kind of operation can miss them. A refusal rolls the operation back.
+// The bucket rules that apply to every interface, from format level 5 on (docs/buckets.md). They run after each
+// operation, on the names and inodes that it wrote, so no kind of operation can bypass them. A violation rolls the
+// operation back.
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { OperationId, Outcome, SingleOperation } from '../../../../model/operation.ts';

@@ -1,5 +1,6 @@
-// The directory `.s3~versions/X` holds the older versions of the keys in `X`, and must be as closed as `X`. It gets the owner and mode of `X`, so that the
-// ordinary checks of every interface and of the past cover it, and so that it stays closed when `X` is renamed or removed. Format level 5.
+// The directory `.s3~versions/X` holds the older versions of the keys in `X`, and must be as restricted as `X`. It gets
+// the owner and mode of `X`, so that the ordinary permission checks of every interface and of history cover it, and so
+// that it stays restricted when `X` is renamed or removed. Format level 5.
 
 import type { Ino } from '../../../../base/ids.ts';
 import type { Owned } from '../../../../model/permission.ts';
@@ -12,14 +13,17 @@ import { namesBelow } from './location.ts';
 
 type Permissions = Pick<Owned, 'uid' | 'gid' | 'mode'>;
 
-/** After an older version was stored under this name. */
+/** Call after an older version was stored under this name. */
 export function followKeyDirectories(context: Context, bucket: Ino, version: DirentName): void {
   const names = namesBelow(context.draft, bucket, version).slice(1, -2);
   for (const { live, older } of pairsOn(context.draft, bucket, names))
     update(context, older, narrowed(mustInode(context, bucket), mustInode(context, older), mustInode(context, live)));
 }
 
-/** After the mode or owner of a directory changed. Versions that were closed by an earlier directory of that name stay closed. */
+/**
+ * Call after a directory's mode or owner has changed. Versions that an earlier directory of that name restricted stay
+ * restricted.
+ */
 export function followChange(context: Context, bucket: Ino, name: DirentName, before: Permissions): void {
   const names = namesBelow(context.draft, bucket, name);
   const pair = pairsOn(context.draft, bucket, names)[names.length - 1];
@@ -29,7 +33,10 @@ export function followChange(context: Context, bucket: Ino, name: DirentName, be
   update(context, pair.older, didFollow ? mirrored(live) : narrowed(mustInode(context, bucket), older, live));
 }
 
-/** What `older` must become to let in no more users than `live`. Undefined if it needs no change, or was already closed to the bucket's group. */
+/**
+ * The permissions that `older` needs in order to admit no more users than `live`. Undefined if it needs no change, or
+ * was already closed to the bucket's group.
+ */
 export function narrowed(bucket: Permissions, older: Permissions, live: Permissions): Permissions | undefined {
   if (older.gid !== bucket.gid || (older.mode & 0o010) === 0) return undefined;
   const group = live.gid === older.gid ? live.mode & 0o070 : (live.mode & 0o007) << 3;
@@ -43,7 +50,7 @@ function mirrored({ uid, gid, mode }: Permissions): Permissions {
   return { uid, gid, mode: 0o2700 | (mode & 0o077) | ((mode & 0o010) << 1) };
 }
 
-/** The directories on the path of `names`, as far as both trees have them. */
+/** The pairs of directories along `names`, as far as they exist in both trees. */
 export function pairsOn(
   rows: Rows,
   bucket: Ino,
@@ -63,7 +70,9 @@ export function pairsOn(
   return pairs;
 }
 
-/** Without a new version, so undo of the chmod does not need any right here: it is followed like the chmod itself. */
+/**
+ * Creates no new version, so undoing the chmod needs no permission here: the undo is mirrored like the chmod itself.
+ */
 function update({ draft }: Context, ino: Ino, permissions: Permissions | undefined): void {
   if (permissions !== undefined) draft.update(inodeTable, ino, (inode) => ({ ...inode, ...permissions }));
 }
