@@ -10,7 +10,7 @@ import { Clients } from './harness/clients.ts';
 import { problemOf } from './harness/problem.ts';
 import { startProfiling, summarizeProfiles } from './harness/profiles.ts';
 import { describeMachine, type Report } from './harness/report.ts';
-import { record } from './harness/record.ts';
+import { record, resultsFile } from './harness/record.ts';
 import { meetsAim } from './harness/result.ts';
 import { textOf } from './harness/result-text.ts';
 import { readOptions, type Options } from './options.ts';
@@ -25,7 +25,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal
 
 const startMs = performance.now();
 const say = (line: string): void => void process.stderr.write(`${((performance.now() - startMs) / 1000).toFixed(0).padStart(5)} s  ${line}\n`);
-const ledger = options.record ? new Ledger('bench', ['src']) : undefined;
+const ledger = options.record ? new Ledger(resultsFile, ['src']) : undefined;
 const reports: Report[] = [];
 for (const row of options.rows) {
   if (stop.signal.aborted) break;

@@ -32,7 +32,7 @@ export function readOptions(): Options {
     quick: flag('small sizes and two rounds: whether it works, not how fast it is'), ...sizes,
     'no-fill': flag('leave free memory as it is before each turn: quicker, and enough for rows that write little'),
     disks: text(tmpdir(), 'where the data goes, in a fresh folder for each row'), 'base-port': whole(24_000, 'our own nodes listen above it, references above N + 200', 1024, 60_000),
-    json: text(undefined, 'a file for the results as JSON'), record: flag('results into docs/evidence/bench.jsonl and the table of docs/performance.md'),
+    json: text(undefined, 'a file for the results as JSON'), record: flag('results into bench/results.jsonl and the table of docs/performance.md'),
     earlier: text(undefined, 'the program of an earlier release, as one more reference of the rows mount-…'),
     profile: text(undefined, 'a folder for processor profiles of all that is ours, and where their time went; makes everything slower'),
   });

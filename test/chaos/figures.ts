@@ -1,4 +1,4 @@
-// What a chaos run counted, and how it is told: to people at the end of a run, and as one line of the project's evidence.
+// What a chaos run counted, and the report at its end.
 
 import type { FaultKind } from './faults.ts';
 import type { StruckFault } from './storm.ts';
@@ -37,14 +37,6 @@ export class Figures {
       `histories: ${Object.entries(this.histories).map(([verdict, count]) => `${count} ${verdict}`).join(', ')}`,
       `ledger: ${this.acknowledged} acknowledged creates looked for on every tracker; states compared at index ${this.comparedAt}`,
     ].join('\n');
-  }
-
-  toJson(): Readonly<Record<string, unknown>> {
-    return {
-      operations: Object.fromEntries([...this.#operations].map(([kind, ends]) => [kind, Object.fromEntries(ends)])),
-      faults: Object.fromEntries(this.#byKind()),
-      histories: this.histories, acknowledged: this.acknowledged, comparedAt: this.comparedAt,
-    };
   }
 
   #byKind(): [FaultKind, { readonly count: number; readonly cluster: Spread; readonly client: Spread }][] {

@@ -1,16 +1,14 @@
 // `npm run prove -- chaos`: see options.ts. Exit 0: nothing was wrong; 1: something was, and its evidence is kept; 2: wrong use.
 
 import { mkdtemp, rm } from 'node:fs/promises';
-import { loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Ledger } from '../support/evidence.ts';
 import { Figures } from './figures.ts';
 import { chaosOptions } from './options.ts';
 import { runChaos } from './run.ts';
 
 async function main(): Promise<number> {
-  const { record, keep, ...options } = chaosOptions();
-  const ledger = record ? new Ledger('chaos', ['src']) : undefined;
+  const { keep, ...options } = chaosOptions();
   const dir = await mkdtemp(join(tmpdir(), 'offshore-chaos-'));
   const figures = new Figures();
   const problems: string[] = [];
@@ -21,7 +19,6 @@ async function main(): Promise<number> {
   };
   await runChaos(options, { dir, figures, say, wrong }).catch((error: unknown) => wrong(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`));
   process.stdout.write(`\n${figures.toText()}\n`);
-  ledger?.record({ ...options, load: loadavg().map(Math.round), ...figures.toJson(), problems });
   if (problems.length > 0) process.stdout.write(`\n${problems.join('\n')}\n`);
   if (problems.length === 0 && !keep) await rm(dir, { recursive: true, force: true });
   else process.stdout.write(`Data, logs and histories are kept in ${dir}\n`);

@@ -1,23 +1,19 @@
 // `npm run prove -- explore`: explores the configurations one after the other. Bundled with an altered `src/`, it judges that core instead.
 // Exit 0: no property broke; 1: one did, and the shortest way there was printed; 2: wrong use.
 
-import { Ledger } from '../support/evidence.ts';
 import { readArguments } from './arguments.ts';
 import type { Configuration } from './configuration.ts';
-import { recordFindings } from './evidence.ts';
 import { explore } from './explore.ts';
 import type { Findings } from './explore.ts';
 import { act } from './act.ts';
 import { tell } from './story.ts';
 
 function main(): number {
-  const { chosen, record, ...limits } = readArguments();
-  const ledger = record ? new Ledger('explore', ['src/raft/core', 'src/base']) : undefined;
+  const { chosen, ...limits } = readArguments();
   let failed = 0;
   for (const configuration of chosen) {
     const findings = explore(configuration, limits);
     process.stdout.write(`${summaryOf(configuration, findings)}\n`);
-    if (ledger !== undefined) recordFindings(ledger, configuration, findings);
     if (findings.end.kind !== 'broken') continue;
     failed += 1;
     process.stdout.write(`${findings.end.property}\n${tell(configuration, findings.end.events, act)}\n\n`);

@@ -7,7 +7,7 @@ import { Ledger } from '../support/evidence.ts';
 import { flag, toldOptions, whole } from '../support/told-options.ts';
 import { outputFolder } from './bundle.ts';
 import type { DetectorName, Finding } from './detector.ts';
-import { record } from './record.ts';
+import { record, resultsFile } from './record.ts';
 import { bugs } from './table.ts';
 import { noticedBy, Trials, type TrialResult } from './trial.ts';
 
@@ -16,7 +16,7 @@ const options = toldOptions({
   about: 'Plants each bug, or those named, in a copy of the program, and lets its detectors look until one notices it.',
 }, {
   list: flag('only say which there are'), seeds: whole(300, 'seeds that the simulator plays for each'), seconds: whole(400, 'processor time that it takes for each'), first: whole(1, 'its first seed'),
-  jobs: whole(2, 'bugs at once'), record: flag('write the table of docs/testing.md and a line of docs/evidence/planted-bugs.jsonl'),
+  jobs: whole(2, 'bugs at once'), record: flag('write the table of docs/testing.md and a line of test/planted/results.jsonl'),
 });
 
 function describe(by: DetectorName, finding: Finding): string {
@@ -27,7 +27,7 @@ function describe(by: DetectorName, finding: Finding): string {
 
 async function main(): Promise<number> {
   const bounds = { firstSeed: options.first, seedsMax: options.seeds, secondsMax: options.seconds };
-  const ledger = options.record ? new Ledger('planted-bugs', ['src']) : undefined;
+  const ledger = options.record ? new Ledger(resultsFile, ['src']) : undefined;
   const trials = new Trials(bounds, (by, finding) => process.stdout.write(`  the program as it is fails too: ${describe(by, finding)}`));
   const results: TrialResult[] = [];
   const waiting = bugs.filter(({ id }) => options.names.includes(id));

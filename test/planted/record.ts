@@ -1,4 +1,4 @@
-// Writes results down: a line of JSON for each run in docs/evidence, and from all lines a table there and its sum in docs/testing.md. A run of
+// Writes results down: a line of JSON for each run in results.jsonl, and from all lines a table beside it and its sum in docs/testing.md. A run of
 // some bugs brings their rows up to date and leaves the others.
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -8,9 +8,9 @@ import type { DetectorName } from './detector.ts';
 import { bugs } from './table.ts';
 import { noticedBy, type TrialResult } from './trial.ts';
 
-const evidence = 'docs/evidence/planted-bugs.jsonl';
+export const resultsFile = 'test/planted/results.jsonl';
 const page = 'docs/testing.md';
-const table = 'docs/evidence/planted-bugs.md';
+const table = 'test/planted/results.md';
 const marks = { start: '<!-- planted bugs: written by `npm run prove -- planted-bugs --record` -->', end: '<!-- end of planted bugs -->' };
 
 interface RecordedResult {
@@ -36,7 +36,7 @@ export function record(ledger: Ledger, results: readonly TrialResult[]): void {
 
 /** From what was recorded so far. */
 export function writeResults(): void {
-  const runs = readFileSync(evidence, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedRun);
+  const runs = readFileSync(resultsFile, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedRun);
   const newest = new Map(runs.flatMap((each) => each.results).map((result) => [result.id, result]));
   writeFileSync(table, `# Planted bugs, and who noticed them\n\nWritten by \`npm run prove -- planted-bugs --record\`; \`docs/testing.md\` says what it means.\n\n${tableOf(newest)}`);
   writeTable(page, marks, sumOf(newest));

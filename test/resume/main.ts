@@ -7,9 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { MiB } from '../../src/base/limits.ts';
 import { seededRng, type Rng } from '../../src/base/rng.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
-import { Ledger } from '../support/evidence.ts';
 import { processClient } from '../support/process-client.ts';
-import { flag, toldOptions, whole } from '../support/told-options.ts';
+import { toldOptions, whole } from '../support/told-options.ts';
 import { describeTree, growTree } from './tree.ts';
 
 /** What may travel for nothing: a tenth of a tree of 2 GiB in which the client is killed 20 times. */
@@ -24,8 +23,8 @@ interface Leg {
   readonly share: number;
 }
 
-const { mib, kills, seed, record } = toldOptions({ name: 'resume', about: 'Kills the client of a large upload and download again and again, and counts what travels for nothing.' }, {
-  mib: whole(256, 'MiB in the tree', 16), kills: whole(5, 'kills in each direction', 0, 1000), seed: whole(1, 'the seed'), record: flag('add the figures to docs/evidence/resume.jsonl'),
+const { mib, kills, seed } = toldOptions({ name: 'resume', about: 'Kills the client of a large upload and download again and again, and counts what travels for nothing.' }, {
+  mib: whole(256, 'MiB in the tree', 16), kills: whole(5, 'kills in each direction', 0, 1000), seed: whole(1, 'the seed'),
 });
 
 const say = (line: string): void => void process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`);
@@ -36,13 +35,11 @@ async function main(): Promise<number> {
     problems.push(what);
     say(`WRONG: ${what}`);
   };
-  const ledger = record ? new Ledger('resume', ['src']) : undefined;
   const figures = await withCluster({}, (cluster) => transferBroken(cluster, wrong)).catch((error: unknown) => {
     wrong(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`);
     return undefined;
   });
   process.stdout.write(`${JSON.stringify(figures ?? {}, undefined, 2)}\n`);
-  ledger?.record({ mib, kills, seed, ...figures, problems });
   process.stdout.write(`${problems.length === 0 ? 1 : 0} passed, ${problems.length} failed\n`);
   return problems.length === 0 ? 0 : 1;
 }

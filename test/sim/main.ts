@@ -1,6 +1,5 @@
 // `npm run sim`: plays seeds on all cores, counts what went wrong in the simulated world and says how to see a failing seed again.
 
-import { Ledger } from '../support/evidence.ts';
 import { amount, flag, text, toldOptions, whole } from '../support/told-options.ts';
 import { playOnWorkers, serveParent } from './fleet.ts';
 import { Tally } from './tally.ts';
@@ -9,13 +8,10 @@ import { worlds, type WorldName } from './worlds.ts';
 const options = toldOptions({ name: 'sim', about: 'Plays seeds in a simulated world, and shows those that broke a rule.' }, {
   seeds: whole(undefined, 'so many: 100, or all that --minutes allows'), first: whole(1, 'the first of them'), minutes: amount(undefined, 'no new seed after these'), jobs: whole(2, 'seeds at once'),
   seed: whole(undefined, 'play this one alone'), trace: flag('with --seed: everything that happens'), 'trackers-only': flag('trackers without seeders, under more and harsher faults of their own'),
-  closed: flag('a cluster whose trackers ask for keys'), record: flag('add the figures to docs/evidence/sim.jsonl'), worker: text(undefined, 'what the program tells its own helpers'),
+  closed: flag('a cluster whose trackers ask for keys'), worker: text(undefined, 'what the program tells its own helpers'),
 });
 
 const world: WorldName = options['trackers-only'] ? 'trackers' : options.closed ? 'closed' : 'cluster';
-const trackerTier = ['base', 'async', 'model', 'protocol', 'raft', 'storage/kv', 'storage/meta', 'client', 'roles/http', 'roles/tracker'];
-/** The code that seeds play. */
-const sources = (world === 'trackers' ? trackerTier : [...trackerTier, 'storage/chunks', 'roles/seeder']).map((folder) => `src/${folder}`);
 /** Failing seeds after which a run is not worth going on. */
 const failuresMax = 20;
 
@@ -27,7 +23,6 @@ async function playOne(seed: number): Promise<number> {
 
 async function playMany(): Promise<number> {
   const { first, jobs, minutes } = options;
-  const ledger = options.record ? new Ledger('sim', sources) : undefined;
   const tally = new Tally();
   const endMs = performance.now() + (minutes ?? Infinity) * 60_000;
   const count = options.seeds ?? (minutes === undefined ? 100 : Infinity);
@@ -40,7 +35,6 @@ async function playMany(): Promise<number> {
       if (tally.seeds % 500 === 0) process.stdout.write(`${tally.seeds} seeds, ${tally.failures.length} failed\n`);
     },
   });
-  ledger?.record({ world, ...tally.toJson({ first }) });
   process.stdout.write(tally.report({ first, world }));
   return tally.failures.length === 0 ? 0 : 1;
 }

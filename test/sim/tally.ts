@@ -30,14 +30,6 @@ export class Tally {
     return this.#cpuMs.reduce((sum, ms) => sum + ms, 0) / 1000;
   }
 
-  toJson(run: { readonly first: number }): object {
-    const { seeds, simulatedMs, operations, events, undecided } = this;
-    return {
-      first: run.first, seeds, failed: this.failures.map(({ seed }) => seed), simulatedHours: Number((simulatedMs / 3_600_000).toFixed(2)), operations, events, undecided,
-      cpuSeconds: Math.round(this.cpuSeconds), faults: Object.fromEntries(this.faults),
-    };
-  }
-
   /** Last line: `N passed, N failed`. */
   report(run: { readonly first: number; readonly world: WorldName }): string {
     const faults = [...this.faults].sort(([, left], [, right]) => right - left);

@@ -58,11 +58,4 @@ export class Diary {
     ];
     return rows.map(([name = '', value]) => `${name.padEnd(28)}${value}\n`).join('');
   }
-
-  toJSON(): object {
-    const { rounds, files, wholeAfterMsMax, problems } = this;
-    const operations = Object.fromEntries([...this.#operations].map(([operation, results]) => [operation, Object.fromEntries(results)]));
-    const footprints = Object.fromEntries([...this.#footprints].map(([key, { values }]) => [key, values]));
-    return { rounds, files, wholeAfterMsMax, faults: Object.fromEntries(this.#faults), operations, footprints, problems };
-  }
 }

@@ -1,17 +1,14 @@
 // `npm run prove -- soak` and `npm run prove -- survival`: see options.ts. Exit 0: nothing was wrong; 1: something was, and the cluster's disks and logs are kept; 2: wrong use.
 
-import { Ledger } from '../support/evidence.ts';
 import { Diary } from './diary.ts';
 import { soakOptions } from './options.ts';
 import { soak } from './soak.ts';
 
 async function main(): Promise<number> {
-  const { record, ...options } = soakOptions();
-  const ledger = record ? new Ledger(options.kind, ['src']) : undefined;
+  const options = soakOptions();
   const diary = new Diary();
   await soak(options, diary).catch((error: unknown) => diary.wrong(`the run broke off: ${error instanceof Error ? error.stack : String(error)}`));
   process.stdout.write(`\n${diary.toText()}\n`);
-  ledger?.record({ ...options, ...diary.toJSON() });
   process.stdout.write(`${diary.files} passed, ${diary.problems.length} failed\n`);
   return diary.problems.length === 0 ? 0 : 1;
 }

@@ -1,6 +1,6 @@
 // What a soak is told on its command line, and what follows from it. `npm run prove -- survival` is a soak of one round in which nobody is spared.
 
-import { amount, flag, toldOptions, whole } from '../support/told-options.ts';
+import { amount, toldOptions, whole } from '../support/told-options.ts';
 import type { Fault } from './saboteur.ts';
 
 interface Storms {
@@ -21,8 +21,8 @@ export interface SoakOptions extends Storms {
   readonly clients: number;
 }
 
-export function soakOptions(): SoakOptions & { readonly record: boolean } {
-  const common = { seed: whole(1, 'the seed'), seeders: whole(4, 'seeders', 3, 5), clients: whole(3, 'clients', 1, 16), record: flag('add the figures to docs/evidence') };
+export function soakOptions(): SoakOptions {
+  const common = { seed: whole(1, 'the seed'), seeders: whole(4, 'seeders', 3, 5), clients: whole(3, 'clients', 1, 16) };
   const [first, ...rest] = process.argv.slice(2);
   if (first === '--survival') {
     const { minutes, ...others } = toldOptions({ name: 'survival', about: 'Kills any node at any time while clients work, and then looks whether all is there.' }, { minutes: amount(2, 'how long'), ...common }, rest);

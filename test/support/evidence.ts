@@ -1,27 +1,22 @@
-// Long runs add up over days: each tool writes a line of JSON a run to docs/evidence. `sources` tells whether the code is still the one
-// that was tried, so that figures are only summed over runs of the same.
+// Appends the results of a run to a file, as one line of JSON. The benchmark and the planted bugs build their tables from these files.
+// `sources` is a hash of the code under test, so that figures are only combined across runs of the same code.
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { appendFileSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-
-const ledgers = 'docs/evidence';
-
-type LedgerName = 'sim' | 'explore' | 'chaos' | 'survival' | 'soak' | 'planted-bugs' | 'resume' | 'bench';
 
 export class Ledger {
   readonly #file: string;
   readonly #code: { readonly revision: string; readonly sources: string };
 
   /** Before anything is tried: the code may be edited meanwhile. `sources`: folders that hold what is under test. */
-  constructor(name: LedgerName, sources: readonly string[]) {
-    this.#file = `${ledgers}/${name}.jsonl`;
+  constructor(file: string, sources: readonly string[]) {
+    this.#file = file;
     this.#code = { revision: execFileSync('git', ['rev-parse', '--short=10', 'HEAD'], { encoding: 'utf8' }).trim(), sources: hashOf(sources) };
   }
 
   record(figures: object): void {
-    mkdirSync(ledgers, { recursive: true });
     appendFileSync(this.#file, `${JSON.stringify({ date: new Date().toISOString(), ...this.#code, ...figures })}\n`);
   }
 }
