@@ -1,6 +1,7 @@
-// Verified bytes in a folder of this machine. Each id has a sparse file, and each block its own place in it, behind its length and a checksum. So a block that is
-// missing, damaged or half written is seen when it is read, and two processes that write the same block write the same bytes. Nothing here is needed: what cannot be
-// read is fetched from the cluster again.
+// An LRU cache of verified blocks in a local directory. Each id has a sparse file, in which each block has a fixed
+// offset and is preceded by its length and a checksum. A missing, corrupt or partly written block is therefore detected
+// on read, and two processes that write the same block write the same bytes. A block that cannot be read is fetched
+// from the cluster again.
 
 import { constants } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -17,7 +18,7 @@ import { nodeClock } from './node-clock.ts';
 
 export interface DiskCacheOptions {
   readonly folder: string;
-  /** Two processes that use one folder keep to it together, if they agree on it. */
+  /** Two processes that use one directory share this limit, provided that both use the same value. */
   readonly bytesMax: number;
 }
 
@@ -25,20 +26,20 @@ type CachedId = ChunkId | ContentId;
 
 interface KeptFile {
   readonly path: string;
-  /** What it takes of the disk. */
+  /** The disk space that it occupies. */
   readonly bytes: number;
-  /** When it was used last. */
+  /** The time of its last use. */
   readonly second: number;
 }
 
-/** Files of another form will be in a folder of another name. */
+/** A different file format must use a different directory name. */
 const ownFolder = 'offshore-blocks-1';
-/** Before each block: its length, then its checksum. */
+/** The header of each block: its length, then its checksum. */
 const headBytes = 8;
-/** What disks give out at once, as a rule. */
+/** The usual allocation unit of a file system. */
 const pageBytes = 4096;
 
-/** Throws what keeps the folder from being used. */
+/** Throws if the directory cannot be used. */
 export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Promise<BlockCache> {
   const own = join(folder, ownFolder);
   const probe = join(own, `probe-${process.pid}`);
@@ -46,7 +47,7 @@ export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Pro
     await makeFolder(folder);
     await makeFolder(own);
     const { uid, mode } = await fs.lstat(own);
-    // Programs get these bytes as the cluster's, so nobody else may write them.
+    // Programs receive these bytes as cluster data, so no other user may be able to write them.
     if (uid !== process.getuid?.() || (mode & 0o022) !== 0) throw new Error(`other users can write ${own}`);
     await fs.writeFile(probe, '');
     await fs.rm(probe);
@@ -59,7 +60,7 @@ export async function openDiskCache({ folder, bytesMax }: DiskCacheOptions): Pro
 class DiskBlockCache implements BlockCache {
   readonly #folder: string;
   readonly #bytesMax: number;
-  /** What came since the folder was looked through. At first nobody knows what is there. */
+  /** Bytes written since the last scan of the directory. Starts as infinity to force a first scan. */
   #newBytes = Number.POSITIVE_INFINITY;
   #lookedMs = Number.NEGATIVE_INFINITY;
   #waitingBytes = 0;
@@ -94,7 +95,7 @@ class DiskBlockCache implements BlockCache {
     if (this.#waitingBytes + bytes.length > limits.diskCacheWaitingBytesMax) return;
     this.#waitingBytes += bytes.length;
     this.#writing = this.#writing.then(async () => {
-      // A disk that is full or broken keeps nothing, and programs read on.
+      // If the disk is full or broken, the block is not cached, and reads are unaffected.
       await this.#write(id, start / limits.blockBytes, bytes).catch(() => undefined);
       this.#waitingBytes -= bytes.length;
     });
@@ -110,14 +111,14 @@ class DiskBlockCache implements BlockCache {
     } finally {
       await file.close();
     }
-    // The first and the last page that it takes of the disk may be nearly empty.
+    // The first and last disk pages that it occupies may be nearly empty.
     this.#newBytes += bytes.length + 2 * pageBytes;
   }
 
-  /** Whether others keep enough of the disk when something is written. Looks through the folder now and then. */
+  /** Whether the disk has enough free space for other users. Periodically scans the directory and evicts files. */
   async #hasRoom(): Promise<boolean> {
     const { bsize, blocks, bavail } = await fs.statfs(this.#folder);
-    // A tracker or a seeder on this disk takes nothing more when it has half as much.
+    // A tracker or seeder on this disk stops accepting writes at half this much free space.
     const left = 2 * Math.min(limits.diskLowBytes, limits.diskLowShare * blocks * bsize);
     const lacking = left - bavail * bsize;
     const isLongAgo = nodeClock.monotonicMs() - this.#lookedMs >= limits.diskCacheLookMs;
@@ -129,7 +130,10 @@ class DiskBlockCache implements BlockCache {
     return lacking <= 0;
   }
 
-  /** Removes what was unused longest, until the disk has `lacking` bytes more and this process, and another one, can write for a while. */
+  /**
+   * Evicts the least recently used files, until `lacking` bytes are freed and two processes can both write for a while
+   * within the limit.
+   */
   async #giveUp(lacking: number): Promise<void> {
     let sum = 0;
     const bySecond = new Map<number, number>();
@@ -139,7 +143,7 @@ class DiskBlockCache implements BlockCache {
     }
     let excess = Math.max(lacking, sum - (1 - 2 * limits.diskCacheStepShare) * this.#bytesMax);
     if (excess <= 0) return;
-    // Everything that was used last before this second goes, and of the files that were used in it as many as are needed.
+    // Evict all files last used before this second, and as many as necessary of those last used during it.
     let last = Number.POSITIVE_INFINITY;
     for (const [second, bytes] of [...bySecond].sort(([left], [right]) => left - right)) {
       if (bytes >= excess) {
@@ -172,7 +176,7 @@ class DiskBlockCache implements BlockCache {
   }
 }
 
-/** What is there already is seen when something is written into it. */
+/** An existing path is accepted. If it is unusable, the first write into it fails. */
 async function makeFolder(path: string): Promise<void> {
   await fs.mkdir(path, { mode: 0o700 }).catch((error: unknown) => {
     if (errnoCodeOf(error) !== 'EEXIST') throw error;
@@ -183,7 +187,7 @@ function offsetOf(block: number): number {
   return block * (headBytes + limits.blockBytes);
 }
 
-/** Heads and blocks as they lie in a file. */
+/** Interleaves headers and blocks in their on-disk order. */
 function placesOf(heads: Uint8Array, bytes: Uint8Array): Uint8Array[] {
   const parts: Uint8Array[] = [];
   for (let at = 0, head = 0; at < bytes.length; at += limits.blockBytes, head += headBytes) {
@@ -192,7 +196,7 @@ function placesOf(heads: Uint8Array, bytes: Uint8Array): Uint8Array[] {
   return parts;
 }
 
-/** The checksum also says which block of what it is. */
+/** The checksum also covers the id and the block number. */
 function headsOf(id: CachedId, first: number, bytes: Uint8Array): Uint8Array {
   const count = Math.ceil(bytes.length / limits.blockBytes);
   const heads = new DataView(new ArrayBuffer(count * headBytes));

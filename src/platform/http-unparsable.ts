@@ -1,4 +1,4 @@
-// What a peer gets whose bytes are no HTTP. They never reach the app, and the connection ends.
+// Handles requests that cannot be parsed as HTTP. They never reach the application, and the connection is closed.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -6,15 +6,15 @@ import { totalBytes } from '../base/bytes.ts';
 import { OffshoreError } from '../base/errors.ts';
 import { toProblemAnswer } from '../protocol/problem.ts';
 
-/** What the connection carried before. */
+/** The earlier requests and responses on the connection. */
 export interface Exchanges {
-  /** The last request that could be read. */
+  /** The last request that could be parsed. */
   readonly last: IncomingMessage | undefined;
-  /** Answers that are not sent whole yet. */
+  /** Responses that have not been sent completely. */
   readonly owed: readonly ServerResponse[];
 }
 
-/** A problem in our form where the peer will take it for the answer to what it just sent; otherwise the connection is cut. */
+/** Sends an error response if the peer will match it to the malformed request; otherwise only closes the connection. */
 export function answerUnparsable(error: Error, socket: Socket, exchanges: Exchanges): void {
   const code = 'code' in error ? error.code : undefined;
   if (socket.destroyed || !socket.writable || code === 'ECONNRESET' || !isNextAnswer(exchanges)) {
@@ -35,8 +35,9 @@ export function answerUnparsable(error: Error, socket: Socket, exchanges: Exchan
 }
 
 /**
- * Whether an answer written now belongs to the broken request. While an earlier one is owed it would be taken for that one's, or land in the middle of a
- * file; and a request whose body breaks after it was answered has had its answer.
+ * Whether a response written now would belong to the malformed request. While an earlier response is pending, the peer
+ * would mistake this one for it, or find it in the middle of a file. A request whose body fails after it got its
+ * response must not get a second one.
  */
 function isNextAnswer({ last, owed }: Exchanges): boolean {
   if (last === undefined || last.complete) return owed.length === 0;

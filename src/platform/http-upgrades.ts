@@ -1,11 +1,12 @@
-// Which requests with `Upgrade` leave HTTP: those for streams between trackers, for relays between seeders, and for calls and pages in frames. A client may offer any protocol, as Java's does with each first
-// request, and a server that does not want it answers as if nothing had been offered (RFC 9110, 7.8).
+// Decides which `Upgrade` requests are honored: streams between trackers, relays between seeders, and call and page
+// frames. A client may offer any protocol, as Java's does with each first request, and a server that does not want it
+// responds as if nothing had been offered (RFC 9110, 7.8).
 
 import { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { routes } from '../protocol/routes.ts';
 
-/** What the names of our own protocols begin with, and where they are spoken. */
+/** The prefix of our own protocol names, and the paths on which they are served. */
 const ownProtocols = 'offshore-';
 const streamPaths: readonly (string | undefined)[] = [
   routes.stream.pattern,
@@ -15,11 +16,11 @@ const streamPaths: readonly (string | undefined)[] = [
 ];
 
 /**
- * For servers that listen to `upgrade`. Node hands them every request that offers a protocol, unless the request itself says that it does not: it asks
- * `upgrade` when the headers are there.
+ * For servers that listen for `upgrade`. Node emits that event for every request whose `upgrade` property is true once
+ * the headers are parsed, so this class overrides the property.
  */
 export class UpgradableMessage extends IncomingMessage {
-  /** What the parser saw. The constructor of the base class sets it, so it has no initial value here. */
+  /** The parser's value. The base class constructor sets it, so it must have no initializer here. */
   declare private offered: boolean | null;
 
   set upgrade(offered: boolean | null) {

@@ -1,13 +1,13 @@
-// Keeps room for new connections. A client can hold any number of keep-alive connections without using them, so a
-// server that is nearly full closes the connection that has been idle longest.
+// Keeps capacity for new connections. A client can hold any number of keep-alive connections without using them, so a
+// server that is nearly full evicts the connection that has been idle longest.
 
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { limits } from '../base/limits.ts';
 
-/** Returns how a connection that has left HTTP reports whether it is idle. */
+/** Returns a function with which an upgraded connection reports whether it is idle. */
 export function evictIdleConnections(server: Server): (socket: Socket, isIdle: boolean) => void {
-  /** Connections whose last request has been answered, longest idle first. With TLS these are the outer sockets. */
+  /** Connections whose last response has been sent, longest idle first. With TLS these are the outer sockets. */
   const idle = new Set<Socket>();
   const latest = new WeakMap<Socket, ServerResponse>();
   let open = 0;

@@ -1,10 +1,11 @@
-// Whether a disk is mounted at a folder. An empty folder where a disk should be looks like a disk that lost everything, and fills the system's disk.
+// Checks that a disk is mounted at a directory. An empty mount point looks like a disk that has lost all its data, and
+// writing to it fills the system disk.
 
 import { type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { OffshoreError } from '../base/errors.ts';
 
-/** Throws `local-io` with what to do. */
+/** Throws `local-io` with a hint. */
 export function mustBeMounted(folder: string): void {
   if (isMounted(folder)) return;
   throw new OffshoreError(
@@ -18,8 +19,8 @@ export function mustBeMounted(folder: string): void {
 }
 
 /**
- * By devices, not by the kernel's list of mounts: systemd mounts every folder that a protected service may write to once more, for that service. So a
- * folder of the same disk that is mounted there (`mount --bind`) is none.
+ * Compares devices instead of reading the kernel's mount table, because systemd bind-mounts every directory that a
+ * sandboxed service may write to. A bind mount (`mount --bind`) from the same disk therefore does not count.
  */
 function isMounted(folder: string): boolean {
   const here = statOf(folder);

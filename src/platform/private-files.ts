@@ -1,4 +1,5 @@
-// Files that hold secrets: mode 0600 in a folder of mode 0700, replaced whole and durably. They are small, and read when a process starts.
+// Files that hold secrets: mode 0600 in a directory of mode 0700, replaced atomically and durably. They are small, and
+// are read when a process starts.
 
 import {
   chmodSync,
@@ -57,7 +58,10 @@ export function writePrivate(path: string, content: string): void {
   }
 }
 
-/** For a file that a person wrote. Throws when other users may read it and this process cannot change that. */
+/**
+ * Restricts the mode of a file that a user created. Throws if other users may read it and this process cannot change
+ * that.
+ */
 export function makePrivate(path: string): void {
   orLocalError(path, () => {
     if ((statSync(path).mode & 0o077) === 0) return;

@@ -1,4 +1,5 @@
-// One timer for all streams between trackers: each of them has something to do about once a second, and a process that wakes once does it for all.
+// One timer for all streams between trackers. Each stream has work about once a second, and one wake-up serves them
+// all.
 
 import type { CancelTimer, Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
@@ -14,7 +15,7 @@ class StreamPulse {
     this.#clock = clock;
   }
 
-  /** Calls once a pulse, for the first time within one, until the returned function is called. */
+  /** Calls `call` on every pulse, starting with the next, until the returned function is called. */
   join(call: () => void): () => void {
     // The same function may join for several streams.
     const own = (): void => call();
@@ -26,7 +27,7 @@ class StreamPulse {
     };
   }
 
-  /** In quiet mode streams neither send nor expect signs of life. */
+  /** In quiet mode, streams neither send nor expect keep-alives. */
   pause(): void {
     this.#cancel();
     this.#sinceMs = undefined;

@@ -4,7 +4,7 @@ export interface Timer {
   readonly dueMs: number;
   /** Undefined once it is cancelled. */
   call: (() => void) | undefined;
-  /** Its place in the heap, and -1 outside. */
+  /** Its index in the heap, or -1 if it is not queued. */
   at: number;
 }
 
@@ -28,7 +28,7 @@ export class TimerQueue {
     if (last !== timer) this.#settle(last, at);
   }
 
-  /** Moves the vacant place `from` up or down until the timer fits there. */
+  /** Sifts the hole at `from` up or down until the timer fits in it. */
   #settle(timer: Timer, from: number): void {
     const heap = this.#heap;
     let at = from;
@@ -42,7 +42,7 @@ export class TimerQueue {
     timer.at = at;
   }
 
-  /** Returns the place that is vacant now. */
+  /** Returns the index of the new hole. */
   #move(from: number, to: number): number {
     const timer = this.#heap[from] as Timer;
     this.#heap[to] = timer;

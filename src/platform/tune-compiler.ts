@@ -12,9 +12,10 @@ const flags = {
     '--bytecode-size-allowance-per-tick=150',
     '--max-bytecode-size-for-early-opt=81',
   ],
-  // For one that spends it in hashes and system calls.
+  // For a process that spends its time in hashes and system calls.
   late: ['--interrupt-budget=500000'],
-  // As late, for one that may become early. A new budget only applies from a function's next tick, so there are many.
+  // Like `late`, for a process that may switch to `early`. A new budget applies only from a function's next tick, so
+  // ticks are frequent.
   'late-for-now': [
     '--interrupt-budget=50000',
     '--ticks-before-optimization=20',

@@ -1,5 +1,5 @@
-// The routes about users, keys, invitations, nodes, tickets and the secret. A client draws the secret of a new key itself and sends only its hash,
-// so a request whose answer was lost can be sent again.
+// The routes for users, keys, invitations, nodes, tickets and the secret. A client generates the secret of a new key
+// itself and sends only its hash, so a request whose response was lost can be retried.
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
@@ -70,7 +70,7 @@ export const meAnswer = v.object({
       groups: v.array(whole),
       key: v.string(),
       scopes: v.array(shownScope),
-      /** The secret makes this key, so it ends when the secret is rotated. */
+      /** This key is derived from the cluster secret, so rotating the secret revokes it. */
       isFirstKey: flag,
       clusterAccess: v.exactOptional(accessState),
     }),
@@ -92,7 +92,7 @@ export const usersAnswer = v.object({
 });
 export type UsersAnswer = TypeOf<typeof usersAnswer>;
 
-/** `add` also makes `/home/NAME`, unless that is there. */
+/** `add` also creates `/home/NAME` if it does not exist. */
 export const userChangeRequest = v.variant('kind', [
   v.object({
     kind: v.literal('add'),
@@ -105,11 +105,11 @@ export const userChangeRequest = v.variant('kind', [
 ]);
 export type UserChangeRequest = TypeOf<typeof userChangeRequest>;
 
-/** For `add`, if `/home/NAME` was there. `note`: the user adopted it. `warning`: the user has no home. */
+/** For `add`, if `/home/NAME` already existed. `note`: the user adopted it. `warning`: the user has no home. */
 export const userChangeAnswer = v.object({ note: v.exactOptional(v.string()), warning: v.exactOptional(v.string()) });
 export type UserChangeAnswer = TypeOf<typeof userChangeAnswer>;
 
-/** Without `user`: the caller's own. */
+/** Without `user`, lists the caller's own keys. */
 export const keysQuery = v.object({ user: v.optional(userName) });
 
 const keyInfo = v.object({
@@ -135,7 +135,7 @@ export const addKeyRequest = v.object({
   use: v.picklist(['files', 'metrics']),
   scopes: v.pipe(v.array(v.object({ path, rights: rightsGiven })), v.maxLength(limits.scopesPerKeyMax)),
   lastsMs: v.exactOptional(lasting(limits.keyMsMax)),
-  /** Of a key for S3, whose signatures cannot be checked with a hash. */
+  /** Sent only for an S3 key, because S3 signatures cannot be verified with a hash of the secret. */
   s3Secret: v.exactOptional(v.pipe(v.string(), v.regex(/^[\w-]{40}$/, 'is 40 letters and digits'))),
 });
 export type AddKeyRequest = TypeOf<typeof addKeyRequest>;
@@ -180,7 +180,7 @@ export type InvitationsAnswer = TypeOf<typeof invitationsAnswer>;
 
 export const withdrawRequest = v.object({ name: newName });
 
-/** Answered like a new key. */
+/** The response is the same as for a new key. */
 export const loginRequest = v.object({
   user: userName,
   token: hex(64),
@@ -190,7 +190,7 @@ export const loginRequest = v.object({
 });
 export type LoginRequest = TypeOf<typeof loginRequest>;
 
-/** The node's key is that of its TLS connection. A tracker that holds the secret needs no token. */
+/** The node's key is taken from its TLS connection. A tracker that holds the secret needs no token. */
 export const joinRequest = v.object({
   role: nodeRole,
   name: newName,
@@ -208,17 +208,23 @@ export type NodesAnswer = TypeOf<typeof nodesAnswer>;
 
 export const removeNodeRequest = v.object({ name: newName, role: v.exactOptional(nodeRole) });
 
-/** `known`: of the list that the caller has. `certified`: the number of the secret that its certificate is from. */
+/**
+ * `known`: the version of the caller's node list. `certified`: the number of the secret under which its certificate was
+ * issued.
+ */
 export const passRequest = v.object({ known: logIndex, certified: v.exactOptional(whole) });
 export type PassRequest = TypeOf<typeof passRequest>;
 
 export const passAnswer = v.object({
-  /** Absent when the caller's is the newest. */
+  /** Absent if the caller's list is current. */
   trust: v.exactOptional(trust),
   ticket: v.string(),
-  /** For each node that the caller may show the ticket to, by the node's key. */
+  /** One proof for each node that the caller may present the ticket to, identified by the node's key. */
   proofs: v.array(v.object({ node: v.string(), proof: v.string() })),
-  /** For seeders and gateways: what they check tickets and keys for metrics with, and a new certificate when the secret was rotated. */
+  /**
+   * For seeders and gateways: the data to verify tickets and metrics keys, and a new certificate if the secret was
+   * rotated.
+   */
   own: v.exactOptional(
     v.object({
       age: clusterAge,
@@ -243,7 +249,7 @@ export const accessAnswer = v.object({
       secretFile: v.exactOptional(v.string()),
     }),
   ),
-  /** Addresses from which this tracker heard clients without a key within the last hour. */
+  /** The number of addresses from which this tracker has had unauthenticated requests within the last hour. */
   keylessClients: whole,
 });
 export type AccessAnswer = TypeOf<typeof accessAnswer>;
@@ -255,10 +261,10 @@ const numberedSecret = v.object({ number: whole, secret: v.string() });
 export const secretAnswer = numberedSecret;
 export type SecretAnswer = TypeOf<typeof secretAnswer>;
 
-/** The key of the authority that the owner's copy makes: the secret itself does not travel. */
+/** The public key of the authority derived from the owner's copy. The secret itself is not sent. */
 export const checkSecretRequest = v.object({ key: hex(66) });
 
-/** `replaces`: the number of the secret that the caller knows of, so that a request which is sent again rotates once. */
+/** `replaces`: the number of the secret that the caller knows, so that a retried request rotates only once. */
 export const rotateRequest = v.object({ replaces: whole, why: v.picklist(['planned', 'stolen']) });
 export type RotateRequest = TypeOf<typeof rotateRequest>;
 
@@ -267,7 +273,7 @@ export type SecretsAnswer = TypeOf<typeof secretsAnswer>;
 
 export const deedsQuery = v.object({ before: v.optional(queryNumber) });
 
-/** Newest first; ask for older ones `before` the last number. */
+/** Audit records, newest first. For older records, pass the last number as `before`. */
 export const deedsAnswer = v.object({
   deeds: v.array(v.object({ number: whole, wallMs, user: v.string(), key: v.string(), what: v.string() })),
 });

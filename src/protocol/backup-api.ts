@@ -1,4 +1,4 @@
-// The routes of a backup: a state is held still, read in pages, and let go.
+// The backup routes: a consistent view of the state is opened, read in pages, and released.
 
 import * as v from 'valibot';
 import { isHex } from '../base/bytes.ts';
@@ -8,7 +8,7 @@ import { logIndex } from './schema/values.ts';
 export const backupStart = v.object({
   id: v.string(),
   index: logIndex,
-  /** Goes into the file as it is, in base64. */
+  /** In base64. Its bytes are written to the backup file unchanged. */
   header: v.string(),
 });
 export type BackupStart = TypeOf<typeof backupStart>;

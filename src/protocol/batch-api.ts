@@ -12,19 +12,19 @@ import { contentId, hex, logIndex, pageId, sessionId, whole } from './schema/val
 
 export const sessionAnswer = v.object({
   session: sessionId,
-  /** The client's first sequence number, which only it knows. Trackers of 0.1.0 do not say any: it is 1 then. */
+  /** The client's first sequence number, known only to that client. Trackers of 0.1.0 omit it, and it is then 1. */
   begin: v.exactOptional(whole),
 });
 export type SessionAnswer = TypeOf<typeof sessionAnswer>;
 
-/** Answered with `{}`, also when there is no such session any more. */
+/** The response is `{}`, even if the session no longer exists. */
 export const closeSessionRequest = v.object({ session: sessionId });
 export type CloseSessionRequest = TypeOf<typeof closeSessionRequest>;
 
 export const batchRequest = v.object({
-  /** Without a session the batch may run twice when its answer is lost; only for idempotent operations. */
+  /** Without a session the batch may run twice if its response is lost, so omit it only for idempotent operations. */
   session: v.exactOptional(v.object({ id: sessionId, firstSequence: whole, firstUnacked: whole })),
-  /** 32 hex digits; one per shell command, so that `undo` can take the whole command back. */
+  /** 32 hex digits; one per shell command, so that `undo` can revert the whole command. */
   operationId: meaning<OperationId>(hex(32)),
   operations: v.pipe(v.array(wireOperation), v.minLength(1), v.maxLength(limits.entryCommandsMax)),
   /** With a single `publish` or `remove` of the S3 role: the directories from the bucket down, as it saw them earlier (src/s3/DESIGN.md). */
@@ -54,7 +54,7 @@ export const outcome: v.GenericSchema<Outcome> = v.variant('ok', [
 
 export const batchAnswer = v.object({
   index: logIndex,
-  /** One an operation, in order; operation i has sequence firstSequence + i. */
+  /** One per operation, in order; operation i has sequence firstSequence + i. */
   outcomes: v.array(outcome),
 });
 export type BatchAnswer = TypeOf<typeof batchAnswer>;

@@ -1,5 +1,5 @@
-// Requests and responses as frames, on a connection that was upgraded to `offshore-calls/1` (docs/formats.md, "Call frames 1").
-// A frame says what an HTTP message says, and costs a third as much to write and to parse.
+// Requests and responses as frames, on a connection that was upgraded to `offshore-calls/1` (docs/formats.md, "Call
+// frames 1"). A frame carries the same information as an HTTP message, and costs a third as much to write and to parse.
 
 import { totalBytes } from '../base/bytes.ts';
 import type { Answer, Headers, Message } from './send.ts';
@@ -9,7 +9,7 @@ export const callsProtocol = 'offshore-calls/1';
 /** The lengths of the head and of the body, a u32 each. */
 export const framePrefixBytes = 8;
 
-/** Shorter bodies are copied behind their head, so that a frame is one buffer. */
+/** Bodies up to this size are copied after their head, so that the frame is one buffer. */
 const joinedBytesMax = 8192;
 
 export type RequestHead = Pick<Message, 'method' | 'path' | 'headers'>;

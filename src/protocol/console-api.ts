@@ -23,7 +23,7 @@ export const editLocksAnswer = v.object({
   ),
 });
 
-/** The minutes of the last day in which the node did anything, oldest first. `minute` counts from 1970. */
+/** The minutes of the last day in which the node was active, oldest first. `minute` counts from 1970. */
 export const dayAnswer = v.object({
   minutes: v.array(
     v.object({

@@ -1,4 +1,4 @@
-// The routes by which seeders make themselves known to the leader, say every second how they are, and sign out.
+// The routes by which seeders register with the leader, send their heartbeats, and sign out.
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
@@ -35,10 +35,10 @@ export type RegisterRequest = TypeOf<typeof registerRequest>;
 export const registerAnswer = v.object({ index: logIndex, cluster: clusterId, seeder: seederInfo });
 export type RegisterAnswer = TypeOf<typeof registerAnswer>;
 
-/** Answered with `{}`. */
+/** The response is `{}`. */
 export const signOutRequest = v.object({ seeder: seederId, incarnation });
 
-/** Whether the store of a seeder takes writes. */
+/** Whether a seeder's store accepts writes. */
 export const storeCondition = v.picklist(['open', 'full', 'closed']);
 
 export const upkeepReport = objectOf<UpkeepReport>({
@@ -80,14 +80,17 @@ export const heartbeatRequest = v.object({
   /** Bytes of deleted chunks that compaction can free; absent from older seeders. */
   deadBytes: v.exactOptional(whole),
   condition: storeCondition,
-  /** Feed index followed. */
+  /** The index up to which the seeder has followed the feed. */
   cursor: logIndex,
   upkeep: upkeepReport,
   /** Reports that changed since the last acknowledged heartbeat; all of them after `resend`. */
   inventory: v.pipe(v.array(inventoryReport), v.maxLength(limits.reportsPerHeartbeat)),
-  /** Over all reports that the leader should have with these (`src/model/report-sum.ts`); absent from seeders of the first release. */
+  /**
+   * The checksum of all reports that the leader should have after this heartbeat (`src/model/report-sum.ts`). Seeders
+   * of the first release omit it.
+   */
   reportSum: v.exactOptional(hex(16)),
-  /** A leader in quiet mode may hold its response for so long. */
+  /** How long a leader in quiet mode may delay its response. */
   holdMs: v.exactOptional(whole),
 });
 export type HeartbeatRequest = TypeOf<typeof heartbeatRequest>;
@@ -99,7 +102,7 @@ export const heartbeatAnswer = v.object({
   index: logIndex,
   /** Newest layout version; the seeder fetches the layout when its own is older. */
   layout: logIndex,
-  /** `full`: this leader knows nothing yet and wants every report. */
+  /** `full`: this leader has no reports yet and requests all of them. */
   resend: v.picklist(['changes', 'full']),
   orders: objectOf<UpkeepOrders>({
     quarantineMs: whole,
@@ -109,9 +112,9 @@ export const heartbeatAnswer = v.object({
     scrubJob: v.exactOptional(jobId),
     restFactor: finite,
   }),
-  /** Partitions of which this seeder's sums contradict the state; absent when there is none. */
+  /** Partitions for which this seeder's sums contradict the state; absent if there are none. */
   doubts: v.exactOptional(v.array(partitionRef)),
-  /** Of the reports that the leader has; absent when it did not compare. */
+  /** The checksum of the reports that the leader has; absent if it did not compare them. */
   reportSum: v.exactOptional(v.string()),
   /** The trackers are in quiet mode. */
   quiet: v.exactOptional(v.literal(true)),

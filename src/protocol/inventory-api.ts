@@ -1,4 +1,4 @@
-// The routes about live chunks: what seeders are to hold, and who has proved to hold it.
+// The routes for live chunks: which chunks seeders must hold, and which seeders have proved that they hold them.
 
 import * as v from 'valibot';
 import type { LogIndex } from '../base/ids.ts';
@@ -11,7 +11,7 @@ import { chunkId, classCode, finite, logIndex, seederId, whole } from './schema/
 export const feedQuery = v.object({
   seeder: querySeeder,
   after: queryIndex,
-  /** Version of the layout that the seeder has: the answer may wait for an event, or for a newer layout. */
+  /** The seeder's layout version. If given, the response may wait for an event or for a newer layout. */
   known: v.optional(queryIndex),
 });
 
@@ -35,9 +35,9 @@ export type FeedAnswer = TypeOf<typeof feedPage>;
 export const liveQuery = v.object({
   class: queryClass,
   partition: queryNumber,
-  /** Last partition of a run. */
+  /** The last partition of a range. */
   through: v.optional(queryNumber),
-  /** How many partitions there are, if the class is to be cut finer than it is. */
+  /** The number of partitions, to divide the class more finely than its layout does. */
   of: v.optional(queryNumber),
   after: v.optional(chunkId),
 });
@@ -52,13 +52,13 @@ export const liveListing = objectOf<LiveListing>({
 
 export const slicesQuery = v.object({ class: queryClass, partition: queryNumber });
 
-/** As of `index`; a slice without live chunks is left out. */
+/** As of `index`. Slices without live chunks are omitted. */
 export const slicesAnswer = v.object({
   index: logIndex,
   slices: v.array(
     v.object({
       slice: whole,
-      /** One element a place of the list, a single one for copies. */
+      /** One element per position in the seeder list; a single element for a `copies` class. */
       slots: v.array(v.object({ count: whole, digest: v.string() })),
     }),
   ),
@@ -70,7 +70,10 @@ export const inventoryQuery = v.object({ class: v.string() });
 export const inventoryAnswer = v.object({
   index: logIndex,
   layout: logIndex,
-  /** How long background work rests after a step, in steps: what repair takes follows from it. */
+  /**
+   * The pause after each step of background work, as a multiple of the step's duration. It determines how long repair
+   * takes.
+   */
   restFactor: finite,
   partitions: v.array(
     objectOf<PartitionHolders>({

@@ -11,7 +11,7 @@ import type { PatchStep } from '../model/patch.ts';
 import type { DoneBefore } from '../model/tree-lease.ts';
 import { singleOperation } from './operation-api.ts';
 
-/** Writes to a file that the trackers have. */
+/** Writes to a committed file. */
 export interface FileRecord {
   readonly mtimeMs: WallMillis;
   readonly steps: readonly PatchStep[];
@@ -25,7 +25,10 @@ export interface JournaledChange {
   readonly steps: readonly PatchStep[];
 }
 
-/** Edits of the holder's next group. A new id appends a change, a known one replaces it, and no change removes it. */
+/**
+ * Edits of the holder's next group. A new id appends a change, a known id replaces it, and an id without `change`
+ * removes it.
+ */
 export type GroupRecord = readonly { readonly id: number; readonly change?: JournaledChange }[];
 
 export interface RecordCodec<Value> {

@@ -1,4 +1,4 @@
-// The routes about the layout: where chunks live, and the stamp for writes.
+// The layout routes: where chunks are stored, and the stamp for writes.
 
 import * as v from 'valibot';
 import type { Incarnation } from '../base/ids.ts';
@@ -37,12 +37,12 @@ export const layoutAnswer = v.object({
   index: logIndex,
   cluster: clusterId,
   version: logIndex,
-  /** Absent when the version asked for as `known` is still the newest. */
+  /** Absent if the version given as `known` is still the newest. */
   layout: v.exactOptional(layout),
-  /** Format level of the cluster; absent from trackers of the first release, which know the first one only. */
+  /** The cluster's format level. Trackers of the first release, which support only level 1, omit it. */
   level: v.exactOptional(whole),
 });
 export type LayoutAnswer = TypeOf<typeof layoutAnswer>;
 
-/** Answered with `{}`. */
+/** The response is `{}`. */
 export const openClassRequest = v.object({ class: v.string() });

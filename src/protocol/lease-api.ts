@@ -1,4 +1,4 @@
-// `GET /v1/lease`: how the holder of a lease on a tree hears that it is recalled.
+// `GET /v1/lease`: a long poll that notifies the holder of a lease on a tree when it is recalled.
 
 import * as v from 'valibot';
 import type { Ino } from '../base/ids.ts';
@@ -7,7 +7,7 @@ import { queryNumber } from './schema/query.ts';
 import type { TypeOf } from './schema/typed.ts';
 import { whole } from './schema/values.ts';
 
-/** `top`: inode of the directory. The header `offshore-holder` names the client that asks. */
+/** `top`: the directory's inode. The header `offshore-holder` identifies the client. */
 export const leaseQuery = v.object({
   top: v.pipe(
     queryNumber,
@@ -15,7 +15,7 @@ export const leaseQuery = v.object({
   ),
 });
 
-/** `held` after a while without news: ask again. */
+/** `held` means that the poll timed out without a change, and should be repeated. */
 export const leaseAnswer = v.object({
   state: v.picklist(['held', 'recalled', 'gone'] satisfies readonly LeaseState[]),
 });

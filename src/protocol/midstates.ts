@@ -9,7 +9,7 @@ export function midstatesHeader(midstates: Uint8Array | undefined): Readonly<Rec
   return midstates === undefined ? {} : { [headerNames.midstates]: toBase64(midstates) };
 }
 
-/** They only save time, so a malformed value counts as none. */
+/** Midstates are only an optimization, so a malformed value is ignored. */
 export function parseMidstates(text: string | undefined): Uint8Array | undefined {
   const midstates = text === undefined ? undefined : fromBase64(text);
   return midstates?.length === limits.midstatesBytes ? midstates : undefined;
@@ -26,7 +26,7 @@ export function packMidstatesHeader(
   return items.length === 0 ? {} : { [headerNames.midstates]: items.slice(0, limits.packMidstatesMax).join() };
 }
 
-/** By the place of their chunk in the pack. */
+/** Keyed by the position of the chunk in the pack. */
 export function parsePackMidstates(text: string | undefined): ReadonlyMap<number, Uint8Array | undefined> {
   const items = text?.split(',', limits.packMidstatesMax).map((item) => item.split(':')) ?? [];
   return new Map(items.map(([place, midstates]) => [Number(place), parseMidstates(midstates)]));

@@ -1,4 +1,4 @@
-// The routes that read the namespace: nodes, directories, where the bytes of files are, and what bounds trees.
+// The routes that read the namespace: nodes, directories, manifests, quotas, retention rules and locks.
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
@@ -12,7 +12,7 @@ import { queryHex, queryIndex, queryNumber, queryPath } from './schema/query.ts'
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { contentId, finite, ino, logIndex, whole } from './schema/values.ts';
 
-/** As it was then. */
+/** Reads the state as of this log index. */
 const at = v.optional(queryIndex);
 /** `none` refuses a path through a symbolic link; otherwise all are followed. */
 const links = { follow: v.exactOptional(v.literal('none')) };
@@ -26,7 +26,10 @@ export const nodeQuery = v.object({
 export const nodeAnswer = v.object({
   index: logIndex,
   node: nodeInfo,
-  /** `copies=3`: what a file made in this directory gets, inherited policies included. Only present directories have it. */
+  /**
+   * The storage class that a new file in this directory gets, such as `copies=3`, including inherited policies. Absent
+   * for historical reads and for other nodes.
+   */
   newFileClass: v.exactOptional(v.string()),
 });
 export type NodeAnswer = TypeOf<typeof nodeAnswer>;
@@ -56,7 +59,7 @@ export const manifestQuery = v.object({
   version: v.optional(queryIndex),
   page: v.optional(queryNumber),
   pages: v.optional(queryNumber),
-  /** The client reads small files out of chunks that they share. */
+  /** The client can read small files from bundles. */
   bundled: v.optional(v.picklist(['too'])),
 });
 
@@ -71,7 +74,7 @@ export const manifestAnswer = v.object({
       storageClass: v.string(),
       pageCount: whole,
       firstPage: whole,
-      /** From `firstPage` on, as many pages as were asked for and are there. */
+      /** The requested pages from `firstPage` on, as far as they exist. */
       pages: v.array(v.array(manifestEntry)),
     }),
     v.object({
@@ -95,7 +98,10 @@ export const manifestsQuery = v.object({
   inline: v.optional(v.picklist(['too'])),
 });
 
-/** Of as many of the files asked about as fit, in their order. Those that are gone are left out, and those without chunks unless they were asked for. */
+/**
+ * The manifests of as many requested files as fit, in order. Deleted files are omitted, and so are inline files unless
+ * they were requested.
+ */
 export const manifestsAnswer = v.object({
   index: logIndex,
   files: v.array(
@@ -105,13 +111,13 @@ export const manifestsAnswer = v.object({
       storageClass: v.string(),
       pageCount: whole,
       entries: v.array(manifestEntry),
-      /** Its place in the chunk that it shares with others, which is its only entry. */
+      /** The file's position in its bundle, which is its only entry. */
       bundled: v.exactOptional(v.object({ offset: whole, chunkBytes: whole, contentId })),
       /** The bytes of a file without chunks, in base64. */
       inline: v.exactOptional(v.string()),
     }),
   ),
-  /** How many of the inodes asked about were dealt with. */
+  /** How many of the requested inodes were processed. */
   done: whole,
 });
 export type ManifestsAnswer = TypeOf<typeof manifestsAnswer>;
@@ -129,7 +135,7 @@ export const usageQuery = v.object({ path: queryPath });
 export const usageAnswer = v.object({ index: logIndex, bytes: whole, inodes: whole });
 export type UsageAnswer = TypeOf<typeof usageAnswer>;
 
-/** Of the whole tree, or of one path. */
+/** Selects one path, or by default the whole tree. */
 export const maybePathQuery = v.object({ path: v.optional(queryPath) });
 
 export const quotasAnswer = v.object({
@@ -140,7 +146,7 @@ export const quotasAnswer = v.object({
 });
 export type QuotasAnswer = TypeOf<typeof quotasAnswer>;
 
-/** With `plan`, the answer says what would expire if `path` had this rule, or none. */
+/** With `plan`, the response says what would expire if `path` had this rule, or no rule. */
 export const retentionsQuery = v.object({
   path: v.optional(queryPath),
   plan: v.optional(v.picklist(['yes'])),
@@ -150,7 +156,7 @@ export const retentionsQuery = v.object({
 
 export const retentionsAnswer = v.object({
   index: logIndex,
-  /** Of a plan that keeps less than before; only root is told. */
+  /** For a plan that retains less than the current rule. Sent only to root. */
   expires: v.exactOptional(historyLoss),
   retentions: objectOf<Retentions>({
     usual: v.object({ ageMs: whole, versions: whole }),

@@ -1,5 +1,5 @@
-// Operations on the namespace as requests carry them. Types and bounds are checked here, the meaning (names, paths, preconditions) in the state
-// machine.
+// The wire form of namespace operations. Types and bounds are validated here; the state machine validates names, paths
+// and preconditions.
 
 import * as v from 'valibot';
 import type { WallMillis } from '../base/ids.ts';
@@ -40,7 +40,7 @@ const chunkBytes = v.pipe(whole, v.minValue(1), v.maxValue(limits.chunkBytesMax)
 const time = meaning<WallMillis>(v.pipe(v.number(), v.safeInteger()));
 const owner = v.pipe(whole, v.maxValue(0xffff_ffff));
 const mode = v.pipe(whole, v.maxValue(0o7777));
-/** 32 hex digits that the client draws. */
+/** 32 random hex digits that the client generates. */
 const drawn = hex(32);
 
 export const parents = v.picklist(['must-exist', 'make']);

@@ -17,10 +17,13 @@ export interface PagesRequest {
   readonly end: number;
 }
 
-/** Port: the client's end of such a connection. It carries one request at a time. */
+/** Port: the client side of such a connection. It carries one request at a time. */
 export interface PageLine {
   readonly isOpen: boolean;
-  /** Undefined if the seeder cannot serve these pages. Throws `unreachable`, `timeout` or `bad-answer`, and is closed then. */
+  /**
+   * Undefined if the seeder cannot serve these pages. On `unreachable`, `timeout` or `bad-answer`, it closes and
+   * throws.
+   */
   read(request: PagesRequest): Promise<Uint8Array | undefined>;
 }
 
@@ -33,7 +36,7 @@ export function encodePagesRequest({ classCode, chunk, start, end }: PagesReques
   return frame;
 }
 
-/** Undefined unless it names a class, and from one byte to one block of a chunk. */
+/** Undefined unless the frame has a valid class and a range of between one byte and one block. */
 export function parsePagesRequest(frame: Buffer): PagesRequest | undefined {
   if (frame.length !== pagesRequestBytes) return undefined;
   const classCode = frame.readUInt16BE(0);
@@ -43,7 +46,7 @@ export function parsePagesRequest(frame: Buffer): PagesRequest | undefined {
   return { classCode, chunk: frame.toString('hex', 10) as ChunkId, start, end };
 }
 
-/** No pages means that the seeder cannot serve them. */
+/** An empty frame means that the seeder cannot serve the pages. */
 export function encodePages(pages: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(pagesHeadBytes + pages.length);
   frame.writeUInt32BE(pages.length, 0);

@@ -1,5 +1,6 @@
-// Frames of offshore-relay/1, by which a coordinator sends chunks to another seeder (docs/formats.md, "Relay frames 1"). The head says what the
-// body is, and is believed only when its checksum fits; answers go the other way and name the request.
+// Frames of offshore-relay/1, by which a coordinator sends chunks to another seeder (docs/formats.md, "Relay frames
+// 1"). The head describes the body, and is accepted only if its checksum matches. Each response carries the id of its
+// request.
 
 import { ByteReader, ByteWriter, DecodeError } from '../base/codec.ts';
 import { crc32c } from '../base/crc32c.ts';
@@ -11,9 +12,9 @@ import { fromClassCode, isClassCode, slotsOf } from '../model/storage-class.ts';
 
 export const relayProtocol = 'offshore-relay/1';
 
-/** What one frame stores. */
+/** Describes the chunk that one frame stores. */
 export interface RelayHead {
-  /** Names the frame in its answer; 0 is none. */
+  /** The request id, repeated in the response. Never 0. */
   readonly request: number;
   readonly key: ChunkKey;
   readonly bodyBytes: number;
@@ -23,7 +24,7 @@ export interface RelayHead {
   readonly reach?: 'everywhere';
   /** CRC-32 of each 64 KiB block of the body. */
   readonly blockCrcs: Uint32Array;
-  /** Only for a seeder that said it accepts them. */
+  /** Sent only to a seeder that has announced that it accepts them. */
   readonly midstates?: Uint8Array | undefined;
 }
 
@@ -37,7 +38,7 @@ const blocksMax = limits.chunkBytesMax / limits.blockBytes;
 const checkedBytes = 68 + signatureBytes + 4 * blocksMax;
 export const relayHeadBytes: number = checkedBytes + 4;
 
-/** The length of the head that begins so, as far as these bytes tell. */
+/** The length of a head, as far as its first bytes determine it. */
 export function relayHeadLength(start: Uint8Array): number {
   return relayHeadBytes + (start[kindAt] === withMidstatesKind ? limits.midstatesBytes : 0);
 }
@@ -66,7 +67,7 @@ export function encodeRelayHead(head: RelayHead): Uint8Array {
     .finish();
 }
 
-/** Throws DecodeError for anything but a whole head of this version. */
+/** Throws DecodeError for anything but a complete head of this version. */
 export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   const reader = new ByteReader(bytes);
   if (reader.u32() !== magic || reader.u8() !== version || ![storeKind, withMidstatesKind].includes(reader.u8()))
@@ -86,7 +87,7 @@ export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   if (!isClassCode(classCode) || shard >= slotsOf(fromClassCode(classCode)))
     throw new DecodeError(`there is no shard ${shard} of a storage class ${classCode}`);
   if (bodyBytes === 0 || bodyBytes > limits.chunkBytesMax) throw new DecodeError(`a body has no ${bodyBytes} bytes`);
-  // A signature is for later: connections do not prove yet who speaks.
+  // The signature field is reserved, and is not verified.
   reader.raw(signatureBytes);
   const blockCrcs = Uint32Array.from({ length: Math.ceil(bodyBytes / limits.blockBytes) }, () => reader.u32());
   const key = { classCode, chunk, shard };
@@ -103,7 +104,7 @@ export function decodeRelayHead(bytes: Uint8Array): RelayHead {
   };
 }
 
-/** `body`: the problem, for a status of 400 or above. */
+/** `body` holds the error, for a status of 400 or above. */
 export interface RelayAnswer {
   readonly request: number;
   readonly status: number;
@@ -122,7 +123,10 @@ export function encodeRelayAnswer({ request, status, body }: RelayAnswer): Uint8
     .finish();
 }
 
-/** The first answer in `bytes`, and how many bytes it takes; undefined while it is not whole. Throws DecodeError when it claims too much. */
+/**
+ * Decodes the first response in `bytes`, and returns where it ends; undefined while it is incomplete. Throws
+ * DecodeError if its length exceeds the limit.
+ */
 export function decodeRelayAnswer(
   bytes: Uint8Array,
 ): { readonly answer: RelayAnswer; readonly end: number } | undefined {

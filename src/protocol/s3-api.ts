@@ -1,5 +1,5 @@
-// The routes by which the S3 role asks trackers, and the records that it keeps in extended attributes. A user can write anything into those attributes:
-// a record of another form counts as none.
+// The routes by which the S3 role queries trackers, and the records that it keeps in extended attributes. A user can
+// write anything into those attributes, so a malformed record is treated as absent.
 
 import * as v from 'valibot';
 import { limits } from '../base/limits.ts';
@@ -28,7 +28,7 @@ const user = v.object({ name: v.string(), uid: whole, gid: whole, groups: v.arra
 const bucketName = v.pipe(v.string(), v.regex(/^[a-z0-9.-]{3,63}$/, 'is the name of a bucket'));
 const versionId = v.pipe(v.string(), v.regex(/^(?:null|[0-9a-f]{20})$/, 'is a version id'));
 
-/** `text` is what was signed, one character a byte. Without `day` the signature is of version 2. */
+/** `text` is the string to sign, one character per byte. Without `day`, the signature is of version 2. */
 export const s3TicketRequest = v.object({
   id: v.pipe(v.string(), v.regex(keyIdForm)),
   day: v.exactOptional(
@@ -39,19 +39,19 @@ export const s3TicketRequest = v.object({
 });
 export type S3TicketRequest = TypeOf<typeof s3TicketRequest>;
 
-/** Empty: the key narrows nothing. */
+/** Empty if the key is unrestricted. */
 const scopes = v.array(v.object({ path: v.exactOptional(v.string()), rights: v.array(v.picklist(rights)) }));
 
 const s3Ticket = v.object({
   user,
   scopes,
-  /** With the certificate of an S3 role it stands for the key, today and tomorrow. */
+  /** Together with an S3 role's certificate, it substitutes for the key, today and tomorrow. */
   proof: v.string(),
   signingKey: v.exactOptional(hex(64)),
 });
 export type S3Ticket = TypeOf<typeof s3Ticket>;
 
-/** Without a ticket the signature was wrong. */
+/** `ticket` is absent if the signature does not match. */
 export const s3TicketAnswer = v.object({ ticket: v.exactOptional(s3Ticket) });
 export type S3TicketAnswer = TypeOf<typeof s3TicketAnswer>;
 
@@ -59,7 +59,7 @@ export const s3PlaceQuery = v.object({
   bucket: bucketName,
   key: v.optional(path),
   version: v.optional(versionId),
-  /** The role obeys the Deny statements of policies. */
+  /** The role enforces the Deny statements of policies. */
   denials: v.optional(v.literal('obeyed')),
 });
 export type S3PlaceQuery = TypeOf<typeof s3PlaceQuery>;
@@ -71,19 +71,25 @@ export const s3Place = v.object({
   allOpen: flag,
   /** The cluster's format level. Trackers of level 4 do not send it. */
   level: v.exactOptional(whole),
-  /** Of the caller's key, with the current paths of its folders; those of a cached ticket can be stale. */
+  /**
+   * The scopes of the caller's key, with the current paths of their directories. The paths in a cached ticket can be
+   * stale.
+   */
   scopes: v.exactOptional(scopes),
   /** When the current object arrived in the bucket; lifecycle rules count from it. */
   arrivedMs: v.exactOptional(wallMs),
-  /** Of new files at the key. */
+  /** The storage class of a new file at the key. */
   storageClass: v.string(),
-  /** Absent for the S3 role itself, and where a directory on the way is closed to the caller. */
+  /** Absent for the S3 role itself, and if the caller may not access a directory on the path. */
   user: v.exactOptional(user),
-  /** The nodes on the path of the key and then `.s3~self`, as far as there are any. */
+  /** The nodes on the path of the key and then `.s3~self`, as far as they exist. */
   way: v.array(nodeInfo),
   /** The same in the tree of older versions, beginning with its top. */
   olderWay: v.array(nodeInfo),
-  /** Newest first: the two newest, the one that was asked for, and in a bucket whose versioning is suspended the one with the id `null`. */
+  /**
+   * Newest first: the two newest versions, the requested version and, if versioning is suspended, the version with the
+   * id `null`.
+   */
   older: v.array(v.object({ name: v.string(), node: nodeInfo })),
 });
 export type S3Place = TypeOf<typeof s3Place>;
@@ -97,7 +103,7 @@ export const s3PlacesRequest = v.object({
 });
 export type S3PlacesQuery = v.InferOutput<typeof s3PlacesRequest>['places'][number];
 
-/** What is the same for all places stands once. Buckets and ways are positions in `nodes`. */
+/** Fields common to all places are sent once. Buckets and ways are indexes into `nodes`. */
 export const s3PlacesAnswer = v.object({
   common: v.pick(s3Place, ['index', 'allOpen', 'level', 'scopes', 'user']),
   nodes: v.array(nodeInfo),
@@ -121,18 +127,18 @@ export const s3KeysQuery = v.object({
   bucket: bucketName,
   prefix: v.optional(path, ''),
   delimiter: v.optional(path, ''),
-  /** Keys behind this one; with `afterVersion`, also its older versions. */
+  /** Lists keys after this one; with `afterVersion`, also its older versions. */
   after: v.optional(path),
   afterVersion: v.optional(versionId),
-  /** `next` of the answer before. */
+  /** The `next` of the previous response. */
   from: v.optional(v.pipe(v.string(), v.regex(/^[\w-]{0,8192}$/))),
   versions: v.optional(v.literal('all')),
-  /** One more than a page tells whether that page is the last. */
+  /** Requesting one row more than a page shows whether that page is the last. */
   limit: v.pipe(queryNumber, v.minValue(1), v.maxValue(limits.s3PageMax + 1)),
 });
 export type S3KeysQuery = v.InferOutput<typeof s3KeysQuery>;
 
-/** Without `object` it is a common prefix. */
+/** A row without `object` is a common prefix. */
 const keyRow = v.object({
   key: v.string(),
   object: v.exactOptional(
@@ -144,16 +150,16 @@ const keyRow = v.object({
       reducedRedundancy: v.exactOptional(v.literal(true)),
     }),
   ),
-  /** `name`: among the versions of its key. */
+  /** `name` is the object's version name. */
   version: v.exactOptional(v.object({ name: v.string(), isLatest: flag })),
 });
 export type KeyRow = TypeOf<typeof keyRow>;
 
-/** `next`: the tracker has looked at enough entries for one request, and the page is not full. */
+/** `next`: the tracker reached its scan limit for one request before the page was full. */
 export const s3KeysAnswer = v.object({ rows: v.array(keyRow), next: v.exactOptional(v.string()) });
 export type S3KeysAnswer = TypeOf<typeof s3KeysAnswer>;
 
-/** What a listing counts as in a shared call, and how much one call may have. */
+/** The cost of a listing in a shared call, in rows, and the maximum for one call. */
 export const pageRows = ({ limit }: { readonly limit: number }): number => Math.max(limit, limits.sharedPageRowsMin);
 export const pageRowsMax = limits.s3PageMax + 1;
 
@@ -226,7 +232,7 @@ const bucketRecord = v.object({
   lock: maybe(xml),
 });
 
-/** Of a file that was changed since, only the labels. Undefined for a node that S3 never wrote. */
+/** Returns only the labels if the file has changed since S3 wrote it. Undefined for a node that S3 never wrote. */
 export function objectRecordOf(node: Labelled & Pick<NodeInfo, 'contentId'>): ObjectRecord | undefined {
   const value = node.extended?.find(({ name }) => name === s3Attributes.object)?.value;
   if (value === undefined) return undefined;
@@ -247,7 +253,7 @@ const scratch = Buffer.alloc(256);
 /** Most records have nothing else, and parsing them would take half of a listing's time. */
 const bareRecord = /^\{"etag":"([\w-]{1,64})","content":"(\w{1,64})"\}$/;
 
-/** By the attribute's value: a few buckets are read again and again. */
+/** A cache keyed by the attribute's value, because a few buckets are read repeatedly. */
 const bucketRecords = new Map<string, BucketRecord>();
 
 /** A bucket with object lock always has versioning, so that a damaged record cannot hide locked versions. */

@@ -6,7 +6,10 @@ import { batchAnswer } from './batch-api.ts';
 import { manifestAnswer, nodeAnswer } from './namespace-api.ts';
 import type { Schema, TypeOf } from './schema/typed.ts';
 
-/** With neither field, the request must be sent again alone: it would hold up the others, or a tracker must explain it. */
+/**
+ * With neither field, the request must be retried on its own: it would delay the others, or needs a tracker's full
+ * error response.
+ */
 export const sharedResult = <Of extends Schema>(value: Of) =>
   v.object({ value: v.exactOptional(value), error: v.exactOptional(v.unknown()) });
 

@@ -1,4 +1,4 @@
-// What trackers say of the cluster, and each node of its build.
+// The cluster status that trackers report, and the build version that every node reports.
 
 import * as v from 'valibot';
 import type { Survival } from '../model/survival.ts';
@@ -8,12 +8,12 @@ import { receivingState, stateMarks, trackerDisk, trackerRole } from './membersh
 import { objectOf, type TypeOf } from './schema/typed.ts';
 import { clusterId, finite, logIndex, nodeId, nodeName, whole } from './schema/values.ts';
 
-/** `here` answers from this tracker alone; it is what followers send to the leader. */
+/** `here`: the tracker responds from its own state. Followers send this to the leader. */
 export const statusQuery = v.object({ ask: v.optional(v.picklist(['leader', 'here']), 'leader') });
 
-/** What the tracker said itself; what is absent it could not be asked. */
+/** The tracker's own report. Optional fields are absent if it could not be queried. */
 const trackerStatus = v.object({
-  /** Raft id; a tracker that was replaced comes back under another one. */
+  /** Raft id; a replaced tracker rejoins with a new id. */
   id: nodeId,
   name: nodeName,
   url: v.string(),
@@ -26,7 +26,7 @@ const trackerStatus = v.object({
   lag: v.exactOptional(finite),
   disk: v.exactOptional(trackerDisk),
   receiving: v.exactOptional(receivingState),
-  /** Its state against that of the tracker that was asked, at the newest index both know. */
+  /** Its state compared with the queried tracker's state, at the newest index that both know. */
   state: v.exactOptional(v.picklist(['equal', 'differs'])),
 });
 export type TrackerStatus = TypeOf<typeof trackerStatus>;
@@ -35,7 +35,7 @@ const seederStatus = v.object({
   name: nodeName,
   url: v.string(),
   zone: v.string(),
-  /** State in the layout, refined by what the leader heard: `suspect` after 5 s of silence. */
+  /** The state in the layout, refined by heartbeats: `suspect` after 5 s without one. */
   state: v.picklist([...seederState.options, 'suspect']),
   totalBytes: v.exactOptional(finite),
   freeBytes: v.exactOptional(finite),
@@ -43,12 +43,12 @@ const seederStatus = v.object({
   chunks: v.exactOptional(finite),
   condition: v.exactOptional(storeCondition),
   upkeep: v.exactOptional(upkeepReport),
-  /** A seeder with an empty disk asks to join under this name: the disk was exchanged. */
+  /** A seeder with an empty disk is trying to join under this name: the disk was replaced. */
   wiped: v.exactOptional(v.literal(true)),
 });
 export type SeederStatus = TypeOf<typeof seederStatus>;
 
-/** Partitions of a class by what inventory proved. */
+/** The partitions of a class, counted by their state according to the inventory. */
 const classHealth = v.object({
   storageClass: v.string(),
   partitions: whole,
@@ -56,18 +56,18 @@ const classHealth = v.object({
   whole,
   /** Some copy is missing, and being fetched. */
   behind: whole,
-  /** A report is too old, or there is none: not heard yet, or its seeder is away. */
+  /** A report is too old or missing: it has not arrived yet, or its seeder is unreachable. */
   stale: whole,
-  /** A seeder's sums contradict the state, and it wants nothing. */
+  /** A seeder's sums contradict the state, though it reports no missing chunks. */
   damaged: whole,
-  /** Of all of these: fewer copies are there than the class promises. */
+  /** Partitions, in any of the states above, that have fewer copies than the class promises. */
   belowClass: whole,
-  /** Of all of these: their list changed, and the new one is not proved yet. */
+  /** Partitions, in any of the states above, whose seeder list has changed and has not settled yet. */
   moving: whole,
   liveChunks: whole,
   /** Each chunk counted once. */
   liveBytes: whole,
-  /** Partitions with data, and their bytes, by what they survive now, worst first. */
+  /** Partitions with data, and their bytes, grouped by the losses they can currently survive, worst first. */
   survival: v.array(
     objectOf<Survival>({
       state: v.picklist(['readable', 'unreadable', 'lost', 'unknown']),
@@ -79,11 +79,11 @@ const classHealth = v.object({
 });
 export type ClassHealth = TypeOf<typeof classHealth>;
 
-/** Copies that seeders are to make, over all of them; empty when nothing is missing. */
+/** The copies that all seeders together still have to make; empty when nothing is missing. */
 const repairQueue = v.object({
   chunks: whole,
   bytes: whole,
-  /** Until the last seeder is done, at the speed of the last minute; absent while nothing moves. */
+  /** The time until the last seeder finishes, at the rate of the last minute; absent while there is no progress. */
   remainingMs: v.exactOptional(finite),
 });
 export type RepairQueue = TypeOf<typeof repairQueue>;
@@ -96,7 +96,7 @@ export const clusterStatus = v.object({
   seeders: v.array(seederStatus),
   classes: v.array(classHealth),
   repair: repairQueue,
-  /** Absent from trackers that know no users. */
+  /** Trackers without support for users omit it. */
   access: v.exactOptional(v.picklist(['open', 'closed'])),
   /** The number of the secret, and whether its owner has shown a copy of it. */
   secret: v.exactOptional(v.object({ number: whole, copy: v.picklist(['saved', 'unsaved']) })),

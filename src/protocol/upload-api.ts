@@ -1,4 +1,4 @@
-// The route that tells a client, before it sends a large file, whether the upload can succeed.
+// The route with which a client checks, before it sends a large file, whether the upload can succeed.
 
 import * as v from 'valibot';
 import { outcome } from './batch-api.ts';
@@ -9,15 +9,18 @@ import { className, path, whole } from './schema/values.ts';
 export const checkUploadRequest = v.object({ path, parents, expect, ...links, storageClass: className });
 export type CheckUploadRequest = TypeOf<typeof checkUploadRequest>;
 
-/** The quota that leaves the least room. `fileBytesMax` includes the length of the file that would be replaced. */
+/** The quota with the least space left. `fileBytesMax` includes the length of the file that would be replaced. */
 const uploadQuota = v.object({ tree: v.string(), bytes: whole, fileBytesMax: whole });
 
 export const checkUploadAnswer = v.object({
-  /** What publishing an empty file there would do now. */
+  /** The outcome that publishing an empty file there would currently have. */
   outcome,
-  /** Absent without a quota, and when the outcome is a refusal. */
+  /** Absent without a quota, and when the outcome is an error. */
   quota: v.exactOptional(uploadQuota),
-  /** New bytes that the seeders could take, after history has given way. Absent while the leader has not heard all of them. */
+  /**
+   * How many new bytes the seeders could store after discarding history. Absent until all seeders have reported to the
+   * leader.
+   */
   roomBytes: v.exactOptional(whole),
 });
 export type CheckUploadAnswer = TypeOf<typeof checkUploadAnswer>;

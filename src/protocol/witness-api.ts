@@ -1,4 +1,4 @@
-// The routes by which the holder of a lease gives journal records to witnesses, and the leader collects them
+// The routes by which a lease holder sends journal records to witnesses, and the leader collects them
 // (docs/decisions/0297).
 
 import * as v from 'valibot';

@@ -49,9 +49,7 @@ export interface ToldChange {
   readonly before: LogIndex;
 }
 
-/**
- * `telling`: no new changes are accepted, and the rest are being flushed. `over`: other clients may change the tree.
- */
+/** `telling`: new changes are rejected, and the rest are being flushed. `over`: others may change the tree. */
 type Standing = 'held' | 'telling' | 'over';
 
 export class LeasedTree {

@@ -1,4 +1,4 @@
-// The server's end of a connection that carries requests as frames, one after the other. As with HTTP, a request is handled
+// The server side of a connection that carries requests as frames, one at a time. As with HTTP, a request is handled
 // when its head has arrived, and its body is read only once the handler has admitted it.
 
 import type { Socket } from 'node:net';
@@ -15,13 +15,13 @@ import { writeParts } from './write-parts.ts';
 export interface FramedRequest extends RequestHead {
   readonly socket: Socket;
   readonly bodyBytes: number;
-  /** Aborts when the peer hangs up. */
+  /** Aborts when the peer disconnects. */
   readonly signal: AbortSignal;
-  /** Of the response, once there is one. */
+  /** The response status, once there is a response. */
   status: number | undefined;
   /** `into` must be `bodyBytes` long. Throws `aborted`. */
   readBody(into?: Uint8Array): Promise<Uint8Array>;
-  /** Resolves when the kernel has the response, or when the peer is gone. Only the first call counts. */
+  /** Resolves when the kernel has accepted the response, or when the peer disconnects. Later calls are ignored. */
   respond(answer: Answer): Promise<void>;
 }
 
@@ -32,7 +32,7 @@ export interface FramedConnectionDeps {
 
 interface Current {
   readonly canceller: Canceller;
-  /** Of the body, not yet taken from the socket. */
+  /** The number of body bytes not yet read from the socket. */
   missing: number;
   body: { readonly bytes: Uint8Array; readonly done: (bytes: Uint8Array) => void } | undefined;
   fail: ((error: OffshoreError) => void) | undefined;
@@ -48,7 +48,7 @@ export class FramedConnection {
   #received: Buffer = nothing;
   #current: Current | undefined;
   #isClosing = false;
-  /** A client repeats the head of its calls to one route. */
+  /** Cached, because a client's calls to one route have the same head. */
   #last: { readonly text: string; readonly head: RequestHead | undefined } | undefined;
 
   constructor(socket: Socket, deps: FramedConnectionDeps) {
@@ -66,7 +66,7 @@ export class FramedConnection {
       this.#current?.fail?.(error);
       this.#current?.canceller.abort(error);
     });
-    // A handler may take its time; a peer that sends or receives may not.
+    // The timeout applies to a peer that is sending or receiving, not to a slow handler.
     socket.setTimeout(limits.serverKeepAliveMs).on('timeout', () => {
       const current = this.#current;
       if (current === undefined || current.body !== undefined || current.response !== 'none') destroy();
@@ -75,7 +75,7 @@ export class FramedConnection {
     deps.onIdle(true);
   }
 
-  /** At once when idle, and otherwise after the response. */
+  /** Closes immediately when idle, and otherwise after the response. */
   close(): void {
     this.#isClosing = true;
     if (this.#current === undefined) this.#socket.destroy();

@@ -1,5 +1,5 @@
-// The server's end of a connection for page frames. A malformed or pipelined request closes it, and so does a peer that
-// stays silent or does not take its responses.
+// The server side of a connection for page frames. It is closed on a malformed or pipelined request, and when the peer
+// is idle or does not read its responses.
 
 import type { Socket } from 'node:net';
 import { limits } from '../../base/limits.ts';
@@ -13,7 +13,7 @@ import {
 import { confirmUpgrade } from '../http-upgrades.ts';
 
 export interface PageConnectionDeps {
-  /** No bytes if the pages cannot be served. A rejection closes the connection. */
+  /** Returns no bytes if the pages cannot be served. A rejection closes the connection. */
   readonly read: (request: PagesRequest) => Promise<Uint8Array>;
   readonly onSent: (pages: Uint8Array) => void;
   readonly onError: (error: unknown) => void;
@@ -21,7 +21,7 @@ export interface PageConnectionDeps {
 
 const noBytes: Buffer = Buffer.alloc(0);
 
-/** Takes over a socket that has asked for the upgrade. */
+/** Takes over a socket that has requested the upgrade. */
 export function servePageFrames(socket: Socket, { read, onSent, onError }: PageConnectionDeps): void {
   let received = noBytes;
   const destroy = (): void => void socket.destroy();

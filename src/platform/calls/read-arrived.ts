@@ -1,12 +1,13 @@
-// Reads from an accepted socket straight into a buffer. Node offers that only for sockets that it dials; for the others
+// Reads from an accepted socket directly into a buffer. Node offers that only for outgoing sockets; for accepted ones
 // it allocates a buffer and emits an event for every 64 KiB (docs/decisions/0296).
 
 import { readSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * Takes what the kernel has received, without waiting, and returns the number of bytes. Errors and the end of the stream
- * are left to the socket's events. Takes nothing with TLS, on Windows, or while the socket holds earlier bytes.
+ * Reads what the kernel has received, without blocking, and returns the number of bytes. Errors and the end of the
+ * stream are left to the socket's events. Reads nothing with TLS, on Windows, or while the socket has buffered earlier
+ * bytes.
  */
 export function readArrived(socket: Socket, into: Uint8Array): number {
   const fd = (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;

@@ -1,4 +1,4 @@
-// The client's end of a connection for page frames. A program waits for each request, so it runs as little code as
+// The client side of a connection for page frames. A program blocks on each request, so this runs as little code as
 // possible: one timer serves all requests. Any failure closes the connection.
 
 import type { Socket } from 'node:net';
@@ -39,7 +39,7 @@ export class SocketPageLine implements PageLine {
     return !this.#socket.destroyed;
   }
 
-  /** Where the next bytes belong. */
+  /** The buffer for the next read. */
   get room(): Uint8Array {
     return this.#filled === 0 ? this.#buffer : this.#buffer.subarray(this.#filled);
   }
@@ -53,7 +53,7 @@ export class SocketPageLine implements PageLine {
     });
   }
 
-  /** So many bytes came into `room`. */
+  /** Processes `length` bytes that were read into `room`. */
   take(length: number): void {
     const pending = this.#pending;
     this.#filled += length;

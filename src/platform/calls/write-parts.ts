@@ -2,7 +2,7 @@
 
 import type { Writable } from 'node:stream';
 
-/** `done` is called also when the socket is destroyed before. */
+/** `done` is called even if the socket is destroyed first. */
 export function writeParts(socket: Writable, parts: readonly Uint8Array[], done?: () => void): void {
   if (parts.length > 1) socket.cork();
   for (const [at, part] of parts.entries()) socket.write(part, at === parts.length - 1 ? done : undefined);

@@ -1,5 +1,6 @@
-// Reads and writes whole pages of an open file past the page cache (O_DIRECT), through a second descriptor.
-// Where the system or the file system cannot, it says so, and the caller uses the page cache as usual.
+// Reads and writes whole pages of an open file through a second descriptor that bypasses the page cache (O_DIRECT).
+// Where the system or file system does not support that, the methods report it, and the caller falls back to buffered
+// I/O.
 
 import { constants, readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
@@ -22,7 +23,7 @@ export function pageEnd(offset: number): number {
 export class DirectFile {
   readonly #opened: Promise<FileHandle | undefined>;
   #isRefused = false;
-  /** Set while the disk counts as awake and quick. */
+  /** Set while the disk is considered awake and fast. */
   #quick: { readonly fd: number; readonly untilMs: number } | undefined;
 
   /** `flags`: the access mode of `file`. */
@@ -30,7 +31,7 @@ export class DirectFile {
     this.#opened = reopen(file, flags | constants.O_DIRECT);
   }
 
-  /** At most a chunk. Undefined unless all of it was read. */
+  /** Reads at most one chunk. Undefined unless the whole range was read. */
   async read(offset: number, length: number): Promise<Uint8Array | undefined> {
     const { from, pages, wanted } = pagesFor(offset, length);
     const bytesRead = await this.#try(async (file) => {
@@ -42,7 +43,10 @@ export class DirectFile {
     return partOf(pages, bytesRead, wanted);
   }
 
-  /** The same on this thread, if the last read was quick and recent. Handing it to another would take as long as the disk. */
+  /**
+   * Reads synchronously, if the last read was fast and recent. A handoff to another thread would take as long as the
+   * read.
+   */
   readNow(offset: number, length: number): Uint8Array | undefined {
     const startMs = performance.now();
     if (this.#quick === undefined || startMs > this.#quick.untilMs) return undefined;
@@ -58,7 +62,10 @@ export class DirectFile {
     }
   }
 
-  /** `offset` and `length` are whole pages, and `parts` have at least so many bytes. Returns how many were written. */
+  /**
+   * `offset` and `length` must be page-aligned, and `parts` must hold at least `length` bytes. Returns the bytes
+   * written.
+   */
   async write(offset: number, length: number, parts: readonly Uint8Array[]): Promise<number> {
     if (this.#isRefused || (await this.#opened) === undefined) return 0;
     const pages = chunkBuffers.takeAligned(length);
@@ -85,7 +92,7 @@ export class DirectFile {
       endMs - startMs <= limits.quickReadMsMax ? { fd, untilMs: endMs + limits.quickReadGapMsMax } : undefined;
   }
 
-  /** Returns the bytes moved. EINVAL means that the device needs another alignment, so it is not asked again. */
+  /** Returns the bytes transferred. EINVAL means that the device needs another alignment, which disables direct I/O. */
   async #try(move: (file: FileHandle) => Promise<number>): Promise<number> {
     const file = await this.#opened;
     if (file === undefined || this.#isRefused) return 0;
@@ -99,14 +106,16 @@ export class DirectFile {
   }
 }
 
-/** A buffer for the whole pages from `from` on that hold a range, and where the range lies in it. */
+/**
+ * A buffer for the whole pages that contain a range, their file offset `from`, and the range's position in the buffer.
+ */
 function pagesFor(offset: number, length: number): { from: number; pages: Uint8Array; wanted: ByteRange } {
   const from = pageStart(offset);
   const pages = chunkBuffers.takeAligned(pageEnd(offset + length) - from);
   return { from, pages, wanted: { start: offset - from, end: offset - from + length } };
 }
 
-/** Undefined, and the buffer is given back, unless all of the range was read. */
+/** After a short read, returns the buffer to the pool and gives undefined. */
 function partOf(pages: Uint8Array, bytesRead: number, { start, end }: ByteRange): Uint8Array | undefined {
   if (bytesRead >= end) return pages.subarray(start, end);
   chunkBuffers.giveBack(pages);

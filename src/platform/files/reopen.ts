@@ -2,7 +2,10 @@
 
 import { type FileHandle, open } from 'node:fs/promises';
 
-/** By descriptor, because the file's name may be another file's by now. Undefined without /proc, or when the flags are refused. */
+/**
+ * Opens by descriptor, because the name may already refer to another file. Undefined without /proc, or if the flags are
+ * rejected.
+ */
 export function reopen(file: FileHandle, flags: number): Promise<FileHandle | undefined> {
   return open(`/proc/self/fd/${file.fd}`, flags).catch(() => undefined);
 }

@@ -14,7 +14,10 @@ export class SyncedFile {
     this.#opened = reopen(file, constants.O_WRONLY | constants.O_DSYNC);
   }
 
-  /** False when not all of it is durable, as on a system without /proc: the caller then writes it as usual. */
+  /**
+   * Returns false unless all bytes are durable, as on a system without /proc. The caller then writes and syncs as
+   * usual.
+   */
   async write(offset: number, parts: readonly Uint8Array[]): Promise<boolean> {
     const file = await this.#opened;
     if (file === undefined || parts.length > limits.writePartsMax) return false;

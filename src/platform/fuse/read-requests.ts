@@ -1,6 +1,6 @@
 // Reads the kernel's requests from /dev/fuse until the directory is unmounted (docs/decisions/0085). The event loop
-// waits for the device itself where Node.js allows that; otherwise threads wait in blocking reads. Neither way closes
-// the device: answers that are still under way must not reach another file with the same number.
+// polls the device where Node.js allows that; otherwise threads wait in blocking reads. Neither closes the device:
+// responses still in flight must not reach another file that reuses the descriptor.
 
 import { read } from 'node:fs';
 import { Socket, type SocketConstructorOpts } from 'node:net';
@@ -72,7 +72,10 @@ function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, take: Take
   });
 }
 
-/** A program has often sent its next request by the time that one is answered. Taking it at once saves a turn of the event loop. */
+/**
+ * A program has often sent its next request by the time one is handled. Reading it immediately saves an event loop
+ * iteration.
+ */
 function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
   // Runs the promise jobs, as Node.js does between two callbacks.
   const { _tickCallback: runJobs } = process as { _tickCallback?: () => void };
@@ -83,7 +86,7 @@ function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
       runJobs();
       const buffer = buffers.take();
       const length = calls.read(file, buffer, buffer.length);
-      // The event loop's own read finds any lasting error.
+      // The event loop's own read reports any persistent error.
       if (length <= 0) return buffers.giveBack(buffer);
       take(buffers.toMessage(buffer, length));
     }

@@ -1,13 +1,13 @@
-// Memory for the kernel's requests. Each read of /dev/fuse must offer room for the largest write, though nearly all
-// requests are small. A buffer is never read into while a message still uses it.
+// Buffers for the kernel's requests. Each read of /dev/fuse needs a buffer that fits the largest write, though nearly
+// all requests are small. A buffer is never reused while a message refers to it.
 
 import { KiB, limits } from '../../base/limits.ts';
 import { Slab } from '../../base/slab.ts';
 import type { KernelMessage } from '../../mount/device.ts';
 
-/** The headers before the bytes of the largest write. */
+/** Space for the headers that precede the data of the largest write. */
 const headBytes = 4 * KiB;
-/** Messages up to this size are copied, so that their buffer can take the next one. */
+/** Messages up to this size are copied, so that their buffer can be reused immediately. */
 const copiedBytesMax = 2 * KiB;
 const buffersKept = 8;
 

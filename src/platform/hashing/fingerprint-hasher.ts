@@ -1,5 +1,5 @@
 // Recognizes a chunk that this process has hashed before by a keyed fingerprint, which costs a fraction of SHA-256.
-// Neither the key nor a fingerprint leaves the process, so a seeder cannot make other bytes fit (docs/decisions/0295).
+// Neither the key nor a fingerprint leaves the process, so a seeder cannot forge a match (docs/decisions/0295).
 
 import { createCipheriv, randomBytes } from 'node:crypto';
 import type { ChunkId } from '../../base/ids.ts';
@@ -11,7 +11,7 @@ export function fingerprintHasher(pool: HashPool): HashPool {
   const [key, nonce] = [randomBytes(32), randomBytes(12)];
   const known = new RecentChunks<string>(limits.fingerprintsKeptMax);
 
-  /** Poly1305. One nonce serves for all, because no tag is revealed. */
+  /** Poly1305. The nonce can be reused, because no tag is ever revealed. */
   function fingerprintOf(bytes: Uint8Array): string {
     const cipher = createCipheriv('chacha20-poly1305', key, nonce, { authTagLength: 16 });
     cipher.setAAD(bytes, { plaintextLength: 0 }).final();

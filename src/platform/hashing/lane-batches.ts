@@ -1,4 +1,5 @@
-// Hashes the small bodies that are handed in together, such as the chunks of a pack, side by side on the calling thread.
+// Hashes small bodies that are submitted together, such as the chunks of a pack, in parallel lanes on the calling
+// thread.
 
 import { totalBytes } from '../../base/bytes.ts';
 import type { ChunkId } from '../../base/ids.ts';
@@ -27,7 +28,7 @@ export class LaneBatches {
   }
 
   #flush(): void {
-    // Lanes take as long as their longest body, so similar lengths go together.
+    // A batch takes as long as its longest body, so bodies of similar length are batched together.
     const waiting = this.#waiting.sort((left, right) => right.bytes.length - left.bytes.length);
     this.#waiting = [];
     while (waiting.length > 0) {

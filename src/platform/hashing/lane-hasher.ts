@@ -1,5 +1,5 @@
-// Hashes on a processor without SHA instructions. The first node to hash a large chunk keeps its midstates and sends them
-// along, and the others verify the chunk in lanes. Small bodies that come together share the lanes.
+// The hasher for processors without SHA instructions. The first node to hash a large chunk sends its midstates with the
+// chunk, and the other nodes verify it in parallel lanes. Small bodies that arrive together share the lanes.
 
 import { Semaphore } from '../../async/semaphore.ts';
 import type { ChunkId } from '../../base/ids.ts';

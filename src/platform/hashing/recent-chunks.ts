@@ -1,4 +1,4 @@
-// A value for each of the chunks that were set last.
+// A bounded map that keeps the values of the most recently set chunks.
 
 import type { ChunkId } from '../../base/ids.ts';
 

@@ -1,5 +1,6 @@
-// SHA-256 in eight vector lanes, of eight bodies or of one. A hash is sequential, but with its state at seven points, its
-// midstates, the eight segments can be hashed side by side and each end compared with the next start (docs/decisions/0295).
+// SHA-256 in eight vector lanes, over eight bodies or over one. A hash is sequential, but given its state at seven
+// points (its midstates), the eight segments can be hashed in parallel, and each final state compared with the next
+// segment's initial state (docs/decisions/0295).
 
 import { promisify } from 'node:util';
 import { equalBytes, toHex } from '../../base/bytes.ts';
@@ -85,7 +86,9 @@ export class Sha256Lanes {
     return { chunk: this.#finish(context, bytes), midstates: new Uint8Array(states.buffer) };
   }
 
-  /** The same hash in a third of the time. Undefined unless every midstate is right, so they need no trust. */
+  /**
+   * The same hash in a third of the time. Undefined unless every midstate is correct, so midstates need not be trusted.
+   */
   async hashFrom(bytes: Uint8Array, midstates: Uint8Array): Promise<ChunkId | undefined> {
     const segment = segmentBytes(bytes);
     if (midstates.length !== limits.midstatesBytes || segment === 0) return undefined;
@@ -112,7 +115,7 @@ export class Sha256Lanes {
     return context;
   }
 
-  /** Adds the rest of the bytes. */
+  /** Hashes the remaining bytes and returns the digest. */
   #finish(context: Uint32Array, bytes: Uint8Array, hashedBytes = lanes * segmentBytes(bytes)): ChunkId {
     const rest = bytes.subarray(hashedBytes);
     const digest = new Uint8Array(4 * stateWords);

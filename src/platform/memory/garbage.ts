@@ -19,8 +19,8 @@ export function collectGarbage(generations: 'young' | 'all'): void {
 }
 
 /**
- * A server's socket allocates a buffer for each read. The buffers lie outside the heap, so tens of megabytes of them
- * pile up before V8 collects them.
+ * A server's socket allocates a buffer for each read. The buffers are outside the heap, so tens of megabytes of them
+ * accumulate before V8 collects them.
  */
 export function countSocketBuffer({ length }: Uint8Array): void {
   if (length < limits.socketGarbagePartBytesMin) return;

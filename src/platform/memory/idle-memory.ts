@@ -1,5 +1,5 @@
-// Gives memory back to the system once a process has become idle: it empties pools and caches, collects garbage, and
-// has glibc return its free pages. Under load only garbage is given back, since fresh pages are costly (docs/decisions/0288).
+// Returns memory to the system once a process is idle: it empties pools and caches, collects garbage, and has glibc
+// release its free pages. Under load only garbage is released, since new pages are expensive (docs/decisions/0288).
 
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
@@ -11,7 +11,7 @@ import { loadFfi } from '../bundled-file.ts';
 import { collectGarbage } from './garbage.ts';
 import { IdlePeriods, readCpuTimes } from './idle-periods.ts';
 
-/** Runs until `signal`. */
+/** Runs until `signal` aborts. */
 export async function releaseMemoryWhenIdle(clock: Clock, signal: AbortSignal): Promise<void> {
   releaseGarbageUnderLoad(clock);
   let leanBytes = 0;

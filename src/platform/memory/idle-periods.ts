@@ -1,9 +1,9 @@
-// Finds the moments at which a process can do costly cleanup without delaying its own requests or those of the nodes beside it.
+// Detects when a process can do expensive cleanup without delaying its own requests or other nodes on the machine.
 
 import { cpus } from 'node:os';
 import { limits } from '../../base/limits.ts';
 
-/** Processor time so far. The machine's is summed over its cores. */
+/** Cumulative CPU time. The machine's times are summed over its cores. */
 export interface CpuTimes {
   readonly processMs: number;
   readonly machineBusyMs: number;
@@ -22,14 +22,17 @@ export function readCpuTimes(): CpuTimes {
 
 export class IdlePeriods {
   #before: CpuTimes;
-  /** Periods in a row in which the process was idle. */
+  /** The number of consecutive periods in which the process was idle. */
   #count = 0;
 
   constructor(start: CpuTimes) {
     this.#before = start;
   }
 
-  /** Ends a period of `limits.idleCheckMs`. A machine that is more busy than idle postpones the cleanup, but not for ever. */
+  /**
+   * Ends a period of `limits.idleCheckMs`. A machine that is more than half busy postpones the cleanup, but not
+   * indefinitely.
+   */
   end(now: CpuTimes): 'clean-up' | 'wait' {
     const before = this.#before;
     this.#before = now;

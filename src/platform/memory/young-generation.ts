@@ -10,7 +10,8 @@ export function boundYoungGeneration(): void {
   if (Number.parseInt(process.versions.v8, 10) > 12) return;
   const adjust = (): void => {
     const bytes = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0;
-    // Each time: V8 shrinks the space while the process is idle, and resets the flag whenever a thread starts.
+    // Set after every collection: V8 shrinks the space while the process is idle, and resets the flag whenever a thread
+    // starts.
     setFlagsFromString(`--semi-space-growth-factor=${bytes >= limits.youngGenerationBytesMax ? 1 : 2}`);
   };
   adjust();

@@ -1,25 +1,29 @@
-// Buffers of one chunk each that are used again and again: received into, hashed and written to disk without a copy. They lie in shared memory,
-// so that hashing threads read them where they are. A buffer is lent until `end`; a later reader sees another chunk.
-// It stays until the process is idle and ends those threads: they let go of shared memory late, so that buffers made anew after each pause would pile up.
+// A pool of chunk-sized buffers, in which a chunk is received, hashed and written to disk without a copy. They are in
+// shared memory, so that hashing threads read them in place. A buffer is lent until `end`; a later read sees another
+// chunk. Buffers are kept until the process is idle and stops those threads: the threads release shared memory late, so
+// buffers that were reallocated after each pause would accumulate.
 
 import { registerSpareMemory } from '../../async/spare-memory.ts';
 import { assert } from '../../base/assert.ts';
 import { limits } from '../../base/limits.ts';
 
 export interface BufferPoolOptions {
-  /** Called with the bytes of each buffer that is free again. Tests overwrite them, so that a use that comes too late fails a checksum. */
+  /** Called with each buffer that is returned. Tests overwrite it, so that a use after free fails a checksum. */
   readonly onFree?: (bytes: Uint8Array) => void;
 }
 
-/** One chunk's place in memory. */
+/** The memory lent for one chunk. */
 export interface Lease {
-  /** Room for a chunk of the greatest size, or what `moveOut` left. */
+  /** A buffer for a chunk of the maximum size, or the copy that `moveOut` made. */
   readonly bytes: Uint8Array;
   /** False after `moveOut`. */
   readonly isPooled: boolean;
-  /** Copies the first `filled` bytes into memory of its own, of `length` bytes, and frees the buffer. It still counts for its borrower. */
+  /**
+   * Copies the first `filled` bytes into a new array of `length` bytes, and frees the pooled buffer. The lease still
+   * counts against its borrower.
+   */
   moveOut(filled: number, length: number): void;
-  /** Nothing reads or writes the bytes any more. Called once. */
+  /** Releases the lease. Call it once, when nothing reads or writes the bytes any more. */
   end(): void;
 }
 
@@ -30,7 +34,7 @@ interface Wish {
 
 export class BufferPool {
   readonly #onFree: (bytes: Uint8Array) => void;
-  /** The last one was used last. */
+  /** A stack: the most recently used buffer is last. */
   readonly #free: Uint8Array[] = [];
   #lent = 0;
   readonly #leases = new Map<string, number>();
@@ -45,7 +49,10 @@ export class BufferPool {
     this.#free.length = 0;
   }
 
-  /** Calls `use` with a buffer: at once where one is free and the borrower may have it, else in its turn. Returns how to stop waiting. */
+  /**
+   * Calls `use` with a buffer: immediately if one is free and the borrower is within its limit, otherwise in order of
+   * arrival. Returns a function that cancels the wait.
+   */
   ask(borrower: string, use: (lease: Lease) => void): () => void {
     const wish: Wish = { borrower, use };
     this.#wishes.add(wish);

@@ -1,5 +1,5 @@
-// The end of a relay connection that sends: a coordinator's way to one seeder, which dialled it. Frames follow each other without waiting for
-// answers. Any failure ends it, and every frame without an answer fails: nobody knows what the seeder has got.
+// The sending side of a relay connection, from a coordinator to the seeder that dialled it. Frames are pipelined. Any
+// failure closes the connection and fails every pending frame, because it is unknown what the seeder has received.
 
 import type { Socket } from 'node:net';
 import { onAbort, toAbortError } from '../../async/abort.ts';
@@ -19,7 +19,7 @@ interface Pending {
 
 export interface RelayLineOptions {
   readonly clock: Clock;
-  /** A seeder of an earlier release does not. */
+  /** False for a seeder of an earlier release. */
   readonly acceptsMidstates: boolean;
   /** The seeder is ready for frames. */
   readonly onReady: () => void;
@@ -28,14 +28,14 @@ export interface RelayLineOptions {
 }
 
 export class RelayLine {
-  /** For messages: whom it leads to. */
+  /** The peer's address, for error messages. */
   readonly #to: string;
   readonly #socket: Socket;
   readonly #clock: Clock;
   readonly #acceptsMidstates: boolean;
   readonly #onReady: () => void;
   readonly #pending = new Map<number, Pending>();
-  /** The beginning of an answer that is not whole. */
+  /** The start of an incomplete response. */
   #rest: Uint8Array = emptyBytes;
   #requests = 0;
 
@@ -56,7 +56,10 @@ export class RelayLine {
     });
   }
 
-  /** Throws `unreachable` when the connection ended, `timeout` when the seeder hangs, and `aborted`. A refusal is an answer. */
+  /**
+   * Throws `unreachable` if the connection closed, `timeout` if the seeder hangs, and `aborted`. An error response is
+   * returned, not thrown.
+   */
   async send(
     frame: Omit<RelayHead, 'request' | 'bodyBytes'>,
     body: readonly Uint8Array[],
@@ -101,7 +104,7 @@ export class RelayLine {
     }
   }
 
-  /** An answer to a frame that was given up is of no interest. */
+  /** A response to an aborted frame is ignored. */
   #answer({ request, status, body }: RelayAnswer): void {
     if (request === 0) this.#onReady();
     else

@@ -1,5 +1,6 @@
-// The connections over which this seeder relays chunks. Others dial them, so it must know who is there: it sends each a token with an ordinary
-// relay, to the address in the layout, and takes only a connection that brings it.
+// The connections over which this seeder relays chunks. The receivers dial them, so they must be authenticated: this
+// seeder sends a token with an ordinary relay to the address in the layout, and accepts only a connection that presents
+// it.
 
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
@@ -21,22 +22,22 @@ const tokenBytes = 16;
 export class RelayLines {
   readonly #clock: Clock;
   readonly #isWanted: (url: string) => boolean;
-  /** By address, as the layout has it: trackers that went back to a backup may give a seeder's id to another one. */
+  /** Keyed by the address in the layout: trackers restored from a backup may give a seeder's id to another seeder. */
   readonly #lines = new Map<string, RelayLine>();
   readonly #invitations = new Map<string, Invitation>();
 
-  /** `isWanted`: whether chunks may travel to this seeder unencrypted. */
+  /** `isWanted`: whether chunks may be sent to this seeder unencrypted. */
   constructor(deps: { readonly clock: Clock; readonly isWanted?: (url: string) => boolean }) {
     this.#isWanted = deps.isWanted ?? (() => true);
     this.#clock = deps.clock;
   }
 
-  /** Undefined for a seeder that has not opened one: it may not know how. */
+  /** Undefined for a seeder that has not opened a connection. It may not support the protocol. */
   to(url: string): RelayLine | undefined {
     return this.#isWanted(url) ? this.#lines.get(url) : undefined;
   }
 
-  /** A token for a seeder without a connection; undefined while it has an earlier one. */
+  /** Generates a token for a seeder without a connection; undefined while an earlier token is recent. */
   invite(url: string): string | undefined {
     const nowMs = this.#clock.monotonicMs();
     const last = this.#invitations.get(url);
@@ -51,7 +52,7 @@ export class RelayLines {
     return token;
   }
 
-  /** For the server's upgrades. */
+  /** Handles the server's `upgrade` event. */
   accept(request: IncomingMessage, socket: Socket, head: Uint8Array): void {
     socket.on('error', () => socket.destroy());
     const token = request.headers[headerNames.relays];

@@ -1,6 +1,6 @@
-// The end of a relay connection that receives. This seeder dials it, because only a dialled socket reads into buffers that it is given. The kernel
-// writes each chunk into a buffer, where it is hashed and from where it is written to disk. What makes no sense ends the connection: the
-// coordinator then relays by HTTP. Nothing is answered before the chunk is stored.
+// The receiving side of a relay connection. This seeder dials it, because only an outgoing socket can read into
+// supplied buffers. The kernel writes each chunk into a buffer, from which it is hashed and written to disk. A protocol
+// error closes the connection, and the coordinator falls back to HTTP. A chunk is acknowledged only once it is stored.
 
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
@@ -22,7 +22,7 @@ import type { HttpNode } from '../http-connection.ts';
 
 export interface RelayReceiverOptions {
   readonly node: HttpNode;
-  /** Token of the invitation. */
+  /** The token from the coordinator's invitation. */
   readonly token: string;
   /** This seeder's ticket, in a closed cluster. */
   readonly ticket?: string | undefined;
@@ -31,9 +31,11 @@ export interface RelayReceiverOptions {
 export interface RelayReceiverDeps {
   readonly clock: Clock;
   readonly buffers: BufferPool;
-  /** Stores durably, or says why not; never rejects. The body is lent until this settles. */
+  /**
+   * Stores the chunk durably, or returns an error response; never rejects. The body is valid only until this settles.
+   */
   readonly store: (head: RelayHead, body: Uint8Array) => Promise<Omit<RelayAnswer, 'request'>>;
-  /** Called once. `reason`: what was wrong with what came. */
+  /** Called once. `reason` describes the protocol error, if there was one. */
   readonly onClose: (reason: string | undefined) => void;
 }
 
@@ -49,7 +51,7 @@ export class RelayReceiver {
   readonly #deps: RelayReceiverDeps;
   readonly #borrower: string;
   readonly #socket: Socket;
-  /** Greeting, heads, and the first bytes of a body that had to wait for a buffer. */
+  /** Receives the greeting, frame heads, and the first bytes of a body that had to wait for a buffer. */
   readonly #small = Buffer.allocUnsafeSlow(4 * KiB);
   readonly #underWay = new Set<Promise<void>>();
   #state: State = { kind: 'greeting', at: 0 };
@@ -87,7 +89,7 @@ export class RelayReceiver {
     });
   }
 
-  /** Answers what it has whole, and takes nothing more. */
+  /** Stops reading, responds to the frames that were received completely, and closes the connection. */
   async close(): Promise<void> {
     this.#stopWaiting();
     this.#socket.pause();
@@ -96,7 +98,10 @@ export class RelayReceiver {
     else this.#socket.destroySoon();
   }
 
-  /** Where the next bytes belong. Node asks right after each delivery, also when reading pauses: then a buffer may come before the bytes do. */
+  /**
+   * The buffer for the next read. Node requests it right after each read, even when reading pauses, so a pooled buffer
+   * may become available before the bytes arrive.
+   */
   #room(): Uint8Array {
     const state = this.#state;
     switch (state.kind) {
@@ -111,7 +116,7 @@ export class RelayReceiver {
     }
   }
 
-  /** False pauses reading. */
+  /** Returning false pauses reading. */
   #take(length: number, into: Uint8Array): boolean {
     const state = this.#state;
     switch (state.kind) {
@@ -131,7 +136,7 @@ export class RelayReceiver {
     const text = this.#small.toString('latin1', 0, state.at);
     const end = text.indexOf(greetingEnd);
     if (end < 0) return state.at < this.#small.length || this.#refuse('its greeting does not end');
-    // Frames come only after this seeder said that it is ready for them.
+    // No frame may arrive before this seeder has reported that it is ready.
     if (!text.startsWith('HTTP/1.1 101 ') || end + greetingEnd.length !== text.length) return this.#refuse(undefined);
     this.#state = { kind: 'head', at: 0 };
     this.#socket.write(encodeRelayAnswer({ request: 0, status: 200, body: new Uint8Array(0) }));
@@ -186,7 +191,7 @@ export class RelayReceiver {
     if (!this.#socket.destroyed) this.#socket.write(encodeRelayAnswer({ request: head.request, ...answer }));
   }
 
-  /** Ends the connection when a body stands still. */
+  /** Closes the connection if a body stalls. */
   #watch(seenAt: number): void {
     this.#stopWatching = this.#deps.clock.schedule(limits.relayStillMsMax, () => {
       if (this.#state.kind !== 'body') return;
@@ -201,7 +206,7 @@ export class RelayReceiver {
     return false;
   }
 
-  /** Only now the kernel writes nothing more into the buffer. */
+  /** The buffer can be released only now, when the kernel no longer writes into it. */
   #closed(): void {
     this.#stopWaiting();
     this.#stopWatching();

@@ -1,5 +1,6 @@
-// One port for TLS and HTTP: a connection whose first byte is 22 is TLS. So addresses stay as they are, and a cluster can be closed while it runs.
-// The HTTP server goes on listening itself, so that its time limits and its bound on connections hold for both.
+// One port for TLS and HTTP: a connection whose first byte is 22 is TLS. Addresses therefore stay the same, and a
+// running cluster can be closed. The HTTP server remains the listener, so that its timeouts and its connection limit
+// apply to both.
 
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
@@ -11,13 +12,13 @@ import type { PeerCertificate } from '../../security/peers.ts';
 import { peerOf } from './settings.ts';
 import { Strangers } from './strangers.ts';
 
-/** `own`: a node or a command of this program. The mark is no credential: it only selects the certificate. */
+/** `own`: a node or a command of this program. This is not a credential: it only selects the certificate. */
 export type TlsClient = 'own' | 'other';
 
 export interface ServerTls {
-  /** Another object whenever the certificate has changed. */
+  /** Returns a new object whenever the certificate has changed. */
   options(client: TlsClient): TlsOptions;
-  /** Whether connections must prove themselves. */
+  /** Whether connections must authenticate. */
   isClosed(): boolean;
 }
 
@@ -26,7 +27,7 @@ export interface Connection {
   readonly protocol: 'tls' | 'http';
   readonly certificate: PeerCertificate | undefined;
   readonly address: string;
-  /** The other end has shown a credential: no stranger pushes this connection out any more. */
+  /** Marks the connection as authenticated, so that unauthenticated connections can no longer evict it. */
   prove(): void;
 }
 
@@ -44,11 +45,11 @@ export function connectionOf(socket: Socket | undefined): Connection {
   );
 }
 
-/** Answers a function that ends the connections which have not begun HTTP yet. */
+/** Returns a function that closes the connections that have not started HTTP yet. */
 export function serveBothProtocols(server: Server, tls: ServerTls, deps: { readonly clock: Clock }): () => void {
   const serveHttp = server.listeners('connection') as unknown as readonly ((this: Server, socket: Socket) => void)[];
   const strangers = new Strangers();
-  /** By address and port. */
+  /** Connections that have not started HTTP yet, by address and port. */
   const early = new Map<string, Socket>();
   const serve = (socket: Socket, protocol: Connection['protocol'], certificate?: PeerCertificate): void => {
     early.delete(endOf(socket));
@@ -82,7 +83,7 @@ export function serveBothProtocols(server: Server, tls: ServerTls, deps: { reado
     const end = endOf(socket);
     early.set(end, socket);
     if (tls.isClosed()) strangers.add(socket);
-    // However slowly it sends, a handshake has this long.
+    // A fixed deadline for the handshake, so that a slow sender cannot extend it.
     const cancel = deps.clock.schedule(limits.handshakeMsMax, () => early.get(end) === socket && socket.destroy());
     const giveUp = (): void => void socket.destroy();
     socket

@@ -1,4 +1,4 @@
-// The dialling end of TLS. Nothing is written to a connection before its owner has judged the other end.
+// The client side of TLS. The caller must authenticate the peer before it writes to the connection.
 
 import type { Socket, TcpNetConnectOpts } from 'node:net';
 import { connect, type SecureContext } from 'node:tls';
@@ -8,7 +8,7 @@ import { peerOf } from './settings.ts';
 
 export interface Dialled {
   readonly socket: Socket;
-  /** Resolves after the handshake; stays pending when the socket closes before. */
+  /** Resolves after the handshake; stays pending if the socket closes first. */
   readonly peer: Promise<PeerCertificate | undefined>;
 }
 

@@ -1,4 +1,5 @@
-// TLS as all parts speak it: version 1.3, X25519, no resumed sessions, and no judgement by OpenSSL. `security/peers.ts` judges the other end.
+// The TLS settings of all roles: version 1.3, X25519, no session resumption, and no certificate verification by
+// OpenSSL. `security/peers.ts` authenticates the peer.
 
 import { constants } from 'node:crypto';
 import {
@@ -11,14 +12,14 @@ import {
 import { limits } from '../../base/limits.ts';
 import type { PeerCertificate } from '../../security/peers.ts';
 
-/** Both as PEM; `cert` is the own certificate and those of its issuers. */
+/** Both in PEM. `cert` is this node's certificate, followed by its issuers' certificates. */
 export interface OwnCertificate {
   readonly key: string;
   readonly cert: string;
 }
 
 export function contextOptions(own: OwnCertificate | undefined): SecureContextOptions {
-  // An empty list of roots spares reading the 140 that Node.js brings along.
+  // An empty list of roots avoids loading the 140 that Node.js bundles.
   return {
     ...own,
     ca: [],
@@ -32,12 +33,12 @@ export function tlsContext(own: OwnCertificate | undefined): SecureContext {
   return createSecureContext(contextOptions(own));
 }
 
-/** Undefined when the other end showed none. */
+/** Undefined if the peer presented no certificate. */
 export function peerOf(socket: TLSSocket): PeerCertificate | undefined {
   const own: Partial<DetailedPeerCertificate> | null = socket.getPeerCertificate(true);
   if (own?.pubkey === undefined) return undefined;
   const chain: Uint8Array[] = [];
-  // A certificate that signs itself is its own issuer.
+  // A self-signed certificate is its own issuer.
   for (
     let each: typeof own | undefined = own;
     each?.raw !== undefined && chain.length <= limits.endorsementsMax;

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import { limits } from '../../base/limits.ts';
 
 export class Strangers {
-  /** By address and port, oldest first. A TLS socket has the same two as the socket below it. */
+  /** By address and port, oldest first. A TLS socket has the same address and port as its underlying socket. */
   readonly #byAddress = new Map<string, Map<number, Socket>>();
   #count = 0;
 

@@ -1,5 +1,6 @@
-// Whether an answer fits its schema. Valibot copies what it parses, which takes five times as long for a large directory; here a schema becomes
-// a function once, and the answer is used as it came, with fields that only newer nodes know.
+// Validates a response against its schema. Valibot copies what it parses, which takes five times as long for a large
+// directory. Here a schema is compiled into a predicate once, and the response is used unchanged, including fields that
+// only newer nodes know.
 
 import { assert, unreachable } from '../../base/assert.ts';
 import { OffshoreError } from '../../base/errors.ts';
@@ -9,7 +10,7 @@ import type { Schema, TypeOf } from './typed.ts';
 
 type Test = (value: unknown) => boolean;
 
-/** What is read of a schema, and of the steps that a pipe adds to it. */
+/** The supported subset of schemas, and of the steps that a pipe adds to them. */
 type Known = { readonly pipe?: readonly [Known, ...Step[]] } & (
   | { readonly type: 'string' | 'number' | 'boolean' | 'unknown' }
   | { readonly type: 'literal'; readonly literal: unknown }
@@ -26,7 +27,7 @@ type Step =
 
 const tests = new WeakMap<Schema, Test>();
 
-/** The body of an answer, which has this schema; throws `bad-answer` naming the node when it is something else. */
+/** Parses a response body. Throws `bad-answer`, naming the node, if it does not match the schema. */
 export function mustParse<Of extends Schema>(answer: Answer, schema: Of, from: string): TypeOf<Of> {
   const value = parseJson(answer);
   if (!fits(value, schema)) throw new OffshoreError('bad-answer', { node: from, status: answer.status });
@@ -52,14 +53,14 @@ function toTest(schema: Known): Test {
   return (value) => first(value) && one(value) && more.every((test) => test(value));
 }
 
-/** What a pipe asks for besides the type; its first part may be a pipe again. */
+/** The checks that a pipe adds to the type. Its first element may itself be a pipe. */
 function stepsOf({ pipe }: Known): readonly Step[] {
   if (pipe === undefined) return [];
   const [first, ...steps] = pipe;
   return [...stepsOf(first), ...steps];
 }
 
-/** Most fields are whole numbers: one test for all of the pipe. */
+/** Most fields are integers, so their whole pipe is compiled into one test. */
 function toWholeTest(steps: readonly Step[]): Test {
   const least = Math.max(
     ...steps.map((step) => (step.type === 'min_value' ? step.requirement : Number.MIN_SAFE_INTEGER)),

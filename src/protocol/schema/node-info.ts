@@ -1,4 +1,4 @@
-// Nodes of the namespace and the chunks of files, as answers carry them.
+// The schemas of namespace nodes and file chunks in responses.
 
 import * as v from 'valibot';
 import type { ExtendedAttribute } from '../../model/extended-attribute.ts';

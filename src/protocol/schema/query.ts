@@ -1,4 +1,4 @@
-// Parameters of queries, which arrive as text.
+// The schemas of query parameters, which arrive as text.
 
 import * as v from 'valibot';
 import { mustExist } from '../../base/assert.ts';
@@ -36,7 +36,7 @@ export const queryHex = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,64}$/, 'is hex d
 /** 32 hex digits. */
 export const queryId = hex(32);
 
-/** How many rows of a list at most. */
+/** The maximum number of rows in a listing. */
 export const queryLimit = v.optional(
   v.pipe(queryNumber, v.minValue(1), v.maxValue(limits.listPageMax)),
   String(limits.listPageDefault),

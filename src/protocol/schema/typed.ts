@@ -1,11 +1,11 @@
-// What ties the schemas of messages to types. A message that only travels has the type that its schema says; a type of `model/` that travels is
-// written there, and the compiler refuses a schema that lacks one of its fields or adds one.
+// Ties message schemas to types. A type that exists only on the wire is inferred from its schema. A type from `model/`
+// is declared there, and the compiler rejects a schema that lacks one of its fields or adds one.
 
 import * as v from 'valibot';
 
 export type Schema = v.GenericSchema;
 
-/** The type of a message. Nobody changes one that was sent or received. */
+/** The type of a message. Messages are immutable. */
 export type TypeOf<Of extends Schema> = Frozen<v.InferOutput<Of>>;
 
 type Frozen<Value> = unknown extends Value
@@ -16,7 +16,7 @@ type Frozen<Value> = unknown extends Value
       ? readonly Frozen<Item>[]
       : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
 
-/** One schema a field; `exactOptional` for those that may be absent, and for no others. */
+/** One schema per field, with `exactOptional` for exactly the optional fields. */
 type FieldsOf<Model> = {
   readonly [Key in keyof Model]-?: Record<never, never> extends Pick<Model, Key>
     ? v.ExactOptionalSchema<v.GenericSchema<unknown, Exclude<Model[Key], undefined>>, undefined>
@@ -28,22 +28,22 @@ export function objectOf<Model extends object>(fields: FieldsOf<Model>): v.Gener
   return v.object(fields as unknown as v.ObjectEntries) as unknown as v.GenericSchema<Model>;
 }
 
-/** For each kind its other fields. */
+/** The fields of each kind, other than `kind`. */
 export type KindsOf<Model extends { readonly kind: string }> = {
   readonly [Kind in Model['kind']]: FieldsOf<Omit<Extract<Model, { readonly kind: Kind }>, 'kind'>>;
 };
 
-/** The schema of a union of `model/` whose members are told apart by `kind`. */
+/** The schema of a union of `model/` that is discriminated by `kind`. */
 export function kindsOf<Model extends { readonly kind: string }>(kinds: KindsOf<Model>): v.GenericSchema<Model> {
   const options = Object.entries<object>(kinds).map(([kind, fields]) => v.object({ kind: v.literal(kind), ...fields }));
   const any = v.variant('kind', options);
-  // A variant would try one option after the other, and word an error message for each.
+  // A variant would try each option in turn, and format an error message for each.
   const byKind = new Map<unknown, Schema>(Object.keys(kinds).map((kind, at) => [kind, options[at] as Schema]));
   const choose = (input: unknown): Schema => byKind.get((input as Partial<Model> | null | undefined)?.kind) ?? any;
   return v.lazy(choose) as unknown as v.GenericSchema<Model>;
 }
 
-/** The same schema for values that mean more than it can tell: the number of a seeder, the name of a node. */
+/** Casts a schema to a more specific type than it validates, such as a seeder id or a node name. */
 export function meaning<Value>(schema: v.GenericSchema): v.GenericSchema<Value> {
   return schema as unknown as v.GenericSchema<Value>;
 }

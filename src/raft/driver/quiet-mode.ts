@@ -1,6 +1,6 @@
-// Quiet mode: while nothing is written, the leader sends a heartbeat once in a long period and names that period in it,
-// and followers take no ticks until one is overdue. It only stops and starts Raft's time, so a mistake here can delay an
-// election, but never costs safety (src/raft/DESIGN.md, "Quiet mode").
+// Quiet mode: while nothing is written, the leader sends one heartbeat per long period and includes that period in it,
+// and followers stop ticking until a heartbeat is overdue. It only pauses and resumes Raft's logical clock, so a
+// mistake here can delay an election, but cannot violate safety (src/raft/DESIGN.md, "Quiet mode").
 
 import { emptyBytes } from '../../base/bytes.ts';
 import type { CancelTimer, Clock } from '../../base/clock.ts';
@@ -15,13 +15,13 @@ export interface QuietModeDeps {
   readonly core: Pick<RawNode, 'status' | 'basicStatus' | 'tick'>;
   readonly ticker: Pick<Ticker, 'restart'>;
   readonly applied: () => number;
-  /** Nothing else on this tracker needs ticks, and every member knows quiet mode. */
+  /** Nothing else on this tracker needs ticks, and every member supports quiet mode. */
   readonly isIdle: () => boolean;
   readonly wakePeers: () => void;
   readonly changed: () => void;
 }
 
-/** What reads send. Any other message means that something is going on. */
+/** The messages that reads cause. Any other message indicates activity. */
 const readTypes: ReadonlySet<Message['type']> = new Set(['MsgHeartbeatResp', 'MsgReadIndex', 'MsgReadIndexResp']);
 
 export class QuietMode {
@@ -31,7 +31,7 @@ export class QuietMode {
   /** Followers that have responded since the leader last checked. */
   readonly #responded = new Set<number>();
   #isOn = false;
-  /** The next messages to leave include the periodic heartbeat. */
+  /** The next outgoing messages include the periodic heartbeat. */
   #isBeatDue = false;
   #idleTicks = 0;
   #cancelReadWatch: CancelTimer | undefined;
@@ -46,13 +46,13 @@ export class QuietMode {
     return this.#isOn;
   }
 
-  /** Something happened here that needs ticks, on the other trackers too. */
+  /** Leaves quiet mode and wakes the other trackers, after a local event that needs ticks. */
   wake(): void {
     if (this.#isOn) this.#deps.wakePeers();
     this.leave();
   }
 
-  /** The same when the others know already. */
+  /** Leaves quiet mode without waking the other trackers. */
   leave(): void {
     this.#idleTicks = 0;
     if (!this.#isOn) return;
@@ -60,13 +60,14 @@ export class QuietMode {
     this.close();
     const { core, ticker, changed } = this.#deps;
     ticker.restart(this.#timing.tickMs);
-    // A leader sends its next heartbeat sooner. A follower has heard nothing for long, so it need not wait a whole timeout.
+    // A leader sends its next heartbeat sooner. A follower has received nothing for a long time, so it need not wait a
+    // whole timeout.
     const ticks = Math.floor(this.#timing.electionTicks * limits.quietWakeElectionShare);
     for (let tick = 0; tick < ticks; tick += 1) core.tick();
     changed();
   }
 
-  /** Before the core's tick. */
+  /** Called before the core's tick. */
   tick(): void {
     // A follower's tick in quiet mode means that the leader's heartbeat is overdue.
     if (this.#deps.core.basicStatus().role !== 'leader' || !this.#isIdle()) {
@@ -79,7 +80,7 @@ export class QuietMode {
     else this.wake();
   }
 
-  /** Before the core steps a peer's message, which may start its election timeout again. */
+  /** Called before the core steps a peer's message, which may reset its election timeout. */
   beforeStep({ type, from, rejectHint: periodMs }: Message): void {
     if (type === 'MsgHeartbeatResp') this.#responded.add(from);
     if (!readTypes.has(type) && (type !== 'MsgHeartbeat' || periodMs === 0)) this.leave();
@@ -103,7 +104,7 @@ export class QuietMode {
     return leaving.map((each) => (each.type === 'MsgHeartbeat' ? { ...each, rejectHint: this.#periodMs } : each));
   }
 
-  /** A read without an answer needs ticks to be sent again, and may mean that the leader is gone. */
+  /** A pending read needs ticks to be retried, and may mean that the leader has failed. */
   watchReads(waiting: number): void {
     if (!this.#isOn || waiting === 0) this.close();
     else
@@ -135,7 +136,7 @@ export class QuietMode {
     return areCurrent && leadTransferee === noNode ? 'current' : 'behind';
   }
 
-  /** With the tick that follows, the core sends a heartbeat. */
+  /** Makes the core send a heartbeat on the next tick. */
   #beat(): void {
     this.#enter(this.#periodMs);
     this.#isBeatDue = true;

@@ -1,5 +1,5 @@
-// One client for each credential that is in use at a gateway or an S3 role. The node's own key reads no file: trackers
-// authorize each request by the link or the user that it names.
+// One client for each credential that is in use at a gateway or an S3 role. The node's own key grants no access to
+// files: trackers authorize each request by the link or the user that it names.
 
 import { limits } from '../../base/limits.ts';
 import { FairCache } from '../../http/fair-cache.ts';
@@ -16,7 +16,7 @@ export class ClientPool<Client extends { close(): Promise<void> }> {
     this.#make = deps.make;
   }
 
-  /** The client stays open until it is released. `user`: whose share of the idle clients it counts against then. */
+  /** The client stays open until it is released. It then counts against `user`'s share of the idle clients. */
   take(credential: string, user: string): { readonly client: Client; readonly release: () => void } {
     const used = this.#busy.get(credential) ?? {
       client: this.#idle.remove(credential) ?? this.#make(credential),

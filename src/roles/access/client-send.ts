@@ -50,7 +50,10 @@ export function clientSend(
   return Object.assign(send, { close });
 }
 
-/** When no tracker ever was the right one, the key is for another cluster: more tries would only hide that. */
+/**
+ * If every tracker fails authentication and none has ever passed it, the key is for another cluster. Retrying would
+ * only hide that.
+ */
 function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
   let unproved: Set<string> | undefined = new Set(trackers);
   const prove: Send = async (message, signal) => {

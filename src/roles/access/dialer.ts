@@ -1,6 +1,6 @@
-// The Send port for a sender that has a credential. It picks TLS or HTTP by the list of nodes, judges the node at the other end before it writes a byte,
-// and gives each node only what is meant for it: a key goes to trackers, a proof to the one node that it was made for.
-// It never falls back to HTTP because TLS failed.
+// The Send port for a sender that has a credential. It picks TLS or HTTP by the list of nodes, authenticates the peer
+// before it writes a byte, and sends each credential only to its intended recipient: a key to trackers, a proof to the
+// one node that it was issued for. It never falls back to HTTP because TLS failed.
 
 import type { Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
@@ -20,9 +20,12 @@ import type { Passes } from './passes.ts';
 import type { PeerList } from './peer-list.ts';
 
 export interface DialerOptions {
-  /** A client shows tickets to seeders; nodes show their certificates. Trackers have the list in their state, and need no pass. */
+  /**
+   * A client presents tickets to seeders; nodes present their certificates. Trackers have the list in their state, and
+   * need no pass.
+   */
   readonly sender: 'client' | 'seeder' | 'tracker';
-  /** Addresses that are known to be trackers'. */
+  /** The known tracker addresses. */
   readonly trackers: readonly string[];
   /** A client's key or link. */
   readonly credential?: Headers;
@@ -44,7 +47,7 @@ const seederPaths = '/v1/chunks';
 const pathsOfAllRoles: ReadonlySet<string> = new Set(
   allRoutes.filter(({ roles }) => roles.length > 1).map(({ pattern }) => pattern),
 );
-/** Also in an open cluster these go by TLS. */
+/** These routes use TLS even in an open cluster. */
 const guardedPaths: ReadonlySet<string> = new Set(
   [routes.joinNode, ...allRoutes.filter(({ always }) => always)].map(({ pattern }) => pattern),
 );
@@ -75,7 +78,7 @@ export class Dialer {
     return answer;
   };
 
-  /** A connection for a Raft stream; undefined where trackers speak HTTP. */
+  /** Opens a connection for a Raft stream; undefined where trackers use plain HTTP. */
   readonly stream = (url: string, signal: AbortSignal): Promise<Socket> | undefined => {
     const node = parseNodeUrl(url);
     if (node === undefined || this.#isUnlistedInOpen(url)) return undefined;
@@ -105,7 +108,7 @@ export class Dialer {
     );
   }
 
-  /** The ticket for a message by HTTP; undefined for a seeder that asks for none. */
+  /** The ticket for a plain HTTP message; undefined for a seeder that does not require one. */
   async ticketTo(url: string, signal: AbortSignal): Promise<string | undefined> {
     const node = this.#deps.list.peers.at(url);
     const passes = this.#deps.passes();
@@ -123,7 +126,7 @@ export class Dialer {
     return isPlain ? this.#deps.plain(message, signal) : this.#tls(message, signal);
   }
 
-  /** A node refuses a ticket before it does anything, so the message can go again with a new one. */
+  /** A node rejects a ticket before it does anything, so the message can safely be retried with a new one. */
   async #toOther(message: Message, signal: AbortSignal): Promise<Answer> {
     const passes = this.#deps.passes();
     if (this.#options.sender === 'client') await passes?.current(signal);
@@ -187,7 +190,8 @@ export class Dialer {
     const isTrackers =
       this.#options.trackers.includes(message.to) || this.#deps.list.peers.at(message.to)?.role === 'tracker';
     if (isTrackers || !pathsOfAllRoles.has(pathOf(message))) return 'tracker';
-    // Without a list a client cannot tell, and it must not need a leader to ask a tracker how it is.
+    // Without a list, a client cannot determine the node's role, and querying a tracker's status must not require a
+    // leader.
     return this.#deps.list.trust.changed === 0 && pathOf(message) === routes.status.pattern ? 'tracker' : 'any';
   }
 

@@ -1,5 +1,5 @@
-// The keys that a user of this machine keeps, one file a cluster in `$XDG_CONFIG_HOME/offshore/clusters`. An address of a tracker stands in one of them only,
-// so the addresses that a command is given say which key it uses.
+// A local user's saved keys, one file per cluster in `$XDG_CONFIG_HOME/offshore/clusters`. A tracker address appears in
+// only one file, so the addresses given to a command determine which key it uses.
 
 import { isLoopbackUrl } from '../../model/access.ts';
 import { type Credential, keyString } from '../../model/access-strings.ts';
@@ -34,7 +34,7 @@ export class KeptKeys {
     return found;
   }
 
-  /** Answers its file. */
+  /** Saves a key, and returns the path of its file. */
   keep(credential: Credential): string {
     const same = this.all().find((each) => each.credential.authority.key === credential.authority.key);
     const path = same?.path ?? `${this.#folder}/${credential.authority.key.slice(2, 18)}`;
@@ -43,7 +43,10 @@ export class KeptKeys {
     return path;
   }
 
-  /** These addresses are another cluster's now. The key of a local cluster goes with its last address: `cluster up` makes it anew. */
+  /**
+   * Removes addresses that belong to another cluster from the saved keys. A local cluster's key is deleted with its
+   * last address, because `cluster up` recreates it.
+   */
   release(trackers: readonly string[], except?: string): void {
     for (const { path, credential } of this.all()) {
       const left = credential.trackers.filter((url) => !trackers.includes(url));

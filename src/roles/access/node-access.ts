@@ -1,5 +1,5 @@
-// A seeder or gateway in a cluster that has a secret: it joins by its invitation, keeps its pass fresh, and judges its callers by certificates and tickets.
-// It holds only the keys that check its own tickets.
+// Access control for a seeder or gateway in a cluster that has a secret. The node joins with its invitation, renews its
+// pass, and authenticates callers by certificates and tickets. It holds only the keys that verify its own tickets.
 
 import { within } from '../../async/deadline.ts';
 import { sleep } from '../../async/sleep.ts';
@@ -27,7 +27,7 @@ export class NodeAccess implements Gate {
   readonly #trackers: TrackerClient;
   readonly #passes: Passes;
   readonly #closing = new AbortController();
-  /** Tickets that the keys of this pass have proved. */
+  /** A cache of the tickets that were verified with the keys of this pass. */
   #verified: { readonly own: object; readonly tickets: Map<string, Ticket> } | undefined;
 
   constructor(identity: NodeIdentity, { trackers }: { readonly trackers: readonly string[] }, deps: RoleDeps) {
@@ -53,7 +53,10 @@ export class NodeAccess implements Gate {
     });
   }
 
-  /** `entered` resolves when the node is on the list, and rejects when it never will be. `failed` resolves with the reason when the process must end. */
+  /**
+   * `entered` resolves when the node is on the list, and rejects if it never will be. `failed` resolves with the reason
+   * when the process must exit.
+   */
   run(node: Pick<JoinRequest, 'incarnation' | 'url'>): {
     readonly entered: Promise<void>;
     readonly failed: Promise<Error>;
@@ -100,7 +103,7 @@ export class NodeAccess implements Gate {
     }
   }
 
-  /** Keeps the pass fresh until the node stops. Rejects when the node's key was removed. */
+  /** Renews the pass until the node stops. Rejects if the node's key was revoked. */
   async #stay(node: Pick<JoinRequest, 'incarnation' | 'url'>): Promise<void> {
     const { signal } = this.#closing;
     let hasReportedMove = false;
@@ -117,7 +120,7 @@ export class NodeAccess implements Gate {
       } catch (error) {
         if (signal.aborted) return;
         if (!isOffshoreError(error) || error.code === 'member-removed') throw error;
-        // Trackers that went back to a backup may not know this node.
+        // Trackers restored from a backup may not know this node.
         if (error.code === 'permission-denied') await this.#join(node, signal).catch(() => undefined);
         await sleep(limits.heartbeatMs, this.#deps.clock, signal).catch(() => undefined);
       }

@@ -1,4 +1,4 @@
-// Wakes who waits until this tracker has applied more of the log, so that nobody has to ask again and again.
+// Wakes callers that wait for this tracker to apply more of the log, so that they need not poll.
 
 import { mustNotBeAborted, toAbortError } from '../../../async/abort.ts';
 import { OffshoreError } from '../../../base/errors.ts';
@@ -18,7 +18,7 @@ export class AppliedWaits {
     return this.#waits.length;
   }
 
-  /** Resolves once an entry behind `index` is applied. `applied` is the newest one so far. */
+  /** Resolves once an entry after `index` is applied. `applied` is the last applied index. */
   beyond(index: LogIndex, applied: LogIndex, signal: AbortSignal): Promise<void> {
     mustNotBeAborted(signal);
     if (applied > index) return Promise.resolve();

@@ -1,5 +1,6 @@
-// Holds a leader's appends that only announce the commit index, since the next entry announces it too. Each would cost
-// its follower a wake-up and a response. Raft tolerates lost and late messages, so this can cost a moment, but never safety.
+// Delays a leader's appends that only announce the commit index, since the next entry announces it too. Each would cost
+// its follower a wake-up and a response. Raft tolerates lost and late messages, so this can add latency, but cannot
+// violate safety.
 
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
@@ -12,18 +13,18 @@ export interface HeldCommitsDeps {
 
 export class HeldCommits {
   readonly #deps: HeldCommitsDeps;
-  /** Both by follower. */
+  /** Both maps are keyed by follower. */
   readonly #held = new Map<number, Message>();
   readonly #announced = new Map<number, number>();
   #cancelFlush: CancelTimer | undefined;
-  /** Followers must hear at once that a change of members, or the first entry of a term, is committed. */
+  /** Followers must be notified immediately when a membership change, or the first entry of a term, is committed. */
   #urgentIndex = 0;
 
   constructor(deps: HeldCommitsDeps) {
     this.#deps = deps;
   }
 
-  /** Returns the messages that must leave now. */
+  /** Returns the messages that must be sent now. */
   pass(messages: readonly Message[]): readonly Message[] {
     const leaving: Message[] = [];
     for (const message of messages) {

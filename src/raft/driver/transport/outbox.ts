@@ -1,4 +1,4 @@
-// Decides which of a turn's messages to peers leave now, and sends the others later if they are still needed.
+// Decides which of a turn's messages to peers are sent now, and sends the others later if they are still needed.
 
 import { localAppendThread, localApplyThread, type Message, type Ready } from '../../core/types.ts';
 import { HeldCommits } from './held-commits.ts';
@@ -17,7 +17,10 @@ export class Outbox {
     this.#spare = new SpareHeartbeats(late);
   }
 
-  /** Returns the messages that must leave now. The heartbeats of a tick must reach all followers, those of a read only a majority. */
+  /**
+   * Returns the messages that must be sent now. A tick's heartbeats must reach all followers; a read's heartbeats only
+   * a majority.
+   */
   pass({ messages, readStates }: Ready, heartbeats: 'all' | 'majority'): readonly Message[] {
     if (readStates.length > 0) this.#spare.confirmed();
     const outgoing = messages.filter(({ to }) => to !== localAppendThread && to !== localApplyThread);

@@ -1,4 +1,4 @@
-// What the core is told when messages to a peer are lost or its process dies, and the early campaign for a dead leader.
+// Reports lost messages and dead peers to the core, and starts an early campaign when the leader has died.
 
 import type { Clock } from '../../../base/clock.ts';
 import type { NodeId } from '../../../base/ids.ts';
@@ -27,7 +27,10 @@ export class PeerFailures {
     this.campaign = new EarlyCampaign({ clock: deps.clock, rng: deps.rng, campaign: () => this.#campaignEarly() });
   }
 
-  /** A state that it may have been fetching is offered again as soon as it answers: it is back before its silence would have been noticed. */
+  /**
+   * A snapshot that the peer may have been fetching is offered again as soon as it responds, because it may return
+   * before a timeout would detect its absence.
+   */
   unreachable(peer: NodeId): void {
     this.#deps.core.reportUnreachable(peer);
     this.#deps.core.reportSnapshot(peer, 'failed');

@@ -1,6 +1,6 @@
-// A commit needs only a majority. While entries follow each other closely, the leader sends them at once to the followers
-// that were quickest, and to the others in batches: each batch costs its follower one wake-up and one sync. With every
-// batch all followers race again. Raft tolerates late messages, so this can cost a moment, but never safety.
+// A commit needs only a majority. While entries arrive in quick succession, the leader sends them immediately to the
+// fastest followers, and to the others in batches: each batch costs its follower one wake-up and one sync. With every
+// batch all followers race again. Raft tolerates late messages, so this can add latency, but cannot violate safety.
 
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
@@ -13,7 +13,7 @@ export interface SpareAppendsDeps {
   readonly confState: () => ConfState;
 }
 
-/** An entry that all followers were sent at once. */
+/** An entry that was sent to all followers at the same time. */
 interface Race {
   readonly term: number;
   readonly index: number;
@@ -25,7 +25,7 @@ interface Race {
 export class SpareAppends {
   readonly #deps: SpareAppendsDeps;
   #race: Race | undefined;
-  /** The newest entry that was passed on or held. */
+  /** The newest entry that was sent or delayed. */
   #last = { term: 0, index: 0 };
   #held: readonly Message[] = [];
   #cancelFlush: CancelTimer | undefined;
@@ -34,7 +34,7 @@ export class SpareAppends {
     this.#deps = deps;
   }
 
-  /** Returns the messages that must leave now. No message overtakes another one to the same follower. */
+  /** Returns the messages that must be sent now. Messages to one follower stay in order. */
   pass(messages: readonly Message[]): readonly Message[] {
     const fresh = messages.filter((message) => this.#bringsNewEntries(message));
     const newest = fresh.at(-1);
@@ -100,7 +100,7 @@ export class SpareAppends {
   }
 }
 
-/** Appends to one follower that continue each other become one message, which costs it one step and one response. */
+/** Merges consecutive appends to one follower into one message, which costs it one step and one response. */
 function joinAppends(messages: readonly Message[]): readonly Message[] {
   const joined: Message[] = [];
   /** The last message to each follower. */

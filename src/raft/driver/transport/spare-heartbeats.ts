@@ -1,6 +1,6 @@
-// A leader's read needs the heartbeat responses of a majority only. So its heartbeats go first to the followers that
-// confirmed the last read, and to the others only if the read still waits a moment later. Raft tolerates lost and late
-// messages, so this can cost that moment, but never safety.
+// A leader's read needs heartbeat responses from only a majority. Its heartbeats therefore go first to the followers
+// that confirmed the last read, and to the others only if the read is still pending after a short delay. Raft tolerates
+// lost and late messages, so this can add that delay, but cannot violate safety.
 
 import type { CancelTimer, Clock } from '../../../base/clock.ts';
 import { limits } from '../../../base/limits.ts';
@@ -22,7 +22,7 @@ export class SpareHeartbeats {
     this.#deps = deps;
   }
 
-  /** Of a turn in which a read began. Returns the messages that must leave now. */
+  /** Called for a turn in which a read began. Returns the messages that must be sent now. */
   pass(messages: readonly Message[]): readonly Message[] {
     this.close();
     this.#heard = [];
