@@ -32,8 +32,8 @@ const steps = [
   { name: 'raft conformance', run: () => judged({ proof: 'conformance', folder: '../shared/conformance/etcd-raft', variable: 'OFFSHORE_CONFORMANCE' }) },
   { name: 'recorded histories', run: () => judged({ proof: 'linearize', folder: '../shared/conformance/porcupine', variable: 'OFFSHORE_HISTORIES' }) },
   { name: 'simulation', run: () => [[], ['--closed'], ['--trackers-only']].map((world) => counted('sim', ['--minutes', '0.2', ...world])).reduce(sum) },
-  { name: 'programs for tests', run: async () => problems(await installing) },
-  { name: 'tests', run: () => runTests() },
+  ...(install ? [{ name: 'programs for tests', run: async () => problems(await installing) }] : []),
+  { name: 'tests', run: tests },
 ];
 
 const longer = 'The long proofs are not part of this run; `npm run prove` lists them.';

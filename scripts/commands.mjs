@@ -39,7 +39,7 @@ ${categories.map((category) => `## ${category}\n${inCategory(category).map(comma
 async function compiled() {
   const contents = `
     export { allCommands } from './src/shell/all-commands.ts';
-    export { helpText } from './src/shell/command-help.ts';
+    export { helpText } from './src/shell/framework/command-help.ts';
     export { topicNames, topicText } from './src/shell/commands/session/help.ts';`;
   const options = { bundle: true, write: false, format: 'cjs', platform: 'node', logLevel: 'silent' };
   const {

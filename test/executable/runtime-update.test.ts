@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { InstalledProgram } from '../support/run-program.ts';
+import { skip } from '../support/skip.ts';
 
 const program = new InstalledProgram();
 test.after(() => program[Symbol.dispose]());
@@ -57,7 +58,6 @@ test('another version of Node.js runs the program that this one built, and both 
 const rebuild = `
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { skip } from '../support/skip.ts';
 const { compiledForm, compiledName, writeLauncher } = await import(process.env.LAUNCHER);
 const folder = process.cwd();
 const form = (bundle) => compiledForm({ folder, bundle, node: process.execPath });
