@@ -116,7 +116,7 @@ testIn('fish', 'fish completes commands, with what they do, and paths', async ()
   const env = { ...process.env, PATH: `${dirname(executable)}:${process.env['PATH'] ?? ''}`, HOME: cluster.path('home'), OFFSHORE_TRACKER: cluster.trackerUrls.join(','), OFFSHORE_COMPLETION_DEADLINE: '20s' };
   const script = `offshore completion fish | source; ${lines.map((line) => `complete -C '${line}'`).join('; ')}`;
   const { stdout, stderr } = spawnSync('fish', ['--no-config', '-c', script], { env, encoding: 'utf8' });
-  assert.is(stdout, 'checksum\tPrint or check SHA-256, MD5, CRC-32C or content id of files\n/notes/alpha\n/new stuff/\n--human-readable\n', stderr);
+  assert.is(stdout, 'checksum\tPrint or check SHA-256, MD5, CRC-32C or content ids of files\n/notes/alpha\n/new stuff/\n--human-readable\n', stderr);
 });
 
 test.run();
