@@ -1,6 +1,6 @@
 // Retention that is attached to a node rather than to its location (format level 5). Without it, moving a node into a
 // directory with shorter retention, or removing an ancestor, would shorten history. `carry.ts` writes these rows and
-// `../retention.ts` reads them.
+// `retention.ts` reads them.
 
 import type { Ino } from '../../../../base/ids.ts';
 import { count, maybe, oneOf, struct } from '../../../../base/shape.ts';
