@@ -10,7 +10,7 @@ const overheadBytes = 120;
 
 /** Written often and read seldom: kept only when they have been read. */
 const coldTables: ReadonlySet<number> = new Set([
-  tableNumbers.change, tableNumbers.content, tableNumbers.contentIndex, tableNumbers.detached, tableNumbers.feed, tableNumbers.history,
+  tableNumbers.change, tableNumbers.content, tableNumbers.detached, tableNumbers.feed, tableNumbers.history,
   tableNumbers.page, tableNumbers.unreferenced, tableNumbers.condemned, tableNumbers.staged, tableNumbers.operation, tableNumbers.outcomes,
 ]);
 

@@ -4,7 +4,7 @@ import { assert } from '../../base/assert.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { Kv, KvReader, KvWrite } from '../kv/kv.ts';
 import type { RowChange } from './core/draft.ts';
-import { keyHead, tableAt, toBytes } from './core/records/key.ts';
+import { keyHead, tableAt, toBytes, toScratchBytes } from './core/records/key.ts';
 import { hashTable } from './core/records/records-local.ts';
 import { changeRow, emptySums, isEmptySum, rangeCount, type RangeSums, setSum, sumBytes, totalBytes } from './core/state-hash.ts';
 import { firstHashedTable } from './core/records/tables.ts';
@@ -24,7 +24,7 @@ export class StoredHash {
   }
 
   note(change: RowChange): void {
-    const key = toBytes(change.key);
+    const key = toScratchBytes(change.key);
     assert((key[tableAt] as number) >= firstHashedTable, 'apply writes hashed tables only');
     this.#touched.add(changeRow(this.#sums, key, change));
   }

@@ -63,7 +63,18 @@ const slab = new Slab();
 
 /** Outside the heap, where LevelDB reads it: moving a small array there costs more than the read. */
 export function toBytes(key: string): Uint8Array {
-  const bytes = slab.take(key.length);
+  return copyInto(slab.take(key.length), key);
+}
+
+const scratch = new Uint8Array(128);
+const scratchByLength = Array.from({ length: scratch.length }, (_, length) => scratch.subarray(0, length));
+
+/** Like `toBytes`, but valid only until the next call. It allocates nothing for a short key. */
+export function toScratchBytes(key: string): Uint8Array {
+  return copyInto(scratchByLength[key.length] ?? slab.take(key.length), key);
+}
+
+function copyInto(bytes: Uint8Array, key: string): Uint8Array {
   for (let i = 0; i < key.length; i += 1) bytes[i] = key.charCodeAt(i);
   return bytes;
 }
