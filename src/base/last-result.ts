@@ -9,3 +9,15 @@ export function withLastResult<Argument, Result>(
     return last.result;
   };
 }
+
+/** The same for three arguments. For a map key that is joined from parts, it also saves hashing the key again. */
+export function withLastResultOf3<A, B, C, Result>(
+  compute: (a: A, b: B, c: C) => Result,
+): (a: A, b: B, c: C) => Result {
+  let last: { readonly a: A; readonly b: B; readonly c: C; readonly result: Result } | undefined;
+  return (a, b, c) => {
+    if (last === undefined || last.a !== a || last.b !== b || last.c !== c)
+      last = { a, b, c, result: compute(a, b, c) };
+    return last.result;
+  };
+}

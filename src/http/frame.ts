@@ -2,6 +2,7 @@
 // request held, metrics and the access log. One frame serves all interfaces of a process.
 
 import type { Clock } from '../base/clock.ts';
+import { withLastResultOf3 } from '../base/last-result.ts';
 import { limits } from '../base/limits.ts';
 import type { Metrics } from '../observe/metrics.ts';
 import { accountsOf, FairPool } from '../async/fair-pool.ts';
@@ -98,7 +99,7 @@ export class HttpFrame {
       route: 'none',
       headers: {},
       admit: (requests, user, credential) => {
-        accounts = accountsOf(user, credential, address);
+        accounts = lastAccounts(user, credential, address);
         atEnd(requests.mustTake(accounts));
         peer.prove();
       },
@@ -118,6 +119,7 @@ export class HttpFrame {
   }
 }
 
+const lastAccounts = withLastResultOf3(accountsOf);
 const unauthenticated = accountsOf('', '', '');
 
 /** A 405 response must have `Allow` (RFC 9110, 15.5.6). */

@@ -151,7 +151,8 @@ export function toAttribute(name: string, text: string): ExtendedAttribute {
 }
 
 export function parseLock(text: string | undefined): ObjectLock {
-  const [, mode, until, hold] = /^(GOVERNANCE|COMPLIANCE|NONE) (\d{1,15}) (ON|OFF|NONE)$/.exec(text ?? '') ?? [];
+  if (text === undefined) return noLock;
+  const [, mode, until, hold] = /^(GOVERNANCE|COMPLIANCE|NONE) (\d{1,15}) (ON|OFF|NONE)$/.exec(text) ?? [];
   return mode === undefined ? noLock : ({ mode, untilMs: Number(until), hold } as ObjectLock);
 }
 

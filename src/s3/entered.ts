@@ -83,7 +83,7 @@ export async function enterWays(
   if (!isBucketName(bucket)) throw new S3Error('InvalidBucketName');
   if (key !== '') namesOf(key);
   const checkScopes = (scopes: readonly PathScope[]): void => {
-    if (!keyAllows(scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
+    if (scopes.length > 0 && !keyAllows(scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
       throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
   };
   const query = {
@@ -94,21 +94,26 @@ export async function enterWays(
     open: wish.opens === true || undefined,
   } as const;
   const own = ticket && clientFor(call, { as: 'caller' });
-  const first: FoundPlace = await inBucket(own?.place(query, signal) ?? cluster.bucket(bucket, signal)).catch(
-    (error: unknown) => {
-      // A scoped key must not learn which buckets exist outside its directories.
-      if (error instanceof S3Error) checkScopes(ticket?.scopes ?? []);
-      throw error;
-    },
-  );
+  let first: FoundPlace;
+  try {
+    first = await (own?.place(query, signal) ?? cluster.bucket(bucket, signal));
+  } catch (error) {
+    if (!isOffshoreError(error, 'not-found')) throw error;
+    // A scoped key must not learn which buckets exist outside its directories.
+    checkScopes(ticket?.scopes ?? []);
+    throw new S3Error('NoSuchBucket');
+  }
   const scopes = first.scopes ?? ticket?.scopes ?? [];
   checkScopes(scopes);
   const settings = bucketRecordOf(first.bucket);
-  const expected = request.headers.get(`x-amz-${wish.bucket === undefined ? '' : 'source-'}expected-bucket-owner`);
+  const expected = request.headers.get(
+    wish.bucket === undefined ? 'x-amz-expected-bucket-owner' : 'x-amz-source-expected-bucket-owner',
+  );
   if (expected !== undefined && expected !== (await cluster.userName(first.bucket.uid, signal)))
     throw new S3Error('AccessDenied', `The bucket ${bucket} does not belong to the expected owner`);
   const isOwner = ticket !== undefined && owns(ticket.user, first.bucket);
-  const { byPolicy, listsByPolicy } = applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
+  const { byPolicy, listsByPolicy } =
+    settings.policy === undefined ? noPolicy : applyPolicy(call, { ...wish, bucket, key }, { settings, isOwner });
   const ways: Entered[] = [];
   for (const as of ['owner', 'caller'] as const) {
     if (as === 'owner' ? !byPolicy : own === undefined && settings.open !== true && !first.allOpen) continue;

@@ -1,5 +1,6 @@
 // Routes a request to its operation by its resource, the query parameter that selects an operation, and its method.
 
+import { withLastResultOf3 } from '../base/last-result.ts';
 import type { Operation } from './call.ts';
 import { OtherServiceError, S3Error } from './core/errors.ts';
 import type { S3Request } from './core/request.ts';
@@ -117,13 +118,17 @@ export function operationOf(request: S3Request): {
   const stray = part === '' ? strayParameterOf(request) : undefined;
   if (stray !== undefined) throw new S3Error('NotImplemented', `${method} with ?${stray} is not supported`);
   return {
-    name: `s3 ${method} ${bucket === '' ? 'service' : key === '' ? 'bucket' : 'object'}${part === '' ? '' : ` ${part}`}`,
+    name: nameOf(method, bucket === '' ? 'service' : key === '' ? 'bucket' : 'object', part),
     run: (call) => {
       checkHeaders(call.request);
       return run(call);
     },
   };
 }
+
+const nameOf = withLastResultOf3((method: string, target: string, part: string) =>
+  `s3 ${method} ${target} ${part}`.trimEnd(),
+);
 
 /** An unknown parameter without a value names an operation that is not in the tables. Only a download may have one: browsers add them to bypass caches. */
 function strayParameterOf({ method, key, parameters }: S3Request): string | undefined {

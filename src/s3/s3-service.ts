@@ -1,6 +1,5 @@
 // The S3 service of the HTTP framework. Routes each request to its operation, and renders errors as XML documents.
 
-import { hash } from 'node:crypto';
 import { AssertionError } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
 import { OffshoreError } from '../base/errors.ts';
@@ -13,6 +12,7 @@ import type { HttpExchange, HttpService } from '../http/service.ts';
 import { isBucketName } from '../model/s3.ts';
 import { errorFields, type Logger } from '../observe/log.ts';
 import { bucketRecordOf } from '../protocol/s3-api.ts';
+import { hashSignedText } from '../security/s3-signature.ts';
 import type { Shared } from './call.ts';
 import { ChunkCache } from './chunk-cache.ts';
 import type { S3Cluster } from './cluster.ts';
@@ -71,7 +71,7 @@ export class S3Service implements HttpService {
     if (method === 'OPTIONS') return preflight(plain, undefined);
     const { name, run } = operationOf(plain);
     exchange.route = name;
-    const claim = claimOf(plain, (text) => hash('sha256', Buffer.from(text, 'latin1')));
+    const claim = claimOf(plain, hashSignedText);
     const ticket = claim && (await this.#shared.signatures.check(claim, signal));
     record.user = ticket?.user.name;
     // Anonymous requests count as one user, so that they cannot crowd out signed ones.
@@ -82,7 +82,7 @@ export class S3Service implements HttpService {
         ? undefined
         : { signingKey: ticket.signingKey, stamp: claim.stamp, signature: claim.signature };
     const { cluster, signatures, turns, folders, cache, clock, rng } = this.#shared;
-    return run({
+    return await run({
       cluster,
       signatures,
       turns,

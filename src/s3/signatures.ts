@@ -3,6 +3,7 @@
 // against the key, so a revoked key is rejected immediately.
 
 import type { Clock } from '../base/clock.ts';
+import { withLastResultOf3 } from '../base/last-result.ts';
 import { limits } from '../base/limits.ts';
 import { FairCache } from '../http/fair-cache.ts';
 import { keyIdForm } from '../model/access-strings.ts';
@@ -11,6 +12,8 @@ import { isSameSecret, signerV4 } from '../security/s3-signature.ts';
 import type { S3Cluster } from './cluster.ts';
 import { S3Error } from './core/errors.ts';
 import type { Claim } from './core/signed-text.ts';
+
+const nameOf = withLastResultOf3((id: string, date?: string, region?: string) => `${id} ${date} ${region}`);
 
 export class Signatures {
   readonly #deps: { readonly cluster: Pick<S3Cluster, 'ticket'>; readonly clock: Clock };
@@ -30,7 +33,7 @@ export class Signatures {
   async check({ id, day, texts, signature }: Claim, signal: AbortSignal): Promise<S3Ticket> {
     const { cluster, clock } = this.#deps;
     if (!keyIdForm.test(id)) throw new S3Error('InvalidAccessKeyId');
-    const name = `${id} ${day?.date} ${day?.region}`;
+    const name = nameOf(id, day?.date, day?.region);
     const kept = this.#kept.get(name);
     const sign = kept !== undefined && kept.untilMs > clock.monotonicMs() ? kept.sign : undefined;
     for (const text of signature.length > 64 ? [] : texts) {

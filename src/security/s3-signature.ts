@@ -10,6 +10,7 @@ export interface SigningDay {
 
 /** The block size of SHA-256. */
 const blockBytes = 64;
+const digestBytes = 32;
 
 /** Returns the signing key as hex digits. It is valid for one day and one region. */
 export function signingKeyOf(secret: string, { date, region }: SigningDay): string {
@@ -25,9 +26,21 @@ export function signV4(signingKey: string, text: string): string {
 /** `signV4` for many texts: two plain hashes (RFC 2104) take half the time of an `Hmac` object. */
 export function signerV4(signingKey: string): (text: string) => string {
   const key = Buffer.from(signingKey.padEnd(2 * blockBytes, '0'), 'hex');
-  const [inner, outer] = [0x36, 0x5c].map((pad) => Buffer.from(key.map((byte) => byte ^ pad)).toString('latin1'));
-  return (text) =>
-    hash('sha256', Buffer.from(outer + hash('sha256', Buffer.from(inner + text, 'latin1'), 'binary'), 'latin1'));
+  const padded = (pad: number, textBytes: number): Buffer =>
+    Buffer.concat([key.map((byte) => byte ^ pad)], blockBytes + textBytes);
+  const outer = padded(0x5c, digestBytes);
+  let inner = padded(0x36, 0);
+  return (text) => {
+    if (inner.length !== blockBytes + text.length) inner = padded(0x36, text.length);
+    inner.write(text, blockBytes, 'latin1');
+    outer.write(hash('sha256', inner, 'binary'), blockBytes, 'latin1');
+    return hash('sha256', outer);
+  };
+}
+
+/** SHA-256 as hex digits. ASCII text needs no conversion to bytes. */
+export function hashSignedText(text: string): string {
+  return hash('sha256', Buffer.byteLength(text) === text.length ? text : Buffer.from(text, 'latin1'));
 }
 
 export function signV2(secret: string, text: string): string {

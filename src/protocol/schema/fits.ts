@@ -127,13 +127,20 @@ function toFirstTest(schema: Known): Test {
   }
 }
 
+/** Visits the fields that the value has, because V8 is slow to look up an absent field by a computed name. */
 function toFieldsTest(fields: readonly (readonly [name: string, test: Test])[]): Test {
-  const names = fields.map(([name]) => name);
-  const tests = fields.map(([, test]) => test);
+  const byName = new Map(fields.map(([name, test]) => [name, { test, isRequired: !test(undefined) }]));
+  const required = [...byName.values()].filter(({ isRequired }) => isRequired).length;
   return (value) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
     const record = value as Readonly<Record<string, unknown>>;
-    for (let at = 0; at < tests.length; at += 1) if (!(tests[at] as Test)(record[names[at] as string])) return false;
-    return true;
+    let missing = required;
+    for (const name in record) {
+      const field = byName.get(name);
+      if (field === undefined) continue;
+      if (!field.test(record[name])) return false;
+      if (field.isRequired) missing -= 1;
+    }
+    return missing === 0;
   };
 }

@@ -37,8 +37,10 @@ export class SocketTransport implements Transport {
     this.#outgoing = outgoing;
     this.body = this.#read(incoming);
     for (let at = 0; at < rawHeaders.length; at += 2) {
-      const [name, value] = [rawHeaders[at]?.toLowerCase() ?? '', rawHeaders[at + 1] ?? ''];
-      this.headers.set(name, this.headers.has(name) ? `${this.headers.get(name)},${value}` : value);
+      const name = rawHeaders[at]?.toLowerCase() ?? '';
+      const value = rawHeaders[at + 1] ?? '';
+      const earlier = this.headers.get(name);
+      this.headers.set(name, earlier === undefined ? value : `${earlier},${value}`);
     }
     const gone = new Canceller();
     this.signal = gone.signal;

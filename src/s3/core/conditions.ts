@@ -9,12 +9,11 @@ type Headers = ReadonlyMap<string, string>;
  * `prefix`: `x-amz-copy-source-` for the source of a copy. An ETag condition takes precedence over a time condition.
  */
 export function judgeRead(headers: Headers, version: Version, prefix = ''): 'go' | 'unchanged' {
-  const [match, noneMatch, since, unmodified] = [
-    'if-match',
-    'if-none-match',
-    'if-modified-since',
-    'if-unmodified-since',
-  ].map((name) => headers.get(prefix + name));
+  const match = headers.get(`${prefix}if-match`);
+  const noneMatch = headers.get(`${prefix}if-none-match`);
+  const since = headers.get(`${prefix}if-modified-since`);
+  const unmodified = headers.get(`${prefix}if-unmodified-since`);
+  if ((match ?? noneMatch ?? since ?? unmodified) === undefined) return 'go';
   const modifiedMs = wholeSeconds(modifiedMsOf(version));
   if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !names(match, version))
     throw new S3Error('PreconditionFailed');

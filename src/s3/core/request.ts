@@ -32,17 +32,11 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
   const { method, target, headers, nowMs } = head;
   if (!target.startsWith('/')) throw new S3Error('InvalidURI');
   const [path, rawQuery] = splitAt(target, '?');
-  const parameters = rawQuery
-    .split('&')
-    .filter((each) => each !== '')
-    .map((each) => {
-      const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
-      return [decode(name), decode(value)] as const;
-    });
+  const parameters = rawQuery === '' ? [] : parseParameters(rawQuery);
   const host = domain === undefined ? '' : (headers.get('host') ?? '').replace(/:\d+$/, '').toLowerCase();
   const hosted = domain !== undefined && host.endsWith(`.${domain}`) ? host.slice(0, -domain.length - 1) : undefined;
   const [bucket, key] = hosted === undefined ? splitAt(path.slice(1), '/') : [hosted, path.slice(1)];
-  const query = new Map(parameters);
+  const query = parameters.length === 0 ? noQuery : new Map(parameters);
   // Signature version 2 treats repeated parameters differently from this map. MinIO's `events` repeats, and is refused
   // by name later.
   if (query.size < parameters.length && !query.has('events'))
@@ -59,6 +53,18 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
     key: decode(key),
     style: hosted === undefined ? 'path' : 'host',
   };
+}
+
+const noQuery: S3Request['query'] = new Map();
+
+function parseParameters(rawQuery: string): Pairs {
+  return rawQuery
+    .split('&')
+    .filter((each) => each !== '')
+    .map((each) => {
+      const [name, value] = splitAt(each.replaceAll('+', ' '), '=');
+      return [decode(name), decode(value)] as const;
+    });
 }
 
 /** Undefined for a request that is not a copy. */

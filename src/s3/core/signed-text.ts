@@ -84,7 +84,11 @@ function liftedHeaders({ headers, parameters }: S3Request): readonly (readonly [
 }
 
 function byHeader(request: S3Request, header: string, sha256: Sha256Hex): Claim {
-  const fields = new Map(splitText(header.slice(algorithm.length), ',').map((each) => splitAt(each.trim(), '=')));
+  // The signature usually comes last, and the fields before it repeat from request to request.
+  const lastAt = Math.max(algorithm.length, header.lastIndexOf(',') + 1);
+  const fields = parseFields(header.slice(algorithm.length, lastAt));
+  const last = splitAt(header.slice(lastAt).trim(), '=');
+  const field = (name: string): string | undefined => (name === last[0] ? last[1] : fields.get(name));
   const { headers } = request;
   const timeMs = mustBeNow(request, headers.get('x-amz-date') ?? headers.get('date'));
   const payload = headers.get('x-amz-content-sha256');
@@ -93,9 +97,9 @@ function byHeader(request: S3Request, header: string, sha256: Sha256Hex): Claim 
   return claimV4(
     request,
     {
-      credential: fields.get('Credential'),
-      signed: fields.get('SignedHeaders'),
-      signature: fields.get('Signature'),
+      credential: field('Credential'),
+      signed: field('SignedHeaders'),
+      signature: field('Signature'),
       timeMs,
       payload,
     },
@@ -150,10 +154,11 @@ function claimV4(
     throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
   const names = signedNames(signed);
   // Otherwise the holder of a presigned URL could add an ACL or a copy source.
-  for (const name of ['host', ...headers.keys()]) {
-    const mustBeSigned = name === 'host' || (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name));
-    if (mustBeSigned && !names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} is not signed`);
-  }
+  const mustBeSigned = (name: string): void => {
+    if (!names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} is not signed`);
+  };
+  mustBeSigned('host');
+  for (const name of headers.keys()) if (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name)) mustBeSigned(name);
   let lines = '';
   for (const name of names) lines += `${name}:${canonicalValue(headers.get(name) ?? '')}\n`;
   const rest = `${canonicalQuery(parameters)}\n${lines}\n${signed}\n${payload}`;
@@ -169,6 +174,9 @@ function claimV4(
   };
 }
 
+const parseFields = withLastResult(
+  (text: string): ReadonlyMap<string, string> => new Map(splitText(text, ',').map((each) => splitAt(each.trim(), '='))),
+);
 const signedNames = withLastResult((signed: string): readonly string[] => splitText(signed, ';'));
 const lastCredential = withLastResult(readCredential);
 

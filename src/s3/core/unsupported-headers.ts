@@ -24,8 +24,12 @@ const unsupportedByMethod: Readonly<Partial<Record<string, readonly string[]>>> 
   DELETE: ['if-none-match', 'if-modified-since', 'if-unmodified-since'],
 };
 
+/** Nearly every request has these, and none of the checks concerns them. */
+const usual = new Set(['host', 'user-agent', 'authorization', 'content-length', 'x-amz-date', 'x-amz-content-sha256']);
+
 export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'headers'>): void {
   for (const [name, value] of headers) {
+    if (usual.has(name)) continue;
     if (/^x-amz-(?:copy-source-)?server-side-encryption/.test(name))
       throw new S3Error(
         'NotImplemented',

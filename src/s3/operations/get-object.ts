@@ -66,7 +66,7 @@ export async function getObject(call: Call): Promise<HttpReply> {
   const { range, headers: ofPart } = wantedPart(request, version);
   const headers = {
     'content-type': record.etag === undefined ? mediaTypeOf(request.key).type : 'binary/octet-stream',
-    ...Object.fromEntries(record.headers ?? []),
+    ...(record.headers && Object.fromEntries(record.headers)),
     ...overridden(call),
     ...about,
     ...ofPart,
@@ -206,6 +206,7 @@ function wantedPart(
 
 /** Only a signed request may override response headers. Otherwise a link could turn any public file into a web page. */
 function overridden({ request, ticket }: Call): Readonly<Record<string, string>> {
+  if (request.query.size === 0) return {};
   const given = contentHeaders.flatMap((name) => {
     const value = request.query.get(`response-${name}`);
     return value === undefined ? [] : [[name, asBytes(value)] as const];

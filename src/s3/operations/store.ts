@@ -156,6 +156,7 @@ export function versionHeader(
 
 /** The expiration header of the current object. `sinceMs` is used only if the trackers do not report its arrival. */
 export function expiryHeader(state: KeyState, object: Omit<Aging, 'key'>): Readonly<Record<string, string>> {
+  if (state.settings.lifecycle === undefined) return {};
   return expiryAfter(state, { ...object, sinceMs: state.place.arrivedMs ?? object.sinceMs });
 }
 
