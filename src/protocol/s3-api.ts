@@ -100,22 +100,27 @@ export const s3PlacesRequest = v.object({
     v.array(v.object({ ...s3PlaceQuery.entries, open: v.optional(v.literal(true)) })),
     v.maxLength(limits.sharedReadsMax),
   ),
+  /** The caller has the places from position `from` on. Their results are omitted if `stateTag` is still current. */
+  cached: v.optional(v.object({ stateTag: v.string(), from: whole })),
 });
 export type S3PlacesQuery = v.InferOutput<typeof s3PlacesRequest>['places'][number];
 
-/** Fields common to all places are sent once. Buckets and ways are indexes into `nodes`. */
+/** Fields common to all places are sent once. Buckets and ways are indexes into `nodes`. Absent lists are empty. */
 export const s3PlacesAnswer = v.object({
   common: v.pick(s3Place, ['index', 'allOpen', 'level', 'scopes', 'user']),
+  /** Like an ETag for the tracker's whole state. */
+  stateTag: v.string(),
   nodes: v.array(nodeInfo),
   results: v.array(
     sharedResult(
       v.object({
-        ...v.pick(s3Place, ['arrivedMs', 'storageClass', 'older']).entries,
+        ...v.pick(s3Place, ['arrivedMs', 'storageClass']).entries,
         /** False where `s3Place` has no user. */
         isOpen: flag,
         bucket: whole,
         way: v.array(whole),
-        olderWay: v.array(whole),
+        olderWay: v.exactOptional(v.array(whole)),
+        older: v.exactOptional(s3Place.entries.older),
         content: v.exactOptional(manifestAnswer.entries.content),
       }),
     ),

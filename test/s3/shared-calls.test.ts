@@ -129,6 +129,28 @@ test('a request without a look obeys what changed just before it', async () => {
   assert.equal(told, [403, 403, 403, 403, 404, 404]);
 });
 
+test('a read whose lookup is cached sees what the shell changed just before it', async () => {
+  await knownBucket('cached');
+  await ann.must('PUT', '/cached/third', { body: 'third' });
+  const read = async (user: S3User) => {
+    const { status, text } = await user.ask('GET', '/cached/first');
+    return status === 200 ? text : status;
+  };
+  const changes = [
+    ['cp /s3/cached/third /s3/cached/first', 'third'],
+    ['chmod 000 /s3/cached/first', 403],
+    ['mv -f /s3/cached/second /s3/cached/first', 'second'],
+    ['rm /s3/cached/first', 404],
+    ['mv /s3/cached/third /s3/cached/first', 'third'],
+  ] as const;
+  for (const [script, expected] of changes) {
+    for (let reads = 0; reads < 3; reads += 1) await read(ann);
+    assert.is(await read(bob), 403);
+    await shell.script(script);
+    assert.is(await read(ann), expected, script);
+  }
+});
+
 test('a key that is removed under load is refused from the next request on', async () => {
   await knownBucket('revoked');
   const key = await addS3Key(cluster, '--user', 'ann');

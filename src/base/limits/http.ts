@@ -41,6 +41,8 @@ export const httpLimits = {
   s3CacheBytes: 256 * MiB,
   /** A chunk is cached when it is read again within this many other chunks. */
   s3CacheSeenMax: 16_384,
+  /** Key lookups that an S3 role caches. Beyond this the cache is cleared. */
+  s3PlaceCacheBytes: 16 * MiB,
   /** How long the role caches a signing key before it queries a tracker again, and how many it caches. */
   s3TicketMs: minute,
   s3TicketsMax: 4096,

@@ -1,6 +1,7 @@
 // The cluster for an S3 role: its own requests to the trackers, and one client for each user that it acts for.
 
 import { Coalesce } from '../../async/coalesce.ts';
+import { withLastResultOf3 } from '../../base/last-result.ts';
 import { limits } from '../../base/limits.ts';
 import { createServingClient } from '../../client/offshore-client.ts';
 import { RecentBodies } from '../../client/shared/recent-bodies.ts';
@@ -17,6 +18,7 @@ import { ClientPool } from '../access/client-pool.ts';
 import { clientSend } from '../access/client-send.ts';
 import type { NodeAccess } from '../access/node-access.ts';
 import type { RoleDeps } from '../role.ts';
+import { PlaceCache } from './place-cache.ts';
 import { SharedPages } from './shared-pages.ts';
 import { SharedPlaces } from './shared-places.ts';
 
@@ -25,12 +27,15 @@ interface S3ClusterDeps extends RoleDeps {
   readonly hasher: ChunkHasher;
 }
 
+const credentialOf = withLastResultOf3((as: string, bucket: number, proof: string) => `${as} ${bucket} ${proof}`);
+
 export class ClusterForS3 implements S3Cluster {
   readonly #urls: readonly string[];
   readonly #deps: S3ClusterDeps;
   readonly #trackers: TrackerClient;
   readonly #clients = new ClientPool({ make: (credential) => this.#make(credential) });
   readonly #recentBodies: RecentBodies;
+  readonly #places = new PlaceCache(limits.s3PlaceCacheBytes);
   readonly #asking = new Coalesce<'users', void>();
   #users = { names: new Map<number, string>(), atMs: Number.NEGATIVE_INFINITY };
 
@@ -62,7 +67,7 @@ export class ClusterForS3 implements S3Cluster {
   }
 
   take({ as, bucket, proof, user = '' }: Acting): { readonly client: S3Client; readonly release: () => void } {
-    return this.#clients.take(`${as} ${bucket ?? 0} ${proof ?? '-'}`, user);
+    return this.#clients.take(credentialOf(as, bucket ?? 0, proof ?? '-'), user);
   }
 
   close(): Promise<void> {
@@ -87,7 +92,7 @@ export class ClusterForS3 implements S3Cluster {
       { send, clock, rng, hasher, sha256: sha256Of, log, recentBodies: this.#recentBodies },
     );
     const own = files.trackerClient;
-    const places = new SharedPlaces({ trackers: own, clock });
+    const places = new SharedPlaces({ trackers: own, clock, cache: this.#places });
     const pages = new SharedPages({ trackers: own, clock });
     return {
       files,

@@ -1,5 +1,7 @@
-// Batches the key lookups of one user's concurrent S3 requests into one call.
+// Batches the key lookups of one user's concurrent S3 requests into one call. The same call revalidates the lookups
+// that are cached, so every request still passes the tracker's authentication and read barrier.
 
+import { mustExist } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
@@ -9,27 +11,53 @@ import { type S3PlacesAnswer, type S3PlacesQuery, s3Place, s3PlacesAnswer } from
 import type { SharedResult } from '../../protocol/shared-api.ts';
 import type { TrackerClient } from '../../rpc/tracker-client.ts';
 import type { FoundPlace } from '../../s3/cluster.ts';
+import type { PlaceCache } from './place-cache.ts';
+
+interface SharedPlacesDeps {
+  readonly trackers: Pick<TrackerClient, 'query' | 'read'>;
+  readonly clock: Clock;
+  readonly cache: PlaceCache;
+}
 
 export class SharedPlaces {
-  readonly #trackers: TrackerClient;
+  readonly #deps: SharedPlacesDeps;
   readonly #route: SharedRoute<S3PlacesQuery, FoundPlace>;
 
-  constructor({ trackers, clock }: { readonly trackers: TrackerClient; readonly clock: Clock }) {
-    this.#trackers = trackers;
+  constructor(deps: SharedPlacesDeps) {
+    this.#deps = deps;
     this.#route = new SharedRoute<S3PlacesQuery, FoundPlace>(
       { itemsMax: limits.sharedReadsMax, bytesOf: ({ key = '' }) => 3 * key.length },
-      {
-        clock,
-        call: async (places, signal) => unpacked(await trackers.query('s3Places', { places }, s3PlacesAnswer, signal)),
-      },
+      { clock: deps.clock, call: (queries, signal) => this.#findAll(queries, signal) },
     );
   }
 
   async find(query: S3PlacesQuery, signal: AbortSignal): Promise<FoundPlace> {
     return (
       (await this.#route.read(query, signal)) ??
-      this.#trackers.read('s3Place', { ...query, open: undefined }, s3Place, signal)
+      this.#deps.trackers.read('s3Place', { ...query, open: undefined }, s3Place, signal)
     );
+  }
+
+  async #findAll(queries: readonly S3PlacesQuery[], signal: AbortSignal): Promise<readonly SharedResult<FoundPlace>[]> {
+    const { trackers, cache } = this.#deps;
+    const { stateTag } = cache;
+    const lookups = queries.map((query, at) => ({ query, at, place: cache.get(this, query) }));
+    const misses = lookups.filter(({ place }) => place === undefined);
+    const sent = misses.concat(lookups.filter(({ place }) => place !== undefined));
+    const request = { places: sent.map(({ query }) => query), cached: { stateTag, from: misses.length } };
+    const answer = await trackers.query('s3Places', request, s3PlacesAnswer, signal);
+    const fresh = unpacked(answer);
+    const expected = answer.stateTag === stateTag ? misses.length : sent.length;
+    if (fresh.length !== expected) throw new OffshoreError('bad-answer', { results: fresh.length, expected });
+    // While the state changes between any two calls, entries would be evicted before their first use.
+    const isStable = cache.revalidate(answer.stateTag);
+    const results = new Array<SharedResult<FoundPlace>>(sent.length);
+    sent.forEach(({ query, at, place }, position) => {
+      const result = fresh[position];
+      if (isStable && result?.value !== undefined) cache.set(this, query, result.value);
+      results[at] = result ?? { value: mustExist(place, 'only cached results are omitted') };
+    });
+    return results;
   }
 }
 
@@ -42,17 +70,16 @@ function unpacked({ common, nodes, results }: S3PlacesAnswer): readonly SharedRe
   };
   return results.map(({ value, error }) => {
     if (value === undefined) return { error };
-    const { storageClass, arrivedMs, older, content } = value;
-    const [bucket, way, olderWay] = [nodeAt(value.bucket), value.way.map(nodeAt), value.olderWay.map(nodeAt)];
+    const { storageClass, arrivedMs, bucket, way, olderWay = [], older = [], content } = value;
     const place = {
       index,
       allOpen,
       level,
       scopes,
       user: value.isOpen ? user : undefined,
-      bucket,
-      way,
-      olderWay,
+      bucket: nodeAt(bucket),
+      way: way.map(nodeAt),
+      olderWay: olderWay.map(nodeAt),
       older,
       storageClass,
       arrivedMs,

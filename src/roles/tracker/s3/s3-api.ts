@@ -49,6 +49,9 @@ export interface S3ApiDeps extends DeskDeps {
   readonly drawSecret: () => string;
 }
 
+type SentPlace = NonNullable<S3PlacesAnswer['results'][number]['value']>;
+type PackedPlace = { -readonly [Field in keyof SentPlace]: SentPlace[Field] };
+
 export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
   mount(app, 's3Ticket', async (c, signal) => {
     const request = await readJson(c, s3TicketRequest, 8 * limits.headersBytesMax, signal);
@@ -67,9 +70,11 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
       }),
     );
   });
+  // A log index alone does not identify a state: a restored cluster reuses indexes.
+  let incarnation: string | undefined;
   mount(app, 's3Places', async (c, signal) => {
     const readAll = deps.recalls.beginReads(undefined, signal);
-    const { places: queries } = await readJson(c, s3PlacesRequest, limits.jsonBodyBytesMax, signal);
+    const { places: queries, cached } = await readJson(c, s3PlacesRequest, limits.jsonBodyBytesMax, signal);
     const { by } = frameOf(c).caller;
     const response = await readAll(async (view, isFree) => {
       const places = new Places(view, by && mustActor(view, by, nowOf(deps)));
@@ -79,13 +84,21 @@ export function mountS3Api(app: Hono, deps: S3ApiDeps): void {
         if (!isFree(() => lookOf(query))) return undefined;
         const place = await places.find(query);
         const file = query.open && query.key !== undefined ? await places.manifest(query.key, place) : undefined;
-        const packed = { ...place, bucket: at(place.bucket), way: place.way.map(at), olderWay: place.olderWay.map(at) };
-        return file === undefined ? packed : { ...packed, content: toWireContent(file, 0) };
+        const { storageClass, isOpen, arrivedMs, olderWay, older } = place;
+        const packed: PackedPlace = { storageClass, isOpen, bucket: at(place.bucket), way: place.way.map(at) };
+        if (arrivedMs !== undefined) packed.arrivedMs = arrivedMs;
+        if (olderWay.length > 0) packed.olderWay = olderWay.map(at);
+        if (older.length > 0) packed.older = older;
+        if (file !== undefined) packed.content = toWireContent(file, 0);
+        return packed;
       };
       const results: S3PlacesAnswer['results'][number][] = [];
-      for (const query of queries) results.push(await resultOf(() => find(query)));
+      incarnation ??= deps.drawSecret().slice(0, 16);
+      const stateTag = `${incarnation} ${view.index}`;
+      const wanted = cached?.stateTag === stateTag ? queries.slice(0, cached.from) : queries;
+      for (const query of wanted) results.push(await resultOf(() => find(query)));
       const common = { ...places.common, ...scopesOf(c, view, deps) };
-      return jsonAnswer({ common, nodes: [...positions.keys()], results } satisfies S3PlacesAnswer);
+      return jsonAnswer({ common, stateTag, nodes: [...positions.keys()], results } satisfies S3PlacesAnswer);
     });
     return answer(c, response);
   });

@@ -1,0 +1,82 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { InferOutput } from 'valibot';
+import { MiB } from '../../base/limits.ts';
+import { nodeClock } from '../../platform/node-clock.ts';
+import type { s3PlacesRequest } from '../../protocol/s3-api.ts';
+import { PlaceCache } from './place-cache.ts';
+import { SharedPlaces } from './shared-places.ts';
+
+const { signal } = new AbortController();
+
+/** A tracker that labels each place with its key and state, and records the keys that it looks up. */
+function setUp(cacheBytes = MiB) {
+  const cache = new PlaceCache(cacheBytes);
+  const tracker = { stateTag: 'one', lookedUp: [] as unknown[], beforeResponse: (): void => undefined };
+  const query = async (_route: string, { places, cached }: InferOutput<typeof s3PlacesRequest>) => {
+    const { stateTag } = tracker;
+    const wanted = cached?.stateTag === stateTag ? places.slice(0, cached.from) : places;
+    tracker.lookedUp.push(...wanted.map(({ key }) => key));
+    tracker.beforeResponse();
+    const results = wanted.map(({ key, open }) => {
+      const content = open && { kind: 'inline', base64: '' };
+      return { value: { storageClass: `${key} ${stateTag}`, bucket: 0, way: [], content } };
+    });
+    return { common: {}, stateTag, nodes: [{}], results };
+  };
+  const newCaller = () => {
+    const places = new SharedPlaces({ trackers: { query } as never, clock: nodeClock, cache });
+    return (keys: string, more = {}) =>
+      Promise.all(
+        [...keys].map(async (key) => (await places.find({ bucket: 'b', key, ...more }, signal)).storageClass),
+      );
+  };
+  cache.revalidate(tracker.stateTag);
+  return { cache, tracker, newCaller, find: newCaller() };
+}
+
+test('cached and new lookups in one call each get their own place', async () => {
+  const { tracker, find } = setUp();
+  await find('ac');
+  assert.equal(await find('abcd'), ['a one', 'b one', 'c one', 'd one']);
+  assert.is(tracker.lookedUp.join(''), 'acbd');
+});
+
+test('no lookup from an earlier state is used', async () => {
+  const { tracker, find } = setUp();
+  await find('ac');
+  tracker.stateTag = 'two';
+  assert.equal([...(await find('ab')), ...(await find('c'))], ['a two', 'b two', 'c two']);
+});
+
+test('a lookup is not reused for another caller, bucket or version, or for content that it lacks', async () => {
+  const { tracker, find, newCaller } = setUp();
+  await find('a');
+  await newCaller()('a');
+  for (const more of [{ bucket: 'other' }, { version: 'null' }, { open: true }]) await find('a', more);
+  assert.is(tracker.lookedUp.length, 5);
+});
+
+test('an entry that is evicted while it is revalidated still serves its request', async () => {
+  const { cache, tracker, find } = setUp();
+  await find('a');
+  tracker.beforeResponse = () => cache.releaseMemory();
+  assert.equal([await find('a'), tracker.lookedUp], [['a one'], ['a']]);
+});
+
+test('a full cache evicts its entries', async () => {
+  const { tracker, find } = setUp(2000);
+  for (const keys of ['abcdefgh', 'h', 'a']) await find(keys);
+  assert.is(tracker.lookedUp.join(''), 'abcdefgha');
+});
+
+test('a cached lookup fails when the tracker cannot confirm it', async () => {
+  const { tracker, find } = setUp();
+  await find('a');
+  tracker.beforeResponse = () => {
+    throw new Error('no quorum');
+  };
+  assert.is(await find('a').catch(({ message }) => message), 'no quorum');
+});
+
+test.run();
