@@ -1,4 +1,4 @@
-// Who gets what by S3, and how S3 and the shell see each other's work.
+// S3 authorization, and the interaction between S3 and the shell.
 
 import { hash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { LiveCluster } from '../cluster/live-cluster.ts';
 import { addS3Key, S3User, textsIn, versioning } from './s3-user.ts';
 
 let cluster: LiveCluster;
-let [ann, bob, stranger] = [] as unknown as [S3User, S3User, S3User];
+let [ann, bob, anonymous] = [] as unknown as [S3User, S3User, S3User];
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, s3: 1, capacity: '512M' });
@@ -19,28 +19,28 @@ test.before(async () => {
     await S3User.add(cluster, 'ann', '--group', 'staff'),
     await S3User.add(cluster, 'bob', '--group', 'staff'),
   ];
-  stranger = new S3User(ann.url);
+  anonymous = new S3User(ann.url);
 });
 
 test.after(() => cluster?.down());
 
-const told = (user: S3User, ...requests: readonly string[]): Promise<string[]> =>
+const statusesOf = (user: S3User, ...requests: readonly string[]): Promise<string[]> =>
   Promise.all(
     requests
       .map((each) => each.split(' '))
       .map(async ([method = '', path = '']) => String((await user.ask(method, path)).status)),
   );
-const keyOfAnn = async (...options: readonly string[]): Promise<S3User> =>
+const annWithNewKey = async (...options: readonly string[]): Promise<S3User> =>
   new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', ...options));
 const script = async (lines: string): Promise<string> =>
   (await cluster.must(['shell', '--fail-fast'], { stdin: lines })).stdout;
 
-test('a bucket is private until its group is given to a team', async () => {
+test('a bucket is private until chgrp shares it with a team', async () => {
   await ann.must('PUT', '/team');
   await ann.must('PUT', '/team/d/k', { body: 'text' });
-  for (const user of [bob, stranger])
+  for (const user of [bob, anonymous])
     assert.equal(
-      await told(
+      await statusesOf(
         user,
         'GET /team',
         'GET /team/d/k',
@@ -59,10 +59,10 @@ test('a bucket is private until its group is given to a team', async () => {
     ['text', 'of bob'],
   );
   assert.is(await script("stat -c '%U %G %a' /s3/team/d/e /s3/team/d/e/new"), 'ann staff 2771\nbob staff 660\n');
-  assert.equal(await told(bob, 'DELETE /team?policy', 'DELETE /team'), ['403', '403']);
+  assert.equal(await statusesOf(bob, 'DELETE /team?policy', 'DELETE /team'), ['403', '403']);
 });
 
-test('an object with the ACL public-read is public only in a bucket that is open', async () => {
+test('a public-read object is public only if its bucket allows public access', async () => {
   await ann.must('PUT', '/media');
   for (const acl of ['public-read', 'authenticated-read', 'private'])
     await ann.must('PUT', `/media/${acl}`, { headers: { 'x-amz-acl': acl } });
@@ -73,14 +73,14 @@ test('an object with the ACL public-read is public only in a bucket that is open
     'GET /media',
     'PUT /media/x',
   ];
-  assert.equal(await told(stranger, ...all), ['403', '403', '403', '403', '403']);
+  assert.equal(await statusesOf(anonymous, ...all), ['403', '403', '403', '403', '403']);
   await script('s3 public media read');
-  assert.equal(await told(stranger, ...all), ['200', '403', '403', '403', '403']);
-  assert.equal(await told(bob, ...all), ['200', '200', '403', '403', '403']);
-  assert.equal(await told(stranger, 'GET /media/public-read?response-content-type=text%2Fhtml'), ['400']);
+  assert.equal(await statusesOf(anonymous, ...all), ['200', '403', '403', '403', '403']);
+  assert.equal(await statusesOf(bob, ...all), ['200', '200', '403', '403', '403']);
+  assert.equal(await statusesOf(anonymous, 'GET /media/public-read?response-content-type=text%2Fhtml'), ['400']);
 });
 
-test('a policy opens its prefix and nothing else, and its end counts at once', async () => {
+test('a policy grants access only to its prefix, and deleting it takes effect immediately', async () => {
   await ann.must('PUT', '/site');
   for (const key of ['www/a', 'wwwx', 'secret']) await ann.must('PUT', `/site/${key}`);
   const allow = (Principal: unknown, Action: string, key: string) => ({
@@ -93,8 +93,8 @@ test('a policy opens its prefix and nothing else, and its end counts at once', a
     body: JSON.stringify({ Statement: [allow('*', 's3:GetObject', 'www/*'), allow({ AWS: 'bob' }, 's3:*', 'in/*')] }),
   });
   assert.equal(
-    await told(
-      stranger,
+    await statusesOf(
+      anonymous,
       'GET /site/www/a',
       'GET /site/wwwx',
       'GET /site',
@@ -104,7 +104,7 @@ test('a policy opens its prefix and nothing else, and its end counts at once', a
     ),
     ['200', '403', '403', '403', '403', '403'],
   );
-  assert.equal(await told(bob, 'PUT /site/in/b', 'PUT /site/www/b', 'GET /site/secret', 'DELETE /site?policy'), [
+  assert.equal(await statusesOf(bob, 'PUT /site/in/b', 'PUT /site/www/b', 'GET /site/secret', 'DELETE /site?policy'), [
     '200',
     '403',
     '403',
@@ -119,14 +119,14 @@ test('a policy opens its prefix and nothing else, and its end counts at once', a
     ['AccessDenied'],
   );
   await ann.must('DELETE', '/site?policy');
-  assert.equal(await told(stranger, 'GET /site/www/a'), ['403']);
+  assert.equal(await statusesOf(anonymous, 'GET /site/www/a'), ['403']);
 });
 
-test('a key that may only write one folder makes versions and uploads in parts, and can do nothing else', async () => {
+test('a write-only key scoped to one directory can create versions and multipart uploads, and nothing else', async () => {
   await ann.must('PUT', '/backups');
   await ann.must('PUT', '/backups?versioning', versioning('Enabled'));
   for (const key of ['db/k', 'other']) await ann.must('PUT', `/backups/${key}`, { body: 'first' });
-  const writer = await keyOfAnn('--path', '/s3/backups/db', '--rights', 'write');
+  const writer = await annWithNewKey('--path', '/s3/backups/db', '--rights', 'write');
   const { id, body } = await writer.uploadParts('/backups/db/k', [Buffer.from('second')]);
   await writer.must('POST', `/backups/db/k?uploadId=${id}`, { body });
   const versions = textsIn((await ann.must('GET', '/backups?versions&prefix=db')).text, 'VersionId');
@@ -143,17 +143,17 @@ test('a key that may only write one folder makes versions and uploads in parts, 
     'PUT /fresh',
   ];
   assert.equal(
-    await told(writer, ...refused),
+    await statusesOf(writer, ...refused),
     refused.map(() => '403'),
   );
   assert.equal(textsIn((await writer.must('GET', '/')).text, 'Name'), ['backups']);
 });
 
-test('a key ends at once, one that is not for S3 never works, and S3 keys outlast a rotation', async () => {
-  const [ended, plain] = [await keyOfAnn(), JSON.parse((await cluster.must(['key', 'add', '--json'])).stdout)];
-  await ended.must('GET', '/team');
-  await script(`key remove ${ended.key?.id}\nsecret rotate --yes\ntracker backup state.backup`);
-  assert.is((await ended.ask('GET', '/team')).told, '403 InvalidAccessKeyId');
+test('revoked keys and non-S3 keys are rejected, and S3 keys survive a secret rotation', async () => {
+  const [revoked, plain] = [await annWithNewKey(), JSON.parse((await cluster.must(['key', 'add', '--json'])).stdout)];
+  await revoked.must('GET', '/team');
+  await script(`key remove ${revoked.key?.id}\nsecret rotate --yes\ntracker backup state.backup`);
+  assert.is((await revoked.ask('GET', '/team')).told, '403 InvalidAccessKeyId');
   assert.is(
     (await new S3User(ann.url, { id: plain.id, secret: 'any' }).ask('GET', '/team')).told,
     '403 InvalidAccessKeyId',
@@ -163,23 +163,21 @@ test('a key ends at once, one that is not for S3 never works, and S3 keys outlas
   assert.not.ok(readFileSync(cluster.path('state.backup')).includes(ann.key?.secret ?? ''));
 });
 
-test('S3 follows no symbolic link, and a user who may not read an object is not told its metadata', async () => {
+test('S3 does not follow symbolic links, and object metadata is hidden from users without read access', async () => {
   await ann.must('PUT', '/links');
   await ann.must('PUT', '/links/k', { headers: { 'x-amz-meta-a': 'hidden' } });
   await script('echo text > offshore:/outside\nln -s /outside /s3/links/file\nln -s / /s3/links/root');
-  assert.equal(await told(ann, 'GET /links/file', 'GET /links/root/outside', 'PUT /links/file', 'PUT /links/root/x'), [
-    '404',
-    '404',
-    '400',
-    '400',
-  ]);
+  assert.equal(
+    await statusesOf(ann, 'GET /links/file', 'GET /links/root/outside', 'PUT /links/file', 'PUT /links/root/x'),
+    ['404', '404', '400', '400'],
+  );
   assert.not.match(
     (await (await Person.add(cluster, 'eve')).must(['stat', '--json', '/s3/links/k'])).stdout,
     'offshore.s3',
   );
 });
 
-test('a file that the shell changes loses its MD5, and the shell undoes what S3 did', async () => {
+test('an object loses its MD5 ETag when the shell changes it, and the shell can undo S3 requests', async () => {
   await ann.must('PUT', '/both');
   assert.is(
     (await ann.must('PUT', '/both/d/k', { body: 'by S3', headers: { 'content-type': 'text/x-kept' } })).headers.etag,
@@ -198,7 +196,7 @@ test('a file that the shell changes loses its MD5, and the shell undoes what S3 
   assert.equal(await ann.list('both'), ['d/k', 'new/second']);
 });
 
-test('equal parts and copies share their chunks, a completion can be repeated, and a quota counts the bytes once', async () => {
+test('completing and copying an upload add no chunks, completion is idempotent, and quotas count the parts once', async () => {
   await ann.must('PUT', '/parts');
   await script('quota set /s3/parts --space 12M');
   const parts = [randomBytes(5 * MiB), randomBytes(5 * MiB), randomBytes(100_000)];
@@ -216,7 +214,7 @@ test('equal parts and copies share their chunks, a completion can be repeated, a
   assert.equal([before, await chunks()], ['5', '5']);
 });
 
-test('of a completion and an abort exactly one wins', async () => {
+test('exactly one of a concurrent completion and abort succeeds', async () => {
   for (let round = 0; round < 10; round += 1) {
     const path = `/both/race-${round}`;
     const { id, body } = await ann.uploadParts(path, [Buffer.from('text')]);
@@ -232,7 +230,7 @@ test('of a completion and an abort exactly one wins', async () => {
   }
 });
 
-test("root's shell cannot remove a locked object, and a key without the right cannot lift the lock", async () => {
+test('root cannot remove a locked object in the shell, and a key without the remove right cannot bypass the lock', async () => {
   await ann.must('PUT', '/locked', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
   const lock = {
     'x-amz-object-lock-mode': 'GOVERNANCE',
@@ -245,7 +243,7 @@ test("root's shell cannot remove a locked object, and a key without the right ca
   assert.is(
     (
       await (
-        await keyOfAnn('--rights', 'read,write,list')
+        await annWithNewKey('--rights', 'read,write,list')
       ).ask('PUT', '/locked/k?retention', { ...bypass, body: '<Retention/>' })
     ).status,
     403,
@@ -255,7 +253,7 @@ test("root's shell cannot remove a locked object, and a key without the right ca
   await ann.must('DELETE', '/locked');
 });
 
-test('the leader removes what a lifecycle rule has made due', async () => {
+test('the leader deletes objects that have expired under a lifecycle rule', async () => {
   await ann.must('PUT', '/aging');
   for (const key of ['old/a', 'old/b/c', 'stays']) await ann.must('PUT', `/aging/${key}`);
   await ann.must('PUT', '/aging?lifecycle', {

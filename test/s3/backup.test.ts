@@ -1,4 +1,4 @@
-// The copy to a USB disk of docs/operations.md, and the way back into a new cluster, for buckets.
+// Backs up buckets to a local disk, as the manual describes for a USB disk, and restores them into a new cluster.
 
 import { randomBytes } from 'node:crypto';
 import { test } from 'uvu';
@@ -28,7 +28,7 @@ test.after(async () => {
   await Promise.all([first?.down(), second?.down()]);
 });
 
-/** All that S3 clients see of the two buckets. */
+/** Collects the metadata, settings and version ids of both buckets through S3. */
 async function describe(user: S3User): Promise<unknown[]> {
   const seen: unknown[] = [];
   for (const path of ['/site/a/data', '/site/big', '/vault/held']) {
@@ -46,7 +46,7 @@ async function describe(user: S3User): Promise<unknown[]> {
   return [...seen, textsIn((await user.must('GET', '/site?versions')).text, 'VersionId')];
 }
 
-test('a bucket policy is read the same in every saved form', async () => {
+test('a bucket policy is parsed identically in every text encoding', async () => {
   for (const [form, encode] of Object.entries(savedForms)) {
     await before.must('DELETE', '/site?policy');
     await before.must('PUT', '/site?policy', { body: encode(policy) });
@@ -54,11 +54,11 @@ test('a bucket policy is read the same in every saved form', async () => {
   }
 });
 
-test('a copy on a local disk keeps S3 metadata, versions and settings; diff sees when they differ', async () => {
+test('a local backup preserves S3 metadata, versions and settings, and diff detects changed metadata', async () => {
   await before.must('PUT', '/site?versioning', versioning('Enabled'));
   const headers = { 'content-type': 'application/json', 'x-amz-meta-wrapped-key': '0123', 'x-amz-tagging': 'a=b' };
   for (const body of ['old', 'new']) await before.must('PUT', '/site/a/data', { body, headers });
-  // Parts of 5 MiB are cut into other chunks than an upload by the shell.
+  // Parts of 5 MiB produce different chunk boundaries than an upload from the shell.
   const { id, body } = await before.uploadParts('/site/big', [randomBytes(5 * MiB), randomBytes(1000)]);
   await before.must('POST', `/site/big?uploadId=${id}`, { body });
   await before.must('PUT', '/vault', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });
@@ -72,7 +72,7 @@ test('a copy on a local disk keeps S3 metadata, versions and settings; diff sees
   await second.must(['diff', `${usb}/s3`, '/s3']);
 
   assert.is((await second.must(['xattr', 'get', '/s3/site/plain', 'user.offshore.lock'])).stdout.trim(), 'mine');
-  // A file that the shell wrote has a version id from the log of its cluster.
+  // The version id of a file written by the shell comes from the log, so it differs between clusters.
   for (const cluster of [first, second]) await cluster.must(['rm', '/s3/site/plain']);
   assert.equal(await describe(after), await describe(before));
   assert.is((await second.run(['rm', '/s3/vault/held'])).code, 6);
@@ -83,7 +83,7 @@ test('a copy on a local disk keeps S3 metadata, versions and settings; diff sees
   assert.match(stdout, 'S3 metadata of /s3/site/a/data and');
 });
 
-test('an old copy does not bring back the policy of a bucket that exists', async () => {
+test('restoring into an existing bucket does not reinstate its deleted policy', async () => {
   await after.must('DELETE', '/site?policy');
   await second.must(['sync', `local:${first.path('usb')}/s3/site`, '/s3/site']);
   assert.is((await after.ask('GET', '/site?policy')).status, 404);

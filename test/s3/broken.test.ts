@@ -1,4 +1,5 @@
-// Requests that no SDK would send. Each gets a proper error of S3, stores nothing, and leaves the role at work.
+// Malformed requests that no SDK would send. Each must return the correct S3 error, store nothing, and leave the S3
+// node running.
 
 import { hash, randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
@@ -7,7 +8,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MiB } from '../../src/base/limits.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { type Asking, S3User } from './s3-user.ts';
+import { type RequestOptions, S3User } from './s3-user.ts';
 
 let cluster: LiveCluster;
 let ann: S3User;
@@ -22,9 +23,15 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-function refuses(told: string, what: string, method: string, path: string, asking: Asking = {}): void {
+function testRejection(
+  told: string,
+  what: string,
+  method: string,
+  path: string,
+  requestOptions: RequestOptions = {},
+): void {
   test(`${what}: ${told}`, async () => {
-    assert.is((await ann.ask(method, path, asking)).told, told);
+    assert.is((await ann.ask(method, path, requestOptions)).told, told);
     assert.equal(await ann.list('bucket'), []);
   });
 }
@@ -35,71 +42,84 @@ for (const [size, body] of [
   ['small', 'text'],
   ['large', large],
 ] as const) {
-  refuses('400 BadDigest', `a ${size} body with another MD5`, 'PUT', '/bucket/k', {
+  testRejection('400 BadDigest', `a ${size} body with the wrong MD5`, 'PUT', '/bucket/k', {
     body,
     headers: { 'content-md5': otherMd5 },
   });
-  refuses('400 BadDigest', `a ${size} body with another CRC`, 'PUT', '/bucket/k', {
+  testRejection('400 BadDigest', `a ${size} body with the wrong CRC`, 'PUT', '/bucket/k', {
     body,
     headers: { 'x-amz-checksum-crc64nvme': 'AAAAAAAAAAA=' },
   });
-  refuses('400 XAmzContentSHA256Mismatch', `a ${size} body that is not the signed one`, 'PUT', '/bucket/k', {
-    body,
-    headers: { 'x-amz-content-sha256': hash('sha256', 'other') },
-  });
+  testRejection(
+    '400 XAmzContentSHA256Mismatch',
+    `a ${size} body that does not match its signed hash`,
+    'PUT',
+    '/bucket/k',
+    {
+      body,
+      headers: { 'x-amz-content-sha256': hash('sha256', 'other') },
+    },
+  );
 }
-refuses('400 InvalidDigest', 'an MD5 that is none', 'PUT', '/bucket/k', { headers: { 'content-md5': 'x' } });
-refuses('403 RequestTimeTooSkewed', 'a clock 40 minutes ahead', 'PUT', '/bucket/k', { atMs: Date.now() + 40 * 60_000 });
-refuses('403 RequestTimeTooSkewed', 'a clock 20 minutes behind', 'PUT', '/bucket/k', {
+testRejection('400 InvalidDigest', 'a malformed MD5', 'PUT', '/bucket/k', { headers: { 'content-md5': 'x' } });
+testRejection('403 RequestTimeTooSkewed', 'a clock 40 minutes ahead', 'PUT', '/bucket/k', {
+  atMs: Date.now() + 40 * 60_000,
+});
+testRejection('403 RequestTimeTooSkewed', 'a clock 20 minutes behind', 'PUT', '/bucket/k', {
   atMs: Date.now() - 20 * 60_000,
 });
-refuses('403 SignatureDoesNotMatch', 'a header that was changed on the way', 'PUT', '/bucket/k', {
+testRejection('403 SignatureDoesNotMatch', 'a header changed after signing', 'PUT', '/bucket/k', {
   headers: { 'x-amz-meta-a': '1' },
   unsigned: { 'x-amz-meta-a': '2' },
 });
-refuses('403 AccessDenied', 'a header that was added on the way', 'PUT', '/bucket/k', {
+testRejection('403 AccessDenied', 'a header added after signing', 'PUT', '/bucket/k', {
   unsigned: { 'x-amz-acl': 'public-read' },
 });
-refuses('400 AuthorizationHeaderMalformed', 'half an authorization', 'PUT', '/bucket/k', {
+testRejection('400 AuthorizationHeaderMalformed', 'an incomplete Authorization header', 'PUT', '/bucket/k', {
   unsigned: { authorization: 'AWS4-HMAC-SHA256 Credential=x' },
 });
-refuses('400 InvalidArgument', 'a key that leads out', 'PUT', '/bucket/../../home/k');
-refuses('400 InvalidArgument', 'a key among the versions', 'PUT', '/bucket/.s3~versions/k');
-refuses('400 InvalidArgument', 'a key with NUL', 'PUT', '/bucket/a%00b');
-refuses('400 InvalidURI', 'a key that is not UTF-8', 'PUT', '/bucket/%FF%FE');
-refuses('400 KeyTooLongError', 'a key of 1,025 bytes', 'PUT', `/bucket/${'a/'.repeat(512)}a`);
-refuses('400 MetadataTooLarge', '10 KiB of metadata', 'PUT', '/bucket/k', {
+testRejection('400 InvalidArgument', 'a key that escapes the bucket', 'PUT', '/bucket/../../home/k');
+testRejection('400 InvalidArgument', 'a key in the reserved versions directory', 'PUT', '/bucket/.s3~versions/k');
+testRejection('400 InvalidArgument', 'a key with NUL', 'PUT', '/bucket/a%00b');
+testRejection('400 InvalidURI', 'a key that is not UTF-8', 'PUT', '/bucket/%FF%FE');
+testRejection('400 KeyTooLongError', 'a key of 1,025 bytes', 'PUT', `/bucket/${'a/'.repeat(512)}a`);
+testRejection('400 MetadataTooLarge', '10 KiB of metadata', 'PUT', '/bucket/k', {
   headers: { 'x-amz-meta-a': 'x'.repeat(10_240) },
 });
-refuses('400 EntityTooLarge', 'a body of 6 GiB', 'PUT', '/bucket/k', {
+testRejection('400 EntityTooLarge', 'a body of 6 GiB', 'PUT', '/bucket/k', {
   headers: {
     'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
     'x-amz-decoded-content-length': String(6 * 2 ** 30),
   },
 });
-refuses('501 NotImplemented', 'a wish for encryption', 'PUT', '/bucket/k', {
+testRejection('501 NotImplemented', 'a request for server-side encryption', 'PUT', '/bucket/k', {
   headers: { 'x-amz-server-side-encryption': 'AES256' },
 });
-refuses('501 NotImplemented', 'the deletion of an unknown setting', 'DELETE', '/bucket?unknown');
-refuses('404 NoSuchUpload', 'an upload id that leads out', 'PUT', '/bucket/k?partNumber=1&uploadId=..');
-refuses('400 InvalidArgument', 'part 10,001', 'PUT', `/bucket/k?partNumber=10001&uploadId=${'0'.repeat(32)}`);
+testRejection('501 NotImplemented', 'deleting an unknown subresource', 'DELETE', '/bucket?unknown');
+testRejection(
+  '404 NoSuchUpload',
+  'an upload id that escapes its directory',
+  'PUT',
+  '/bucket/k?partNumber=1&uploadId=..',
+);
+testRejection('400 InvalidArgument', 'part 10,001', 'PUT', `/bucket/k?partNumber=10001&uploadId=${'0'.repeat(32)}`);
 
 const laughs = Array.from({ length: 9 }, (_, at) => `<!ENTITY e${at + 1} "${`&e${at};`.repeat(10)}">`).join('');
 const documents = {
-  'entities that grow': `<!DOCTYPE Delete [<!ENTITY e0 "ha">${laughs}]><Delete><Object><Key>&e9;</Key></Object></Delete>`,
-  'an entity that names a file':
+  'exponential entity expansion': `<!DOCTYPE Delete [<!ENTITY e0 "ha">${laughs}]><Delete><Object><Key>&e9;</Key></Object></Delete>`,
+  'an external entity':
     '<!DOCTYPE Delete [<!ENTITY e SYSTEM "file:///no-such-file">]><Delete><Object><Key>&e;</Key></Object></Delete>',
   'an unknown entity': '<Delete><Object><Key>&e;</Key></Object></Delete>',
-  'elements 100,000 deep': '<Delete>'.repeat(100_000),
-  'XML that ends early': '<Delete><Object><Key>k</Key>',
-  'no XML': '',
+  '100,000 nested elements': '<Delete>'.repeat(100_000),
+  'truncated XML': '<Delete><Object><Key>k</Key>',
+  'an empty body': '',
   '1,001 keys': `<Delete>${'<Object><Key>k</Key></Object>'.repeat(1001)}</Delete>`,
 };
 for (const [what, body] of Object.entries(documents))
-  refuses('400 MalformedXML', what, 'POST', '/bucket?delete', { body });
-refuses('400 MaxMessageLengthExceeded', '9 MiB of XML', 'POST', '/bucket?delete', { body: large });
+  testRejection('400 MalformedXML', what, 'POST', '/bucket?delete', { body });
+testRejection('400 MaxMessageLengthExceeded', '9 MiB of XML', 'POST', '/bucket?delete', { body: large });
 
-test('a wrong secret and an unknown key are told apart', async () => {
+test('a wrong secret and an unknown access key return different errors', async () => {
   const [id = '', secret = ''] = [ann.key?.id, ann.key?.secret];
   assert.is(
     (await new S3User(ann.url, { id, secret: 'wrong' }).ask('GET', '/bucket')).told,
@@ -111,17 +131,17 @@ test('a wrong secret and an unknown key are told apart', async () => {
   );
 });
 
-test('a completion that names 10,000 parts, or more, is refused for the one that is missing', async () => {
+test('a completion with 10,000 invalid parts returns InvalidPart, and with 10,001 parts MalformedXML', async () => {
   const { id } = await ann.uploadParts('/bucket/k', [Buffer.from('one')]);
-  const naming = (count: number): Asking => ({
+  const completionWith = (count: number): RequestOptions => ({
     body: `<CompleteMultipartUpload>${Array.from({ length: count }, (_, at) => `<Part><PartNumber>${at + 1}</PartNumber><ETag>x</ETag></Part>`).join('')}</CompleteMultipartUpload>`,
   });
-  assert.is((await ann.ask('POST', `/bucket/k?uploadId=${id}`, naming(10_000))).told, '400 InvalidPart');
-  assert.is((await ann.ask('POST', `/bucket/k?uploadId=${id}`, naming(10_001))).told, '400 MalformedXML');
+  assert.is((await ann.ask('POST', `/bucket/k?uploadId=${id}`, completionWith(10_000))).told, '400 InvalidPart');
+  assert.is((await ann.ask('POST', `/bucket/k?uploadId=${id}`, completionWith(10_001))).told, '400 MalformedXML');
 });
 
-/** Signed frames and a signed trailer, as `change` leaves them. */
-function framed(path: string, change: (body: string) => string): Promise<string> {
+/** Sends an aws-chunked body with signed chunks and a signed trailer. `change` modifies the body after signing. */
+function putChunked(path: string, change: (body: string) => string): Promise<string> {
   const parts = ['a'.repeat(70_000), 'bcd', ''];
   const signed = ann.signed('PUT', path, {
     headers: {
@@ -140,21 +160,21 @@ function framed(path: string, change: (body: string) => string): Promise<string>
   return new S3User(ann.url).ask('PUT', path, { headers: signed.headers, body: change(body) }).then(({ told }) => told);
 }
 
-test('frames are taken off, and each change to them is noticed', async () => {
-  assert.is(await framed('/bucket/k', (body) => body.replace('\nbcd', '\nBCD')), '403 SignatureDoesNotMatch');
-  assert.is(await framed('/bucket/k', (body) => body.replace('crc32:', 'crc32:A')), '403 SignatureDoesNotMatch');
-  assert.is(await framed('/bucket/k', (body) => body.replace(/x-amz-checksum.*/s, '\r\n')), '400 BadDigest');
-  assert.is(await framed('/bucket/k', (body) => body.slice(0, 50_000)), '400 IncompleteBody');
-  assert.is(await framed('/bucket/k', (body) => `zz${body}`), '400 IncompleteBody');
+test('an aws-chunked body is decoded, and is rejected if it was modified or truncated', async () => {
+  assert.is(await putChunked('/bucket/k', (body) => body.replace('\nbcd', '\nBCD')), '403 SignatureDoesNotMatch');
+  assert.is(await putChunked('/bucket/k', (body) => body.replace('crc32:', 'crc32:A')), '403 SignatureDoesNotMatch');
+  assert.is(await putChunked('/bucket/k', (body) => body.replace(/x-amz-checksum.*/s, '\r\n')), '400 BadDigest');
+  assert.is(await putChunked('/bucket/k', (body) => body.slice(0, 50_000)), '400 IncompleteBody');
+  assert.is(await putChunked('/bucket/k', (body) => `zz${body}`), '400 IncompleteBody');
   assert.equal(await ann.list('bucket'), []);
-  assert.is(await framed('/bucket/k', (body) => body), '200');
+  assert.is(await putChunked('/bucket/k', (body) => body), '200');
   const { bytes, headers } = await ann.must('GET', '/bucket/k');
   assert.equal([bytes.toString(), headers['content-encoding']], [`${'a'.repeat(70_000)}bcd`, undefined]);
   await ann.must('DELETE', '/bucket/k');
 });
 
-/** Sends a head and some bytes, closes its side, and answers all that comes. */
-function cut(path: string, headers: Record<string, string>, bytes: Uint8Array): Promise<string> {
+/** Sends the headers and, unless it is empty, a partial body followed by a half-close. Returns the raw response. */
+function putTruncated(path: string, headers: Record<string, string>, bytes: Uint8Array): Promise<string> {
   const all = {
     ...ann.signed('PUT', path, { headers: { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' } }).headers,
     ...headers,
@@ -175,24 +195,24 @@ function cut(path: string, headers: Record<string, string>, bytes: Uint8Array): 
   });
 }
 
-test('a body that breaks off leaves the object as it was', async () => {
+test('an interrupted upload leaves the object unchanged', async () => {
   await ann.must('PUT', '/bucket/k', { body: 'before' });
   for (const sent of [10, 8 * MiB])
     assert.not.match(
-      await cut('/bucket/k', { 'content-length': String(sent + 1) }, large.subarray(0, sent)),
+      await putTruncated('/bucket/k', { 'content-length': String(sent + 1) }, large.subarray(0, sent)),
       'HTTP/1.1 200',
     );
   assert.is((await ann.must('GET', '/bucket/k')).text, 'before');
 });
 
-test('a client that asks first is refused before it sends its body', async () => {
+test('a request with Expect: 100-continue is rejected before its body is sent', async () => {
   assert.match(
-    await cut('/missing/k', { 'content-length': '1000000000', expect: '100-continue' }, new Uint8Array(0)),
+    await putTruncated('/missing/k', { 'content-length': '1000000000', expect: '100-continue' }, new Uint8Array(0)),
     /^HTTP\/1.1 404 /,
   );
 });
 
-test('the role is the same process, and has logged no failure', async () => {
+test('the S3 node has not restarted or returned status 500', async () => {
   assert.match((await cluster.cluster('status')).stdout, new RegExp(`s3-1 .*ready .*${pid}`));
   assert.not.match(await cluster.get('s3-1', '/metrics'), 'status="500"');
 });

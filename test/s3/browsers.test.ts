@@ -1,4 +1,4 @@
-// What web applications use: presigned URLs, POST forms, CORS and tags.
+// The S3 features that web applications use: presigned URLs, POST forms, CORS and tags.
 
 import { hash } from 'node:crypto';
 import { test } from 'uvu';
@@ -26,7 +26,7 @@ async function tagsAt(path: string): Promise<string[]> {
   return textsIn(text, 'Key').map((key, at) => `${key}=${textsIn(text, 'Value')[at]}`);
 }
 
-test('a presigned URL allows its method on its key until it expires', async () => {
+test('a presigned URL authorizes one method on one key until it expires', async () => {
   await browser.must('PUT', ann.presigned('PUT', '/web/k', { 'x-amz-meta-by': 'url' }), { body: 'text' });
   const url = ann.presigned('GET', '/web/k', { 'response-content-disposition': 'attachment' });
   const { text, headers } = await browser.must('GET', url);
@@ -45,7 +45,7 @@ test('a presigned URL allows its method on its key until it expires', async () =
   );
 });
 
-test('a URL that is signed for a checksum accepts only that body, and the placeholder of an SDK any body', async () => {
+test('a presigned checksum must match the body, unless it is the placeholder that SDKs send', async () => {
   const url = ann.presigned('PUT', '/web/summed', { 'x-amz-checksum-sha256': hash('sha256', 'wanted', 'base64') });
   await browser.must('PUT', url, { body: 'wanted' });
   assert.is((await browser.ask('PUT', url, { body: 'other' })).told, '400 BadDigest');
@@ -54,7 +54,7 @@ test('a URL that is signed for a checksum accepts only that body, and the placeh
   await browser.must('PUT', ann.presigned('PUT', '/web/summed', placeholder), { body: 'other' });
 });
 
-test('a form stores its file under the conditions of its policy, and responds with the URL of the object', async () => {
+test('a POST form must satisfy its policy, and returns the URL of the stored object', async () => {
   const conditions = [
     { bucket: 'web' },
     ['starts-with', '$key', 'in/'],
@@ -88,7 +88,7 @@ test('a form stores its file under the conditions of its policy, and responds wi
   assert.equal([stored.text, stored.headers['content-type']], ['picture', 'image/png']);
 });
 
-test('a form sets tags and redirects, and one without a signature is refused', async () => {
+test('a POST form can set tags and redirect, and an unsigned form is rejected', async () => {
   const named = { key: 'tagged', tagging: tagging('a=1'), success_action_redirect: 'https://example.org/done' };
   const { status, headers } = await browser.postForm(
     'web',
@@ -103,13 +103,13 @@ test('a form sets tags and redirects, and one without a signature is refused', a
   assert.is((await browser.postForm('web', { key: 'unsigned' }, 'text')).told, '403 AccessDenied');
 });
 
-test('the name of the file replaces its variable in every field', async () => {
+test('the filename variable is also substituted in metadata fields', async () => {
   const signed = ann.formFields([{ bucket: 'web' }, { key: 'named' }, ['starts-with', '$x-amz-meta-name', '']]);
   await browser.postForm('web', { ...signed, key: 'named', 'x-amz-meta-name': `\${filename}` }, 'text');
   assert.is((await ann.must('HEAD', '/web/named')).headers['x-amz-meta-name'], 'my file.txt');
 });
 
-test('CORS rules decide preflights and the headers of responses, also of errors', async () => {
+test('CORS rules apply to preflight requests and to response headers, including on errors', async () => {
   const preflight = (origin: string, method: string, names = 'x-amz-meta-a') =>
     browser.ask('OPTIONS', '/web/k', {
       headers: { origin, 'access-control-request-method': method, 'access-control-request-headers': names },
@@ -138,11 +138,11 @@ test('CORS rules decide preflights and the headers of responses, also of errors'
     [403, 403, 403],
   );
   const seenFrom = async (path: string, from: string): Promise<unknown[]> => {
-    const answer = await browser.ask('GET', path, { headers: { origin: from } });
+    const response = await browser.ask('GET', path, { headers: { origin: from } });
     return [
-      answer.status,
-      answer.headers['access-control-allow-origin'],
-      answer.headers['access-control-expose-headers'],
+      response.status,
+      response.headers['access-control-allow-origin'],
+      response.headers['access-control-expose-headers'],
     ];
   };
   assert.equal(await seenFrom(ann.presigned('GET', '/web/k'), origin), [200, origin, 'ETag']);
@@ -155,7 +155,7 @@ test('CORS rules decide preflights and the headers of responses, also of errors'
   );
 });
 
-test('tags belong to one version, and follow a copy unless it replaces them', async () => {
+test('tags belong to one version, and a copy inherits them unless it replaces them', async () => {
   await ann.must('PUT', '/tags');
   await ann.must('PUT', '/tags?versioning', versioning('Enabled'));
   const first = (await ann.must('PUT', '/tags/k', { headers: { 'x-amz-tagging': 'b=x%20y&a=1' } })).headers[
@@ -184,7 +184,7 @@ test('tags belong to one version, and follow a copy unless it replaces them', as
     assert.is((await ann.ask('PUT', '/tags/k?tagging', { body: tagging(...pairs) })).told, '400 InvalidTag');
 });
 
-test('a bucket has the tags that it was created with, until they are replaced or deleted', async () => {
+test('a bucket keeps its initial tags until they are replaced or deleted', async () => {
   await ann.must('PUT', '/labelled', {
     body: '<CreateBucketConfiguration><Tags><Tag><Key>team</Key><Value>a</Value></Tag></Tags></CreateBucketConfiguration>',
   });

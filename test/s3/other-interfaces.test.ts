@@ -1,4 +1,4 @@
-// S3 on buckets that the shell has worked in.
+// S3 requests on buckets that were modified through the shell.
 
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
@@ -21,7 +21,7 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-test('deleting every listed key of a tree from the shell leaves a bucket that can be deleted', async () => {
+test('a bucket filled from the shell can be deleted once every listed key is deleted', async () => {
   mkdirSync(cluster.path('tree/2026/12'), { recursive: true });
   mkdirSync(cluster.path('tree/empty'));
   writeFileSync(cluster.path('tree/2026/12/a'), 'a');
@@ -34,7 +34,7 @@ test('deleting every listed key of a tree from the shell leaves a bucket that ca
   assert.is((await ann.ask('DELETE', '/photos')).told, '204');
 });
 
-test('DeleteBucket names a quota, or a file that S3 cannot list, and removes nothing', async () => {
+test('DeleteBucket reports the quota or unlistable file that blocks it, and removes nothing', async () => {
   await ann.must('PUT', '/kept');
   await ann.must('PUT', '/kept/d/k');
   await ann.must('DELETE', '/kept/d/k');
@@ -45,12 +45,12 @@ test('DeleteBucket names a quota, or a file that S3 cannot list, and removes not
   await shell.must(['test', '-d', '/s3/kept/d']);
 });
 
-test('CreateBucket with a key that may only read is denied', async () => {
+test('CreateBucket is denied for a read-only key', async () => {
   const reader = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--rights', 'read,list'));
   assert.is((await reader.ask('PUT', '/by-reader')).told, '403 AccessDenied');
 });
 
-test("a closed folder hides its uploads from the team, and stays closed when the bucket's ACL changes", async () => {
+test('a private directory hides its uploads from the group, and stays private when the bucket ACL changes', async () => {
   await ann.must('PUT', '/team');
   await ann.must('PUT', '/team/private/k');
   await shell.script('chgrp -R staff /s3/team; chmod 700 /s3/team/private');
@@ -67,7 +67,7 @@ test("a closed folder hides its uploads from the team, and stays closed when the
   assert.is((await bob.ask('GET', '/team/private/k')).told, '403 AccessDenied');
 });
 
-test('S3 lists and finds any name and time of the shell, and reports the expiry from the arrival', async () => {
+test('S3 handles unusual names and timestamps set by the shell, and computes expiry from the upload time', async () => {
   const times = {
     'a\u0001b': '1960-01-01T00:00:00Z',
     'back\\slash ': '1970-01-01T00:00:00Z',

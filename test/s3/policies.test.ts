@@ -1,4 +1,4 @@
-// Bucket policies through S3, and a Deny through the other interfaces.
+// Bucket policies as enforced by S3, and Deny statements as enforced by the other interfaces.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -12,7 +12,7 @@ import { skipIf } from '../support/skip.ts';
 import { addS3Key, S3User, textsIn } from './s3-user.ts';
 
 let cluster: LiveCluster;
-let [ann, bob, stranger] = [] as unknown as [S3User, S3User, S3User];
+let [ann, bob, anonymous] = [] as unknown as [S3User, S3User, S3User];
 let bobsShell: Person;
 
 test.before(async () => {
@@ -20,7 +20,7 @@ test.before(async () => {
   ann = await S3User.add(cluster, 'ann', '--group', 'staff');
   bobsShell = await Person.add(cluster, 'bob', '--group', 'staff');
   bob = new S3User(ann.url, await addS3Key(cluster, '--user', 'bob'));
-  stranger = new S3User(ann.url);
+  anonymous = new S3User(ann.url);
 });
 
 test.after(() => cluster?.down());
@@ -59,7 +59,7 @@ const retention = {
 };
 const bypass = { 'x-amz-bypass-governance-retention': 'true' };
 
-test('the policy of `mc anonymous set download` opens its prefix and nothing else', async () => {
+test('the policy of `mc anonymous set download` grants access only to its prefix', async () => {
   await makeBucket('site', ['pub/a', 'secret']);
   await setPolicy(
     'site',
@@ -68,7 +68,7 @@ test('the policy of `mc anonymous set download` opens its prefix and nothing els
     statement('Allow', '*', 's3:GetObject', 'site/pub*'),
   );
   await assertStatuses(
-    stranger,
+    anonymous,
     '200 GET /site/pub/a',
     '200 GET /site?location',
     '403 GET /site',
@@ -76,27 +76,27 @@ test('the policy of `mc anonymous set download` opens its prefix and nothing els
     '403 GET /site/secret',
     '403 GET /site?prefix=pub&versions',
   );
-  assert.equal(await stranger.list('site', { prefix: 'pub' }), ['pub/a']);
+  assert.equal(await anonymous.list('site', { prefix: 'pub' }), ['pub/a']);
 });
 
-test('a policy has the same effect in every form that an editor saves', async () => {
+test('a policy has the same effect in every text encoding', async () => {
   const text = JSON.stringify({ Statement: statement('Allow', '*', 's3:GetObject', 'site/secre?') }, undefined, 2);
   for (const [name, save] of Object.entries(savedForms)) {
     await ann.must('DELETE', '/site?policy');
     await ann.must('PUT', '/site?policy', { body: save(`${text}\n`) });
-    assert.is((await stranger.ask('GET', '/site/secret')).status, 200, name);
+    assert.is((await anonymous.ask('GET', '/site/secret')).status, 200, name);
     assert.equal(JSON.parse((await ann.must('GET', '/site?policy')).text), JSON.parse(text), name);
   }
 });
 
-test('a Deny overrides an Allow and the modes, in batches and copies too', async () => {
+test('a Deny overrides an Allow and file permissions, including in batch deletes and copies', async () => {
   await makeBucket('mixed', ['a', 'private/b']);
   await setPolicy(
     'mixed',
     statement('Allow', '*', 's3:GetObject', 'mixed/*'),
     statement('Deny', '*', ['s3:GetObject', 's3:DeleteObject'], 'mixed/private/*'),
   );
-  for (const user of [stranger, ann])
+  for (const user of [anonymous, ann])
     await assertStatuses(
       user,
       '200 GET /mixed/a',
@@ -115,7 +115,7 @@ test('a Deny overrides an Allow and the modes, in batches and copies too', async
   assert.equal(await ann.list('mixed'), ['private/b']);
 });
 
-test('a Deny of plain HTTP refuses every request, and the owner can still remove it', async () => {
+test('a Deny on plain HTTP rejects all requests, except that the owner can read and delete the policy', async () => {
   await setPolicy('mixed', statement('Deny', '*', 's3:*', 'mixed*', { Bool: { 'aws:SecureTransport': 'false' } }));
   await assertStatuses(
     ann,
@@ -131,7 +131,7 @@ test('a Deny of plain HTTP refuses every request, and the owner can still remove
   );
 });
 
-test('conditions see the address, the headers that an upload was created with, and no field of a form as Referer', async () => {
+test('conditions use the source address and the headers of CreateMultipartUpload, and ignore a Referer form field', async () => {
   await setPolicy(
     'mixed',
     statement('Allow', '*', 's3:GetObject', 'mixed/*', { IpAddress: { 'aws:SourceIp': '127.0.0.0/8' } }),
@@ -141,10 +141,10 @@ test('conditions see the address, the headers that an upload was created with, a
       StringEquals: { 's3:x-amz-acl': 'bucket-owner-full-control' },
     }),
   );
-  await assertStatuses(stranger, '200 GET /mixed/private/b', '403 GET /mixed');
+  await assertStatuses(anonymous, '200 GET /mixed/private/b', '403 GET /mixed');
   const referer = { referer: 'https://example.org/page' };
-  assert.is((await stranger.postForm('mixed', { key: 'form', ...referer }, 'text')).status, 403);
-  assert.is((await stranger.postForm('mixed', { key: 'form' }, 'text', referer)).status, 204);
+  assert.is((await anonymous.postForm('mixed', { key: 'form', ...referer }, 'text')).status, 403);
+  assert.is((await anonymous.postForm('mixed', { key: 'form' }, 'text', referer)).status, 204);
   await assertStatuses(bob, '403 POST /mixed/parts?uploads', '403 PUT /mixed/parts');
   const { id, body } = await bob.uploadParts('/mixed/parts', [Buffer.from('text')], {
     'x-amz-acl': 'bucket-owner-full-control',
@@ -152,12 +152,12 @@ test('conditions see the address, the headers that an upload was created with, a
   await bob.must('POST', `/mixed/parts?uploadId=${id}`, { body });
 });
 
-test('an ACL, tags or a lock in the headers require their own action, in every way to create an object', async () => {
+test('setting an ACL, tags or a lock on a new object requires the matching action, however it is created', async () => {
   await makeBucket('inbox', ['source'], lockEnabled);
   const createAll = async (headers: Record<string, string>): Promise<number[]> => {
     const { 'x-amz-acl': acl, ...rest } = headers;
     const fields = { key: 'form', ...rest, ...(acl === undefined ? {} : { acl }) };
-    const answers = await Promise.all([
+    const responses = await Promise.all([
       bob.ask('PUT', '/inbox/put', { headers }),
       bob.ask('PUT', '/inbox/copy', {
         headers: { ...headers, 'x-amz-copy-source': '/inbox/source', 'x-amz-tagging-directive': 'REPLACE' },
@@ -165,7 +165,7 @@ test('an ACL, tags or a lock in the headers require their own action, in every w
       bob.ask('POST', '/inbox/parts?uploads', { headers }),
       bob.postForm('inbox', { ...bob.formFields([{ bucket: 'inbox' }, fields]), ...fields }, 'text'),
     ]);
-    return answers.map(({ status }) => status);
+    return responses.map(({ status }) => status);
   };
   const allow = (...more: readonly string[]) =>
     setPolicy('inbox', statement('Allow', 'bob', ['s3:PutObject', 's3:GetObject', ...more], 'inbox/*'));
@@ -187,7 +187,7 @@ test('an ACL, tags or a lock in the headers require their own action, in every w
   assert.is((await bob.ask('PUT', '/inbox/copy', { headers: { 'x-amz-copy-source': '/inbox/tagged' } })).status, 403);
 });
 
-test('a policy lets nobody but the owner lift a lock, or open an object that it cannot read', async () => {
+test('an Allow does not let another user remove a lock or publish an unreadable object, and a Deny binds the owner', async () => {
   const headers = { ...retention, 'x-amz-object-lock-legal-hold': 'ON' };
   await ann.must('PUT', '/inbox/held', { headers });
   const version = (await ann.must('PUT', '/inbox/kept', { headers: retention })).headers['x-amz-version-id'];
@@ -196,7 +196,7 @@ test('a policy lets nobody but the owner lift a lock, or open an object that it 
     statement('Allow', 'bob', ['s3:Put*', 's3:Delete*'], 'inbox/*'),
     statement('Deny', 'ann', 's3:BypassGovernanceRetention', 'inbox/*'),
   );
-  const answers = await Promise.all([
+  const responses = await Promise.all([
     bob.ask('PUT', '/inbox/held?legal-hold', { body: '<LegalHold><Status>OFF</Status></LegalHold>' }),
     bob.ask('PUT', '/inbox/kept?acl', { headers: { 'x-amz-acl': 'public-read' } }),
     ...[bob, ann].flatMap((user) => [
@@ -205,18 +205,18 @@ test('a policy lets nobody but the owner lift a lock, or open an object that it 
     ]),
   ]);
   assert.equal(
-    answers.map(({ status }) => status),
+    responses.map(({ status }) => status),
     Array(6).fill(403),
   );
 });
 
-test('a user who may write only by the ACL of the bucket cannot lock objects', async () => {
+test('write access granted by the bucket ACL does not allow locking objects', async () => {
   await makeBucket('dropbox', [], { ...lockEnabled, 'x-amz-acl': 'public-read-write' });
   await bob.must('PUT', '/dropbox/k');
   assert.is((await bob.ask('PUT', '/dropbox/k', { headers: retention })).status, 403);
 });
 
-test('a key that may only write can publish its own new object, and cannot open an existing one', async () => {
+test('a write-only key can create a public object, but cannot make a private object public', async () => {
   await makeBucket('backups', ['dump']);
   const writer = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--rights', 'write'));
   const seen: number[] = [];
@@ -225,7 +225,7 @@ test('a key that may only write can publish its own new object, and cannot open 
   assert.equal(seen, [200, 200, 403, 403]);
 });
 
-test("an Allow takes no access away where the owner's modes are narrower than the caller's", async () => {
+test('an Allow does not reduce access where the bucket owner has fewer permissions than the caller', async () => {
   await makeBucket('shared', ['anns/a', 'both']);
   await cluster.must(['shell', '--fail-fast'], { stdin: 'chgrp -R staff /s3/shared\nchmod 700 /s3/shared/anns' });
   await bobsShell.script(
@@ -242,11 +242,11 @@ test("an Allow takes no access away where the owner's modes are narrower than th
   await bob.must('PUT', '/shared/copy', { headers: { 'x-amz-copy-source': '/shared/own' } });
   for (const page of [1, 1000])
     assert.equal(await bob.list('shared', { page }), ['anns/a', 'bobs/b', 'bobs/c', 'both', 'copy', 'own']);
-  await assertStatuses(stranger, '403 GET /shared/own', '403 GET /shared/bobs/b');
-  assert.equal(await stranger.list('shared'), ['anns/a', 'both', 'copy', 'own']);
+  await assertStatuses(anonymous, '403 GET /shared/own', '403 GET /shared/bobs/b');
+  assert.equal(await anonymous.list('shared'), ['anns/a', 'both', 'copy', 'own']);
 });
 
-test('a Deny holds through WebDAV, the shell and links, and only for its user and prefix', async () => {
+test('a Deny is enforced by WebDAV, the shell and links, but only for its user and prefix', async () => {
   await makeBucket('team', ['open/a', 'hr/pay/b', 'fixed/c']);
   await cluster.must(['chgrp', '-R', 'staff', '/s3/team']);
   const link = (await bobsShell.must(['share', '/s3/team/hr/pay/b'])).stdout.trim();
@@ -277,9 +277,17 @@ test('a Deny holds through WebDAV, the shell and links, and only for its user an
       ...(method === 'PROPFIND' ? { depth: '1' } : {}),
       ...(destination === undefined ? {} : { destination: `/dav/s3/team/${destination}` }),
     });
-  const blind = await DavUser.withKey(cluster, '--user', 'bob', '--path', '/s3/team', '--rights', 'list,write,remove');
-  await blind.gets(403, 'MOVE', '/dav/s3/team/hr/pay/b', { destination: '/dav/s3/team/renamed/b' });
-  await blind.gets(201, 'MOVE', '/dav/s3/team/renamed/new', { destination: '/dav/s3/team/new' });
+  const nonReader = await DavUser.withKey(
+    cluster,
+    '--user',
+    'bob',
+    '--path',
+    '/s3/team',
+    '--rights',
+    'list,write,remove',
+  );
+  await nonReader.gets(403, 'MOVE', '/dav/s3/team/hr/pay/b', { destination: '/dav/s3/team/renamed/b' });
+  await nonReader.gets(201, 'MOVE', '/dav/s3/team/renamed/new', { destination: '/dav/s3/team/new' });
   for (const line of ['cat /s3/team/hr/pay/b', 'ln /s3/team/hr/pay/b /home/bob/b', 'rm -r /s3/team/fixed'])
     assert.match((await bobsShell.run(line.split(' '))).stderr, 'Permission denied', line);
   await bobsShell.run(['cp', '-r', '/s3/team', '/home/bob/copy']);
@@ -292,7 +300,7 @@ test('a Deny holds through WebDAV, the shell and links, and only for its user an
   await cluster.must(['rm', '/s3/team/fixed/c']);
 });
 
-test('a Deny covers the past of its keys, also after a file or folder has been moved away', async () => {
+test('a Deny covers the history of its keys, even after a file or directory is moved', async () => {
   await makeBucket('past', ['hr/a', 'hr/pay/b', 'open/c']);
   await cluster.must(['chgrp', '-R', 'staff', '/s3/past']);
   await setPolicy(
@@ -308,7 +316,7 @@ test('a Deny covers the past of its keys, also after a file or folder has been m
     assert.match((await bobsShell.run([...line.split(' '), '--at', 'then'])).stderr, 'Permission denied', line);
 });
 
-test('a mount stores a new file that its user may not read', async () => {
+test('a mount can write a new file that its user is not allowed to read', async () => {
   skipIf(missingForMount());
   await makeBucket('inbox', []);
   await cluster.must(['chgrp', 'staff', '/s3/inbox']);
@@ -323,7 +331,7 @@ test('a mount stores a new file that its user may not read', async () => {
   assert.is((await cluster.must(['cat', '/s3/inbox/report'])).stdout, 'from bob');
 });
 
-test('a key follows its folder at once when it is renamed, and does not reach the folder that takes its name', async () => {
+test('the scope of a key follows a renamed directory immediately, and excludes another directory with the old name', async () => {
   await makeBucket('scoped', ['mine/k', 'theirs/k']);
   const limited = new S3User(ann.url, await addS3Key(cluster, '--user', 'ann', '--path', '/s3/scoped/mine'));
   await assertStatuses(limited, '200 GET /scoped/mine/k', '403 GET /scoped/theirs/k', '403 GET /missing/k');

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 
-test('one of two processes gets each lock while the leader dies, and S3, WebDAV, shell and mount see one tree', async () => {
+test('each lock has one winner during a leader failover, and S3, WebDAV, the shell and a mount see the same tree', async () => {
   const args = ['scripts/prove.mjs', 's3-proofs', 'locks', 'tree', '--rounds', '80', '--steps', '15'];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
     env: { ...process.env, OFFSHORE_BUILT: '1' },

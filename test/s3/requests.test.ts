@@ -1,4 +1,5 @@
-// A header, parameter or element takes effect, or is refused by name; and responses have the form that clients expect.
+// Every header, parameter and XML element must either take effect or be rejected with an error that names it. Responses
+// must have the format that clients expect.
 
 import { hash, randomBytes } from 'node:crypto';
 import { test } from 'uvu';
@@ -8,7 +9,7 @@ import { checksumAlgorithms } from '../../src/model/s3.ts';
 import { checksumHeader, digestOf } from '../../src/s3/body/checksums.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { savedForms } from '../support/saved-forms.ts';
-import { type Asking, encoded, S3User, textsIn } from './s3-user.ts';
+import { type RequestOptions, encoded, S3User, textsIn } from './s3-user.ts';
 
 let cluster: LiveCluster;
 let ann: S3User;
@@ -24,7 +25,7 @@ test.after(() => cluster?.down());
 
 const withChecksum = { headers: { 'x-amz-checksum-mode': 'ENABLED' } };
 
-function withTrailer(announced: string, trailer: string): Asking {
+function withTrailer(announced: string, trailer: string): RequestOptions {
   const headers = {
     'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
     'x-amz-decoded-content-length': '4',
@@ -33,8 +34,13 @@ function withTrailer(announced: string, trailer: string): Asking {
   return { headers, body: `4\r\ntext\r\n0\r\n${trailer}\r\n\r\n` };
 }
 
-async function assertRefused(name: string, method: string, path: string, asking: Asking = {}): Promise<void> {
-  const { status, text } = await ann.ask(method, path, asking);
+async function assertRefused(
+  name: string,
+  method: string,
+  path: string,
+  requestOptions: RequestOptions = {},
+): Promise<void> {
+  const { status, text } = await ann.ask(method, path, requestOptions);
   assert.ok([400, 501].includes(status) && text.includes(name), `${name}: ${status} ${text}`);
 }
 
@@ -45,7 +51,7 @@ for (const algorithm of checksumAlgorithms)
       digestOf(algorithm, [Buffer.from('text')]),
       digestOf(algorithm, [Buffer.from('other')]),
     ]);
-    const requests: readonly ((value: string) => Asking)[] = [
+    const requests: readonly ((value: string) => RequestOptions)[] = [
       (value) => ({ headers: { [name]: value }, body: 'text' }),
       (value) => withTrailer(name, `${name}:${value}`),
       (value) => ({ headers: { [name]: value, 'x-amz-copy-source': '/data/source' } }),
@@ -74,7 +80,7 @@ for (const algorithm of checksumAlgorithms)
       assert.is((await ann.must('HEAD', each, withChecksum)).headers[name], whole);
   });
 
-test('a checksum that only the completion names is verified, and the response has the URL of the object', async () => {
+test('a checksum sent only with the completion is verified, and the response contains the object URL', async () => {
   const parts = [randomBytes(5 * MiB), randomBytes(100)];
   const { id, body } = await ann.uploadParts('/data/a%20b', parts);
   const complete = (headers: Record<string, string>, list = body) =>
@@ -89,7 +95,7 @@ test('a checksum that only the completion names is verified, and the response ha
   assert.equal(textsIn(text, 'Location'), [`${ann.url}/data/a%20b`]);
 });
 
-test('a checksum that cannot be verified is refused by name', async () => {
+test('a checksum that cannot be verified is rejected with an error that names it', async () => {
   await assertRefused('blake3', 'PUT', '/data/k', { headers: { 'x-amz-checksum-blake3': 'AAAA' } });
   await assertRefused('blake3', 'PUT', '/data/k', withTrailer('x-amz-checksum-blake3', 'x-amz-checksum-blake3:AAAA'));
   await assertRefused('crc32', 'PUT', '/data/k', withTrailer('', 'x-amz-checksum-crc32:AAAAAQ=='));
@@ -102,7 +108,7 @@ test('a checksum that cannot be verified is refused by name', async () => {
   });
 });
 
-test('the conditions that an upload was created with hold at its completion and abort', async () => {
+test('the preconditions of a multipart upload are checked on creation, completion and abort', async () => {
   const absent = { 'if-none-match': '*' };
   assert.is((await ann.ask('POST', '/data/source?uploads', { headers: absent })).status, 412);
   const { id, body } = await ann.uploadParts('/data/once', [Buffer.from('second')], absent);
@@ -116,7 +122,7 @@ test('the conditions that an upload was created with hold at its completion and 
   assert.equal([(await abort('2020-01-01')).status, (await abort(initiated)).status], [412, 204]);
 });
 
-test('an element of a configuration that would have no effect is refused by name', async () => {
+test('a configuration element that would have no effect is rejected with an error that names it', async () => {
   const rule = (inner: string): string => `<Rule><Status>Enabled</Status>${inner}</Rule>`;
   const expires = '<Expiration><Days>1</Days></Expiration>';
   const tag = '<Tag><Key>a</Key><Value>b</Value></Tag>';
@@ -160,7 +166,7 @@ test('an element of a configuration that would have no effect is refused by name
     await assertRefused(name, 'PUT', path, { body: `<${top}>${inner}</${top}>` });
 });
 
-test('a configuration has the same effect in every form that an editor saves', async () => {
+test('a configuration has the same effect in every text encoding', async () => {
   const text =
     '<?xml version="1.0"?>\n<Tagging>\n<TagSet>\n<Tag><Key>größe</Key><Value>1</Value></Tag>\n</TagSet>\n</Tagging>\n';
   for (const [name, save] of Object.entries(savedForms)) {
@@ -170,7 +176,7 @@ test('a configuration has the same effect in every form that an editor saves', a
   }
 });
 
-test('a header or parameter that would have no effect is refused by name', async () => {
+test('a header or parameter that would have no effect is rejected with an error that names it', async () => {
   for (const [method = '', path = '', name = '', value = ''] of [
     ['PUT', '/enforced', 'x-amz-object-ownership', 'BucketOwnerEnforced'],
     ['PUT', '/data/source', 'content-range', 'bytes 0-0/4'],
@@ -194,7 +200,7 @@ test('a header or parameter that would have no effect is refused by name', async
   assert.is((await ann.must('GET', '/data/source?12345')).text, 'text');
 });
 
-test('notifications and AssumeRole get 501 with their names', async () => {
+test('notifications and AssumeRole return 501 with the name of the feature', async () => {
   for (const path of ['/data?events=a&ping=10&prefix=', '/data?events=a&events=b', '/?events=a']) {
     const { told, text } = await ann.ask('GET', path);
     assert.equal([told, text.includes('events')], ['501 NotImplemented', true]);
@@ -204,7 +210,7 @@ test('notifications and AssumeRole get 501 with their names', async () => {
   assert.match(text, /<ErrorResponse><Error>.*AssumeRole/);
 });
 
-test('the storage class and the redirect are returned, and a copy takes them from its request', async () => {
+test('the storage class and redirect location are returned, and a copy does not inherit them', async () => {
   const labels = { 'x-amz-storage-class': 'REDUCED_REDUNDANCY', 'x-amz-website-redirect-location': '/else' };
   const labelsOf = async (path: string): Promise<unknown[]> => {
     const { headers } = await ann.must('HEAD', path);
@@ -236,7 +242,7 @@ test('a copy checks the expected owner of its source', async () => {
   assert.equal([await copy('bob'), await copy('ann')], [403, 200]);
 });
 
-test('the prefix of a version 1 listing is right for clients that decode it, and unchanged where decoding changes nothing', async () => {
+test('ListObjects v1 URL-encodes the prefix only if decoding would otherwise change it', async () => {
   const shown = async (prefix: string, encoding = 'encoding-type=url&'): Promise<string> =>
     textsIn((await ann.must('GET', `/data?${encoding}prefix=${encoded(prefix)}`)).text, 'Prefix')[0] ?? '';
   for (const prefix of ['c++/', '100%/', '%41', 'a\x01'])
@@ -244,7 +250,7 @@ test('the prefix of a version 1 listing is right for clients that decode it, and
   assert.equal([await shown('my föhn/'), await shown('c++/', '')], ['my föhn/', 'c++/']);
 });
 
-test('a name that no bucket can have gets 400, and a missing bucket 404', async () => {
+test('an invalid bucket name returns 400, and a missing bucket returns 404', async () => {
   assert.equal(
     await Promise.all(
       ['/no%20such%20name?location', '/UPPER/k', '/missing?location'].map(

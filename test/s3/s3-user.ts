@@ -1,4 +1,4 @@
-// A client of S3 for tests, with a signer of its own: it can send what no SDK would.
+// An S3 client for tests. It implements its own request signing, so it can send requests that no SDK would.
 
 import { createHmac, hash } from 'node:crypto';
 import { Agent, type IncomingHttpHeaders, request } from 'node:http';
@@ -9,7 +9,7 @@ export interface S3Key {
   readonly secret: string;
 }
 
-export interface Asking {
+export interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
   /** Added after the request is signed. */
@@ -17,12 +17,12 @@ export interface Asking {
   readonly atMs?: number;
 }
 
-export interface Answer {
+export interface S3Response {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
   readonly text: string;
-  /** The status, and the code of an error: `404 NoSuchKey`. */
+  /** The status, followed by the error code if there is one: `404 NoSuchKey`. */
   readonly told: string;
 }
 
@@ -33,7 +33,7 @@ export const encoded = (text: string): string =>
 
 export const target = (bucket: string, key: string): string => `/${bucket}/${encoded(key).replaceAll('%2F', '/')}`;
 
-/** `options` are those of `key add`. */
+/** `options` are passed to `key add`. */
 export async function addS3Key(cluster: LiveCluster, ...options: readonly string[]): Promise<S3Key> {
   return JSON.parse((await cluster.must(['key', 'add', '--s3', '--json', ...options])).stdout) as S3Key;
 }
@@ -42,24 +42,24 @@ export class S3User {
   readonly url: string;
   readonly key: S3Key | undefined;
 
-  /** Makes the user, and a key without scopes. */
+  /** Creates the user and an unscoped key. */
   static async add(cluster: LiveCluster, name: string, ...options: readonly string[]): Promise<S3User> {
     await cluster.must(['user', 'add', name, ...options]);
     return new S3User(cluster.url('s3-1'), await addS3Key(cluster, '--user', name));
   }
 
-  /** Without a key its requests have no signature. */
+  /** Without a key, requests are anonymous. */
   constructor(url: string, key?: S3Key) {
     this.url = url;
     this.key = key;
   }
 
-  ask(method: string, path: string, asking: Asking = {}): Promise<Answer> {
-    const body = Buffer.from(asking.body ?? '');
+  ask(method: string, path: string, requestOptions: RequestOptions = {}): Promise<S3Response> {
+    const body = Buffer.from(requestOptions.body ?? '');
     const headers = {
       'content-length': String(body.length),
-      ...this.signed(method, path, asking).headers,
-      ...asking.unsigned,
+      ...this.signed(method, path, requestOptions).headers,
+      ...requestOptions.unsigned,
     };
     return new Promise((resolve, reject) => {
       request(this.url, { method, path, headers, agent }, (response) => {
@@ -86,17 +86,17 @@ export class S3User {
     });
   }
 
-  async must(method: string, path: string, asking: Asking = {}): Promise<Answer> {
-    const answer = await this.ask(method, path, asking);
+  async must(method: string, path: string, requestOptions: RequestOptions = {}): Promise<S3Response> {
+    const answer = await this.ask(method, path, requestOptions);
     if (!/^20\d$/.test(answer.told)) throw new Error(`${method} ${path}: ${answer.status} ${answer.text}`);
     return answer;
   }
 
-  /** `next` signs the frames of a body, one after the other. */
+  /** Returns the signed headers. `next` computes the chained signature of each chunk of a streaming body. */
   signed(
     method: string,
     path: string,
-    { headers = {}, body = '', atMs = Date.now() }: Asking,
+    { headers = {}, body = '', atMs = Date.now() }: RequestOptions,
   ): { readonly headers: Record<string, string>; next(kind: string, hashes: string): string } {
     if (this.key === undefined) return { headers: { ...headers }, next: () => '' };
     const { time, scope } = stampOf(atMs);
@@ -136,7 +136,7 @@ export class S3User {
     return { headers: { ...all, authorization }, next };
   }
 
-  /** The path and query of a presigned URL, version 4. `parameters` are signed too. */
+  /** Returns the path and query of a SigV4 presigned URL. The signature covers `parameters`. */
   presigned(
     method: string,
     resource: string,
@@ -160,7 +160,7 @@ export class S3User {
     return `${resource}?${query}&X-Amz-Signature=${signature}`;
   }
 
-  /** The fields that sign a browser's form. */
+  /** Returns the policy and signature fields of a POST form. */
   formFields(conditions: readonly unknown[], expiresMs = Date.now() + 3_600_000): Readonly<Record<string, string>> {
     const { time, scope } = stampOf(Date.now());
     const named = {
@@ -178,8 +178,8 @@ export class S3User {
     bucket: string,
     fields: Readonly<Record<string, string>>,
     file: string,
-    headers: Asking['headers'] = {},
-  ): Promise<Answer> {
+    headers: RequestOptions['headers'] = {},
+  ): Promise<S3Response> {
     const part = (disposition: string, value: string): string =>
       `--edge\r\nContent-Disposition: form-data; ${disposition}\r\n\r\n${value}\r\n`;
     const parts = Object.entries(fields).map(([name, value]) => part(`name="${name}"`, value));
@@ -189,12 +189,12 @@ export class S3User {
     });
   }
 
-  /** Keys and common prefixes of all pages, in their order. */
+  /** Returns the keys and common prefixes from all pages, in order. */
   async list(bucket: string, { prefix = '', delimiter = '', page = 1000 } = {}): Promise<string[]> {
     const all: string[] = [];
     for (let token: string | undefined = ''; token !== undefined; ) {
       const query = `list-type=2&encoding-type=url&max-keys=${page}&prefix=${encoded(prefix)}&delimiter=${encoded(delimiter)}&continuation-token=${token}`;
-      const { text }: Answer = await this.must('GET', `/${bucket}?${query}`);
+      const { text }: S3Response = await this.must('GET', `/${bucket}?${query}`);
       const found = [...text.matchAll(/<(?:Contents><Key|CommonPrefixes><Prefix)>([^<]*)/g)].map(([, key = '']) =>
         decodeURIComponent(key),
       );
@@ -204,11 +204,11 @@ export class S3User {
     return all;
   }
 
-  /** Answers the upload's id and the body that completes it. */
+  /** Starts a multipart upload and sends the parts. Returns the upload id and the body of the completion request. */
   async uploadParts(
     path: string,
     parts: readonly Uint8Array[],
-    headers: Asking['headers'] = {},
+    headers: RequestOptions['headers'] = {},
   ): Promise<{ readonly id: string; readonly body: string }> {
     const [id = ''] = textsIn((await this.must('POST', `${path}?uploads`, { headers })).text, 'UploadId');
     let body = '';
@@ -246,6 +246,6 @@ export function byBytes(left: string, right: string): number {
   return Buffer.compare(Buffer.from(left), Buffer.from(right));
 }
 
-export const versioning = (status: string): Asking => ({
+export const versioning = (status: string): RequestOptions => ({
   body: `<VersioningConfiguration><Status>${status}</Status></VersioningConfiguration>`,
 });

@@ -1,4 +1,4 @@
-// Requests that share calls and bundles, or skip the look at their key, behave as if each had come alone.
+// Requests that are batched, share a bundle or skip the lookup of their object must behave like individual requests.
 
 import { randomBytes } from 'node:crypto';
 import { get, type IncomingMessage } from 'node:http';
@@ -13,7 +13,7 @@ import { LiveCluster, pause } from '../cluster/live-cluster.ts';
 import { seedersHolding } from '../cluster/segments.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { processClient, processSend } from '../support/process-client.ts';
-import { type Answer, addS3Key, S3User, versioning } from './s3-user.ts';
+import { type S3Response, addS3Key, S3User, versioning } from './s3-user.ts';
 
 const { signal } = new AbortController();
 const times = <T>(count: number, make: (at: number) => T) =>
@@ -33,13 +33,13 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-/** A bucket in which the next plain request of the user needs no look. */
-async function knownBucket(name: string, user = ann) {
+/** Creates a bucket and warms the S3 node's cache, so that the user's next simple request skips the lookup. */
+async function createCachedBucket(name: string, user = ann) {
   await user.must('PUT', `/${name}`);
   for (const key of ['first', 'second']) await user.must('PUT', `/${name}/${key}`, { body: key });
 }
 
-/** Stores that many objects at once, and returns their bodies. */
+/** Uploads `count` objects concurrently and returns their bodies. */
 function putMany(user: S3User, folder: string, count: number) {
   return times(count, async (at) => {
     const body = randomBytes(3000);
@@ -48,19 +48,19 @@ function putMany(user: S3User, folder: string, count: number) {
   });
 }
 
-/** So that it reads from seeders, and not from its memory. */
+/** Clears the caches of the S3 node, so that it reads from the seeders. */
 async function restartS3() {
   for (const step of ['stop', 'start'] as const) assert.is((await cluster.cluster(step, 's3-1')).code, 0);
 }
 
-/** The chunk that holds a small file, as root sees it. */
+/** Returns the id of the chunk that contains a small file. The manifest is read as root. */
 async function chunkOf(path: string) {
   const { content } = JSON.parse(await cluster.get('tracker-1', `/v1/manifest?path=${path}&bundled=too`));
   return content.bundle?.chunk ?? content.pages[0][0].chunk;
 }
 
 test('concurrent PUTs share bundles, but never between users', async () => {
-  await Promise.all([knownBucket('of-ann'), knownBucket('of-bob', bob)]);
+  await Promise.all([createCachedBucket('of-ann'), createCachedBucket('of-bob', bob)]);
   const [bodies] = await Promise.all([putMany(ann, '/of-ann', 48), putMany(bob, '/of-bob', 48)]);
   const [hers, his] = [
     await times(48, (at) => chunkOf(`/s3/of-ann/${at}`)),
@@ -72,7 +72,7 @@ test('concurrent PUTs share bundles, but never between users', async () => {
   await times(48, async (at) => assert.ok((await ann.must('GET', `/of-ann/${at}`)).bytes.equals(nth(bodies, at))));
 });
 
-test("a user's own key gets no id of a bundle from shared reads", async () => {
+test('batched reads do not reveal bundle ids to an ordinary user', async () => {
   const reads = Array.from({ length: 48 }, (_, at) => ({ route: 'manifest', path: `/s3/of-ann/${at}` }));
   const send = processSend(cluster.trackerUrls, { credential: shell.credential });
   const headers = { 'content-type': 'application/json' };
@@ -82,8 +82,8 @@ test("a user's own key gets no id of a bundle from shared reads", async () => {
   assert.not.match(String(Buffer.concat(body)), 'bundle');
 });
 
-test('each of many concurrent PUTs has its own line in the log, and its own undo', async () => {
-  await knownBucket('undone');
+test('concurrent PUTs are logged separately and can be undone separately', async () => {
+  await createCachedBucket('undone');
   await putMany(ann, '/undone', 24);
   const lines = (await shell.must(['log', '--json', '-n', '24', '/s3/undone'])).stdout.trim().split('\n');
   const { index } = JSON.parse((await shell.must(['log', '--json', '-n', '1', '/s3/undone/7'])).stdout);
@@ -93,9 +93,9 @@ test('each of many concurrent PUTs has its own line in the log, and its own undo
   assert.equal([keys.length, keys.includes('7')], [2 + 23, false]);
 });
 
-test('requests in one call each get their own outcome', async () => {
-  await knownBucket('mixed');
-  const kinds: [(at: number) => Promise<Answer>, string][] = [
+test('each request in a batch gets its own result', async () => {
+  await createCachedBucket('mixed');
+  const kinds: [(at: number) => Promise<S3Response>, string][] = [
     [(at) => ann.ask('PUT', `/mixed/${at}`, { body: randomBytes(2000) }), '200'],
     [() => ann.ask('PUT', '/mixed/first', { headers: { 'if-none-match': '*' } }), '412 PreconditionFailed'],
     [() => ann.ask('GET', '/mixed/second'), '200'],
@@ -110,7 +110,7 @@ test('requests in one call each get their own outcome', async () => {
   });
 });
 
-test('a request without a look obeys what changed just before it', async () => {
+test('a request that skips the lookup respects a preceding policy change, chmod or rename', async () => {
   const deny = { Effect: 'Deny', Principal: '*', Action: 's3:*Object', Resource: 'arn:aws:s3:::denied/*' };
   const changes = {
     denied: () => ann.must('PUT', '/denied?policy', { body: JSON.stringify({ Statement: [deny] }) }),
@@ -120,7 +120,7 @@ test('a request without a look obeys what changed just before it', async () => {
   const told = [];
   for (const [bucket, change] of Object.entries(changes)) {
     for (const method of ['PUT', 'DELETE']) {
-      await knownBucket(bucket);
+      await createCachedBucket(bucket);
       await change();
       told.push((await ann.ask(method, `/${bucket}/first`)).status);
       await cluster.must(['rm', '-rf', `/s3/${bucket}`, '/s3/elsewhere']);
@@ -129,8 +129,8 @@ test('a request without a look obeys what changed just before it', async () => {
   assert.equal(told, [403, 403, 403, 403, 404, 404]);
 });
 
-test('a read whose lookup is cached sees what the shell changed just before it', async () => {
-  await knownBucket('cached');
+test('a read with a cached lookup sees changes from the shell immediately', async () => {
+  await createCachedBucket('cached');
   await ann.must('PUT', '/cached/third', { body: 'third' });
   const read = async (user: S3User) => {
     const { status, text } = await user.ask('GET', '/cached/first');
@@ -151,8 +151,8 @@ test('a read whose lookup is cached sees what the shell changed just before it',
   }
 });
 
-test('a key that is removed under load is refused from the next request on', async () => {
-  await knownBucket('revoked');
+test('a key revoked under load is rejected on the next request', async () => {
+  await createCachedBucket('revoked');
   const key = await addS3Key(cluster, '--user', 'ann');
   const user = new S3User(cluster.url('s3-1'), key);
   const requests = [
@@ -171,7 +171,7 @@ test('a key that is removed under load is refused from the next request on', asy
   assert.equal(await statuses(), [403, 403, 403]);
 });
 
-test('concurrent listings each get their own page, or their own refusal', async () => {
+test('concurrent listings each get their own page or error', async () => {
   await Promise.all([ann.must('PUT', '/listed'), bob.must('PUT', '/unlisted')]);
   await shell.must(['chmod', '700', '/s3/listed']);
   await cluster.must(['chmod', '700', '/s3/unlisted']);
@@ -186,31 +186,31 @@ test('concurrent listings each get their own page, or their own refusal', async 
   });
 });
 
-test('an object that is too large for a bundle is stored once, however often it is sent', async () => {
-  await knownBucket('medium');
+test('identical objects that are too large for a bundle are deduplicated', async () => {
+  await createCachedBucket('medium');
   const body = randomBytes(1 << 20);
   await times(4, (at) => ann.must('PUT', `/medium/${at}`, { body }));
   assert.is(new Set(await times(4, (at) => chunkOf(`/s3/medium/${at}`))).size, 1);
   assert.ok(body.equals((await ann.must('GET', '/medium/3')).bytes));
 });
 
-test('versioning that was just turned on keeps the object that a plain PUT replaces', async () => {
-  await knownBucket('versioned');
+test('a PUT immediately after versioning is enabled keeps the previous version', async () => {
+  await createCachedBucket('versioned');
   await ann.must('PUT', '/versioned?versioning', versioning('Enabled'));
   await ann.must('PUT', '/versioned/first', { body: 'newer' });
   assert.is((await ann.must('GET', '/versioned/first?versionId=null')).text, 'first');
 });
 
-test('a plain PUT leaves the other names of a file as they are', async () => {
-  await knownBucket('linked');
+test('a PUT does not change other hard links to the file', async () => {
+  await createCachedBucket('linked');
   await shell.must(['ln', '/s3/linked/first', '/home/ann/other-name']);
   await ann.must('PUT', '/linked/third');
   await ann.must('PUT', '/linked/first', { body: 'newer' });
   assert.is(await shell.script('cat /home/ann/other-name'), 'first');
 });
 
-test('concurrent overwrites of one key all succeed, and one of them stays', async () => {
-  await knownBucket('one-key');
+test('concurrent overwrites of one key all succeed, and one of them wins', async () => {
+  await createCachedBucket('one-key');
   const bodies = await times(24, async () => {
     const body = randomBytes(2000);
     await ann.must('PUT', '/one-key/first', { body });
@@ -220,8 +220,8 @@ test('concurrent overwrites of one key all succeed, and one of them stays', asyn
   assert.ok(bodies.some((body) => body.equals(bytes)));
 });
 
-test('a leased tree does not hold up the requests that share a call with one of its own', async () => {
-  await knownBucket('leased');
+test('a request that waits for a lease does not block the rest of its batch', async () => {
+  await createCachedBucket('leased');
   await ann.must('PUT', '/leased/held/a', { body: 'a' });
   const holder = processClient(cluster.trackerUrls);
   const tree = mustExist(await holder.files.trees.take('/s3/leased/held', signal), 'the tree is free');
@@ -244,8 +244,8 @@ test('concurrent WebDAV uploads share bundles too', async () => {
   assert.ok(new Set(await times(32, (at) => chunkOf(`/home/ann/${at}`))).size < 32);
 });
 
-test('a slow reader gets its own bytes while quick ones reuse buffers', async () => {
-  await knownBucket('large');
+test('a slow reader receives the correct data while fast readers reuse buffers', async () => {
+  await createCachedBucket('large');
   const bodies = await times(3, () => randomBytes(20_000_000));
   await times(3, (at) => ann.must('PUT', `/large/${at}`, { body: nth(bodies, at) }));
   const slow = await new Promise<IncomingMessage>((respond) =>
@@ -257,8 +257,8 @@ test('a slow reader gets its own bytes while quick ones reuse buffers', async ()
   assert.ok((await buffer(slow)).equals(nth(bodies, 0)));
 });
 
-test('an object that is deleted permanently leaves no byte in the bundle that it shared', async () => {
-  await knownBucket('erased');
+test('a permanently deleted object is erased from its shared bundle', async () => {
+  await createCachedBucket('erased');
   const bodies = await putMany(ann, '/erased', 24);
   while ((await seedersHolding(nth(bodies, 20), cluster)) < 3) await pause(200);
   await ann.must('DELETE', '/erased/20');
@@ -268,7 +268,7 @@ test('an object that is deleted permanently leaves no byte in the bundle that it
 });
 
 test('with one seeder frozen, small requests are served by the others', async () => {
-  await knownBucket('frozen');
+  await createCachedBucket('frozen');
   const before = await putMany(ann, '/frozen/before', 24);
   await restartS3();
   process.kill(Number(cluster.pid('seeder-2')), 'SIGSTOP');
@@ -282,8 +282,8 @@ test('with one seeder frozen, small requests are served by the others', async ()
   }
 });
 
-test('an object that was just written is read from memory, but only as long as the trackers allow it', async () => {
-  await knownBucket('recent');
+test('a recently written object is served from the cache, subject to permissions and deletion', async () => {
+  await createCachedBucket('recent');
   const [older, newer] = [randomBytes(3000), randomBytes(3000)];
   for (const body of [older, newer]) await ann.must('PUT', '/recent/object', { body });
   const seeders = [1, 2, 3].map((number) => Number(cluster.pid(`seeder-${number}`)));

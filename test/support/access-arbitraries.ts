@@ -1,4 +1,4 @@
-// Random changes of access in any form that the log can hold.
+// fast-check arbitraries for every kind of access change that the log can store.
 
 import * as fc from 'fast-check';
 import { type Asker, nodeRoles, rights } from '../../src/model/access.ts';

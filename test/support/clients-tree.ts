@@ -1,4 +1,5 @@
-// A local tree for third-party clients to store and fetch: awkward names, an empty and a large file, and many small ones.
+// A local tree for third-party clients to upload and download. It contains names that need escaping, an empty file, a
+// large file and many small files.
 
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -1,8 +1,8 @@
-// A kernel that sends no requests and ignores all answers, for tests that call the parts of a mount directly.
+// A FUSE device that sends no requests and discards all replies, for tests that call mount components directly.
 
 import type { KernelDevice } from '../../src/mount/device.ts';
 
-/** Each thread is a process of its own. */
+/** Treats each thread as a separate process. */
 export const fakeDevice: KernelDevice = {
   receive: async () => undefined,
   answer: () => undefined,

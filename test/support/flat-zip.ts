@@ -1,4 +1,4 @@
-// The zip of a folder of files that exist only in memory.
+// Builds a ZIP archive of a flat directory of in-memory files.
 
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { RemoteFile } from '../../src/client/remote-files.ts';
@@ -13,7 +13,7 @@ export interface FlatFile {
 
 const { signal } = new AbortController();
 
-/** `length`: as its header announces it. */
+/** Returns the archive and the value of its Content-Length header. */
 export async function zipOfFlatFolder(
   given: readonly FlatFile[],
   reserve: (bytes: number) => void = () => undefined,

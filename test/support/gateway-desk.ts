@@ -1,4 +1,4 @@
-// A gateway on sockets over files in memory, with some files in it, and links to them.
+// A test fixture: a gateway on a loopback port that serves links to a few in-memory files.
 
 import type { NodeName } from '../../src/base/ids.ts';
 import { hour, KiB } from '../../src/base/limits.ts';
@@ -18,10 +18,10 @@ import { fileOf } from './fake-client.ts';
 import { MemoryRemoteFiles } from './memory-remote-files.ts';
 
 const { signal } = new AbortController();
-/** Content of every file that is there at the start. */
+/** The content of every initial file. */
 export const bytes = Uint8Array.from({ length: 300 * KiB }, (_, i) => i * 7);
 
-export interface Desk {
+export interface GatewayFixture {
   readonly files: MemoryRemoteFiles;
   readonly gateway: Gateway;
   readonly url: string;
@@ -29,7 +29,7 @@ export interface Desk {
   link(share: Share, name?: string): Promise<string>;
 }
 
-export async function withGateway(run: (desk: Desk) => Promise<void>): Promise<void> {
+export async function withGateway(run: (desk: GatewayFixture) => Promise<void>): Promise<void> {
   const files = new MemoryRemoteFiles();
   await files.run(
     [

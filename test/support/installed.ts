@@ -1,4 +1,4 @@
-// Whether a program of another project is on this machine.
+// Finds third-party programs on the PATH.
 
 import { spawnSync } from 'node:child_process';
 

@@ -1,4 +1,5 @@
-// What a client without a key learns of an open cluster: it is no user, and every route of users and keys refuses it.
+// The access API of an open cluster as seen by a client without a key: there are no users, and every administrative
+// call is denied.
 
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { AccessAdmin } from '../../src/client/admin/access-admin.ts';

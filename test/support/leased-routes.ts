@@ -1,4 +1,4 @@
-// Which requests wait while another client has a lease on the directory `/t`; beside it is `/u`.
+// Checks which requests block while another client holds a lease on `/t`. The sibling directory `/u` is not leased.
 
 import * as assert from 'uvu/assert';
 import type { Hono } from 'hono';
@@ -12,7 +12,10 @@ import { settle } from './manual-clock.ts';
 import { never } from './seeder-world.ts';
 import { TrackerWorld } from './tracker-world.ts';
 
-/** `waits`: by path of a GET. All of them are answered once the lease is given back. */
+/**
+ * `waits` maps the path of each GET request to whether it must recall the lease. Every request must succeed once the
+ * lease is released.
+ */
 export async function mustWait(
   mount: (app: Hono, world: TrackerWorld) => void,
   waits: Readonly<Record<string, boolean>>,
@@ -30,11 +33,11 @@ export async function mustWait(
   network.connect('http://t1', app);
   for (const [path, isWaiting] of Object.entries(waits)) {
     await ann.take('/t');
-    const answer = network.send({ to: 'http://t1', method: 'GET', path, headers: {}, body: [] }, never);
+    const response = network.send({ to: 'http://t1', method: 'GET', path, headers: {}, body: [] }, never);
     for (let turn = 0; turn < 20; turn += 1) await settle();
     assert.is(world.state.machine.treeLeases()[0]?.recalled !== undefined, isWaiting, path);
     await ann.must({ kind: 'drop-lease', top });
     world.wakeUps.look();
-    assert.is((await answer).status, 200, path);
+    assert.is((await response).status, 200, path);
   }
 }

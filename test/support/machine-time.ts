@@ -1,22 +1,26 @@
-// Time as a program gets it: with ten runnable ones for two cores, a second of the clock is a fifth of one. What a test waits for may take so long.
+// A load-adjusted clock for test deadlines. With ten runnable processes on two cores, one second of real time counts as
+// 200 ms, so deadlines stretch on a busy machine.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
-/** Answers how many milliseconds passed since it was made, as this machine gave them. Ask often: what is runnable changes. */
+/**
+ * Returns a function that reports the load-adjusted milliseconds elapsed. Call it often, because each call samples the
+ * load.
+ */
 export function machineTime(): () => number {
   let passedMs = 0;
   let lastMs = performance.now();
   return () => {
     const nowMs = performance.now();
-    passedMs += (nowMs - lastMs) * shareOfMachine();
+    passedMs += (nowMs - lastMs) * cpuShare();
     lastMs = nowMs;
     return passedMs;
   };
 }
 
-/** Of a core, for each program that wants to run now. */
-function shareOfMachine(): number {
+/** The fraction of a core that is currently available to each runnable process. */
+function cpuShare(): number {
   if (!existsSync('/proc/loadavg')) return 1;
   const [, runnable = 1] = / (\d+)\/\d+ /.exec(readFileSync('/proc/loadavg', 'utf8')) ?? [];
   return Math.min(1, availableParallelism() / Number(runnable));

@@ -1,4 +1,4 @@
-// Verified blocks in memory, for tests of readers that have a cache. It keeps everything.
+// An in-memory cache of verified blocks, for tests of cached reads. It never evicts.
 
 import { limits } from '../../src/base/limits.ts';
 import type { BlockCache } from '../../src/client/read/block-cache.ts';
@@ -6,7 +6,7 @@ import type { BlockCache } from '../../src/client/read/block-cache.ts';
 const { blockBytes } = limits;
 
 export class MemoryBlockCache implements BlockCache {
-  readonly #kept = new Map<string, Uint8Array>();
+  readonly #blocks = new Map<string, Uint8Array>();
 
   async read(
     id: string,
@@ -14,7 +14,7 @@ export class MemoryBlockCache implements BlockCache {
   ): Promise<Uint8Array | undefined> {
     const blocks: Uint8Array[] = [];
     for (let at = start; at < end; at += blockBytes) {
-      const block = this.#kept.get(`${id}/${at}`);
+      const block = this.#blocks.get(`${id}/${at}`);
       if (block === undefined) return undefined;
       blocks.push(block);
     }
@@ -23,7 +23,7 @@ export class MemoryBlockCache implements BlockCache {
 
   keep(id: string, start: number, found: Uint8Array): void {
     for (let at = 0; at < found.length; at += blockBytes) {
-      this.#kept.set(`${id}/${start + at}`, found.slice(at, at + blockBytes));
+      this.#blocks.set(`${id}/${start + at}`, found.slice(at, at + blockBytes));
     }
   }
 }

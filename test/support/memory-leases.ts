@@ -1,4 +1,4 @@
-// Leases on trees of a namespace in memory, by path. They end when a test takes them out.
+// Tree leases for an in-memory namespace, keyed by path. They never expire; a test deletes them to simulate expiry.
 
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { Ino, LogIndex } from '../../src/base/ids.ts';
@@ -14,7 +14,7 @@ export interface MemoryLease {
 
 export type MemoryLeases = Map<string, MemoryLease>;
 
-/** `reserve` answers the first of the numbers that its holder may give to nodes. */
+/** `reserve` allocates a range of inode numbers for the holder and returns the first. */
 export function takeLease(
   leases: MemoryLeases,
   wanted: {
@@ -27,8 +27,8 @@ export function takeLease(
 ): { readonly version: LogIndex; readonly ino: Ino } {
   const { path, holder, node } = wanted;
   if (node.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
-  const isNear = (other: string): boolean => isIn(path, other) || isIn(other, path);
-  const isTaken = [...leases].some(([other, lease]) => lease.holder !== holder && isNear(other));
+  const overlaps = (other: string): boolean => isIn(path, other) || isIn(other, path);
+  const isTaken = [...leases].some(([other, lease]) => lease.holder !== holder && overlaps(other));
   if (isTaken) throw new OffshoreError('locked', { path });
   leases.set(path, { holder, top: node.ino, granted: index, state: 'held' });
   return { version: index, ino: reserve() };
@@ -40,9 +40,9 @@ export function renewLease(
   reserve: () => Ino,
 ): { readonly version: LogIndex; readonly ino?: Ino } {
   const { top, granted, after, holder } = wanted;
-  const isMeant = (lease: MemoryLease): boolean =>
+  const matches = (lease: MemoryLease): boolean =>
     lease.top === top && lease.granted === granted && lease.holder === holder;
-  if (![...leases.values()].some(isMeant)) throw new OffshoreError('lease-lost');
+  if (![...leases.values()].some(matches)) throw new OffshoreError('lease-lost');
   return { version: granted, ...(after === undefined ? {} : { ino: reserve() }) };
 }
 
@@ -50,7 +50,7 @@ export function dropLease(leases: MemoryLeases, top: Ino, holder: string): void 
   for (const [path, lease] of leases) if (lease.holder === holder && lease.top === top) leases.delete(path);
 }
 
-/** Refuses what a holder did outside of its trees. */
+/** Throws `lease-lost` if the operation has a path outside the holder's leased trees. */
 export function mustBeHeld(leases: MemoryLeases, operation: GroupedOperation, holder: string): void {
   const paths = 'path' in operation ? [operation.path] : 'from' in operation ? [operation.from, operation.to] : [];
   for (const path of paths) {
@@ -59,8 +59,8 @@ export function mustBeHeld(leases: MemoryLeases, operation: GroupedOperation, ho
   }
 }
 
-/** Leases of other clients that somebody comes into who goes to the path. */
-export function leasesOnTheWay(leases: MemoryLeases, path: string, holder: string): readonly MemoryLease[] {
+/** Returns the leases of other clients that cover the path. */
+export function conflictingLeases(leases: MemoryLeases, path: string, holder: string): readonly MemoryLease[] {
   return [...leases].flatMap(([top, lease]) => (lease.holder !== holder && isIn(path, top) ? [lease] : []));
 }
 

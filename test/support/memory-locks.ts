@@ -1,4 +1,4 @@
-// Advisory locks of a namespace in memory, by path. Their leases never end by themselves.
+// Advisory locks for an in-memory namespace, keyed by path. They never expire.
 
 import { OffshoreError } from '../../src/base/errors.ts';
 import type { LogIndex } from '../../src/base/ids.ts';
@@ -11,7 +11,7 @@ export type MemoryLocks = Map<
   readonly { readonly owner: string; readonly mode: LockMode; readonly taken?: LogIndex }[]
 >;
 
-/** Answers the index at which the owner took it first. */
+/** Returns the log index at which the owner first acquired the lock. */
 export function takeLock(
   locks: MemoryLocks,
   { path, owner, mode }: Extract<Operation, { kind: 'take-lock' }>,

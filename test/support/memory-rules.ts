@@ -1,4 +1,5 @@
-// Quotas and retentions of a namespace in memory: all of them, or those at and above a path, the nearest first.
+// Lists the quotas and retention rules of an in-memory namespace: either all of them, or the rules on a path and its
+// ancestors, nearest first.
 
 import type { RetentionRule } from '../../src/model/retention.ts';
 import type { QuotaUse } from '../../src/model/tree-quota.ts';
@@ -40,7 +41,7 @@ function rulesAt<C extends StoredContent, Rule extends { readonly path: string }
   return rules.sort((left, right) => (path === undefined ? 0 : right.path.length - left.path.length));
 }
 
-/** Answers which directory holds more than its quota and than it did, if one does. */
+/** Records current usage. The returned function finds a directory that has grown since then and exceeds its quota. */
 export function watchQuotas<C extends StoredContent>(root: DirectoryNode<C>): () => string | undefined {
   const bounded = [...directoriesBelow(root, '')].filter(({ node }) => node.quota !== undefined);
   const before = bounded.map((each) => ({ ...each, bytes: treeBytes(each.node), inodes: treeInodes(each.node) }));

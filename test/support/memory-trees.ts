@@ -1,4 +1,4 @@
-// Trees that the subject of a test holds in a MemoryRemoteFiles. No other client is there: the test recalls them, or takes them away.
+// Tree leases for a MemoryRemoteFiles. There is no second client, so the test itself recalls or revokes a lease.
 
 import { orAborted, toAbortError } from '../../src/async/abort.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
@@ -15,7 +15,7 @@ export interface MemoryTreesDeps {
 
 export class MemoryTrees implements TreeLeases {
   readonly #deps: MemoryTreesDeps;
-  /** Those that are held, by path. */
+  /** The currently leased trees, by path. */
   readonly held = new Map<string, MemoryTree>();
 
   constructor(deps: MemoryTreesDeps) {
@@ -48,22 +48,22 @@ export class MemoryTree implements HeldTree {
   readonly hasJournal = false;
   keptMs = 0;
   readonly #deps: MemoryTreesDeps;
-  readonly #ended: () => void;
+  readonly #onDropped: () => void;
   readonly #recalled = new AbortController();
   readonly #lost = new AbortController();
   #nextIno: number;
-  #silence: { readonly over: Promise<void>; readonly hear: () => void } | undefined;
-  /** Every group that was told, in order, and the commands that they are a part of. */
+  #silence: { readonly over: Promise<void>; readonly reconnect: () => void } | undefined;
+  /** Every flushed transaction, in order. `commands` holds the operation id of each. */
   readonly told: (readonly GroupedOperation[])[] = [];
   readonly commands: (OperationId | undefined)[] = [];
-  /** The next groups fail with these. */
+  /** Errors to inject into the next flushes, one per flush. */
   readonly failures: OffshoreError[] = [];
 
-  constructor(lease: { readonly top: Ino; readonly firstIno: Ino }, deps: MemoryTreesDeps, ended: () => void) {
+  constructor(lease: { readonly top: Ino; readonly firstIno: Ino }, deps: MemoryTreesDeps, onDropped: () => void) {
     this.top = lease.top;
     this.#nextIno = lease.firstIno;
     this.#deps = deps;
-    this.#ended = ended;
+    this.#onDropped = onDropped;
   }
 
   get recalled(): AbortSignal {
@@ -83,31 +83,31 @@ export class MemoryTree implements HeldTree {
     if (this.#silence !== undefined) await orAborted(this.#silence.over, signal);
   }
 
-  /** The trackers are not heard, until the function that it answers is called. */
+  /** Simulates unreachable trackers until the returned function is called. */
   silence(): () => void {
-    let hear = (): void => undefined;
+    let reconnect = (): void => undefined;
     const over = new Promise<void>((resolve, reject) => {
-      hear = () => {
+      reconnect = () => {
         this.#silence = undefined;
         if (this.#lost.signal.aborted) reject(toAbortError(this.#lost.signal));
         else resolve();
       };
     });
     over.catch(() => undefined);
-    this.#silence = { over, hear };
-    return hear;
+    this.#silence = { over, reconnect };
+    return reconnect;
   }
 
-  /** Another client looks there. */
+  /** Simulates another client accessing the tree. */
   recall(): void {
     this.#recalled.abort(new OffshoreError('leased'));
   }
 
-  /** Another client has it now. */
+  /** Simulates losing the lease to another client. */
   lose(): void {
-    this.#end();
+    this.#drop();
     this.#lost.abort(new OffshoreError('lease-lost'));
-    this.#silence?.hear();
+    this.#silence?.reconnect();
   }
 
   async nextIno(signal: AbortSignal): Promise<Ino> {
@@ -149,11 +149,11 @@ export class MemoryTree implements HeldTree {
   }
 
   async release(): Promise<void> {
-    this.#end();
+    this.#drop();
   }
 
-  #end(): void {
+  #drop(): void {
     this.#deps.apply({ kind: 'drop-lease', top: this.top });
-    this.#ended();
+    this.#onDropped();
   }
 }

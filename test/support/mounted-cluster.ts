@@ -1,4 +1,4 @@
-// The cluster mounted as a directory by the real kernel, for tests that use it with ordinary programs. Needs root and /dev/fuse.
+// Mounts a cluster through the real kernel, for tests that run ordinary programs on it. Requires root and /dev/fuse.
 
 import { type ChildProcess, execFile } from 'node:child_process';
 import { accessSync } from 'node:fs';
@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { type ClusterOptions, LiveCluster, type Ran, type RunOptions } from '../cluster/live-cluster.ts';
 import type { Missing } from './skip.ts';
 
-/** Why nothing can be mounted here; undefined when it can. */
+/** The reason why this machine cannot mount, or undefined if it can. */
 export function whyNoMount(): string | undefined {
   return missingForMount()?.reason;
 }
@@ -22,15 +22,15 @@ export function missingForMount(): Missing | undefined {
   }
 }
 
-/** A mount ends when its test does. */
-const asLongAsItTakes = 2 ** 31 - 1;
+/** The longest possible timeout: a mount runs until its test stops it. */
+const noTimeoutMs = 2 ** 31 - 1;
 
 export interface Serving {
   readonly child: ChildProcess;
   readonly done: Promise<Ran>;
 }
 
-/** A cluster with two directories beside its disks: `mnt` to be mounted on, and `local`, which is the judge of what `mnt` does. */
+/** A cluster with two scratch directories: the mount point `mnt`, and `local`, the reference for its behaviour. */
 export class MountedCluster {
   readonly cluster: LiveCluster;
   readonly mnt: string;
@@ -53,29 +53,32 @@ export class MountedCluster {
     await this.cluster.down();
   }
 
-  /** Answers once the mount says that the directory is there: the kernel lists one that a killed process served too. */
+  /**
+   * Resolves when the mount process reports that it is ready. The kernel's mount table is not enough, because it also
+   * lists stale mounts of killed processes.
+   */
   async mount(
     options: readonly string[] = [],
     { directory = this.mnt, ...running }: { readonly directory?: string } & Pick<RunOptions, 'timeoutMs' | 'env'> = {},
   ): Promise<Serving> {
-    const serving = this.cluster.start(['mount', ...options, directory], { timeoutMs: asLongAsItTakes, ...running });
-    const isThere = new Promise<boolean>((settle) => {
+    const serving = this.cluster.start(['mount', ...options, directory], { timeoutMs: noTimeoutMs, ...running });
+    const isReady = new Promise<boolean>((settle) => {
       serving.child.stderr?.on('data', (part: Buffer) => {
         if (part.includes('The cluster is mounted at')) settle(true);
       });
       void serving.done.then(() => settle(false));
     });
-    if (!(await isThere)) throw new Error(`mount ended: ${(await serving.done).stderr}`);
+    if (!(await isReady)) throw new Error(`mount ended: ${(await serving.done).stderr}`);
     return serving;
   }
 
-  /** Afterwards the directory is not mounted, whatever happened. Answers what the mount printed. */
+  /** Mounts, runs `use`, and unmounts even if `use` fails. Returns the standard error of the mount process. */
   async whileMounted(options: readonly string[], use: (mnt: string) => Promise<void>): Promise<string> {
     const { child, done } = await this.mount(options);
     try {
       await use(this.mnt);
     } catch (error) {
-      // Files that the test has open must not keep it.
+      // Use a signal, because files that the test left open would make `umount` fail.
       child.kill('SIGTERM');
       process.stderr.write((await done).stderr);
       throw error;
@@ -86,7 +89,7 @@ export class MountedCluster {
     return stderr;
   }
 
-  /** Runs a script of bash in the mounted directory and in the local one; both must print the same. Answers what they printed. */
+  /** Runs a bash script on the mount and in the local directory, asserts equal output, and returns its stdout. */
   async sameAsLocal(script: string): Promise<string> {
     const local = await bash(script, this.local);
     const mounted = await bash(script, this.mnt);

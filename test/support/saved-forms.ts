@@ -1,4 +1,5 @@
-// The forms in which editors and shells save a text file. A reader of text files must give the same result for each.
+// The encodings and line endings with which editors and shells save text files. A parser must return the same result
+// for all of them.
 
 const crlf = (text: string): string => text.replaceAll('\n', '\r\n');
 const padded = (text: string): string => text.replaceAll('\n', ' \t \n');

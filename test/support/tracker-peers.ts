@@ -1,4 +1,4 @@
-// The other trackers of a TrackerWorld, as far as they say which format level they apply.
+// Fake peer trackers for a TrackerWorld. They only report their identity and the format level that they support.
 
 import type { NodeId, NodeName } from '../../src/base/ids.ts';
 import { OffshoreError } from '../../src/base/errors.ts';
@@ -7,10 +7,10 @@ import type { Send } from '../../src/protocol/send.ts';
 import { trackerSelf } from '../../src/roles/tracker/tracker-view.ts';
 import type { TrackerWorld } from './tracker-world.ts';
 
-/** `old`: runs a program that says no level. */
+/** `old` is a release that reports no format level, and `silent` is unreachable. */
 export type PeerProgram = 'old' | 'new' | 'silent';
 
-/** Answers for t2 and t3, as `programs` says at that moment. */
+/** Responds as t2 and t3. `programs` is read on every request, so a test can change it. */
 export function peersOf(world: TrackerWorld, programs: { t2: PeerProgram; t3: PeerProgram }): Send {
   return async ({ to }) => {
     const name = to === 'http://t2' ? 't2' : 't3';

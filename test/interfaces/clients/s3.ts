@@ -1,6 +1,6 @@
 // S3 as a client. It takes paths below `/s3` only.
 
-import { type Answer, type Asking, encoded, type S3User, target, textsIn } from '../../s3/s3-user.ts';
+import { type S3Response, type RequestOptions, encoded, type S3User, target, textsIn } from '../../s3/s3-user.ts';
 import { type Client, mustSucceed, type Upload } from './client.ts';
 
 export class S3Client implements Client {
@@ -11,8 +11,8 @@ export class S3Client implements Client {
     this.#user = user;
   }
 
-  async request(method: string, path: string, query = '', asking: Asking = {}): Promise<Answer> {
-    const answer = await this.#user.ask(method, targetOf(path) + query, asking);
+  async request(method: string, path: string, query = '', options: RequestOptions = {}): Promise<S3Response> {
+    const answer = await this.#user.ask(method, targetOf(path) + query, options);
     return mustSucceed({ ...answer, text: answer.bytes.toString() });
   }
 
@@ -44,7 +44,11 @@ export class S3Client implements Client {
   }
 
   /** Returns the version id. */
-  async put(path: string, { content, mode = 0 }: Upload, headers: Asking['headers'] = {}): Promise<string | undefined> {
+  async put(
+    path: string,
+    { content, mode = 0 }: Upload,
+    headers: RequestOptions['headers'] = {},
+  ): Promise<string | undefined> {
     const acl = (mode & 4) === 0 ? {} : { 'x-amz-acl': 'public-read' };
     return versionOf(await this.request('PUT', path, '', { body: content, headers: { ...acl, ...headers } }));
   }
@@ -58,7 +62,7 @@ export class S3Client implements Client {
   }
 }
 
-function versionOf({ headers }: Answer): string | undefined {
+function versionOf({ headers }: S3Response): string | undefined {
   return headers['x-amz-version-id'] as string | undefined;
 }
 

@@ -1,5 +1,5 @@
-// `npm run prove -- minio-tests --suite FOLDER`: functional_tests.go of github.com/minio/minio-go against a cluster of real processes.
-// Exit 0: the suite ran to its end, and every test that did not pass is listed with its reason in known.txt.
+// `npm run prove -- minio-tests --suite FOLDER` runs functional_tests.go from github.com/minio/minio-go against a live
+// cluster. It exits with 0 if the suite completes and every failed test is listed, with a reason, in known.txt.
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,20 +12,20 @@ import { S3User } from '../s3-user.ts';
 
 const name = 'minio-tests';
 const options = toldOptions(
-  { name, about: "Runs minio-go's functional tests, which are not part of this project: clone it, and install Go." },
+  { name, about: 'Runs the functional tests of minio-go. Requires Go and a clone of minio-go.' },
   {
-    suite: text(undefined, 'the folder of minio-go'),
-    program: text('', 'functional_tests.go already built, instead of building it'),
-    tls: flag('use HTTPS, which adds the SSE-C tests; over HTTP the client signs each frame of a body'),
+    suite: text(undefined, 'path to the clone of minio-go'),
+    program: text('', 'use this prebuilt binary instead of compiling functional_tests.go'),
+    tls: flag('use HTTPS, which adds the SSE-C tests; over HTTP the client signs each chunk of a body'),
   },
 );
 
-const suite = resolve(options.suite ?? wrongUse(name, '--suite is needed'));
+const suite = resolve(options.suite ?? wrongUse(name, '--suite is required'));
 if (!existsSync(join(suite, 'functional_tests.go'))) wrongUse(name, `${suite} has no functional_tests.go`);
 
-const say = (line: string): boolean => process.stdout.write(`${line}\n`);
+const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 
-/** The reason of each listed test: the comment above its group. */
+/** Maps each known failure to its reason, which is the comment above its group. */
 const reasons = new Map(
   readFileSync('test/s3/minio/known.txt', 'utf8')
     .split('\n\n')
@@ -35,7 +35,7 @@ const reasons = new Map(
     }),
 );
 
-/** The first problem of each test, or undefined if it passed. A test that got 501 reports `NA`, which is not a pass. */
+/** The first error of each test, or undefined if it passed. `NA`, reported after a 501, counts as a failure. */
 const problems = new Map<string, string | undefined>();
 
 function record(line: string): void {
@@ -50,7 +50,7 @@ function record(line: string): void {
   const test = reported.replace('minio-go: ', '');
   const problem = status === 'PASS' ? undefined : `${status} ${alert} ${message} ${JSON.stringify(error)}`;
   if (problem !== undefined && problems.get(test) === undefined && !reasons.has(test))
-    say(`FAIL ${test}: ${problem.slice(0, 300)}`);
+    print(`FAIL ${test}: ${problem.slice(0, 300)}`);
   problems.set(test, problems.get(test) ?? problem);
 }
 
@@ -78,11 +78,12 @@ const exitCode = await withCluster({ trackers: 1, seeders: 1, s3: 1 }, async (cl
 
 const failed = [...problems].filter(([, problem]) => problem !== undefined).map(([test]) => test);
 for (const reason of new Set(reasons.values()))
-  say(`${String(failed.filter((test) => reasons.get(test) === reason).length).padStart(3)}  ${reason}`);
-for (const test of reasons.keys()) if (problems.has(test) && !failed.includes(test)) say(`listed, but passes: ${test}`);
+  print(`${String(failed.filter((test) => reasons.get(test) === reason).length).padStart(3)}  ${reason}`);
+for (const test of reasons.keys())
+  if (problems.has(test) && !failed.includes(test)) print(`listed, but passes: ${test}`);
 const unexplained = failed.filter((test) => !reasons.has(test)).length;
-if (exitCode !== 0) say(`The suite stopped early, with exit code ${exitCode}`);
-say(
+if (exitCode !== 0) print(`The suite stopped early, with exit code ${exitCode}`);
+print(
   `${problems.size - failed.length} passed, ${failed.length - unexplained} failed for a listed reason, ${unexplained} failed otherwise`,
 );
 process.exitCode = exitCode === 0 && unexplained === 0 && problems.size > 0 ? 0 : 1;

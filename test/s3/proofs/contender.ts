@@ -1,4 +1,5 @@
-// A process that tries to take each lock that its parent names, as an SDK would: after a 5xx or a broken connection it asks again, with the same invocation id.
+// A child process that tries to acquire each lock that its parent sends it. Like an SDK, it retries with the same
+// invocation id after a 5xx response or a connection error.
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -8,10 +9,10 @@ const { url, key, name } = JSON.parse(process.env['CONTENDER'] ?? '');
 const user = new S3User(url, key);
 
 process.on('message', async (path: string) => {
-  const asking = { body: name, headers: { 'if-none-match': '*', 'amz-sdk-invocation-id': randomUUID() } };
+  const requestOptions = { body: name, headers: { 'if-none-match': '*', 'amz-sdk-invocation-id': randomUUID() } };
   for (;;) {
-    const status = await user.ask('PUT', path, asking).then(
-      (answer) => answer.status,
+    const status = await user.ask('PUT', path, requestOptions).then(
+      (response) => response.status,
       () => 503,
     );
     if (status < 500) return process.send?.(status);

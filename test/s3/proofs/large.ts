@@ -1,4 +1,4 @@
-// What must not grow with size: pages of a bucket with very many keys, and an object of 10,000 parts.
+// Scalability proofs: listing a bucket with a very large number of keys, and completing an upload of 10,000 parts.
 
 import { randomBytes } from 'node:crypto';
 import * as assert from 'uvu/assert';
@@ -11,14 +11,14 @@ import { encoded, type S3User, textsIn } from '../s3-user.ts';
 const median = (times: readonly number[]): number =>
   [...times].sort((left, right) => left - right)[times.length >> 1] ?? 0;
 
-/** The keys are files that a client has written, 999 in each directory. */
+/** The keys are files created through the native client, 999 per directory. */
 export async function listManyKeys(
   cluster: LiveCluster,
   user: S3User,
   inodes: number,
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<string> {
-  const filled = await fill(cluster.trackerUrls, inodes, say);
+  const filled = await fill(cluster.trackerUrls, inodes, print);
   await cluster.must(['mv', '/large', '/s3/large']);
   const page = async (query: string): Promise<{ readonly text: string; readonly ms: number }> => {
     const beganMs = performance.now();
@@ -38,7 +38,7 @@ export async function listManyKeys(
   }
   assert.is(count, (filled.inodes / 1000) * 999);
   const tenth = Math.ceil(times.length / 10);
-  say(
+  print(
     `${count} keys in ${(times.reduce((sum, ms) => sum + ms) / 1000).toFixed(1)} s; a page of the first tenth takes ${median(times.slice(0, tenth)).toFixed(0)} ms, of the last ${median(times.slice(-tenth)).toFixed(0)} ms`,
   );
   const end = last.slice(0, 7);
@@ -51,14 +51,14 @@ export async function listManyKeys(
   ]) {
     const pages = [];
     for (let round = 0; round < 5; round += 1) pages.push(await page(query));
-    say(
+    print(
       `${decodeURIComponent(query)}: ${textsIn(pages[0]?.text ?? '', 'KeyCount')} entries in ${median(pages.map(({ ms }) => ms)).toFixed(0)} ms`,
     );
   }
   return `the role's memory was at most ${peakMemoryMiB(cluster.pid('s3-1') ?? 0).toFixed(0)} MiB`;
 }
 
-/** Each part is a copy of one object, so the 80 GB take no room. */
+/** Every part is a copy of the same object, so the 80 GB use no additional space. */
 export async function joinManyParts(user: S3User): Promise<string> {
   const part = randomBytes(8 * MiB);
   await user.must('PUT', '/parts');

@@ -1,4 +1,4 @@
-// Two processes take one lock after the other by `If-None-Match: *`, while the leader is killed again and again.
+// Two processes race for a series of locks with `If-None-Match: *` while the leader is killed repeatedly.
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,16 +22,16 @@ export async function raceForLocks(cluster: LiveCluster, user: S3User, rounds: n
         await killing;
         const leader = await cluster.leader();
         kills += 1;
-        // The rounds go on meanwhile, so that the leader dies in the middle of one.
+        // Not awaited, so that the leader dies in the middle of a round.
         killing = cluster
           .cluster('kill', leader)
           .then(() => cluster.cluster('start', leader))
           .then(() => undefined);
       }
       const path = `/locks/${round % 10}.lock`;
-      const asked = contenders.map((each) => once(each, 'message'));
+      const replies = contenders.map((each) => once(each, 'message'));
       for (const each of round % 2 === 0 ? contenders : [...contenders].reverse()) each.send(path);
-      const statuses = (await Promise.all(asked)).map(([status]) => status);
+      const statuses = (await Promise.all(replies)).map(([status]) => status);
       assert.equal([...statuses].sort(), [200, 412], `round ${round}`);
       const winner = statuses.indexOf(200);
       assert.is((await user.must('GET', path)).text, names[winner]);

@@ -1,4 +1,4 @@
-// `npm run prove -- s3-proofs`: what S3 promises beyond single requests, each on a fresh cluster of real processes.
+// `npm run prove -- s3-proofs` checks the S3 guarantees that span several requests, each on a new live cluster.
 
 import { mkdirSync } from 'node:fs';
 import { type LiveCluster, withCluster } from '../../cluster/live-cluster.ts';
@@ -12,22 +12,22 @@ import { shareOneTree } from './shared-tree.ts';
 const options = toldOptions(
   {
     name: 's3-proofs',
-    about: 'Locks while the leader dies, one tree for S3, WebDAV, shell and mount, very many keys, and 10,000 parts.',
+    about: 'Tests S3 locks during failover, consistency across interfaces, large listings, and 10,000-part uploads.',
     names: ['locks', 'tree', 'keys', 'parts'],
   },
   {
-    rounds: whole(1000, 'locks: how many'),
-    steps: whole(300, 'tree: random steps'),
-    seed: whole(1, 'tree: the seed'),
-    keys: whole(1_002_000, 'keys: files and directories'),
+    rounds: whole(1000, 'locks: number of rounds'),
+    steps: whole(300, 'tree: number of random steps'),
+    seed: whole(1, 'tree: random seed'),
+    keys: whole(1_002_000, 'keys: number of files and directories'),
   },
 );
 
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function tree(cluster: LiveCluster, user: S3User): Promise<string> {
   const why = whyNoMount();
-  if (why !== undefined) say(`SKIPPED: the mount: ${why}`);
+  if (why !== undefined) print(`SKIPPED: the mount: ${why}`);
   const point = why === undefined ? cluster.path('mounted') : undefined;
   if (point !== undefined) {
     mkdirSync(point);
@@ -39,15 +39,15 @@ async function tree(cluster: LiveCluster, user: S3User): Promise<string> {
 const proofs = {
   locks: (cluster: LiveCluster, user: S3User) => raceForLocks(cluster, user, options.rounds),
   tree,
-  keys: (cluster: LiveCluster, user: S3User) => listManyKeys(cluster, user, options.keys, say),
+  keys: (cluster: LiveCluster, user: S3User) => listManyKeys(cluster, user, options.keys, print),
   parts: (_: LiveCluster, user: S3User) => joinManyParts(user),
 };
 
 for (const name of options.names) {
-  // One tracker takes a million files three times as fast, and lists them no faster.
+  // A single tracker creates a million files three times as fast, and does not affect the speed of listing.
   const shape = name === 'locks' ? {} : { trackers: 1, seeders: 1 };
-  say(
+  print(
     `${name}: ${await withCluster({ ...shape, s3: 1, gateways: name === 'tree' ? 1 : 0 }, async (cluster) => proofs[name](cluster, new S3User(cluster.url('s3-1'), await addS3Key(cluster))))}`,
   );
 }
-say(`${options.names.length} passed, 0 failed`);
+print(`${options.names.length} passed, 0 failed`);

@@ -1,4 +1,4 @@
-// S3, WebDAV, the shell and a mount change one bucket in random turns, and each of them must see what one map of keys says.
+// S3, WebDAV, the shell and a mount modify one bucket in random order. Each must agree with an in-memory model.
 
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -11,7 +11,7 @@ import type { LiveCluster } from '../../cluster/live-cluster.ts';
 import { byBytes, type S3User, target } from '../s3-user.ts';
 import { DavUser } from '../../dav/dav-user.ts';
 
-interface Way {
+interface TreeClient {
   put(key: string, bytes: Buffer): Promise<unknown>;
   get(key: string): Promise<Buffer>;
   remove(key: string): Promise<unknown>;
@@ -26,7 +26,10 @@ const keys = ['', 'a/', 'a/b/', 'a b/'].flatMap((directory) =>
 const sizes = [0, 10, 3000, 300_000, 5_000_000];
 const lines = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
-/** `user` is root's, like the shell and the mount. `point`: where the cluster is mounted; absent on a machine that cannot mount. */
+/**
+ * `user` must be root, like the shell and the mount. `point` is the mount point, or undefined if this machine cannot
+ * mount.
+ */
 export async function shareOneTree(
   cluster: LiveCluster,
   user: S3User,
@@ -34,17 +37,17 @@ export async function shareOneTree(
 ): Promise<string> {
   const bucket = `shared-${seed}`;
   await user.must('PUT', `/${bucket}`);
-  const ways = {
-    s3: byS3(user, bucket),
-    dav: byDav(await DavUser.withKey(cluster), `/dav/s3/${bucket}`),
-    shell: byShell(cluster, `/s3/${bucket}`),
-    ...(point === undefined ? {} : { mount: byMount(`${point}/s3/${bucket}`) }),
+  const clients = {
+    s3: s3Client(user, bucket),
+    dav: davClient(await DavUser.withKey(cluster), `/dav/s3/${bucket}`),
+    shell: shellClient(cluster, `/s3/${bucket}`),
+    ...(point === undefined ? {} : { mount: mountClient(`${point}/s3/${bucket}`) }),
   };
   const rng = seededRng(seed);
   const pick = <Item>(items: readonly Item[]): Item => items[randomInt(rng, 0, items.length - 1)] as Item;
   const model = new Map<string, Buffer>();
   for (let step = 0; step < steps; step += 1) {
-    const [[writerName, writer], [readerName, reader]] = [pick(Object.entries(ways)), pick(Object.entries(ways))];
+    const [[writerName, writer], [readerName, reader]] = [pick(Object.entries(clients)), pick(Object.entries(clients))];
     const [key, from] = [pick(keys), pick([...model.keys()])];
     const what = from === undefined || from === key ? 'put' : pick(['put', 'put', 'copy', 'move', 'remove'] as const);
     const bytes = what === 'put' ? randomBytes(pick(sizes)) : (model.get(from) as Buffer);
@@ -53,32 +56,35 @@ export async function shareOneTree(
     if (what !== 'remove') model.set(key, bytes);
     const about = `seed ${seed}, step ${step}: ${writerName} ${what} ${from} ${key}, seen by ${readerName}`;
     if (what !== 'remove') assert.ok((await reader.get(key)).equals(bytes), about);
-    // A mount believes names for a second; what it opens is always new.
+    // A mount caches names for one second, but always revalidates a file when it is opened.
     if (readerName === 'mount') await new Promise((resolve) => setTimeout(resolve, 1100));
     assert.equal([...(await reader.list())].sort(byBytes), [...model.keys()].sort(byBytes), about);
   }
-  await atOnce(Object.values(ways), model, { steps: Math.ceil(steps / 5), pick });
-  return `${steps} steps by ${Object.keys(ways).join(', ')} in turns, then ${Math.ceil(steps / 5)} by each at once: all saw the same`;
+  await runConcurrently(Object.values(clients), model, { steps: Math.ceil(steps / 5), pick });
+  return `${steps} steps by ${Object.keys(clients).join(', ')} in turns, then ${Math.ceil(steps / 5)} by each at once: all saw the same`;
 }
 
-/** Each way changes keys of its own in one directory, and all of them overwrite and read one key, which must never be a mixture. */
-async function atOnce(
-  ways: readonly Way[],
+/**
+ * All clients concurrently modify their own keys in one directory. They also overwrite and read one shared key, which
+ * must never contain a mix of two writes.
+ */
+async function runConcurrently(
+  clients: readonly TreeClient[],
   model: Map<string, Buffer>,
   { steps, pick }: { steps: number; pick: <Item>(items: readonly Item[]) => Item },
 ): Promise<void> {
   const contested = 'a/contested';
   const written = [randomBytes(10)];
-  await ways[0]?.put(contested, written[0] as Buffer);
-  // A mount believes for a second that a name is missing.
+  await clients[0]?.put(contested, written[0] as Buffer);
+  // A mount caches negative lookups for one second.
   await new Promise((resolve) => setTimeout(resolve, 1100));
   const mustBeWritten = (bytes: Buffer): void =>
     assert.ok(
       written.some((each) => each.equals(bytes)),
-      `the contested key has ${bytes.length} bytes that no way has written`,
+      `the contested key has ${bytes.length} bytes that no client has written`,
     );
   await Promise.all(
-    ways.map(async (way, number) => {
+    clients.map(async (client, number) => {
       const own = [1, 2, 3].map((each) => `a/${number}-${each}`);
       for (let step = 0; step < steps; step += 1) {
         const [key, from, bytes] = [
@@ -89,41 +95,45 @@ async function atOnce(
         const what = from === undefined || from === key ? 'put' : pick(['copy', 'move', 'remove', 'contest'] as const);
         if (what === 'contest') {
           written.push(bytes);
-          await way.put(contested, bytes);
-          mustBeWritten(await way.get(contested));
+          await client.put(contested, bytes);
+          mustBeWritten(await client.get(contested));
           continue;
         }
-        await (what === 'put' ? way.put(key, bytes) : what === 'remove' ? way.remove(from) : way[what](from, key));
+        await (what === 'put'
+          ? client.put(key, bytes)
+          : what === 'remove'
+            ? client.remove(from)
+            : client[what](from, key));
         if (what !== 'remove') model.set(key, what === 'put' ? bytes : (model.get(from) as Buffer));
         if (what === 'remove' || what === 'move') model.delete(from);
       }
     }),
   );
   await new Promise((resolve) => setTimeout(resolve, 1100));
-  model.set(contested, await (ways[0] as Way).get(contested));
+  model.set(contested, await (clients[0] as TreeClient).get(contested));
   mustBeWritten(model.get(contested) as Buffer);
-  for (const way of ways) {
-    assert.equal([...(await way.list())].sort(byBytes), [...model.keys()].sort(byBytes));
-    for (const [key, bytes] of model) assert.ok((await way.get(key)).equals(bytes), key);
+  for (const client of clients) {
+    assert.equal([...(await client.list())].sort(byBytes), [...model.keys()].sort(byBytes));
+    for (const [key, bytes] of model) assert.ok((await client.get(key)).equals(bytes), key);
   }
 }
 
-function byDav(user: DavUser, top: string): Way {
+function davClient(user: DavUser, top: string): TreeClient {
   const at = (key: string): string => `${top}/${key.split('/').map(encodeURIComponent).join('/')}`;
-  const must = async (...asked: Parameters<DavUser['ask']>): Promise<Buffer> => {
-    const { status, text, bytes } = await user.ask(...asked);
-    assert.ok(status < 300, `${asked[0]} ${asked[1]}: ${status} ${text.slice(0, 200)}`);
+  const must = async (...args: Parameters<DavUser['ask']>): Promise<Buffer> => {
+    const { status, text, bytes } = await user.ask(...args);
+    assert.ok(status < 300, `${args[0]} ${args[1]}: ${status} ${text.slice(0, 200)}`);
     return bytes;
   };
-  const room = async (key: string): Promise<void> => {
+  const createParents = async (key: string): Promise<void> => {
     for (const { index } of key.matchAll(/\//g)) await user.ask('MKCOL', at(key.slice(0, index)));
   };
   return {
-    put: (key, bytes) => room(key).then(() => must('PUT', at(key), {}, bytes)),
+    put: (key, bytes) => createParents(key).then(() => must('PUT', at(key), {}, bytes)),
     get: (key) => must('GET', at(key)),
     remove: (key) => must('DELETE', at(key)),
-    copy: (from, to) => room(to).then(() => must('COPY', at(from), { destination: at(to) })),
-    move: (from, to) => room(to).then(() => must('MOVE', at(from), { destination: at(to) })),
+    copy: (from, to) => createParents(to).then(() => must('COPY', at(from), { destination: at(to) })),
+    move: (from, to) => createParents(to).then(() => must('MOVE', at(from), { destination: at(to) })),
     list: async () =>
       (await user.list(top, { depth: 'infinity' }))
         .filter((href) => !href.endsWith('/'))
@@ -131,7 +141,7 @@ function byDav(user: DavUser, top: string): Way {
   };
 }
 
-function byS3(user: S3User, bucket: string): Way {
+function s3Client(user: S3User, bucket: string): TreeClient {
   const copy = (from: string, to: string) =>
     user.must('PUT', target(bucket, to), { headers: { 'x-amz-copy-source': target(bucket, from) } });
   const remove = (key: string) => user.must('DELETE', target(bucket, key));
@@ -145,33 +155,33 @@ function byS3(user: S3User, bucket: string): Way {
   };
 }
 
-function byShell(cluster: LiveCluster, top: string): Way {
+function shellClient(cluster: LiveCluster, top: string): TreeClient {
   const file = cluster.path('transfer');
   const run = (...all: readonly string[]) => cluster.must(['shell', '--fail-fast', '-q'], { stdin: all.join('\n') });
   const at = (key: string): string => `'${top}/${key}'`;
-  const room = (key: string): string => `mkdir -p '${dirname(`${top}/${key}`)}'`;
+  const createParents = (key: string): string => `mkdir -p '${dirname(`${top}/${key}`)}'`;
   return {
-    put: (key, bytes) => fs.writeFile(file, bytes).then(() => run(room(key), `put -f transfer ${at(key)}`)),
+    put: (key, bytes) => fs.writeFile(file, bytes).then(() => run(createParents(key), `put -f transfer ${at(key)}`)),
     get: (key) =>
       fs
         .rm(file, { force: true })
         .then(() => run(`get ${at(key)} transfer`))
         .then(() => fs.readFile(file)),
     remove: (key) => run(`rm ${at(key)}`),
-    copy: (from, to) => run(room(to), `cp ${at(from)} ${at(to)}`),
-    move: (from, to) => run(room(to), `mv ${at(from)} ${at(to)}`),
+    copy: (from, to) => run(createParents(to), `cp ${at(from)} ${at(to)}`),
+    move: (from, to) => run(createParents(to), `mv ${at(from)} ${at(to)}`),
     list: async () => lines((await run(`find ${top} -type f`)).stdout).map((path) => path.slice(top.length + 1)),
   };
 }
 
-function byMount(top: string): Way {
-  const room = (key: string) => fs.mkdir(dirname(`${top}/${key}`), { recursive: true });
+function mountClient(top: string): TreeClient {
+  const createParents = (key: string) => fs.mkdir(dirname(`${top}/${key}`), { recursive: true });
   return {
-    put: (key, bytes) => room(key).then(() => fs.writeFile(`${top}/${key}`, bytes)),
+    put: (key, bytes) => createParents(key).then(() => fs.writeFile(`${top}/${key}`, bytes)),
     get: (key) => fs.readFile(`${top}/${key}`),
     remove: (key) => fs.unlink(`${top}/${key}`),
-    copy: (from, to) => room(to).then(() => fs.copyFile(`${top}/${from}`, `${top}/${to}`)),
-    move: (from, to) => room(to).then(() => fs.rename(`${top}/${from}`, `${top}/${to}`)),
+    copy: (from, to) => createParents(to).then(() => fs.copyFile(`${top}/${from}`, `${top}/${to}`)),
+    move: (from, to) => createParents(to).then(() => fs.rename(`${top}/${from}`, `${top}/${to}`)),
     list: async () => lines((await promisify(execFile)('find', [top, '-type', 'f', '-printf', '%P\n'])).stdout),
   };
 }

@@ -1,4 +1,4 @@
-// The area of a test of ceph/s3-tests, by its name. The first pattern that matches counts.
+// Classifies the tests of ceph/s3-tests by name. The first matching pattern wins.
 
 const patterns = [
   ['logging', /logging/],

@@ -1,5 +1,5 @@
-// `npm run prove -- s3-tests --suite FOLDER`: test_s3.py of github.com/ceph/s3-tests against a cluster of real processes. Exit 0: every test in passes.txt passes.
-// later.txt and never.txt name the others, under their reasons.
+// `npm run prove -- s3-tests --suite FOLDER` runs test_s3.py from github.com/ceph/s3-tests against a live cluster. It
+// exits with 0 if every test in passes.txt passes. later.txt and never.txt list the other tests, grouped by reason.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,17 +12,17 @@ import { areaOf, areas } from './areas.ts';
 
 const name = 's3-tests';
 const options = toldOptions(
-  { name, about: 'Runs ceph/s3-tests, which is not part of this project: clone it, and install its requirements.txt.' },
+  { name, about: 'Runs ceph/s3-tests. Requires a clone of the suite and the packages in its requirements.txt.' },
   {
-    suite: text(undefined, 'the folder of the suite'),
-    python: text('python3', 'the Python that has its requirements'),
-    only: text('', 'a pattern: only tests whose names match'),
-    grow: flag('also run the tests that no list has, and add those that pass to passes.txt'),
+    suite: text(undefined, 'path to the clone of s3-tests'),
+    python: text('python3', 'the Python interpreter that has the required packages'),
+    only: text('', 'run only the tests whose names match this regular expression'),
+    grow: flag('also run unlisted tests, and add them to passes.txt if they pass'),
   },
 );
 
 const file = 's3tests/functional/test_s3.py';
-const suite = resolve(options.suite ?? wrongUse(name, '--suite is needed'));
+const suite = resolve(options.suite ?? wrongUse(name, '--suite is required'));
 if (!existsSync(join(suite, file))) wrongUse(name, `${suite} has no ${file}`);
 
 const listPath = (list: string): string => `test/s3/suite/${list}.txt`;
@@ -35,7 +35,7 @@ const all = [
   ...new Set([...readFileSync(join(suite, file), 'utf8').matchAll(/^def (test_\w+)/gm)].map(([, test = '']) => test)),
 ];
 const unlisted = all.filter((test) => ![...passes, ...later, ...never].includes(test));
-const chosen = all.filter(
+const selected = all.filter(
   (test) => (passes.includes(test) || (options.grow && unlisted.includes(test))) && new RegExp(options.only).test(test),
 );
 
@@ -55,9 +55,9 @@ async function configuration(cluster: LiveCluster): Promise<string> {
   return sections;
 }
 
-/** The first line of each failure, by the name of its test. A test with parameters fails when one of its cases does. */
+/** Maps each failed test to the first line of its error. A parameterized test fails if any of its cases fails. */
 function failuresIn(report: string): Map<string, string> {
-  const failures = new Map(chosen.map((test) => [test, 'it did not run']));
+  const failures = new Map(selected.map((test) => [test, 'it did not run']));
   const cases = report
     .split('<testcase ')
     .slice(1)
@@ -85,9 +85,9 @@ const failures = await withCluster({ s3: 1 }, async (cluster, over) => {
     '-p',
     'no:cacheprovider',
     `--junitxml=${report}`,
-    ...chosen.map((test) => `${file}::${test}`),
+    ...selected.map((test) => `${file}::${test}`),
   ];
-  // The suite has keys for every client that it makes; none may be looked for elsewhere.
+  // The configuration has credentials for every client, so the SDK must not search for others.
   const env = {
     ...process.env,
     S3TEST_CONF: conf,
@@ -99,7 +99,7 @@ const failures = await withCluster({ s3: 1 }, async (cluster, over) => {
   return failuresIn(readFileSync(report, 'utf8'));
 });
 
-const passed = chosen.filter((test) => !failures.has(test));
+const passed = selected.filter((test) => !failures.has(test));
 if (options.grow)
   appendFileSync(
     listPath('passes'),
@@ -108,15 +108,15 @@ if (options.grow)
       .map((test) => `${test}\n`)
       .join(''),
   );
-const say = (line: string): boolean => process.stdout.write(`${line}\n`);
-for (const [test, problem] of failures) say(`${passes.includes(test) ? 'FAIL' : 'not listed'} ${test}: ${problem}`);
-say('area                 tests  passed  later  never');
+const print = (line: string): boolean => process.stdout.write(`${line}\n`);
+for (const [test, problem] of failures) print(`${passes.includes(test) ? 'FAIL' : 'not listed'} ${test}: ${problem}`);
+print('area                 tests  passed  later  never');
 for (const area of areas) {
   const counts = [all, passed, later, never].map((tests) =>
     String(tests.filter((test) => areaOf(test) === area).length).padStart(7),
   );
-  say(`${area.padEnd(19)}${counts.join('')}`);
+  print(`${area.padEnd(19)}${counts.join('')}`);
 }
 const failed = [...failures.keys()].filter((test) => passes.includes(test)).length;
-say(`${passed.length} passed, ${failed} failed, of the suite's ${all.length}`);
+print(`${passed.length} passed, ${failed} failed, of the suite's ${all.length}`);
 process.exitCode = failed === 0 ? 0 : 1;
