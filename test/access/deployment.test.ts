@@ -1,4 +1,5 @@
-// Nodes as the packaged units, the compose file and `service add` start them, and the keys and certificates that they use.
+// Starts nodes the way the packaged systemd units, the compose file and `service add` do, and checks the keys and
+// certificates that they use.
 
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
@@ -25,7 +26,7 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-/** Runs a node while `use` does; resolves with what it wrote. */
+/** Runs a node for the duration of `use`, then stops it and returns its exit code and output. */
 async function whileRunning(
   args: readonly string[],
   env: Record<string, string>,
@@ -43,7 +44,7 @@ async function whileRunning(
   return done;
 }
 
-/** The command of a service of packaging/compose, with the defaults of its variables. */
+/** Reads a role's command line from packaging/compose, with each variable set to its default. */
 function composeCommand(role: string, disk: string): string[] {
   const [, list = ''] =
     new RegExp(`command: (\\["--role=${role}".*\\])`).exec(readFileSync('packaging/compose/compose.yml', 'utf8')) ?? [];
@@ -54,7 +55,7 @@ function trackerEnv(port: number): Record<string, string> {
   return { OFFSHORE_ID: 't', OFFSHORE_LISTEN: `127.0.0.1:${port}`, OFFSHORE_PEERS: `t=http://127.0.0.1:${port}` };
 }
 
-function shownCertificate(port: number): Promise<X509Certificate> {
+function serverCertificate(port: number): Promise<X509Certificate> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: '127.0.0.1', port, servername: serverName, rejectUnauthorized: false }, () => {
       resolve(new X509Certificate(socket.getPeerCertificate().raw));
@@ -63,7 +64,7 @@ function shownCertificate(port: number): Promise<X509Certificate> {
   });
 }
 
-test('a tracker whose disk is not mounted creates no new cluster, and a misspelt variable is logged', async () => {
+test('a tracker whose disk is not mounted does not create a new cluster, and a misspelt variable is logged', async () => {
   for (const unit of ['offshore', 'offshore-tracker']) {
     const text = readFileSync(`packaging/systemd/${unit}.service`, 'utf8');
     assert.match(text, /^Environment=OFFSHORE_MARKER_FILE=\/var\/lib\/offshore-markers\//m);
@@ -85,7 +86,7 @@ test('a tracker whose disk is not mounted creates no new cluster, and a misspelt
   await whileRunning(args, env, port, async () => undefined);
 });
 
-test('the tracker of the compose file needs a secret, and then creates a closed cluster', async () => {
+test("the compose file's tracker requires a secret, and creates a closed cluster with it", async () => {
   const [port, disk] = [await freePorts(1), cluster.path('compose-tracker')];
   const args = composeCommand('tracker', disk);
   assert.match((await startOffshore(args, { env: trackerEnv(port) }).done).stderr, 'has no data and no secret');
@@ -98,7 +99,7 @@ test('the tracker of the compose file needs a secret, and then creates a closed 
   });
 });
 
-test("the gateway of the compose file joins; it can move, and show its owner's certificate as the host `offshore`", async () => {
+test("the compose file's gateway joins, can change its address, and serves a custom certificate for the host `offshore`", async () => {
   const port = await freePorts(2);
   const args = composeCommand('gateway', cluster.path('compose-gateway'));
   const env = { OFFSHORE_INVITE: (await cluster.must(['invite', 'gateway', 'www'])).stdout };
@@ -118,16 +119,16 @@ test("the gateway of the compose file joins; it can move, and show its owner's c
     port + 1,
     async () => {
       await cluster.comesToSay(['node', 'ls'], 0, new RegExp(`www .*:${port + 1}\\n`));
-      assert.match((await shownCertificate(port + 1)).subject, 'CN=owner');
+      assert.match((await serverCertificate(port + 1)).subject, 'CN=owner');
       const { socket, peer } = tlsDial(() => tlsContext(undefined))({ host: '127.0.0.1', port: port + 1 });
-      const [shown = new Uint8Array(0)] = (await peer)?.chain ?? [];
+      const [leaf = new Uint8Array(0)] = (await peer)?.chain ?? [];
       socket.destroy();
-      assert.match(new X509Certificate(shown).subject, 'CN=www');
+      assert.match(new X509Certificate(leaf).subject, 'CN=www');
     },
   );
 });
 
-test('the unit of service add may write its access log and bind a low port; its invitation may be a quoted mail', async () => {
+test('service add accepts an invitation quoted in an email, and its unit can write the access log and bind a privileged port', async () => {
   const invitation = (await cluster.must(['invite', 'gateway', 'second'])).stdout;
   const { stdout, stderr } = await cluster.must(
     ['service', 'add', '--dry-run', '--listen=127.0.0.1:443', '--data', '/srv/g', '--access-log', 'logs/a.log'],
@@ -143,7 +144,7 @@ test('the unit of service add may write its access log and bind a low port; its 
   assert.match(stderr, 'OFFSHORE_SERVE is ignored here; use --serve');
 });
 
-test('a detached mount acts with the key of OFFSHORE_KEY or OFFSHORE_KEY_FILE', async () => {
+test('a detached mount authenticates with the key in OFFSHORE_KEY or OFFSHORE_KEY_FILE', async () => {
   skipIf(missingForMount());
   await cluster.must(['user', 'add', 'alice']);
   const key = (await (await Person.add(cluster, 'bob')).must(['key', 'add'])).stdout;
@@ -161,7 +162,7 @@ test('a detached mount acts with the key of OFFSHORE_KEY or OFFSHORE_KEY_FILE', 
   }
 });
 
-test('nodes replace certificates without key identifiers, and a tracker keeps its endorsements', async () => {
+test('nodes replace certificates that lack key identifiers, and a tracker keeps its endorsements', async () => {
   await cluster.must(['secret', 'rotate']);
   const nodes = ['tracker-1', 'seeder-1'];
   const stored = (node: string): { certificate: { number: number; pem: string } } =>
@@ -203,7 +204,7 @@ test('node ls shows the new address of a tracker that moved', async () => {
   );
 });
 
-test('scripts/start reports a wrong option before it starts anything', async () => {
+test('scripts/start rejects an unknown option before it starts anything', async () => {
   const disks = cluster.path('never');
   const args = [
     'scripts/start.mjs',
@@ -221,7 +222,7 @@ test('scripts/start reports a wrong option before it starts anything', async () 
   assert.not.ok(existsSync(disks));
 });
 
-test('a local cluster runs at ::1, and reports flags that its verb ignores', async () => {
+test('a local cluster runs on ::1, and a subcommand warns about flags that it ignores', async () => {
   if (!(await isPortFree(0, '::1'))) skip('kernel feature', 'there is no IPv6 loopback address');
   const [port, dir] = [await freeBasePort(), ['--dir', cluster.path('six')]];
   const env = { OFFSHORE_TRACKER: `http://[::1]:${port + 1}` };

@@ -1,5 +1,6 @@
-// A user with a valid key, and a single seeder with its own, send what they should not: relays, touches, verdicts, heartbeats and Raft messages.
-// Afterwards every seeder still has its copy of every chunk, and root's file reads as before.
+// An authenticated user and a compromised seeder send forged or malformed relays, touches, stray reports, heartbeats
+// and upgrade requests. Afterwards every seeder must still have its copy of root's file, and the file must be
+// unchanged.
 
 import { randomBytes } from 'node:crypto';
 import { test } from 'uvu';
@@ -14,7 +15,7 @@ import { pathTo } from '../../src/protocol/routes.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { processClient } from '../support/process-client.ts';
 import { Person } from './people.ts';
-import { ask, certificateOf, post, type Shown, ticketsOf, withKey } from './raw-requests.ts';
+import { sendRequest, certificateOf, post, type Credentials, ticketsOf, withKey } from './raw-requests.ts';
 
 const storageClass = 'copies=3';
 const code = classCode(mustExist(parseStorageClass(storageClass), 'a class'));
@@ -25,9 +26,9 @@ let tracker: string;
 let chunk: string;
 let layout: Layout;
 let index: number;
-let user: (node: string) => Shown;
-/** What seeder-3 shows. */
-let seeder: Shown;
+let user: (node: string) => Credentials;
+/** The credentials of seeder-3, which acts as the compromised seeder. */
+let seeder: Credentials;
 
 test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, capacity: '256M' });
@@ -47,7 +48,7 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-function rowOf(name: string): { seeder: number; incarnation: string } {
+function seederIdentity(name: string): { seeder: number; incarnation: string } {
   const { id, incarnation } = mustExist(
     layout.seeders.find((each) => each.name === name),
     'a seeder',
@@ -55,10 +56,10 @@ function rowOf(name: string): { seeder: number; incarnation: string } {
   return { seeder: id, incarnation };
 }
 
-test('other bytes under the name of a chunk are refused, as an upload and as a relay', async () => {
+test('a body that does not match its chunk id is rejected, both as an upload and as a relay', async () => {
   const path = pathTo('putChunk', { class: storageClass, chunk });
   const statuses = [];
-  for (const shown of [user('seeder-1'), seeder]) {
+  for (const credentials of [user('seeder-1'), seeder]) {
     for (const relay of ['all', 'none']) {
       const headers = {
         [headerNames.relay]: relay,
@@ -66,46 +67,61 @@ test('other bytes under the name of a chunk are refused, as an upload and as a r
         [headerNames.stamp]: String(index),
       };
       statuses.push(
-        (await ask(cluster.url('seeder-1'), shown, { method: 'PUT', path, headers, body: randomBytes(text.length) }))
-          .status,
+        (
+          await sendRequest(cluster.url('seeder-1'), credentials, {
+            method: 'PUT',
+            path,
+            headers,
+            body: randomBytes(text.length),
+          })
+        ).status,
       );
     }
   }
   assert.equal(statuses, [422, 403, 422, 422]);
 });
 
-test('a touch with the oldest stamp makes no chunk older', async () => {
+test('a touch with stamp 0 does not reset the stamp of a chunk', async () => {
   const path = pathTo('headChunk', { class: storageClass, chunk });
-  for (const shown of [user('seeder-1'), seeder]) {
+  for (const credentials of [user('seeder-1'), seeder]) {
     const headers = { [headerNames.contentType]: 'application/json', [headerNames.layout]: String(layout.version) };
     const body = JSON.stringify({ storageClass, stamp: 0, chunks: [chunk] });
     assert.is(
-      (await ask(cluster.url('seeder-1'), shown, { method: 'POST', path: pathTo('touch'), headers, body })).status,
+      (
+        await sendRequest(cluster.url('seeder-1'), credentials, {
+          method: 'POST',
+          path: pathTo('touch'),
+          headers,
+          body,
+        })
+      ).status,
       200,
     );
     assert.ok(
-      Number((await ask(cluster.url('seeder-1'), shown, { method: 'HEAD', path })).headers[headerNames.stamp]) > 0,
+      Number(
+        (await sendRequest(cluster.url('seeder-1'), credentials, { method: 'HEAD', path })).headers[headerNames.stamp],
+      ) > 0,
     );
   }
 });
 
-test('a seeder cannot have a chunk condemned that a file names', async () => {
+test('a seeder cannot get a referenced chunk condemned', async () => {
   const strays = { cursor: index, classCode: code, chunks: [{ chunk, bytes: text.length, stamp: 0 }] };
   await cluster.must(['gc', 'run', '--now']);
-  assert.is((await post(tracker, seeder, pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status, 200);
+  assert.is((await post(tracker, seeder, pathTo('strays'), { ...strays, ...seederIdentity('seeder-3') })).status, 200);
   assert.is(
-    (await post(tracker, user('tracker-1'), pathTo('strays'), { ...strays, ...rowOf('seeder-3') })).status,
+    (await post(tracker, user('tracker-1'), pathTo('strays'), { ...strays, ...seederIdentity('seeder-3') })).status,
     403,
   );
   const verdicts = await post(tracker, seeder, pathTo('verdicts'), { classCode: code, chunks: [chunk] });
   assert.equal(JSON.parse(verdicts.text).verdicts, [{ kind: 'live' }]);
 });
 
-test('a seeder speaks only for itself', async () => {
+test('neither a user nor another seeder can send a heartbeat, sign out or register on behalf of a seeder', async () => {
   const counts =
     'wantedChunks wantedBytes fetchedChunks fetchedBytes freshChunks condemnedChunks quarantinedChunks quarantinedBytes purgedThrough collectedThrough scrubbedChunks damagedChunks';
   const upkeep = { ...Object.fromEntries(counts.split(' ').map((name) => [name, 0])), scrub: 'steady' };
-  const beat = {
+  const report = {
     freeBytes: 0,
     totalBytes: 0,
     chunkBytes: 0,
@@ -115,7 +131,7 @@ test('a seeder speaks only for itself', async () => {
     upkeep,
     inventory: [],
   };
-  const victim = rowOf('seeder-1');
+  const victim = seederIdentity('seeder-1');
   const registration = {
     name: 'seeder-1',
     incarnation: victim.incarnation,
@@ -124,24 +140,27 @@ test('a seeder speaks only for itself', async () => {
     host: 'x',
     capacityBytes: 1,
   };
-  const requests = { heartbeat: { ...beat, ...victim }, signOut: victim, register: registration } as const;
+  const requests = { heartbeat: { ...report, ...victim }, signOut: victim, register: registration } as const;
   for (const route of ['heartbeat', 'signOut', 'register'] as const) {
-    for (const shown of [user('tracker-1'), seeder]) {
-      const answer = await post(tracker, shown, pathTo(route), requests[route]);
-      assert.is(answer.status, 403, `${route}: ${answer.text}`);
+    for (const credentials of [user('tracker-1'), seeder]) {
+      const response = await post(tracker, credentials, pathTo(route), requests[route]);
+      assert.is(response.status, 403, `${route}: ${response.text}`);
     }
   }
-  assert.is((await post(tracker, seeder, pathTo('heartbeat'), { ...beat, ...rowOf('seeder-3') })).status, 200);
+  assert.is(
+    (await post(tracker, seeder, pathTo('heartbeat'), { ...report, ...seederIdentity('seeder-3') })).status,
+    200,
+  );
 });
 
-test('neither opens a Raft stream, and no seeder takes frames that it did not ask for', async () => {
+test('users and seeders cannot open a Raft stream or an unsolicited relay stream', async () => {
   const streams = [
     ['tracker-1', pathTo('stream'), 'offshore-raft/1'],
     ['seeder-1', pathTo('relays'), 'offshore-relay/1'],
   ] as const;
   for (const [node, path, upgrade] of streams) {
-    for (const shown of [user(node), seeder]) {
-      const { status, socket } = await ask(cluster.url(node), shown, {
+    for (const credentials of [user(node), seeder]) {
+      const { status, socket } = await sendRequest(cluster.url(node), credentials, {
         method: 'GET',
         path,
         headers: { connection: 'Upgrade', upgrade },
@@ -152,14 +171,14 @@ test('neither opens a Raft stream, and no seeder takes frames that it did not as
   }
 });
 
-const openPages = (shown: Shown) =>
-  ask(cluster.url('seeder-1'), shown, {
+const openPages = (credentials: Credentials) =>
+  sendRequest(cluster.url('seeder-1'), credentials, {
     method: 'GET',
     path: pathTo('readPages'),
     headers: { connection: 'Upgrade', upgrade: pagesProtocol },
   });
 
-/** What the seeder sends for these bytes, until it has sent a whole response or closes the connection. */
+/** Sends a page request to seeder-1. Returns the pages, or `closed` if the seeder closes the connection first. */
 async function pagesFor(request: Uint8Array): Promise<string> {
   const socket = mustExist((await openPages(user('seeder-1'))).socket, 'a user may read pages');
   socket.write(request);
@@ -172,9 +191,9 @@ async function pagesFor(request: Uint8Array): Promise<string> {
   return 'closed';
 }
 
-test('pages need a ticket for this seeder, and a malformed request closes their connection', async () => {
-  for (const shown of [{}, { protocol: 'http' } as const, user('seeder-2')])
-    assert.ok([401, 403].includes((await openPages(shown)).status));
+test('reading pages requires a ticket for that seeder, and a malformed request closes the connection', async () => {
+  for (const credentials of [{}, { protocol: 'http' } as const, user('seeder-2')])
+    assert.ok([401, 403].includes((await openPages(credentials)).status));
   const request = (start: number, end: number, classCode = code) =>
     encodePagesRequest({ classCode, chunk: chunk as ChunkId, start, end });
   assert.is(await pagesFor(request(65_000, 70_000)), text.slice(65_000, 70_000));
@@ -188,7 +207,7 @@ test('pages need a ticket for this seeder, and a malformed request closes their 
   for (const each of malformed) assert.is(await pagesFor(each), 'closed');
 });
 
-test('afterwards each seeder has the chunk, and the cluster is whole', async () => {
+test('after these requests every seeder still has the chunk, and the cluster is healthy', async () => {
   for (const name of seeders)
     assert.is(await cluster.get(name, pathTo('getChunk', { class: storageClass, chunk })), text);
   assert.is((await cluster.must(['cat', '/file'])).stdout, text);

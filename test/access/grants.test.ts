@@ -1,4 +1,5 @@
-// Links, new users and team directories in a closed cluster of real processes: what the routes and the shell add to the rules of `test/meta/access`.
+// Links, new users and team directories in a closed cluster of real processes. Covers the behaviour that the routes and
+// the shell add to the rules tested in `test/meta/access`.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -31,11 +32,11 @@ async function uids(): Promise<ReadonlyMap<string, number>> {
   );
 }
 
-test('share --list in a closed cluster does not speak of an open one', async () => {
+test('share --list in a closed cluster does not mention open clusters', async () => {
   assert.is((await bob.must(['share', '--list'])).stderr.trim(), 'There are no links');
 });
 
-test('links answer 404 while their directory is swapped for a symbolic link', async () => {
+test('links return 404 while their directory is replaced by a symbolic link', async () => {
   await bob.script('mkdir /home/bob/photos');
   await root.script('mkdir -m 700 /secret\necho x > offshore:/secret/f');
   const [read, upload] = (await root.script('share /home/bob/photos\nshare --method PUT /home/bob/photos'))
@@ -48,7 +49,7 @@ test('links answer 404 while their directory is swapped for a symbolic link', as
   assert.equal([await status(`${upload}new`, { method: 'PUT', body: 'x' }), await status(`${read}new`)], [201, 200]);
 });
 
-test('mkdir and touch give the group what a team directory gives it', async () => {
+test('mkdir and touch inherit the group permissions of a team directory', async () => {
   await root.script('mkdir /team\nchgrp staff /team\nchmod 2775 /team');
   const modes = await bob.script(
     "mkdir /team/a\nmkdir -m 755 /team/b\ntouch /team/f\nstat -c '%a' /team/a /team/b /team/f",
@@ -56,13 +57,13 @@ test('mkdir and touch give the group what a team directory gives it', async () =
   assert.is(modes, '2775\n2755\n664\n');
 });
 
-test('key remove names the keys that the revoked key created', async () => {
+test('key remove lists the keys that were created with the revoked key', async () => {
   const { id, key } = JSON.parse(await bob.script('key add laptop --json')) as { id: string; key: string };
   await new Person(cluster, 'laptop', { OFFSHORE_KEY: key }).must(['key', 'add', 'planted']);
   assert.match((await bob.must(['key', 'remove', id])).stderr, 'the key "planted" of bob, which still works');
 });
 
-test('new users and groups get no number that owns restored files, and a user adopts a restored home', async () => {
+test('new users and groups skip ids that own restored files, and a user adopts a restored home directory', async () => {
   await root.script(
     'mkdir -m 700 /home/cy /home/dee /old\nchown 20002:20002 /home/cy\nchown 20003:20003 /home/dee\nchown 0:20004 /old',
   );
@@ -77,7 +78,7 @@ test('new users and groups get no number that owns restored files, and a user ad
   assert.is(await root.script("stat -c '%G' /old"), '20004\n');
 });
 
-test('user add warns of a planted home, and leaves it and its target as they are', async () => {
+test('user add warns about a home that another user created, and changes neither it nor its link target', async () => {
   await root.script('chmod 1777 /home');
   await bob.script('ln -s /secret /home/fay\nmkdir /home/gus');
   for (const name of ['fay', 'gus'])
@@ -85,13 +86,13 @@ test('user add warns of a planted home, and leaves it and its target as they are
   assert.is(await root.script("stat -c '%U' /secret /home/gus"), 'root\nbob\n');
 });
 
-test('options of add are refused with other verbs, and change nothing', async () => {
+test('other subcommands reject the options of add, and change nothing', async () => {
   for (const words of ['user groups bob --group family', 'key ls --expires 1d'])
     assert.match((await root.run(words.split(' '))).stderr, 'apply only to');
   assert.match(await root.script('user ls'), /^bob .* staff$/m);
 });
 
-test('the name Anna is anna, in the shell and in the API', async () => {
+test('user and group names are converted to lower case, in the shell and in the API', async () => {
   assert.is(await (await Person.add(cluster, 'Anna', '--group', 'Staff')).script('whoami'), 'anna\n');
   const client = processClient(cluster.trackerUrls);
   const { signal } = new AbortController();

@@ -1,4 +1,5 @@
-// The dialling end: a machine that answers at a node's address with the certificate of another node gets no key, no ticket and no byte of a file.
+// Clients and nodes must authenticate the server that they connect to. An impostor that listens at a node's address
+// with any other certificate must receive no key, ticket or file data.
 
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:tls';
@@ -8,7 +9,7 @@ import type { OwnCertificate } from '../../src/platform/tls/settings.ts';
 import { pathTo } from '../../src/protocol/routes.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { processSend } from '../support/process-client.ts';
-import { certificateOf, homeMade } from './raw-requests.ts';
+import { certificateOf, forgeCertificate } from './raw-requests.ts';
 
 let cluster: LiveCluster;
 
@@ -20,20 +21,23 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-/** What a server with this certificate hears at the address of `node`, from root's client and from the other nodes. */
-async function heardAt(node: string, certificate: OwnCertificate): Promise<{ handshakes: number; text: string }> {
-  const heard = { handshakes: 0, text: '' };
+/** Listens at the address of `node` with `certificate`, and records what root's client and the other nodes send. */
+async function captureTraffic(
+  node: string,
+  certificate: OwnCertificate,
+): Promise<{ handshakes: number; text: string }> {
+  const received = { handshakes: 0, text: '' };
   const sockets = new Set<{ destroy(): void }>();
   const server = createServer(certificate, (socket) => {
     socket
       .on('error', () => undefined)
       .on('data', (part) => {
-        heard.text += part.toString('latin1');
+        received.text += part.toString('latin1');
         socket.destroy();
       });
   });
   server.on('connection', (socket) => {
-    heard.handshakes += 1;
+    received.handshakes += 1;
     sockets.add(socket);
   });
   const to = cluster.url(node);
@@ -47,7 +51,7 @@ async function heardAt(node: string, certificate: OwnCertificate): Promise<{ han
   await cluster.must(['put', '-', '/file'], { stdin: randomBytes(50_000).toString('hex') });
   for (const socket of sockets) socket.destroy();
   await new Promise((resolve) => server.close(resolve));
-  return heard;
+  return received;
 }
 
 const impostors = { 'tracker-3': ['seeder-1', 'gateway-1'], 'seeder-3': ['tracker-1', 'seeder-1', 'gateway-1'] };
@@ -56,23 +60,23 @@ for (const [node, others] of Object.entries(impostors)) {
   const role = node === 'tracker-3' ? 'tracker' : 'seeder';
   const certificates = [
     ...others.map((other) => [`the certificate of ${other}`, () => certificateOf(cluster, other)] as const),
-    ['a certificate that it made itself', () => homeMade(role, node)] as const,
+    ['a self-signed certificate', () => forgeCertificate(role, node)] as const,
     [
-      'a certificate that a seeder signed',
-      () => homeMade(role, node, { signer: certificateOf(cluster, 'seeder-1') }),
+      'a certificate signed by a seeder',
+      () => forgeCertificate(role, node, { signer: certificateOf(cluster, 'seeder-1') }),
     ] as const,
   ];
   for (const [what, certificate] of certificates) {
-    test(`at the address of ${node}, a machine with ${what} hears nothing`, async () => {
-      const { handshakes, text } = await heardAt(node, certificate());
+    test(`an impostor at the address of ${node} with ${what} receives no data`, async () => {
+      const { handshakes, text } = await captureTraffic(node, certificate());
       assert.ok(handshakes > 0);
       assert.is(text, '');
     });
   }
 
-  test(`with its own certificate, ${node} hears the client`, async () => {
+  test(`a server with the real certificate of ${node} receives the client's credentials`, async () => {
     assert.match(
-      (await heardAt(node, certificateOf(cluster, node))).text,
+      (await captureTraffic(node, certificateOf(cluster, node))).text,
       role === 'tracker' ? 'Bearer' : 'offshore-ticket',
     );
   });

@@ -1,4 +1,5 @@
-// Machines of a closed cluster of real processes: they join, are removed and replaced, sleep through a new secret or ten years, and lose their secrets.
+// The life cycle of nodes in a closed cluster of real processes: joining, removal, replacement, missing a secret
+// rotation, ten years offline, and lost or stolen secrets.
 
 import { randomBytes } from 'node:crypto';
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +9,7 @@ import { pathTo } from '../../src/protocol/routes.ts';
 import { LiveCluster, type Ran, startOffshore } from '../cluster/live-cluster.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { Person, rootOf } from './people.ts';
-import { ask } from './raw-requests.ts';
+import { sendRequest } from './raw-requests.ts';
 
 let cluster: LiveCluster;
 let alice: Person;
@@ -24,34 +25,34 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-async function mustWork(person = alice): Promise<void> {
+async function assertReadWrite(person = alice): Promise<void> {
   written += 1;
   const path = `/home/alice/${written}`;
   await person.must(['put', '-', path], { stdin: `${written}${large}` });
   assert.is((await person.must(['cat', '/home/alice/first', path])).stdout, `${large}${written}${large}`);
 }
 
-async function order(verb: 'kill' | 'stop' | 'start', ...nodes: readonly string[]): Promise<void> {
+async function controlNodes(verb: 'kill' | 'stop' | 'start', ...nodes: readonly string[]): Promise<void> {
   const { code, stderr } = await cluster.cluster(verb, ...nodes);
   assert.is(code, 0, stderr);
 }
 
-const untilWhole = () => cluster.must(['repair', '--wait', '--quiet', '--timeout', '100s']);
+const waitForRepair = () => cluster.must(['repair', '--wait', '--quiet', '--timeout', '100s']);
 
-test('when `secure off` or `secure on` returns, every seeder follows the new rule', async () => {
+test('`secure off` and `secure on` have taken effect on every seeder when they return', async () => {
   const request = { method: 'GET', path: pathTo('getChunk', { class: 'copies=3', chunk: '0'.repeat(64) }) };
   const statusesAfter = async (verb: string) => {
     await cluster.must(['secure', verb, '--yes']);
-    const asked = [1, 2, 3].map((at) => ask(cluster.url(`seeder-${at}`), { protocol: 'http' }, request));
-    return (await Promise.all(asked)).map(({ status }) => status);
+    const responses = [1, 2, 3].map((at) => sendRequest(cluster.url(`seeder-${at}`), { protocol: 'http' }, request));
+    return (await Promise.all(responses)).map(({ status }) => status);
   };
 
   assert.equal(await statusesAfter('off'), [404, 404, 404]);
   assert.equal(await statusesAfter('on'), [403, 403, 403]);
 });
 
-test('a machine with only an invitation joins; removed while it is off, it comes back and is refused', async () => {
-  // On a slow machine the new seeder would get partitions, and could not be removed.
+test('a node joins with only an invitation, and cannot rejoin after it was removed while offline', async () => {
+  // Otherwise, on a slow machine, the new seeder would be assigned partitions and could not be removed.
   await cluster.must(['config', 'set', 'balance', 'off']);
   const { stdout: invitation } = await cluster.must(['invite', 'seeder', 'attic']);
   const port = await freePorts(2);
@@ -73,28 +74,28 @@ test('a machine with only an invitation joins; removed while it is off, it comes
     first = await attic.done;
   }
   await cluster.must(['node', 'remove', 'attic', '--yes']);
-  const again = /To start this node again: offshore (.*)/.exec(first.stderr)?.[1] ?? '';
-  const back = await startOffshore(again.replaceAll("'", '').split(' '), { env: machine.env }).done;
-  assert.is(back.code, 1, back.stderr);
-  assert.match(back.stderr, 'member-removed');
+  const restartCommand = /To start this node again: offshore (.*)/.exec(first.stderr)?.[1] ?? '';
+  const restarted = await startOffshore(restartCommand.replaceAll("'", '').split(' '), { env: machine.env }).done;
+  assert.is(restarted.code, 1, restarted.stderr);
+  assert.match(restarted.stderr, 'member-removed');
   await cluster.must(['seeder', 'remove', 'attic', '--yes', '--force']);
   await cluster.must(['config', 'set', 'balance', 'on']);
-  await untilWhole();
-  await mustWork();
+  await waitForRepair();
+  await assertReadWrite();
 });
 
-test('nodes and users go on after a rotation, also a tracker and a seeder that were off', async () => {
+test('nodes and users keep working after a rotation, including a tracker and a seeder that were offline', async () => {
   const old = (await cluster.must(['secret', 'show'])).stdout;
-  await order('kill', 'tracker-3', 'seeder-3');
+  await controlNodes('kill', 'tracker-3', 'seeder-3');
   const next = (await cluster.must(['secret', 'rotate'])).stdout;
   assert.is.not(next, old);
-  await mustWork();
-  await order('start', 'tracker-3', 'seeder-3');
-  await untilWhole();
-  // Now the two that were off are needed.
-  await order('kill', 'tracker-1', 'seeder-1');
-  await mustWork();
-  await order('start', 'tracker-1', 'seeder-1');
+  await assertReadWrite();
+  await controlNodes('start', 'tracker-3', 'seeder-3');
+  await waitForRepair();
+  // Make the cluster depend on the two nodes that missed the rotation.
+  await controlNodes('kill', 'tracker-1', 'seeder-1');
+  await assertReadWrite();
+  await controlNodes('start', 'tracker-1', 'seeder-1');
   assert.equal(readdirSync(`${cluster.dir}/tracker-3/secrets`), ['2']);
   assert.is((await new Person(cluster, 'old').run(['login'], { stdin: old })).code, 6);
   await new Person(cluster, 'new').must(['login'], { stdin: next });
@@ -103,7 +104,7 @@ test('nodes and users go on after a rotation, also a tracker and a seeder that w
 });
 
 test('a tracker without its secrets refuses to start', async () => {
-  await order('stop', 'tracker-2');
+  await controlNodes('stop', 'tracker-2');
   const secrets = `${cluster.dir}/tracker-2/secrets`;
   renameSync(secrets, cluster.path('secrets'));
   const { code, stderr } = await cluster.cluster('start', 'tracker-2');
@@ -111,11 +112,11 @@ test('a tracker without its secrets refuses to start', async () => {
   assert.match(stderr, 'is closed, and its secret is missing');
   rmSync(secrets, { recursive: true, force: true });
   renameSync(cluster.path('secrets'), secrets);
-  await order('start', 'tracker-2');
+  await controlNodes('start', 'tracker-2');
 });
 
-test('a tracker with an empty disk and an invitation takes the place of a dead one', async () => {
-  await order('kill', 'tracker-2');
+test('a tracker with an empty disk and an invitation replaces a dead tracker', async () => {
+  await controlNodes('kill', 'tracker-2');
   rmSync(`${cluster.dir}/tracker-2`, { recursive: true });
   const { stdout: stdin } = await cluster.must(['invite', 'tracker', 'tracker-2']);
   const listen = new URL(cluster.url('tracker-2')).host;
@@ -125,36 +126,36 @@ test('a tracker with an empty disk and an invitation takes the place of a dead o
   });
   try {
     await cluster.comesToSay(['tracker', 'replace', 'tracker-2', '--yes'], 0, /^/);
-    await order('kill', 'tracker-1');
-    await mustWork();
-    await order('start', 'tracker-1');
+    await controlNodes('kill', 'tracker-1');
+    await assertReadWrite();
+    await controlNodes('start', 'tracker-1');
   } finally {
     joined.child.kill('SIGTERM');
     await joined.done;
   }
-  await order('start', 'tracker-2');
+  await controlNodes('start', 'tracker-2');
 });
 
-test('a cluster that was off for ten years starts', async () => {
-  await order('stop', ...cluster.pids.keys());
+test('a cluster starts after ten years offline', async () => {
+  await controlNodes('stop', ...cluster.pids.keys());
   const clock = cluster.path('ten-years-later.cjs');
   writeFileSync(clock, `const { now } = Date;\nDate.now = () => now() + ${10 * 365.25 * 86_400_000};\n`);
   const env = { NODE_OPTIONS: `--require=${clock}` };
   await cluster.must(['cluster', 'up', '--detach', '--dir', cluster.dir], { env });
   const later = new Person(cluster, 'alice', env);
-  await mustWork(later);
+  await assertReadWrite(later);
   const year = Number((await later.must(['stat', '-c', '%y', `/home/alice/${written}`])).stdout.slice(0, 4));
   assert.ok(year >= new Date().getFullYear() + 9, String(year));
   assert.is(await (await fetch((await later.script('share /home/alice/first')).trim())).text(), large);
 });
 
-test('after a theft all keys and links end, and people come in with new invitations', async () => {
+test('secret rotate --stolen revokes keys and links, and users log in again with new invitations', async () => {
   const link = (await alice.script('share /home/alice/first')).trim();
   await rootOf(cluster).must(['secret', 'rotate', '--stolen', '--yes']);
   assert.is.not((await alice.run(['ls', '/'])).code, 0);
   assert.is((await fetch(link)).status, 410);
   await alice.must(['login'], { stdin: (await cluster.must(['invite', 'user', 'alice'])).stdout });
-  await mustWork();
+  await assertReadWrite();
 });
 
 test.run();

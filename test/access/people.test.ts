@@ -1,4 +1,4 @@
-// Users, keys, links and the past in a closed cluster of real processes, through the shell as people use it.
+// Access control for users, keys, links and history, tested through the shell on a closed cluster of real processes.
 
 import { randomBytes } from 'node:crypto';
 import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -11,7 +11,7 @@ let cluster: LiveCluster;
 let root: Person;
 let alice: Person;
 let bob: Person;
-/** Too large for a tracker to keep. */
+/** Too large to be stored inline, so it goes to the seeders. */
 const large = randomBytes(100_000).toString('hex');
 
 test.before(async () => {
@@ -25,36 +25,36 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-async function mustBeRefused(person: Person, args: readonly string[], stdin = ''): Promise<void> {
+async function assertDenied(person: Person, args: readonly string[], stdin = ''): Promise<void> {
   const { code, stdout, stderr } = await person.run(args, { stdin });
   assert.is(code, 6, `${args.join(' ')}: ${stdout}${stderr}`);
   assert.is(stdout, '');
 }
 
-async function fetched(link: string): Promise<string> {
-  const answer = await fetch(link.trim());
-  const text = await answer.text();
-  return answer.ok ? text : String(answer.status);
+async function fetchLink(link: string): Promise<string> {
+  const response = await fetch(link.trim());
+  const text = await response.text();
+  return response.ok ? text : String(response.status);
 }
 
-test('a client without a key is told how to get in', async () => {
+test('a client without a key gets instructions for logging in', async () => {
   const { code, stderr } = await new Person(cluster, 'stranger').run(['ls', '/']);
   assert.is(code, 6);
   assert.match(stderr, 'offshore login');
 });
 
-test('an invitation works once', async () => {
+test('an invitation can be used only once', async () => {
   const { stdout: invitation } = await root.must(['invite', 'user', 'bob']);
   await new Person(cluster, 'laptop').must(['login'], { stdin: invitation });
   assert.is((await new Person(cluster, 'laptop').must(['whoami'])).stdout, 'bob\n');
-  await mustBeRefused(new Person(cluster, 'thief'), ['login'], invitation);
+  await assertDenied(new Person(cluster, 'thief'), ['login'], invitation);
 });
 
-test('files belong to their maker, and the mode decides', async () => {
-  const made = await alice.script(
+test('files are owned by their creator, and their mode controls access', async () => {
+  const owners = await alice.script(
     "echo plan > offshore:/staff/plan\necho hello > offshore:/public/note\nstat -c '%U %G' /staff/plan /public/note",
   );
-  assert.is(made, 'alice staff\nalice alice\n');
+  assert.is(owners, 'alice staff\nalice alice\n');
   assert.is(await bob.script('cat /public/note'), 'hello\n');
   assert.is(await alice.script('cat /home/alice/diary'), large);
   for (const words of [
@@ -65,12 +65,12 @@ test('files belong to their maker, and the mode decides', async () => {
     'cp /staff/plan /public/copy',
     'mkdir /new',
   ]) {
-    await mustBeRefused(bob, words.split(' '));
+    await assertDenied(bob, words.split(' '));
   }
-  await mustBeRefused(alice, ['chown', 'bob', '/public/note']);
+  await assertDenied(alice, ['chown', 'bob', '/public/note']);
 });
 
-test('find, log and the list of removed files pass over what the user cannot read', async () => {
+test('find, log and trash omit files that the user cannot read', async () => {
   await alice.script('echo x > offshore:/home/alice/secret-name\nrm /home/alice/secret-name');
   for (const words of ['find /', 'log', 'log /', 'trash']) {
     const { stdout, stderr } = await bob.run(words.split(' '));
@@ -79,7 +79,7 @@ test('find, log and the list of removed files pass over what the user cannot rea
   assert.match((await alice.must(['log'])).stdout, 'secret-name');
 });
 
-test('the past is open only where it was open then, and is now', async () => {
+test('reading history requires permission both at that point in time and now', async () => {
   await alice.script('echo draft > offshore:/home/alice/essay\necho open > offshore:/public/later-private');
   await root.must(['snapshot', 'create', 'then']);
   assert.is(await bob.script('cat /public/later-private --at then'), 'open\n');
@@ -87,19 +87,19 @@ test('the past is open only where it was open then, and is now', async () => {
     'echo final > offshore:/home/alice/essay\nmv /home/alice/essay /public/\nchmod 600 /public/later-private',
   );
   assert.is(await bob.script('cat /public/essay'), 'final\n');
-  await mustBeRefused(bob, ['cat', '/home/alice/essay', '--at', 'then']);
-  await mustBeRefused(bob, ['cat', '/public/later-private', '--at', 'then']);
-  await mustBeRefused(alice, ['snapshot', 'rm', 'then']);
+  await assertDenied(bob, ['cat', '/home/alice/essay', '--at', 'then']);
+  await assertDenied(bob, ['cat', '/public/later-private', '--at', 'then']);
+  await assertDenied(alice, ['snapshot', 'rm', 'then']);
 });
 
-test('undo takes back what the same user did', async () => {
+test("undo reverts the caller's last operation, not another user's", async () => {
   await alice.script('echo a > offshore:/public/of-alice');
   await bob.script('echo b > offshore:/public/of-bob');
   await alice.must(['undo', '-y']);
   assert.is((await root.must(['find', '/public', '-name', 'of-*'])).stdout, '/public/of-bob\n');
 });
 
-test('a key narrows its user to a folder and to rights, and ends at once', async () => {
+test('a scoped key is restricted to its directory and rights, and revoking it takes effect immediately', async () => {
   await alice.script('mkdir /home/alice/backups\nln -s ../diary /home/alice/backups/way-out');
   const backup = await alice.program('backup', '--path', '/home/alice/backups', '--rights', 'list,write');
   await backup.must(['put', '-', '/home/alice/backups/monday'], { stdin: large });
@@ -111,7 +111,7 @@ test('a key narrows its user to a folder and to rights, and ends at once', async
     'mkdir /home/alice/x',
     'key add',
   ]) {
-    await mustBeRefused(backup, words.split(' '));
+    await assertDenied(backup, words.split(' '));
   }
   const keys = (await alice.must(['key', 'ls', '--json'])).stdout
     .trim()
@@ -120,38 +120,38 @@ test('a key narrows its user to a folder and to rights, and ends at once', async
   const { id } = keys.find(({ name }) => name === 'backup');
   assert.is.not((await bob.run(['key', 'remove', id])).code, 0);
   await alice.must(['key', 'remove', id]);
-  await mustBeRefused(backup, ['ls', '/home/alice/backups']);
+  await assertDenied(backup, ['ls', '/home/alice/backups']);
 });
 
-test('links are listed and ended one by one, and allow what their maker may do now', async () => {
+test("links can be listed and revoked individually, and follow their creator's current permissions", async () => {
   const [first = '', second = ''] = (await alice.script('share /home/alice/diary\nshare /staff/plan'))
     .trim()
     .split('\n');
-  assert.is(await fetched(first), large);
-  assert.is(await fetched(second), 'plan\n');
-  await mustBeRefused(bob, ['share', '/home/alice/diary']);
+  assert.is(await fetchLink(first), large);
+  assert.is(await fetchLink(second), 'plan\n');
+  await assertDenied(bob, ['share', '/home/alice/diary']);
   assert.is((await bob.must(['share', '--list', '--json'])).stdout, '');
   const links = (await alice.must(['share', '--list', '--json'])).stdout
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line));
   await alice.must(['share', '--revoke', links.find(({ path }) => path === '/home/alice/diary').id]);
-  assert.is(await fetched(first), '410');
-  assert.is(await fetched(second), 'plan\n');
+  assert.is(await fetchLink(first), '410');
+  assert.is(await fetchLink(second), 'plan\n');
   await root.must(['user', 'groups', 'alice']);
-  assert.is(await fetched(second), '403');
+  assert.is(await fetchLink(second), '403');
 });
 
-test('a user who is off is refused at once, with all links, until root says on', async () => {
+test('disabling a user blocks their keys and links immediately, and root can enable the user again', async () => {
   const link = await alice.script('share /public/note');
   await root.must(['user', 'off', 'alice']);
-  await mustBeRefused(alice, ['ls', '/']);
-  assert.is(await fetched(link), '410');
+  await assertDenied(alice, ['ls', '/']);
+  assert.is(await fetchLink(link), '410');
   await root.must(['user', 'on', 'alice']);
   assert.is(await alice.script('whoami'), 'alice\n');
 });
 
-test('operators look after the cluster, and read no files', async () => {
+test("operators can manage the cluster, but cannot read private files or run root's commands", async () => {
   const olga = await Person.add(cluster, 'olga', '--group', 'operators');
   await olga.script('seeder ls\nconfig set rest-factor 2');
   for (const words of [
@@ -162,22 +162,22 @@ test('operators look after the cluster, and read no files', async () => {
     'invite seeder mine',
     'config set history-age 1s',
   ]) {
-    await mustBeRefused(olga, words.split(' '));
+    await assertDenied(olga, words.split(' '));
   }
-  await mustBeRefused(bob, ['config', 'set', 'rest-factor', '3']);
+  await assertDenied(bob, ['config', 'set', 'rest-factor', '3']);
 });
 
-test('the log names people and keys, and refusals are events', async () => {
+test('the log identifies users and keys, and denied requests are logged as events', async () => {
   assert.match((await root.must(['log', '/public/note'])).stdout, 'alice');
   assert.match((await root.must(['log', '/public/note', '--json'])).stdout, alice.credential.id);
   const { stdout } = await root.must(['log', '--admin']);
   assert.match(stdout, /root.*alice/);
   assert.match(stdout, /olga.*rest-factor/);
-  await mustBeRefused(bob, ['log', '--admin']);
+  await assertDenied(bob, ['log', '--admin']);
   assert.match(readFileSync(`${cluster.dir}/logs/tracker-1.log`, 'utf8'), '"event":"access.refused"');
 });
 
-test('a key that other users may read is refused', async () => {
+test('a key file that other users can read is rejected', async () => {
   const folder = `${bob.env['XDG_CONFIG_HOME']}/offshore/clusters`;
   const file = `${folder}/${readdirSync(folder)[0]}`;
   assert.equal([statSync(folder).mode & 0o777, statSync(file).mode & 0o777], [0o700, 0o600]);
@@ -186,16 +186,16 @@ test('a key that other users may read is refused', async () => {
   chmodSync(file, 0o600);
 });
 
-test('no secret stands in logs, options, variables of nodes, the state or a backup', async () => {
+test('no secret appears in logs, the arguments or environment of nodes, the state or a backup', async () => {
   const secret = (await root.must(['secret', 'show'])).stdout.trim();
   const link = (await alice.script('share /public/note')).trim();
-  assert.is(await fetched(link), 'hello\n');
+  assert.is(await fetchLink(link), 'hello\n');
   const token = /shared\/([^/]+)/.exec(link)?.[1] ?? '';
   const secrets = [secret.slice(5), token.slice(-24), ...[root, alice, bob].map(({ credential }) => credential.secret)];
   await root.must(['tracker', 'backup', 'state.backup']);
   const files = readdirSync(cluster.dir, { recursive: true, encoding: 'utf8' }).map((name) => `${cluster.dir}/${name}`);
-  const ofProcesses = [...cluster.pids.values()].flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]);
-  for (const path of [...files, ...ofProcesses, cluster.path('state.backup')]) {
+  const procFiles = [...cluster.pids.values()].flatMap((pid) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]);
+  for (const path of [...files, ...procFiles, cluster.path('state.backup')]) {
     if (path.includes('/secrets/') || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) continue;
     const bytes = readFileSync(path);
     assert.equal(

@@ -1,4 +1,5 @@
-// Users of a closed cluster of real processes. Each has a folder for keys of its own, as on another machine, and comes in as people do: by an invitation.
+// Test users for a closed cluster of real processes. Each has a separate configuration directory, as if on another
+// machine, and logs in with an invitation.
 
 import { mustExist } from '../../src/base/assert.ts';
 import type { Credential } from '../../src/model/access-strings.ts';
@@ -9,14 +10,14 @@ export class Person {
   readonly env: Readonly<Record<string, string>>;
   readonly #cluster: LiveCluster;
 
-  /** `options` are those of `user add`. */
+  /** Creates a user and logs in. `options` are passed to `user add`. */
   static async add(cluster: LiveCluster, name: string, ...options: readonly string[]): Promise<Person> {
     const person = new Person(cluster, name);
     await person.must(['login'], { stdin: (await cluster.must(['user', 'add', name, ...options])).stdout });
     return person;
   }
 
-  /** Without a key, unless `env` has one. */
+  /** Does not log in. The key, if any, comes from `env` or from an earlier login on `machine`. */
   constructor(cluster: LiveCluster, machine: string, env: Readonly<Record<string, string>> = {}) {
     this.#cluster = cluster;
     this.env = { XDG_CONFIG_HOME: cluster.path(`machine-${machine}`), ...env };
@@ -34,19 +35,19 @@ export class Person {
     return this.#cluster.must(args, { ...options, env: { ...this.env, ...options.env } });
   }
 
-  /** Lines of the shell in one process; answers what they print. */
+  /** Runs shell commands in one process, and returns their standard output. */
   async script(lines: string): Promise<string> {
     return (await this.must(['shell', '--fail-fast'], { stdin: lines })).stdout;
   }
 
-  /** A program with a new key of this user; `options` are those of `key add`. */
+  /** Returns a client that uses a new key of this user. `options` are passed to `key add`. */
   async program(...options: readonly string[]): Promise<Person> {
     const key = (await this.must(['key', 'add', ...options])).stdout.trim();
     return new Person(this.#cluster, 'program', { OFFSHORE_KEY: key });
   }
 }
 
-/** With the key that `cluster up` gave the user of this process. */
+/** Returns root, authenticated with the key that `cluster up` saved for the test process. */
 export function rootOf(cluster: LiveCluster): Person {
   return new Person(cluster, 'root', {
     XDG_CONFIG_HOME: mustExist(process.env['XDG_CONFIG_HOME'], 'tests have keys apart'),

@@ -1,4 +1,5 @@
-// Requests to a node of a test's own cluster with any credential at all, past the checks that the client makes.
+// Sends requests with arbitrary credentials to a node of the test's own cluster, without the validation that the client
+// library performs.
 
 import { generateKeyPairSync, createPrivateKey, createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -15,7 +16,7 @@ import { curve, issueCertificate, serverName, toPem } from '../../src/security/c
 import { toBearer } from '../../src/security/key-pair.ts';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 
-export interface Shown {
+export interface Credentials {
   readonly protocol?: 'http';
   readonly certificate?: OwnCertificate;
   readonly headers?: Readonly<Record<string, string>>;
@@ -28,15 +29,19 @@ export interface RawRequest {
   readonly body?: string | Uint8Array;
 }
 
-export interface RawAnswer {
+export interface RawResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
-  /** After an upgrade. */
+  /** Set only after a protocol upgrade. */
   readonly socket?: Socket;
 }
 
-export function ask(url: string, shown: Shown, { method, path, headers, body }: RawRequest): Promise<RawAnswer> {
+export function sendRequest(
+  url: string,
+  credentials: Credentials,
+  { method, path, headers, body }: RawRequest,
+): Promise<RawResponse> {
   const { hostname: host, port } = new URL(url);
   const options = {
     host,
@@ -45,39 +50,45 @@ export function ask(url: string, shown: Shown, { method, path, headers, body }: 
     path,
     agent: false,
     signal: AbortSignal.timeout(60_000),
-    headers: { ...shown.headers, ...headers },
+    headers: { ...credentials.headers, ...headers },
   };
-  const tls = { ...shown.certificate, ca: [], servername: serverName, rejectUnauthorized: false, ecdhCurve: 'X25519' };
+  const tls = {
+    ...credentials.certificate,
+    ca: [],
+    servername: serverName,
+    rejectUnauthorized: false,
+    ecdhCurve: 'X25519',
+  };
   return new Promise((resolve, reject) => {
-    const request = shown.protocol === 'http' ? httpRequest(options) : httpsRequest({ ...options, ...tls });
+    const request = credentials.protocol === 'http' ? httpRequest(options) : httpsRequest({ ...options, ...tls });
     request.on('error', reject);
-    request.on('upgrade', (answer, socket) => resolve({ status: 101, headers: answer.headers, text: '', socket }));
-    request.on('response', (answer) => {
+    request.on('upgrade', (response, socket) => resolve({ status: 101, headers: response.headers, text: '', socket }));
+    request.on('response', (response) => {
       let text = '';
-      answer.on('data', (part) => (text += part));
-      answer.on('close', () => resolve({ status: answer.statusCode ?? 0, headers: answer.headers, text }));
+      response.on('data', (part) => (text += part));
+      response.on('close', () => resolve({ status: response.statusCode ?? 0, headers: response.headers, text }));
     });
     request.end(body);
   });
 }
 
-export function post(url: string, shown: Shown, path: string, body: unknown): Promise<RawAnswer> {
+export function post(url: string, credentials: Credentials, path: string, body: unknown): Promise<RawResponse> {
   const headers = { [headerNames.contentType]: 'application/json' };
-  return ask(url, shown, { method: 'POST', path, headers, body: JSON.stringify(body) });
+  return sendRequest(url, credentials, { method: 'POST', path, headers, body: JSON.stringify(body) });
 }
 
-export function withKey(key: KeyPair): Shown {
+export function withKey(key: KeyPair): Credentials {
   return { headers: { [headerNames.key]: toBearer(key) } };
 }
 
-/** What the node itself shows. */
+/** Reads a node's real certificate and private key from its data directory. */
 export function certificateOf(cluster: LiveCluster, node: string): OwnCertificate {
   const { certificate } = JSON.parse(readFileSync(`${cluster.dir}/${node}/trust.json`, 'utf8'));
   return { key: readFileSync(`${cluster.dir}/${node}/node.key`, 'utf8'), cert: certificate.pem };
 }
 
-/** A certificate that says this role and name, signed by `signer` (PEM), or by its own key. */
-export function homeMade(
+/** Creates a certificate that claims `role` and `name`. It is signed by `keys.signer`, or else self-signed. */
+export function forgeCertificate(
   role: NodeRole,
   name: string,
   keys: { own?: string; signer?: OwnCertificate } = {},
@@ -92,9 +103,9 @@ export function homeMade(
   return { key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })), cert };
 }
 
-/** The tickets that the leader gives this caller, by the names of the nodes. */
-export async function ticketsOf(leader: string, shown: Shown): Promise<ReadonlyMap<string, Shown>> {
-  const { status, text } = await post(leader, shown, pathTo('pass'), { known: 0 });
+/** Requests the caller's tickets from the leader, and returns them by node name. */
+export async function ticketsOf(leader: string, credentials: Credentials): Promise<ReadonlyMap<string, Credentials>> {
+  const { status, text } = await post(leader, credentials, pathTo('pass'), { known: 0 });
   if (status !== 200) throw new Error(`no ticket (${status}): ${text}`);
   const { trust, ticket, proofs } = JSON.parse(text) as PassAnswer;
   return new Map(

@@ -1,5 +1,6 @@
-// Every route of every role, called with every kind of credential, on a closed cluster of real processes. The rows come from the table of routes, so a new
-// route is tried by itself. Bodies are no JSON and queries are missing: a caller that gets in is told so, and changes nothing.
+// Calls every route of every role with every kind of credential, on a closed cluster of real processes. The tests are
+// generated from the route table, so new routes are covered automatically. Requests have malformed JSON bodies and no
+// query, so that authorized calls fail validation instead of changing the cluster.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,13 +10,13 @@ import { type Party, pathTo, type Role, type Route, type RouteName, routes } fro
 import { LiveCluster } from '../cluster/live-cluster.ts';
 import { Person, rootOf } from './people.ts';
 import {
-  ask,
+  sendRequest,
   certificateOf,
-  homeMade,
+  forgeCertificate,
   post,
-  type RawAnswer,
+  type RawResponse,
   type RawRequest,
-  type Shown,
+  type Credentials,
   ticketsOf,
   withKey,
 } from './raw-requests.ts';
@@ -23,7 +24,7 @@ import { keyString } from '../../src/model/access-strings.ts';
 import { S3Secrets } from '../../src/roles/tracker/access/s3-secrets.ts';
 import { addS3Key } from '../s3/s3-user.ts';
 
-/** What each caller counts as. */
+/** The parties that each caller must be authenticated as. An empty list means unauthenticated. */
 const callers = {
   'no credential': [],
   'no credential, over TLS': [],
@@ -31,12 +32,12 @@ const callers = {
   "root's id with a wrong secret": [],
   "another cluster's root": [],
   "another cluster's tracker": [],
-  'an ended key': [],
-  'a user who is off': [],
+  'a revoked key': [],
+  'a disabled user': [],
   "root's ticket for another node": [],
-  "a stranger's certificate that says tracker": [],
+  'a self-signed tracker certificate': [],
   "a tracker's certificate that a seeder signed": [],
-  'a link that a seeder shows': [],
+  'a link presented by a seeder': [],
   'a link without a gateway': [],
   'a user': ['user'],
   'another user': ['user'],
@@ -46,35 +47,35 @@ const callers = {
   'a key for metrics': ['metrics'],
   'a link': ['link'],
   'a seeder': ['seeder'],
-  "a seeder's key in a certificate that says tracker": ['seeder'],
+  "a seeder's key in a forged tracker certificate": ['seeder'],
   'a gateway': ['gateway'],
-  "a gateway's key in a certificate that says seeder": ['gateway'],
+  "a gateway's key in a forged seeder certificate": ['gateway'],
   'an S3 role': ['s3'],
   'an S3 role for a user': ['s3-user'],
   'an S3 role with a wrong proof': [],
   'an S3 role for a bucket that is not public': [],
-  'a proof for S3 that a gateway shows': [],
+  'an S3 proof presented by a gateway': [],
   'a tracker': ['tracker'],
 } as const satisfies Record<string, readonly Party[]>;
 type CallerName = keyof typeof callers;
 
 let cluster: LiveCluster;
 let other: LiveCluster;
-let shown: Record<CallerName, (role: Role) => Shown>;
+let credentials: Record<CallerName, (role: Role) => Credentials>;
 let token = '';
 
 const nodeOf = (role: Role): string => `${role}-1`;
-const always = (credential: Shown) => () => credential;
+const always = (credential: Credentials) => () => credential;
 
-async function makeLink(): Promise<void> {
+async function createLink(): Promise<void> {
   const request = { share: { kind: 'read', path: '/file' }, lastsMs: 3_600_000 };
   token = JSON.parse(
     (await post(cluster.url('tracker-1'), withKey(rootOf(cluster).credential), pathTo('makeShare'), request)).text,
   ).token;
 }
 
-/** A key at trackers, and its tickets at the other nodes. */
-async function asClient(atTracker: () => Shown): Promise<(role: Role) => Shown> {
+/** Authenticates as a client does: with its credentials at trackers, and with tickets at other nodes. */
+async function asClient(atTracker: () => Credentials): Promise<(role: Role) => Credentials> {
   const tickets = await ticketsOf(cluster.url('tracker-1'), atTracker());
   return (role) => (role === 'tracker' ? atTracker() : (tickets.get(nodeOf(role)) ?? {}));
 }
@@ -86,18 +87,18 @@ test.before(async () => {
   ]);
   const root = rootOf(cluster);
   await root.script('config set chunks tls\necho text > offshore:/file\nmkdir /folder\ns3 add bucket');
-  // Otherwise the nodes hear of the setting within half a minute.
+  // Without a restart, the nodes can take half a minute to receive the setting.
   for (const verb of ['stop', 'start'] as const) await cluster.cluster(verb, 'gateway-1', 's3-1', 'seeder-1');
-  const [alice, bob, olga, gone] = await Promise.all([
+  const [alice, bob, olga, disabled] = await Promise.all([
     Person.add(cluster, 'alice'),
     Person.add(cluster, 'bob'),
     Person.add(cluster, 'olga', '--group', 'operators'),
     Person.add(cluster, 'gone'),
   ]);
   const keyOf = ({ env }: Person) => mustExist(keyString.parse(env['OFFSHORE_KEY'] ?? ''), 'key add prints a key');
-  const [ended, narrow] = [keyOf(await root.program()), keyOf(await root.program('--path', '/folder'))];
-  const metrics = (await root.script(`key remove ${ended.id}\nuser off gone\nkey add --rights metrics`)).trim();
-  await makeLink();
+  const [revoked, scoped] = [keyOf(await root.program()), keyOf(await root.program('--path', '/folder'))];
+  const metrics = (await root.script(`key remove ${revoked.id}\nuser off gone\nkey add --rights metrics`)).trim();
+  await createLink();
   const of = (node: string) => certificateOf(cluster, node);
   const [tracker, seeder, gateway] = [of('tracker-1'), of('seeder-2'), of('gateway-1')];
   const link = () => ({ headers: { [headerNames.link]: token } });
@@ -109,47 +110,47 @@ test.before(async () => {
   const s3Key = await addS3Key(cluster, '--user', 'alice');
   const proof = (secret: string): string =>
     new S3Secrets({ secrets: undefined }).proofFor(s3Key.id, secret, Date.now());
-  const byS3 = (credential: string, certificate = of('s3-1')): Shown => ({
+  const byS3 = (credential: string, certificate = of('s3-1')): Credentials => ({
     certificate,
     headers: { [headerNames.s3]: credential },
   });
-  const atTrackers = (credential: Shown) => (role: Role) => (role === 'tracker' ? credential : {});
+  const atTrackers = (credential: Credentials) => (role: Role) => (role === 'tracker' ? credential : {});
   const bucket = (await cluster.must(['stat', '-c', '%i', '/s3/bucket'])).stdout.trim();
-  shown = {
+  credentials = {
     'an S3 role': always({ certificate: of('s3-1') }),
     'an S3 role for a user': await asClient(always(byS3(`caller 0 ${proof(s3Key.secret)}`))),
     'an S3 role with a wrong proof': atTrackers(byS3(`caller 0 ${proof('wrong')}`)),
     'an S3 role for a bucket that is not public': atTrackers(byS3(`owner ${bucket} -`)),
-    'a proof for S3 that a gateway shows': atTrackers(byS3(`caller 0 ${proof(s3Key.secret)}`, gateway)),
+    'an S3 proof presented by a gateway': atTrackers(byS3(`caller 0 ${proof(s3Key.secret)}`, gateway)),
     'no credential': always({ protocol: 'http' }),
     'no credential, over TLS': always({}),
     "root's key over HTTP": (role) => ({ ...asRoot(role), protocol: 'http' }),
     "root's id with a wrong secret": always(withKey({ id: root.credential.id, secret: alice.credential.secret })),
     "another cluster's root": (role) => (role === 'tracker' ? othersRoot : othersTicket),
     "another cluster's tracker": always({ certificate: certificateOf(other, 'tracker-1') }),
-    'an ended key': always(withKey(ended)),
-    'a user who is off': always(withKey(gone.credential)),
+    'a revoked key': always(withKey(revoked)),
+    'a disabled user': always(withKey(disabled.credential)),
     "root's ticket for another node": always(mustExist(misdirected.get('seeder-2'), 'a ticket')),
-    "a stranger's certificate that says tracker": always({ certificate: homeMade('tracker', 'tracker-1') }),
+    'a self-signed tracker certificate': always({ certificate: forgeCertificate('tracker', 'tracker-1') }),
     "a tracker's certificate that a seeder signed": always({
-      certificate: homeMade('tracker', 'tracker-1', { signer: seeder }),
+      certificate: forgeCertificate('tracker', 'tracker-1', { signer: seeder }),
     }),
-    'a link that a seeder shows': (role) => (role === 'tracker' ? { ...link(), certificate: seeder } : link()),
+    'a link presented by a seeder': (role) => (role === 'tracker' ? { ...link(), certificate: seeder } : link()),
     'a link without a gateway': link,
     'a user': await client(alice),
     'another user': await client(bob),
-    'root with a key for one folder': await asClient(always(withKey(narrow))),
+    'root with a key for one folder': await asClient(always(withKey(scoped))),
     'an operator': await client(olga),
     root: asRoot,
     'a key for metrics': always({ headers: { [headerNames.key]: `Bearer ${metrics}` } }),
     'a link': await asClient(() => ({ ...link(), certificate: gateway })),
     'a seeder': always({ certificate: seeder }),
-    "a seeder's key in a certificate that says tracker": always({
-      certificate: homeMade('tracker', 'tracker-1', { own: seeder.key }),
+    "a seeder's key in a forged tracker certificate": always({
+      certificate: forgeCertificate('tracker', 'tracker-1', { own: seeder.key }),
     }),
     'a gateway': always({ certificate: gateway }),
-    "a gateway's key in a certificate that says seeder": always({
-      certificate: homeMade('seeder', 'seeder-2', { own: gateway.key }),
+    "a gateway's key in a forged seeder certificate": always({
+      certificate: forgeCertificate('seeder', 'seeder-2', { own: gateway.key }),
     }),
     'a tracker': always({ certificate: tracker }),
   };
@@ -174,50 +175,53 @@ function requestFor(name: RouteName): RawRequest {
   };
 }
 
-/** The gate's own refusals. A route that lets a caller in may still refuse what the caller asks for: relays that it did not invite, without a code. */
-function isTurnedAway(name: RouteName, { status, headers, text }: RawAnswer): boolean {
+/**
+ * Whether the gate denied the request. A handler's rejection of an authorized request does not count: for example, an
+ * unsolicited relay stream is rejected without an error code.
+ */
+function isDenied(name: RouteName, { status, headers, text }: RawResponse): boolean {
   if (name === 'relays') return headers['x-offshore-code'] !== undefined;
   return (
     status === 401 || text.includes('link-over') || (status === 403 && !/may not write|travels by TLS only/.test(text))
   );
 }
 
-/** Some at once: a node waits a moment for a newer list before it refuses a credential. */
-async function askAll(name: RouteName, role: Role): Promise<ReadonlyMap<CallerName, RawAnswer>> {
-  const answers = new Map<CallerName, RawAnswer>();
+/** Sends concurrently, because a node waits briefly for a newer trust list before it rejects a credential. */
+async function sendAsEveryCaller(name: RouteName, role: Role): Promise<ReadonlyMap<CallerName, RawResponse>> {
+  const responses = new Map<CallerName, RawResponse>();
   const waiting = Object.keys(callers) as CallerName[];
   const next = async (): Promise<void> => {
     for (let caller = waiting.shift(); caller !== undefined; caller = waiting.shift()) {
-      const answer = await ask(cluster.url(nodeOf(role)), shown[caller](role), requestFor(name));
-      answer.socket?.destroy();
-      answers.set(caller, answer);
+      const response = await sendRequest(cluster.url(nodeOf(role)), credentials[caller](role), requestFor(name));
+      response.socket?.destroy();
+      responses.set(caller, response);
     }
   };
   await Promise.all(Array.from({ length: 12 }, next));
-  if (name === 'revokeShares') await makeLink();
-  return answers;
+  if (name === 'revokeShares') await createLink();
+  return responses;
 }
 
-/** Returns one line for each caller whose response is wrong, so that a failure names them all. */
+/** Returns one line for each unexpected response, so that a failure lists all affected callers. */
 async function wrongResponses(name: RouteName, route: Route, role: Role): Promise<string[]> {
-  const answers = await askAll(name, role);
+  const responses = await sendAsEveryCaller(name, role);
   return (Object.entries(callers) as [CallerName, readonly Party[]][]).flatMap(([caller, parties]) => {
-    // Seeders know no S3: its tickets are those of a link.
-    const counted: readonly Party[] =
+    // Only trackers distinguish S3 users. Other nodes treat their tickets as link tickets.
+    const effectiveParties: readonly Party[] =
       role === 'tracker' ? parties : parties.map((each) => (each === 's3-user' ? 'link' : each));
-    const isLetIn = route.who.includes('anyone') || counted.some((party) => route.who.includes(party));
-    const answer = mustExist(answers.get(caller), 'each caller has sent a request');
-    // A link for reading stores nothing, whichever caller shows it.
+    const isAllowed = route.who.includes('anyone') || effectiveParties.some((party) => route.who.includes(party));
+    const response = mustExist(responses.get(caller), 'each caller has sent a request');
+    // The token belongs to a read-only link, so uploads must fail for every caller.
     const isUpload = name === 'sharedUpload' || name === 'sharedForm';
-    const isRight = isUpload ? answer.status >= 400 : !isTurnedAway(name, answer) === isLetIn;
-    if (isRight && !answer.text.includes('"code":"internal"')) return [];
-    const expected = isLetIn && !isUpload ? 'admitted' : 'refused';
-    return [`${role}: ${caller} must be ${expected}, and got ${answer.status} ${answer.text}`];
+    const isExpected = isUpload ? response.status >= 400 : !isDenied(name, response) === isAllowed;
+    if (isExpected && !response.text.includes('"code":"internal"')) return [];
+    const expected = isAllowed && !isUpload ? 'admitted' : 'refused';
+    return [`${role}: ${caller} must be ${expected}, and got ${response.status} ${response.text}`];
   });
 }
 
 for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
-  test(`${name} admits only ${route.who.join(', ')}`, async () => {
+  test(`${name} allows only ${route.who.join(', ')}`, async () => {
     const wrong: string[] = [];
     for (const role of route.roles) wrong.push(...(await wrongResponses(name, route, role)));
     assert.equal(wrong, []);
@@ -227,12 +231,12 @@ for (const [name, route] of Object.entries(routes) as [RouteName, Route][]) {
 const routesFor = (party: Party): string[] =>
   Object.entries(routes).flatMap(([name, { who }]) => ((who as readonly Party[]).includes(party) ? [name] : []));
 
-test('callers without a credential reach only these routes', () => {
+test('only the expected routes are open to unauthenticated callers', () => {
   const open = [
     'healthz',
     'readyz',
     'version',
-    // Only the switch to frames: each frame passes the gate.
+    // This route only upgrades the connection. Each frame is then authorized separately.
     'calls',
     'authority',
     'login',
@@ -244,8 +248,8 @@ test('callers without a credential reach only these routes', () => {
   assert.equal(routesFor('anyone'), open);
 });
 
-test('each route that leads to all files is for root alone', () => {
-  const leading = [
+test('routes that give access to all files are restricted to root or to trackers', () => {
+  const privileged = [
     'beginBackup',
     'backupPage',
     'secret',
@@ -256,13 +260,13 @@ test('each route that leads to all files is for root alone', () => {
     'setAccess',
     'collectNow',
   ] as const;
-  for (const name of leading) assert.equal(routes[name].who, ['root'], name);
+  for (const name of privileged) assert.equal(routes[name].who, ['root'], name);
   for (const name of ['secrets', 'snapshot', 'stream'] as const) assert.equal(routes[name].who, ['tracker'], name);
 });
 
-test('seeders, gateways and S3 roles reach no route that tells or changes names', () => {
+test('seeders, gateways and S3 roles cannot call routes that read or change the namespace', () => {
   for (const party of ['seeder', 'gateway', 's3'] as const) {
-    const named = [
+    const namespaceRoutes = [
       'batch',
       'node',
       'list',
@@ -276,13 +280,13 @@ test('seeders, gateways and S3 roles reach no route that tells or changes names'
       'contents',
     ];
     assert.equal(
-      routesFor(party).filter((name) => named.includes(name)),
+      routesFor(party).filter((name) => namespaceRoutes.includes(name)),
       [],
     );
   }
 });
 
-test('after all these requests the cluster works', async () => {
+test('the cluster still works after all these requests', async () => {
   assert.is((await cluster.must(['cat', '/file'])).stdout, 'text\n');
 });
 

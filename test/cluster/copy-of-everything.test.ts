@@ -1,4 +1,5 @@
-// A copy of the whole cluster on a disk beside it, as docs/operations.md has it under "Back up": made, proved, damaged, found out, mended, and brought back.
+// Backs up all files to a local disk, as docs/operations.md describes under "Back up". Then verifies the backup,
+// corrupts it, detects and repairs the damage, and restores from it.
 
 import { mkdirSync, openSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync, writeSync } from 'node:fs';
 import { test } from 'uvu';
@@ -20,7 +21,7 @@ const oddNames = [
   '..hidden',
 ];
 
-function growTree(top: string): void {
+function createTree(top: string): void {
   for (let folder = 0; folder < 8; folder += 1) {
     mkdirSync(`${top}/${folder}`, { recursive: true });
     for (let file = 0; file < 100; file += 1) writeFileSync(`${top}/${folder}/${file}.txt`, `${folder}/${file}`);
@@ -31,9 +32,9 @@ function growTree(top: string): void {
   writeFileSync(`${top}/film`, Buffer.alloc(9_000_000, 'film'));
 }
 
-test('a copy of everything is proved by content: a byte that changed on its disk is found, though size and time are as before', async () => {
+test('diff verifies a backup by content, and detects a corrupted byte although size and mtime are unchanged', async () => {
   await withCluster({ trackers: 1, seeders: 2 }, async (cluster) => {
-    growTree(cluster.path('tree'));
+    createTree(cluster.path('tree'));
     await cluster.must(['sync', `local:${cluster.path('tree')}`, 'offshore:/']);
     const usb = cluster.path('usb');
     const copy = ['--delete', '--force', 'offshore:/', `local:${usb}`];

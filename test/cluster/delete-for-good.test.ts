@@ -1,4 +1,4 @@
-// A file that is deleted for good is on no disk afterwards, although it shared its chunk with files that stay.
+// A permanently deleted file must be erased from every seeder, even if it shared its chunk with files that are kept.
 
 import { randomBytes } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -11,34 +11,34 @@ import { seedersHolding } from './segments.ts';
 
 const files = 200;
 
-test('a small file that is deleted for good leaves no byte in any segment, and its neighbours stay whole', async () => {
+test('permanently deleting a small file erases it from every segment, and leaves the rest of its bundle intact', async () => {
   await withTempFolder(async (folder) => {
     const bodies = Array.from({ length: files }, () => randomBytes(3000));
     await mkdir(join(folder, 'tree'));
     for (const [i, body] of bodies.entries()) await writeFile(join(folder, 'tree', String(i)), body);
     await withCluster({ capacity: '500M' }, async (cluster) => {
       await cluster.must(['put', '-r', join(folder, 'tree'), '/tree']);
-      const gone = bodies[7] ?? Buffer.alloc(0);
+      const deleted = bodies[7] ?? Buffer.alloc(0);
       const kept = bodies[8] ?? Buffer.alloc(0);
-      // An upload is acknowledged with two copies; the third follows.
-      await untilAllHold(gone, cluster);
+      // An upload is acknowledged after two copies, so the third may still be in flight.
+      await waitForThreeCopies(deleted, cluster);
       await cluster.must(['rm', '/tree/7']);
       await cluster.must(['trash', 'empty', '--yes']);
       await cluster.must(['gc', 'run', '--now']);
-      assert.is(await seedersHolding(gone, cluster), 0);
-      await untilAllHold(kept, cluster);
+      assert.is(await seedersHolding(deleted, cluster), 0);
+      await waitForThreeCopies(kept, cluster);
       await cluster.must(['get', '-r', '/tree', join(folder, 'back')]);
-      const back = await Promise.all(
+      const downloaded = await Promise.all(
         bodies.map((_, i) => readFile(join(folder, 'back', String(i))).catch(() => undefined)),
       );
-      assert.ok(back.every((body, i) => (i === 7 ? body === undefined : body?.equals(bodies[i] as Buffer))));
+      assert.ok(downloaded.every((body, i) => (i === 7 ? body === undefined : body?.equals(bodies[i] as Buffer))));
     });
   });
 });
 
-async function untilAllHold(body: Buffer, cluster: LiveCluster): Promise<void> {
-  for (let looks = 0; (await seedersHolding(body, cluster)) < 3; looks += 1) {
-    assert.ok(looks < 600, 'every seeder comes to hold the file');
+async function waitForThreeCopies(body: Buffer, cluster: LiveCluster): Promise<void> {
+  for (let polls = 0; (await seedersHolding(body, cluster)) < 3; polls += 1) {
+    assert.ok(polls < 600, 'timed out waiting for three copies of the file');
     await pause(200);
   }
 }

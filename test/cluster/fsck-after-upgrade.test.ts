@@ -1,4 +1,5 @@
-// The first release did not hash relayed copies. Its disks pass `fsck` all the same, and their seeder hashes them by itself.
+// The first release did not hash relayed copies. Its disks must still pass `fsck` after an upgrade, and the seeders
+// must hash those copies in the background.
 
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -6,9 +7,9 @@ import * as assert from 'uvu/assert';
 import { withCluster } from './live-cluster.ts';
 import { fixturesFolder, partsOf, shape, unpack } from '../compat/fixture.ts';
 
-test('fsck passes right after an upgrade from the first release, and the copies are hashed without a command', async () => {
+test('fsck passes right after an upgrade from the first release, and old copies are hashed automatically', async () => {
   const { disks } = partsOf(join(fixturesFolder, 'v0.1.0-level-1'));
-  // Its files want three copies.
+  // The fixture's files require three copies.
   await withCluster({ ...shape, seeders: 3, prepare: (dir) => unpack(disks, dir) }, async (cluster) => {
     const result = async (): Promise<{ readonly unverifiedCopies: number; readonly unhashedCopies?: number }> =>
       JSON.parse((await cluster.run(['fsck', '--json'])).stdout.trim().split('\n').at(-1) ?? '');

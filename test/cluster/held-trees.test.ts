@@ -1,4 +1,5 @@
-// Trees that one client of a real cluster changes alone, and what others see of them.
+// Leases on trees in a real cluster: what other clients see of the holder's changes after a leader failure or a network
+// partition.
 
 import { setTimeout as rest } from 'node:timers/promises';
 import { test } from 'uvu';
@@ -22,8 +23,8 @@ function makeDirectory(path: string): GroupedOperation {
   return { kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' };
 }
 
-/** A directory with files, in one group. */
-async function tellDirectory(
+/** Commits a new directory and its files in one transaction. */
+async function flushDirectory(
   files: RemoteFiles,
   tree: HeldTree,
   path: string,
@@ -47,7 +48,7 @@ function smallFiles(directory: string): readonly SmallFile[] {
   }));
 }
 
-test('what a client did alone is there for others who look, once, although the leader dies meanwhile', async () => {
+test("a lease holder's changes are applied exactly once and are visible to other clients, even if the leader is killed", async () => {
   await withCluster({}, async (cluster) => {
     const [holder, other] = [processClient(cluster.trackerUrls), processClient(cluster.trackerUrls)];
     try {
@@ -55,20 +56,20 @@ test('what a client did alone is there for others who look, once, although the l
       await files.run([makeDirectory('/w')], { signal });
       const tree = await files.trees.take('/w', signal);
       if (tree === undefined) throw new Error('no lease');
-      const told = [...(await tellDirectory(files, tree, '/w/0'))];
+      const flushed = [...(await flushDirectory(files, tree, '/w/0'))];
       const killed = cluster.leader().then((leader) => cluster.cluster('kill', leader));
-      for (let i = 1; i < 8; i += 1) told.push(...(await tellDirectory(files, tree, `/w/${i}`)));
+      for (let i = 1; i < 8; i += 1) flushed.push(...(await flushDirectory(files, tree, `/w/${i}`)));
       assert.is((await killed).code, 0);
 
       const listed = all(other.files.list('/w', signal));
       await new Promise<void>((resolve) => {
         onAbort(tree.recalled, resolve);
       });
-      told.push(...(await tellDirectory(files, tree, '/w/8')));
+      flushed.push(...(await flushDirectory(files, tree, '/w/8')));
       await tree.release();
       assert.is(tree.lost.aborted, false, String(tree.lost.reason));
       assert.is((await listed).length, 9);
-      for (const { path, bytes } of told.filter((_, i) => i % 97 === 0)) {
+      for (const { path, bytes } of flushed.filter((_, i) => i % 97 === 0)) {
         assert.equal(Buffer.from(await readAll(other.files, path)), Buffer.from(bytes), path);
       }
       assert.is((await other.files.usage('/w', signal)).inodes, 9 * 101 + 1);
@@ -78,32 +79,32 @@ test('what a client did alone is there for others who look, once, although the l
   });
 });
 
-test('a client that hears nothing from the trackers stops, and loses its tree only when another one was let in', async () => {
+test('a holder that is partitioned from the trackers pauses, and loses its lease only if another client accesses the tree', async () => {
   await withCluster({ seeders: 0 }, async (cluster) => {
     const other = processClient(cluster.trackerUrls);
-    const wire = { isCut: false };
-    const cut = processClient(cluster.trackerUrls, {}, (send) => async (message, inner) => {
-      if (wire.isCut) throw new OffshoreError('unreachable', { node: message.to });
+    const network = { isPartitioned: false };
+    const partitioned = processClient(cluster.trackerUrls, {}, (send) => async (message, inner) => {
+      if (network.isPartitioned) throw new OffshoreError('unreachable', { node: message.to });
       return send(message, inner);
     });
     try {
       await other.files.run([makeDirectory('/w')], { signal });
-      const tree = await cut.files.trees.take('/w', signal);
+      const tree = await partitioned.files.trees.take('/w', signal);
       if (tree === undefined) throw new Error('no lease');
-      await tellDirectory(cut.files, tree, '/w/told', []);
-      wire.isCut = true;
+      await flushDirectory(partitioned.files, tree, '/w/told', []);
+      network.isPartitioned = true;
       const early = tree.tell([makeDirectory('/w/early')], [{ wallMs: Date.now() as WallMillis }], signal);
       while (!tree.isSilent) await rest(100);
       await rest(2 * limits.treeLeaseMarginMs);
-      wire.isCut = false;
+      network.isPartitioned = false;
       await tree.heard(signal);
       await early;
-      wire.isCut = true;
-      const untold = tree.tell([makeDirectory('/w/untold')], [{ wallMs: Date.now() as WallMillis }], signal);
-      const late = refused(untold, 'lease-lost');
-      const made = await other.files.run([makeDirectory('/w/untold')], { signal });
-      assert.equal([made[0]?.ok, tree.isSilent], [true, true]);
-      wire.isCut = false;
+      network.isPartitioned = true;
+      const unflushed = tree.tell([makeDirectory('/w/untold')], [{ wallMs: Date.now() as WallMillis }], signal);
+      const late = refused(unflushed, 'lease-lost');
+      const outcomes = await other.files.run([makeDirectory('/w/untold')], { signal });
+      assert.equal([outcomes[0]?.ok, tree.isSilent], [true, true]);
+      network.isPartitioned = false;
       await late;
       assert.is(tree.lost.aborted, true);
       assert.equal(
@@ -111,7 +112,7 @@ test('a client that hears nothing from the trackers stops, and loses its tree on
         ['early', 'told', 'untold'],
       );
     } finally {
-      await Promise.all([cut.close(), other.close()]);
+      await Promise.all([partitioned.close(), other.close()]);
     }
   });
 });

@@ -1,4 +1,4 @@
-// What the HTTP frame does alike for S3, WebDAV, the console and links, on real processes.
+// Behaviour of the HTTP layer that S3, WebDAV, the console and links share, tested on real processes.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -29,7 +29,7 @@ async function logIn(person: Person, url = guest.url, base = ''): Promise<string
   );
 }
 
-/** The sum of the samples whose line starts with `name` and contains `label`. */
+/** Sums the metric samples whose line starts with `name` and contains `label`. */
 async function metric(node: string, name: string, label: string): Promise<number> {
   const lines = (await cluster.get(node, '/metrics')).split('\n');
   return lines.reduce(
@@ -38,9 +38,9 @@ async function metric(node: string, name: string, label: string): Promise<number
   );
 }
 
-async function eventually(holds: () => Promise<boolean> | boolean): Promise<void> {
-  for (let tries = 0; !(await holds()); tries += 1) {
-    assert.ok(tries < 600, `it never held: ${holds}`);
+async function eventually(condition: () => Promise<boolean> | boolean): Promise<void> {
+  for (let tries = 0; !(await condition()); tries += 1) {
+    assert.ok(tries < 600, `timed out waiting for: ${condition}`);
     await pause(200);
   }
 }
@@ -65,7 +65,7 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-test('a range by WebDAV, the console or a link fetches blocks, and is recorded with its time and bytes', async () => {
+test('range requests through WebDAV, the console and links fetch blocks instead of chunks, and are counted in the metrics', async () => {
   const served = (): Promise<number> => metric('seeder-1', 'offshore_body_bytes_total', '"out"');
   const before = await served();
   for (const path of ['/dav/home/anna/film', '/files/home/anna/film', link]) {
@@ -79,21 +79,21 @@ test('a range by WebDAV, the console or a link fetches blocks, and is recorded w
   assert.ok((await metric('gateway-1', 'offshore_body_bytes_total', '"out"')) >= 3000);
 });
 
-test('every 405 says which methods are allowed', async () => {
-  const answers = await Promise.all([
+test('every 405 response has an Allow header', async () => {
+  const responses = await Promise.all([
     dav.ask('PATCH', '/dav/home/anna/film'),
     dav.ask('PUT', '/dav/home/anna', {}, 'x'),
     dav.ask('MKCOL', '/dav/home/anna'),
     guest.ask('DELETE', link),
     s3.ask('PATCH', '/site/x'),
   ]);
-  for (const { status, headers } of answers)
+  for (const { status, headers } of responses)
     assert.equal([status, /GET|PROPFIND/.test(headers.allow ?? '')], [405, true]);
   assert.is((await guest.gets(405, 'GET', '/api/me')).headers.allow, 'POST');
   assert.is((await guest.gets(405, 'PUT', '/files/x')).headers.allow, 'GET, HEAD');
 });
 
-test("a page served by S3 cannot set cookies, and a second login cookie does not replace the user's", async () => {
+test('pages served by S3 are sandboxed, and a request with a second login cookie is rejected', async () => {
   const policyOf = async (type: string): Promise<unknown> => {
     await s3.must('PUT', '/site/page', { body: '<script>1</script>', headers: { 'content-type': type } });
     return (await s3.must('GET', '/site/page')).headers['content-security-policy'];
@@ -112,28 +112,28 @@ test("a page served by S3 cannot set cookies, and a second login cookie does not
   assert.match(text, 'two logins');
 });
 
-test("with the gateway's own https address, passwords and cookies are refused by plain HTTP", async () => {
+test('a gateway with an https address rejects passwords and cookies sent over plain HTTP', async () => {
   const host = `nas.example.org:${new URL(guest.url).port}`;
   await withGatewayUrl(`https://${host}`, async () => {
-    // A proxy with TLS is served, once the gateway has the new setting.
+    // Wait for the gateway to receive the setting. It then accepts requests from a TLS-terminating proxy.
     await eventually(
       async () => (await dav.ask('HEAD', '/dav/home/anna/film', { host, 'x-forwarded-proto': 'https' })).status === 200,
     );
     const { headers } = await guest.gets(403, 'PROPFIND', '/dav/', { host, depth: '0' });
-    assert.is(headers['www-authenticate'], undefined, 'no password is asked for');
+    assert.is(headers['www-authenticate'], undefined, 'the gateway must not prompt for a password');
     assert.match((await dav.gets(403, 'GET', '/dav/home/anna/film', { host })).text, 'HTTPS is required');
     await guest.gets(403, 'GET', '/files/home/anna/film', { host, cookie });
   });
 });
 
-test('WebDAV, the console and links work behind a proxy below a path, and directly without it', async () => {
+test('WebDAV, the console and links work under a sub-path of a reverse proxy, and direct access still works', async () => {
   const proxy = createServer((incoming, outgoing) => {
     const { url = '', method, headers } = incoming;
     if (!url.startsWith('/files/')) return void outgoing.writeHead(404).end();
-    const onward = request(guest.url, { method, headers, path: url.slice('/files'.length) }, (response) =>
+    const upstream = request(guest.url, { method, headers, path: url.slice('/files'.length) }, (response) =>
       response.pipe(outgoing.writeHead(response.statusCode ?? 0, response.headers)),
     );
-    incoming.pipe(onward);
+    incoming.pipe(upstream);
   });
   await new Promise<void>((listening) => proxy.listen(0, '127.0.0.1', listening));
   const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
@@ -159,7 +159,7 @@ test('WebDAV, the console and links work behind a proxy below a path, and direct
   }).finally(() => proxy.close().closeAllConnections());
 });
 
-test('the access log names the bucket of a request to BUCKET.DOMAIN', async () => {
+test('the access log includes the bucket of a virtual-hosted-style request', async () => {
   const [port, log] = [await freePorts(1), cluster.path('access.log')];
   const role = startOffshore(
     ['join', '--data', cluster.path('s3-2'), `--listen=127.0.0.1:${port}`, '--domain=s3.test', `--access-log=${log}`],
@@ -187,7 +187,7 @@ test('the access log names the bucket of a request to BUCKET.DOMAIN', async () =
   }
 });
 
-test('a copy or CompleteMultipartUpload that gets its response early names its version, and an overtaken copy fails', async () => {
+test('early responses to CopyObject and CompleteMultipartUpload include the version id, and a copy overtaken by a newer write fails', async () => {
   await s3.must('PUT', '/versions');
   await s3.must('PUT', '/versions?versioning', versioning('Enabled'));
   await s3.must('PUT', '/versions/source', { body: randomBytes(MiB) });
@@ -229,7 +229,7 @@ test('a copy or CompleteMultipartUpload that gets its response early names its v
   assert.is((await s3.must('GET', '/versions/overtaken')).text, 'newer');
 });
 
-test('pipelined requests are answered in order', async () => {
+test('responses to pipelined requests are sent in order', async () => {
   const socket = connect(Number(new URL(guest.url).port), '127.0.0.1');
   const head = (range: string): string => `GET ${link} HTTP/1.1\r\nhost: localhost\r\nrange: bytes=${range}\r\n`;
   socket.write(`${head('0-9')}\r\n${head('10-19')}\r\n${head('20-29')}connection: close\r\n\r\n`);

@@ -1,4 +1,5 @@
-// Three machines of one address, each with one process that has several roles, started by the test itself.
+// Simulates three machines on the loopback address. Each is one process with several roles, which the test starts
+// directly instead of through `cluster up`.
 
 import * as assert from 'uvu/assert';
 import type { ClusterStatus } from '../../src/protocol/status-api.ts';
@@ -54,9 +55,9 @@ export class Machines {
   }
 
   async must(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
-    const ran = await this.run(args, options);
-    assert.is(ran.code, 0, `offshore ${args.join(' ')}\n${ran.stdout}${ran.stderr}`);
-    return ran;
+    const result = await this.run(args, options);
+    assert.is(result.code, 0, `offshore ${args.join(' ')}\n${result.stdout}${result.stderr}`);
+    return result;
   }
 
   run(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
@@ -77,14 +78,14 @@ export class Machines {
   }
 
   async untilHealthy(): Promise<void> {
-    await until('all is well', 90, async () => {
+    await until('a healthy cluster', 90, async () => {
       const { code, stdout } = await this.run(['status']);
       return (code === 0 && /^OK/m.test(stdout)) || stdout;
     });
   }
 }
 
-/** `role` of these events, in order. */
+/** Returns the `role` field of each logged `event`, in order. */
 export function rolesOf(machine: HandStarted, event: string): readonly unknown[] {
   return machine
     .log()

@@ -1,4 +1,4 @@
-// Groups and extended attributes on a mount, beside a local disk.
+// Group inheritance, permission checks and extended attributes on a mount.
 
 import { chmod, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -9,8 +9,8 @@ import { skipGroupIf } from '../support/skip.ts';
 
 let mounted: MountedCluster;
 
-/** Directories in directories, and what came from elsewhere: copies are made here, what is moved keeps its group. */
-const deepTeam = `
+/** Nested directories and copies inherit the group of a setgid directory. Moved files keep their own group. */
+const groupInheritanceScript = `
 umask 022; mkdir team; chown 0:2000 team; chmod 2775 team
 mkdir -p own/sub; echo x > own/sub/f; mkdir -p team/a/b; echo x > team/a/b/f
 cp -r own team/copied; mv own team/moved; ln team/a/b/f team/name; mkdir -m 700 team/closed
@@ -23,9 +23,9 @@ skipGroupIf(missingForMount(), () => {
   });
   test.after(() => mounted.down());
 
-  test('the group goes on to every depth, and to what comes from the shell', async () => {
+  test('the group of a setgid directory is inherited at every depth, including by files that the shell creates', async () => {
     await mounted.whileMounted([], async (mnt) => {
-      assert.match(await mounted.sameAsLocal(deepTeam), 'team/a/b/f 644 0:2000');
+      assert.match(await mounted.sameAsLocal(groupInheritanceScript), 'team/a/b/f 644 0:2000');
       await bash('mkdir shared; chown 0:2000 shared; chmod 2775 shared', mnt);
       await mounted.cluster.must(['mkdir', '-p', '/shared/a/b']);
       await mounted.cluster.must(['shell', '-c', 'echo text > offshore:/shared/a/b/f']);
@@ -45,7 +45,7 @@ skipGroupIf(missingForMount(), () => {
     });
   });
 
-  test('extended attributes of a file take 16 KiB together', async () => {
+  test('the extended attributes of a file are limited to 16 KiB in total', async () => {
     await mounted.whileMounted([], async (mnt) => {
       const calls = await diskAttributes();
       const value = new Uint8Array(8000).fill(7);

@@ -1,4 +1,5 @@
-// Several programs use one file on a mount as they would on a local disk. `npm run prove -- mount-files` plays many more seeds.
+// Concurrent access to one file on a mount must behave as on a local disk. `npm run prove -- mount-files` runs the
+// randomized test with many more seeds.
 
 import { open } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -17,7 +18,7 @@ skipGroupIf(missingForMount(), () => {
   });
   test.after(() => mounted.down());
 
-  test('whatever several programs do to a file, each call answers as on a local disk, and the bytes are the same', async () => {
+  test('random calls by several programs on one file give the same results and content as on a local disk', async () => {
     const client = processClient(mounted.cluster.trackerUrls);
     try {
       await mounted.whileMounted([], async (mnt) => {
@@ -29,7 +30,7 @@ skipGroupIf(missingForMount(), () => {
     }
   });
 
-  test('a reader sees at once what is written to a new file that was opened only for writing', async () => {
+  test('a reader immediately sees writes to a new file that was opened write-only', async () => {
     await mounted.whileMounted([], async (mnt) => {
       await using writer = await open(`${mnt}/log`, 'wx');
       await writer.write('first');
@@ -43,7 +44,7 @@ skipGroupIf(missingForMount(), () => {
     });
   });
 
-  test('a sparse file of a terabyte is made, written and read at once, and 4 TiB is the limit', async () => {
+  test('a sparse 1 TiB file can be created, written and read, and the size limit is 4 TiB', async () => {
     await mounted.whileMounted([], async (mnt) => {
       const script = `
 truncate -s 1T disk; echo end | dd of=disk bs=1 seek=1000000000000 conv=notrunc,fsync status=none
@@ -58,7 +59,7 @@ truncate -s 4E disk; truncate -s 4398046511105 disk; stat -c %s disk; rm disk ro
     });
   });
 
-  test('a file that is changed in place is cut finer once, and equal files are still known as equal', async () => {
+  test('a file modified in place is split into smaller chunks, and still compares equal to an identical file', async () => {
     const { cluster, local } = mounted;
     const client = processClient(cluster.trackerUrls);
     const { signal } = new AbortController();
@@ -67,7 +68,7 @@ truncate -s 4E disk; truncate -s 4398046511105 disk; stat -c %s disk; rm disk ro
         await bash('head -c 1000000 /dev/urandom > db', mnt);
         assert.is((await client.files.open('/db', signal)).chunkBytes, limits.chunkBytesDefault);
       });
-      // A mount that still has the bytes in memory may store the file whole.
+      // Remount first: a mount that still has the content cached may rewrite the whole file.
       await mounted.whileMounted([], async (mnt) => {
         await bash(`printf change | dd of=db bs=1 seek=500000 conv=notrunc status=none; cat db > ${local}/db`, mnt);
       });
@@ -76,11 +77,11 @@ truncate -s 4E disk; truncate -s 4398046511105 disk; stat -c %s disk; rm disk ro
       await client.close();
     }
     await cluster.must(['diff', '-q', `local:${local}/db`, '/db']);
-    for (const carry of [
+    for (const transfer of [
       ['get', '--checksum', '--json', '/db', `${local}/db`],
       ['put', '--checksum', '--json', `${local}/db`, '/db'],
     ]) {
-      const { stdout } = await cluster.must(carry);
+      const { stdout } = await cluster.must(transfer);
       assert.match(stdout, /"type":"unchanged"/);
     }
   });

@@ -1,5 +1,5 @@
-// Mounts that work alone in a directory answer from memory and tell the cluster soon afterwards. What other clients see, what a crash leaves, and what programs
-// remember of files must not show it.
+// A mount that holds a lease on a tree serves calls from its cache and flushes changes shortly afterwards. These tests
+// check what other clients see, what survives a crash, and that a flush does not change file metadata.
 
 import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -11,8 +11,8 @@ import { pause } from './live-cluster.ts';
 
 let mounted: MountedCluster;
 
-/** Everything that a program may compare later. */
-const facts = "find . -mindepth 1 -printf '%p %i %s %m %U:%G %T@ %C@ %n\\n' | sort";
+/** Prints the metadata that a program such as git may record and compare later. */
+const listMetadata = "find . -mindepth 1 -printf '%p %i %s %m %U:%G %T@ %C@ %n\\n' | sort";
 
 skipGroupIf(missingForMount(), () => {
   test.before(async () => {
@@ -20,29 +20,29 @@ skipGroupIf(missingForMount(), () => {
   });
   test.after(() => mounted.down());
 
-  test('git clones, and finds every file as it left it when the cluster knows them', async () => {
+  test('git sees no changes in a fresh clone after the mount has flushed it', async () => {
     await mounted.whileMounted(['-o', 'cache=0'], async (mnt) => {
-      const made = await bash(
+      const created = await bash(
         `git init -q source; cd source; git config user.name t; git config user.email t@t
         for i in $(seq 300); do mkdir -p d$((i % 20)); seq $i > d$((i % 20))/f$i; done; git add .; git commit -qm all
         cd ..; git clone -q --no-local source ${mnt}/copy; cd ${mnt}/copy; git status --porcelain`,
         mounted.local,
       );
-      assert.is(made.stdout + made.stderr, '');
+      assert.is(created.stdout + created.stderr, '');
       const files = "find . -type f -not -path './.git/index' -printf '%p %i %s %m %T@ %C@\\n' | sort";
       const before = (await bash(files, `${mnt}/copy`)).stdout;
       assert.ok(before.split('\n').length > 300);
-      // Another client looks: the mount has to tell everything, and gives the lease back.
+      // A read by another client forces the mount to flush everything and release its lease.
       assert.is((await mounted.cluster.must(['find', '/copy', '-name', 'f[0-9]*'])).stdout.split('\n').length, 301);
       assert.is((await bash(files, `${mnt}/copy`)).stdout, before);
       const index = await readFile(`${mnt}/copy/.git/index`);
       assert.is((await bash('git status --porcelain; git diff-files', `${mnt}/copy`)).stdout, '');
-      assert.ok(index.equals(await readFile(`${mnt}/copy/.git/index`)), 'git had to look at files again');
+      assert.ok(index.equals(await readFile(`${mnt}/copy/.git/index`)), 'git had to refresh its index');
       await bash('rm -rf copy', mnt);
     });
   });
 
-  test('two mounts that work in one directory see what the other did at once', async () => {
+  test("two mounts that work in one directory see each other's changes immediately", async () => {
     const other = mounted.cluster.path('other');
     await mkdir(other);
     const serving = await mounted.mount([], { directory: other });
@@ -69,7 +69,7 @@ skipGroupIf(missingForMount(), () => {
     }
   });
 
-  test('after a long rm -r, the trash restores one file, one directory, and all of it', async () => {
+  test('after a large rm -r, one file, one directory or the whole tree can be restored from the trash', async () => {
     const { cluster, local } = mounted;
     const make = 'for d in many/{0..7}/{0..7}; do mkdir -p $d; for f in {0..9}; do echo $d/$f > $d/$f; done; done';
     await bash(make, local);
@@ -87,7 +87,7 @@ skipGroupIf(missingForMount(), () => {
     assert.equal(await bash('diff -r many again', local), { stdout: '', stderr: '' });
   });
 
-  test('a file that is converted while it is open is not published with the chunks of its old class', async () => {
+  test('a file whose storage class is converted while it is open is not published with chunks of the old class', async () => {
     const { cluster } = mounted;
     await cluster.must(['mkdir', '/class']);
     await cluster.must(['put', '-', '/class/f'], { stdin: '.'.repeat(5_000_000) });
@@ -103,7 +103,7 @@ skipGroupIf(missingForMount(), () => {
     assert.is((await cluster.must(['tail', '-c', '3', '/class/f'])).stdout, '.ab');
   });
 
-  test('a mount that is killed right after fsync leaves the synced bytes of a small and a large file', async () => {
+  test('synced writes to a small and a large file survive when the mount is killed right after fsync', async () => {
     const serving = await mounted.mount();
     const { mnt, cluster } = mounted;
     await mkdir(`${mnt}/synced`);
@@ -120,19 +120,19 @@ skipGroupIf(missingForMount(), () => {
     assert.ok((await cluster.must(['cat', '/synced/large'])).stdout === '0123456789'.padEnd(5_000_000, '.'));
   });
 
-  test('a mount that is killed leaves everything that was synced, and of the rest a beginning', async () => {
+  test('when a mount is killed, all synced changes and a prefix of the later changes survive', async () => {
     const serving: Serving = await mounted.mount();
     const { mnt, cluster } = mounted;
     await mkdir(`${mnt}/log`);
     let synced = -1;
     const endMs = Date.now() + 4000;
-    let made = 0;
-    for (; Date.now() < endMs; made += 1) {
-      const file = await open(`${mnt}/log/${String(made).padStart(6, '0')}`, 'wx');
-      await file.write(`${made}\n`);
-      if (made % 400 === 100) {
+    let created = 0;
+    for (; Date.now() < endMs; created += 1) {
+      const file = await open(`${mnt}/log/${String(created).padStart(6, '0')}`, 'wx');
+      await file.write(`${created}\n`);
+      if (created % 400 === 100) {
         await file.sync();
-        synced = made;
+        synced = created;
       }
       await file.close();
     }
@@ -140,12 +140,15 @@ skipGroupIf(missingForMount(), () => {
     await serving.done;
     await cluster.run(['umount', '--lazy', mnt]);
     const names = (await cluster.must(['ls', '/log'])).stdout.split('\n').filter((name) => name !== '');
-    assert.ok(names.length > synced && names.length <= made, `${names.length} of ${made} files, ${synced} synced`);
+    assert.ok(
+      names.length > synced && names.length <= created,
+      `${names.length} of ${created} files, ${synced} synced`,
+    );
     assert.equal(
       names,
       names.map((_, i) => String(i).padStart(6, '0')),
     );
-    // The last one may have been made and not written yet.
+    // The last file may have been created but not yet written.
     const texts = (await cluster.must(['cat', ...names.slice(-3).map((name) => `/log/${name}`)])).stdout;
     assert.match(
       `${names
@@ -157,7 +160,7 @@ skipGroupIf(missingForMount(), () => {
     assert.ok(texts.split('\n').length >= 3);
   });
 
-  test('one file of a tree that a program removed comes back from the trash, and all of it by undo', async () => {
+  test('after rm -r on a mount, trash restore recovers one file and undo recovers the whole tree', async () => {
     await mounted.whileMounted([], async (mnt) => {
       const { cluster } = mounted;
       const make = (top: string) => `mkdir -p ${top}/a ${top}/b; echo 1 > ${top}/a/f; echo 2 > ${top}/b/g; sync ${top}`;
@@ -168,7 +171,7 @@ skipGroupIf(missingForMount(), () => {
     });
   });
 
-  test('a program that stands in a tree which another client removes finds its files gone', async () => {
+  test('files disappear from an open directory when another client removes its tree', async () => {
     await mounted.whileMounted(['-o', 'cache=3600s'], async (mnt) => {
       await bash('mkdir -p stood/in; echo 1 > stood/in/f', mnt);
       await mounted.cluster.must(['ls', '/stood/in']);
@@ -183,7 +186,7 @@ skipGroupIf(missingForMount(), () => {
     });
   });
 
-  test('a name that a program has just missed can be made here, and by another client while the program polls', async () => {
+  test('a failed lookup does not hide a name that the same mount or another client creates afterwards', async () => {
     await mounted.whileMounted([], async (mnt) => {
       const make =
         'mkdir polled; cd polled; for n in $(seq 50); do [ -e f$n ] || : > f$n; [ -e d$n ] || mkdir d$n; done';
@@ -194,7 +197,7 @@ skipGroupIf(missingForMount(), () => {
     });
   });
 
-  test('a Node.js whose event loop cannot wait for the device serves the mount by threads', async () => {
+  test('the mount falls back to threads when the Node.js event loop cannot poll the FUSE device', async () => {
     const preload = mounted.cluster.path('no-bindings.cjs');
     await writeFile(preload, 'delete process.binding;');
     const serving = await mounted.mount([], { env: { NODE_OPTIONS: `--require ${preload}` } });
@@ -203,7 +206,7 @@ skipGroupIf(missingForMount(), () => {
     assert.equal([stdout, (await serving.done).code], ['500000\n', 0]);
   });
 
-  test('with -o sync every change is there when its call returns', async () => {
+  test('with -o sync, every change is committed before its call returns', async () => {
     const serving = await mounted.mount(['-o', 'sync']);
     await bash('mkdir s; for i in 1 2 3; do echo $i > s/$i; done; mv s/3 s/4', mounted.mnt);
     serving.child.kill('SIGKILL');
@@ -212,16 +215,16 @@ skipGroupIf(missingForMount(), () => {
     assert.is((await mounted.cluster.must(['ls', '/s'])).stdout, '1\n2\n4\n');
   });
 
-  test('what a program sees does not change when the cluster is told', async () => {
+  test('file metadata does not change when the mount releases its lease', async () => {
     await mounted.whileMounted(['-o', 'cache=0'], async (mnt) => {
       await mkdir(`${mnt}/facts`);
       const work = `mkdir -p a/b; echo x > a/f; chmod 600 a/f; chown 7:8 a/f; ln a/f a/g; ln -s f a/l; seq 3000 > a/b/n; touch -d '2001-02-03 04:05:06.7 UTC' a/b/n
         mkfifo p; mv a/b c; seq 100000 > big; seq 1000000 > huge; : > empty; rm empty; sleep 0.01; echo y >> a/g`;
       assert.is((await bash(work, `${mnt}/facts`)).stderr, '');
       await pause(2 * limits.mountTellMsMax);
-      const before = (await bash(facts, `${mnt}/facts`)).stdout;
+      const before = (await bash(listMetadata, `${mnt}/facts`)).stdout;
       await mounted.cluster.must(['ls', '/facts']);
-      assert.is((await bash(facts, `${mnt}/facts`)).stdout, before);
+      assert.is((await bash(listMetadata, `${mnt}/facts`)).stdout, before);
     });
   });
 });

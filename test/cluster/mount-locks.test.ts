@@ -1,4 +1,5 @@
-// Locks of ordinary programs at several mounts of one cluster, which stand for several machines. Perl makes the system calls, because every Debian has it.
+// File locks across several mounts of one cluster, which simulate several machines. The system calls are made from
+// Perl, because every Debian system has it.
 
 import { mkdir } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -6,8 +7,8 @@ import * as assert from 'uvu/assert';
 import { bash, MountedCluster, type Serving, missingForMount } from '../support/mounted-cluster.ts';
 import { requireProgram, skipGroupIf } from '../support/skip.ts';
 
-/** Adds to a number in a file, under a lock of fcntl(2) each time. The file stays open. */
-const count = `
+/** Repeatedly increments a counter in a file, taking an fcntl(2) lock each time. The file stays open throughout. */
+const incrementScript = `
 use Fcntl;
 my ($file, $times) = @ARGV;
 my $lock = sub { fcntl($_[0], F_SETLKW, pack("s s x4 q q l x4", $_[1], 0, 0, 0, 0)) or die "lock: $!" };
@@ -21,8 +22,8 @@ for (1 .. $times) {
   $lock->($f, F_UNLCK);
 }`;
 
-/** One machine at least needs no cluster to see these: the same lines on a local disk. */
-const alone = `
+/** Locking between processes on one machine. The output must be the same on a mount and on a local disk. */
+const localLocksScript = `
 perl -e '
 use Fcntl qw(:DEFAULT :flock);
 sub lock { my ($f, $how, $type, $start, $length) = @_; fcntl($f, $how, pack("s s x4 q q l x4", $type, 0, $start, $length, 0)) ? "yes" : "no: $!" }
@@ -64,7 +65,7 @@ skipGroupIf(missingForMount(), () => {
     await mkdir(other);
     await mkdir(third);
     servings = await Promise.all([mounted.mount(), mounted.mount([], { directory: other })]);
-    // Its lock is looked at last: a lease takes half a minute to end.
+    // Kill this mount now and check its lock in the last test, because the lease takes half a minute to expire.
     doomed = await mounted.mount([], { directory: third });
     await bash(
       'touch held; (flock 9; echo has; exec sleep 20) 9< held > ../held.log 2>&1 & until grep -q has ../held.log; do sleep 0.1; done',
@@ -81,13 +82,13 @@ skipGroupIf(missingForMount(), () => {
     await mounted.down();
   });
 
-  test('locks of one machine are those of a local disk', async () => {
-    const said = await mounted.sameAsLocal(alone);
-    assert.match(said, 'deadlock no: Resource deadlock avoided');
+  test('locks within one mount behave as on a local disk', async () => {
+    const output = await mounted.sameAsLocal(localLocksScript);
+    assert.match(output, 'deadlock no: Resource deadlock avoided');
   });
 
-  test('programs at two mounts that count in one file under a lock lose no number', async () => {
-    const runs = [mounted.mnt, other].map((mnt) => bash(`perl -e '${count}' number 200`, mnt));
+  test('programs on two mounts that increment a counter under a lock lose no updates', async () => {
+    const runs = [mounted.mnt, other].map((mnt) => bash(`perl -e '${incrementScript}' number 200`, mnt));
     assert.equal(await Promise.all(runs), [
       { stdout: '', stderr: '' },
       { stdout: '', stderr: '' },
@@ -98,7 +99,7 @@ skipGroupIf(missingForMount(), () => {
     );
   });
 
-  test('a lock that a program has at one mount is refused at the other, and waited for', async () => {
+  test('a lock held on one mount makes a non-blocking request on another mount fail, and a blocking request wait', async () => {
     const holding = bash(
       'exec 9> l; flock 9; touch has; until [ -e enough ]; do sleep 0.1; done; echo written >&9',
       mounted.mnt,
@@ -111,24 +112,24 @@ skipGroupIf(missingForMount(), () => {
     await holding;
   });
 
-  test('SQLite at two mounts loses no row', async () => {
+  test('concurrent SQLite inserts on two mounts lose no rows', async () => {
     requireProgram('sqlite3');
     await bash('sqlite3 db "create table t (n)"', other);
     const insert =
       'for n in 1 2 3 4 5 6 7 8; do sqlite3 -cmd ".timeout 60000" db "insert into t values ($n)" 2>&1; done';
-    const said = await Promise.all([mounted.mnt, other].map((mnt) => bash(insert, mnt)));
+    const output = await Promise.all([mounted.mnt, other].map((mnt) => bash(insert, mnt)));
     assert.equal(
-      said.map(({ stdout }) => stdout),
+      output.map(({ stdout }) => stdout),
       ['', ''],
     );
     const { stdout } = await bash('sqlite3 db "select count(*), sum(n) from t; pragma integrity_check"', mounted.mnt);
     assert.is(stdout, '16|72\nok\n');
   });
 
-  test('the locks of a mount that was killed end with their lease', async () => {
+  test('the locks of a killed mount are released when their lease expires', async () => {
     const { stdout, stderr } = await bash('flock held echo mine', other);
     assert.is(stdout, 'mine\n', stderr);
-    assert.ok(Date.now() - killedMs > 15_000, 'not before');
+    assert.ok(Date.now() - killedMs > 15_000, 'the lock must not be released before its lease expires');
   });
 });
 

@@ -1,4 +1,5 @@
-// Signals and memory maps on a mount, beside a local disk. Perl makes the system calls, because every Debian has it.
+// Compares signal handling and memory-mapped writes on a mount with a local disk. The system calls are made from Perl,
+// because every Debian system has it.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -7,8 +8,8 @@ import { skipGroupIf } from '../support/skip.ts';
 
 let mounted: MountedCluster;
 
-/** With SA_RESTART, as git and PostgreSQL set their timers. 38: setitimer(2). */
-const timed = `
+/** Runs a timer with SA_RESTART, as git and PostgreSQL do. System call 38 is setitimer(2). */
+const timerScript = `
 perl -e '
 use POSIX;
 sigaction(SIGALRM, POSIX::SigAction->new(sub {}, POSIX::SigSet->new, SA_RESTART));
@@ -24,8 +25,8 @@ print map { "$_ $said{$_}\\n" } sort keys %said;
 '
 ls | wc -l; rm -r ./*`;
 
-/** 9: mmap(2), 26: msync(2); read(2) puts the bytes into the map. */
-const mapped = `
+/** System calls 9 and 26 are mmap(2) and msync(2). A read(2) from a pipe writes the bytes into the mapping. */
+const mmapScript = `
 perl -e '
 use Fcntl;
 sysopen(my $file, "m", O_CREAT | O_RDWR | O_APPEND);
@@ -44,15 +45,15 @@ skipGroupIf(missingForMount(), () => {
   });
   test.after(() => mounted.down());
 
-  test('a signal that does not kill a program interrupts none of its calls', async () => {
+  test('a non-fatal signal does not interrupt file system calls', async () => {
     await mounted.whileMounted([], async () => {
-      assert.is(await mounted.sameAsLocal(timed), 'stat: No such file or directory 60\n120\n');
+      assert.is(await mounted.sameAsLocal(timerScript), 'stat: No such file or directory 60\n120\n');
     });
   });
 
-  test('what is written through a memory map stays in its place, also in a file opened to append', async () => {
+  test('a write through a memory mapping keeps its offset, even in a file opened with O_APPEND', async () => {
     await mounted.whileMounted([], async () => {
-      assert.is(await mounted.sameAsLocal(mapped), '8192\nhelloAA8194\n');
+      assert.is(await mounted.sameAsLocal(mmapScript), '8192\nhelloAA8194\n');
     });
   });
 });

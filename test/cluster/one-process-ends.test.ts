@@ -1,4 +1,4 @@
-// Processes with several roles: what ends them, and how nodes that ran alone come into one.
+// Processes with several roles: the failures that make them exit, and the migration from one process per node.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,11 +11,11 @@ import { until, untilWhole } from './cluster-status.ts';
 import { withCluster } from './live-cluster.ts';
 import { Machines, names, rolesOf } from './machines.ts';
 
-test('a role that fails ends the process, which says why', async () => {
+test('when one role fails, the process logs the reason and exits', async () => {
   await Machines.use(async (machines) => {
     const first = machines.start('pc1', 'tracker,seeder');
     await first.until('role.listening');
-    // The port after that of its tracker is taken by the seeder of the first.
+    // The gateway is given the port on which the first process's tracker already listens.
     const second = new HandStarted('second', [
       '--role=tracker,gateway',
       '--id=pc1',
@@ -26,18 +26,18 @@ test('a role that fails ends the process, which says why', async () => {
     ]);
     try {
       assert.equal(await second.ended, { code: 2, signal: null });
-      const told = second.log().find((line) => line.event === 'role.failed');
-      assert.is(told?.['role'], 'gateway');
-      assert.match(String(told?.['error']), 'the port is taken');
+      const failure = second.log().find((line) => line.event === 'role.failed');
+      assert.is(failure?.['role'], 'gateway');
+      assert.match(String(failure?.['error']), 'the port is taken');
     } finally {
       await second.end();
     }
   });
 });
 
-test('a disk error of the tracker ends the process, whatever its seeder could still do', async () => {
+test("a tracker's disk error stops the whole process, even though its seeder is healthy", async () => {
   requireProgram('strace');
-  // An strace that attached is still running when `timeout` stops it, which exits with 124.
+  // If strace can attach, it runs until `timeout` stops it, and the exit code is 124.
   const probe = 'sleep 60 & timeout 1 strace -p $!; status=$?; kill -9 $!; wait; exit $status';
   if (spawnSync('sh', ['-c', probe], { stdio: 'ignore' }).status !== 124) skip('privilege', 'ptrace is not permitted');
   await Machines.use(async (machines) => {
@@ -80,14 +80,14 @@ test('a disk error of the tracker ends the process, whatever its seeder could st
   });
 });
 
-test('trackers and seeders of separate processes go on in common ones, with their data, names and addresses', async () => {
+test('separate trackers and seeders can be merged into shared processes, and keep their data, names and addresses', async () => {
   await withCluster({}, async (cluster) => {
     await cluster.must(['put', '-', '/old'], { stdin: 'o'.repeat(300_000) });
     await untilWhole(cluster);
     const peers = [1, 2, 3].map((n) => `tracker-${n}=${cluster.url(`tracker-${n}`)}`).join(',');
     const started: HandStarted[] = [];
     try {
-      // The third pair stays as it is: both ways work side by side.
+      // The third pair stays separate, to check that both arrangements work in one cluster.
       for (const n of [1, 2]) {
         const [tracker, seeder] = [`tracker-${n}`, `seeder-${n}`];
         const stopped = await cluster.cluster('stop', seeder, tracker);

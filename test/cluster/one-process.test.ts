@@ -1,10 +1,10 @@
-// Machines with one process each, in which a tracker, a seeder and a gateway run together.
+// Machines that each run a tracker, a seeder and optionally a gateway in a single process.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Machines, names, rolesOf } from './machines.ts';
 
-test('three processes with a tracker and a seeder each are a cluster, which goes on when one of them is killed', async () => {
+test('three processes with a tracker and a seeder each form a cluster that survives the loss of one process', async () => {
   await Machines.use(async (machines) => {
     const started = names.map((name) =>
       machines.start(name, name === 'pc1' ? 'tracker,seeder,gateway' : 'seeder,tracker'),
@@ -22,7 +22,7 @@ test('three processes with a tracker and a seeder each are a cluster, which goes
   });
 });
 
-test('each role answers for itself at a port of its own, and a stop ends them in order, with one exit code', async () => {
+test('each role has its own port and metrics, and SIGTERM stops the roles in order and exits with 0', async () => {
   await Machines.use(async (machines) => {
     const started = names.map((name) => machines.start(name, 'tracker,seeder,gateway'));
     await machines.untilSeeders();
@@ -39,7 +39,7 @@ test('each role answers for itself at a port of its own, and a stop ends them in
 
     const lines = (await machines.must(['logs', '--json', '-n', '1000', 'pc1'])).stdout.trimEnd().split('\n');
     const listening = lines.filter((line) => line.includes('"role.listening"'));
-    assert.is(listening.length, 2, 'of the tracker and the seeder, each once');
+    assert.is(listening.length, 2, 'one event each for the tracker and the seeder');
     assert.is(lines.filter((line) => line.includes('"process.started"')).length, 1);
 
     const { leader } = await machines.status();
@@ -51,7 +51,7 @@ test('each role answers for itself at a port of its own, and a stop ends them in
 
     assert.equal(end, { code: 0, signal: null }, JSON.stringify(machine.log().slice(-5)));
     assert.equal(rolesOf(machine, 'role.stopped'), ['gateway', 'seeder', 'tracker']);
-    // The seeder said that it will be back, while the tracker still led; then that handed its lead over.
+    // The seeder entered maintenance while its tracker was still the leader. The tracker then transferred leadership.
     const after = await machines.status();
     assert.is(after.seeders.find((each) => each.name === leader)?.state, 'maintenance');
     assert.is.not(after.leader, leader);

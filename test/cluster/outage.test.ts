@@ -1,10 +1,10 @@
-// Commands against a cluster that lacks nodes, with real processes: each says what is missing, soon, and goes on trying.
+// Runs commands against a real cluster that has too few nodes. Each command must report which nodes are missing.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCluster } from './live-cluster.ts';
 
-test('without a seeder, and then without a majority of trackers, commands say what is missing', async () => {
+test('commands report the cause when there is no seeder or no majority of trackers', async () => {
   await withCluster({ seeders: 0 }, async (cluster) => {
     const stored = await cluster.run(['put', '-', '/file'], { stdin: 'x'.repeat(5000) });
     assert.is(stored.code, 5);

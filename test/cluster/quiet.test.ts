@@ -1,4 +1,4 @@
-// A cluster of real processes in quiet mode: what fails meanwhile is noticed, and what is written meanwhile is followed.
+// A cluster of real processes in quiet mode must still detect failed nodes and replicate new writes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -7,12 +7,14 @@ import { type LiveCluster, pause, withCluster } from './live-cluster.ts';
 
 const trackers = ['tracker-1', 'tracker-2', 'tracker-3'];
 
-/** Then the leader holds the heartbeats of all seeders. */
-async function untilQuiet(cluster: LiveCluster, over: AbortSignal): Promise<void> {
-  for (let quietLooks = 0; quietLooks < 4; await pause(limits.heartbeatMs)) {
-    over.throwIfAborted();
+/**
+ * Waits until all trackers have stayed in quiet mode long enough for the leader to hold every seeder's heartbeat open.
+ */
+async function untilQuiet(cluster: LiveCluster, signal: AbortSignal): Promise<void> {
+  for (let quietPolls = 0; quietPolls < 4; await pause(limits.heartbeatMs)) {
+    signal.throwIfAborted();
     const texts = await Promise.all(trackers.map((name) => cluster.get(name, '/metrics')));
-    quietLooks = texts.every((text) => /^offshore_raft_quiet 1$/m.test(text)) ? quietLooks + 1 : 0;
+    quietPolls = texts.every((text) => /^offshore_raft_quiet 1$/m.test(text)) ? quietPolls + 1 : 0;
   }
 }
 
@@ -22,12 +24,12 @@ async function whileFrozen(pid: number | undefined, work: () => Promise<void>): 
   await work().finally(() => process.kill(pid as number, 'SIGCONT'));
 }
 
-test('after a leader has frozen in quiet mode, requests are served and every seeder finds the next one', async () => {
-  await withCluster({}, async (cluster, over) => {
+test('when the leader freezes in quiet mode, requests are still served and every seeder finds the new leader', async () => {
+  await withCluster({}, async (cluster, signal) => {
     await cluster.must(['put', '-', '/before'], { stdin: 'x'.repeat(200_000) });
-    await untilQuiet(cluster, over);
+    await untilQuiet(cluster, signal);
     const leader = await cluster.leader();
-    await untilQuiet(cluster, over);
+    await untilQuiet(cluster, signal);
 
     await whileFrozen(cluster.pid(leader), async () => {
       await cluster.must(['put', '-', '/after'], { stdin: 'y'.repeat(200_000) });
@@ -38,10 +40,10 @@ test('after a leader has frozen in quiet mode, requests are served and every see
   });
 });
 
-test('a seeder that is killed or frozen while its heartbeat is held becomes suspect', async () => {
-  await withCluster({}, async (cluster, over) => {
+test('a seeder that is killed or frozen while its heartbeat is held open becomes suspect', async () => {
+  await withCluster({}, async (cluster, signal) => {
     await cluster.must(['put', '-', '/file'], { stdin: 'x'.repeat(200_000) });
-    await untilQuiet(cluster, over);
+    await untilQuiet(cluster, signal);
 
     await cluster.cluster('kill', 'seeder-1');
     await whileFrozen(cluster.pid('seeder-2'), () =>

@@ -1,10 +1,10 @@
-// Searches the disks of a cluster's three seeders.
+// Searches the raw data files of a cluster's three seeders for given content.
 
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LiveCluster } from './live-cluster.ts';
 
-/** Seeders with these bytes anywhere on their disks, as they lie there. */
+/** Counts the seeders that have a 64-byte sample of `body` anywhere in their data directory. */
 export async function seedersHolding(body: Buffer, cluster: LiveCluster): Promise<number> {
   const middle = body.subarray(1000, 1064);
   let holders = 0;

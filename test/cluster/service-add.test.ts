@@ -1,4 +1,5 @@
-// The checks of `service add` before it installs a unit. Root, systemd and the system's tools are simulated, so nothing outside a temporary folder changes.
+// Tests the checks that `service add` makes before it installs a unit. Root, systemd and the system tools are mocked,
+// so nothing changes outside a temporary directory.
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
@@ -40,7 +41,7 @@ function addService(folder: string, unreadable: string): Promise<Ran> {
 }
 
 for (const file of ['cert.pem', 'key.pem']) {
-  test(`service add stops before it stores anything when the service user cannot read ${file}`, () =>
+  test(`service add fails without writing anything when the service user cannot read ${file}`, () =>
     withTempFolder(async (folder) => {
       const { code, stderr } = await addService(folder, file);
       assert.match(stderr, `The user offshore cannot read ${folder}/${file}\n  Give the user offshore read access`);

@@ -1,4 +1,5 @@
-// Small files share chunks, whose names only root is told: what the checks say of them to a user, and how their space comes back on a full disk.
+// Small files share chunks, whose ids only root can see. Tests what the diagnostic commands report about such files to
+// an ordinary user, and how their space is reclaimed on a full disk.
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -15,7 +16,7 @@ import { LiveCluster } from './live-cluster.ts';
 const { signal } = new AbortController();
 let cluster: LiveCluster;
 
-/** Returns the files that were stored. */
+/** Uploads `count` random files, and returns the content of each successful upload by path. */
 async function putTree(files: RemoteFiles, folder: string, count: number, bytes: number): Promise<Map<string, Buffer>> {
   const all = new Map(Array.from({ length: count }, (_, i) => [`${folder}/${i}`, randomBytes(bytes)]));
   async function* tree(): AsyncGenerator<TreeFile> {
@@ -32,15 +33,19 @@ test.before(async () => {
 
 test.after(() => cluster?.down());
 
-test('explain, verify and fsck tell a user that seeders store a small file, and when it cannot be read', async () => {
+test('explain, verify and fsck report to a user that a small file is stored on the seeders, and whether it is readable', async () => {
   const anna = await Person.add(cluster, 'anna');
   const client = processClient(cluster.trackerUrls, { credential: anna.credential });
   await putTree(client.files, '/home/anna/small', 3, 29_000).finally(() => client.close());
   const path = '/home/anna/small/0';
-  const said = await anna.script(`explain ${path}\nverify ${path}\nfsck /home/anna`);
-  assert.is(said.match(/on the seeders, in a chunk shared with other small files; it can be read/g)?.length, 2, said);
-  assert.match(said, /3 files not checked/);
-  assert.not.match(said, /trackers/);
+  const output = await anna.script(`explain ${path}\nverify ${path}\nfsck /home/anna`);
+  assert.is(
+    output.match(/on the seeders, in a chunk shared with other small files; it can be read/g)?.length,
+    2,
+    output,
+  );
+  assert.match(output, /3 files not checked/);
+  assert.not.match(output, /trackers/);
 
   await cluster.must(['shell', '--fail-fast', '-c', `put --help | put - /closed`, '-c', 'chmod 600 /closed']);
   assert.is((await anna.run(['explain', '/closed'])).code, 6);
@@ -52,7 +57,7 @@ test('explain, verify and fsck tell a user that seeders store a small file, and 
   assert.match(explained.stdout, /on the seeders, .* it cannot be read now/);
 });
 
-test('when the disk is full and one small file in twenty is removed, their space comes back', async () => {
+test('space is reclaimed on a full disk after one small file in twenty is deleted', async () => {
   const client = processClient(cluster.trackerUrls, { retries: 1 });
   const { files } = client;
   try {
@@ -70,10 +75,10 @@ test('when the disk is full and one small file in twenty is removed, their space
     for (const path of removed) kept.delete(path);
     await cluster.must(['trash', 'empty', '--yes']);
 
-    let again = 0;
-    for (const endMs = Date.now() + 180_000; again < removed.length / 2; await pause(100)) {
-      assert.ok(Date.now() < endMs, `${again} files fit in place of ${removed.length}`);
-      again += (await putTree(files, `/again-${again}`, 10, 48 * KiB)).size;
+    let refilled = 0;
+    for (const endMs = Date.now() + 180_000; refilled < removed.length / 2; await pause(100)) {
+      assert.ok(Date.now() < endMs, `${refilled} files fit in place of ${removed.length}`);
+      refilled += (await putTree(files, `/again-${refilled}`, 10, 48 * KiB)).size;
     }
     for (const [path, body] of [...kept].filter((_, i) => i % 25 === 0))
       assert.ok(body.equals(await readAll(files, path)), path);

@@ -1,4 +1,4 @@
-// What a fixture holds of S3: a user's key, and a bucket with versions, a lock and a policy.
+// Writes and reads the S3 data of a fixture: a user's key, and a bucket with versions, an object lock and a policy.
 
 import { hash } from 'node:crypto';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
@@ -19,7 +19,10 @@ export async function fillBucket(
   return { key, answers: await readBucket(cluster, key) };
 }
 
-/** What level 5 adds: a Deny, a newer checksum, and a file that the shell writes under a default retention. */
+/**
+ * Adds the features of format level 5: a Deny statement, a SHA-512 checksum, and a file that the shell writes under a
+ * default retention.
+ */
 export async function fillDenyingBucket(cluster: LiveCluster, key: S3Key): Promise<void> {
   const alice = new S3User(cluster.url('s3-1'), key);
   await alice.must('PUT', '/denying', { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } });

@@ -1,10 +1,10 @@
-// Leaves journals with all kinds of streams, as a mount does that dies after `fsync`.
+// Leaves unreplayed journals with every kind of stream, like a mount that crashes after `fsync`.
 
 import type { Ino, WallMillis } from '../../src/base/ids.ts';
 import { fileRecord, groupRecord } from '../../src/protocol/journal-record.ts';
 import type { LastingHolder } from './lasting-holder.ts';
 
-/** What the files must hold after the replay. */
+/** The expected content of each file after the journals are replayed. */
 export const journaled = {
   '/journaled/moved': 'before\nand synced\n',
   '/journaled/new': 'synced\n'.repeat(300),

@@ -1,5 +1,5 @@
-// The holder of a lease that is in the state of stored disks. A mount that waits for its cluster goes on under the name that it had, whatever version the trackers come
-// back with; so does this one.
+// The holder of a lease that is stored in a fixture. It always uses the same holder id, like a mount that keeps running
+// while the trackers restart with another version.
 
 import { mustExist } from '../../src/base/assert.ts';
 import type { Ino, LogIndex, WallMillis } from '../../src/base/ids.ts';
@@ -18,12 +18,12 @@ import { processSend } from '../support/process-client.ts';
 
 const { signal } = new AbortController();
 
-/** As `leases.json` of a fixture has it. */
+/** A lease as recorded in a fixture's `leases.json`. */
 export interface StoredLease {
   readonly path: string;
   readonly top: Ino;
   readonly granted: LogIndex;
-  /** The next number that its holder may give. */
+  /** The next inode number that the holder can assign. */
   readonly next: Ino;
 }
 
@@ -41,7 +41,7 @@ export class LastingHolder {
     this.#session = new ClientSession({ trackers: this.#trackers, closing: signal });
   }
 
-  /** A new directory with a lease on it. */
+  /** Creates a directory and takes a lease on it. */
   async take(path: string): Promise<StoredLease> {
     await this.#must({ kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' });
     const { version, ino } = await this.#must({ kind: 'take-lease', path });
@@ -54,7 +54,7 @@ export class LastingHolder {
     };
   }
 
-  /** A file in its tree that it made before, at that time. */
+  /** Flushes a new file in the leased tree, as if it had been created at `wallMs`. */
   async tell({ path, next }: StoredLease, name: string, wallMs: number): Promise<LogIndex> {
     const content = { kind: 'inline', bytes: new TextEncoder().encode(`${name}\n`) } as const;
     const { index } = await this.#must({
@@ -69,7 +69,7 @@ export class LastingHolder {
     await this.#must({ kind: 'journal', top, granted, ...append });
   }
 
-  /** The first record opens a witnessed stream, and the second goes to the tracker as its witness. */
+  /** Opens a witnessed stream with the first record, and stores the second on the witness, outside the log. */
   async witness({ top, granted }: StoredLease, file: JournaledFile, records: [Uint8Array, Uint8Array]): Promise<void> {
     const { index } = await this.#must({ kind: 'journal', top, granted, file, record: records[0], witnessed: true });
     const witnesses = new Witnesses({ trackers: this.#trackers, clock: nodeClock });
@@ -84,7 +84,7 @@ export class LastingHolder {
     await this.#must({ kind: 'drop-lease', top });
   }
 
-  /** What it holds it keeps. */
+  /** Closes the connections without releasing any lease. */
   close(): void {
     this.#send.close();
   }

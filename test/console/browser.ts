@@ -1,4 +1,5 @@
-// Debian's Chromium for tests of the console. A window notes every violation of the content security policy, every uncaught error and every alert.
+// Drives Debian's Chromium for the console tests. Each tab records Content Security Policy violations, uncaught errors
+// and unexpected dialogs, and fails the test on `close` if there were any.
 
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
@@ -10,39 +11,39 @@ import { missingProgram } from '../support/skip.ts';
 const executablePath = pathOfProgram('chromium');
 export const missingBrowser = missingProgram('chromium');
 export const phone = { viewport: { width: 320, height: 640 }, hasTouch: true, isMobile: true };
-/** A name that leads to this machine, but that browsers do not trust as they trust localhost. */
-export const houseHost = 'nas.test';
+/** Resolves to the loopback address, but unlike localhost is not a secure context. */
+export const lanHost = 'nas.test';
 
 export function launch(): Promise<Browser> {
   const args = [
     '--disable-gpu',
     '--disable-quic',
     '--no-proxy-server',
-    `--host-resolver-rules=MAP ${houseHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
+    `--host-resolver-rules=MAP ${lanHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
   ];
   return chromium.launch({ executablePath: executablePath ?? '', args });
 }
 
-export class Window {
+export class BrowserTab {
   readonly page: Page;
   readonly base: string;
   readonly #faults: string[] = [];
 
-  static async open(browser: Browser, base: string, options: BrowserContextOptions = {}): Promise<Window> {
+  static async open(browser: Browser, base: string, options: BrowserContextOptions = {}): Promise<BrowserTab> {
     const context = await browser.newContext({
       viewport: { width: 1200, height: 760 },
       timezoneId: 'UTC',
       baseURL: base,
       ...options,
     });
-    // The runner of the tests ends one that hangs.
+    // The timeout can be generous, because the test runner kills a test that hangs.
     context.setDefaultTimeout(Number(process.env['OFFSHORE_TEST_WAIT_MS'] ?? 180_000));
-    const window = new Window(await context.newPage(), base);
-    await context.exposeFunction('noteViolation', (what: string) => window.#faults.push(what));
+    const tab = new BrowserTab(await context.newPage(), base);
+    await context.exposeFunction('noteViolation', (what: string) => tab.#faults.push(what));
     await context.addInitScript(
       "addEventListener('securitypolicyviolation', (event) => noteViolation(event.violatedDirective + ' ' + event.blockedURI + ' ' + event.sample))",
     );
-    return window;
+    return tab;
   }
 
   private constructor(page: Page, base: string) {
@@ -70,11 +71,11 @@ export class Window {
     return this.page.locator('[role=row], tr').filter({ hasText: text }).first();
   }
 
-  sees(text: string | RegExp): Promise<void> {
+  waitForText(text: string | RegExp): Promise<void> {
     return this.page.getByText(text).first().waitFor();
   }
 
-  /** Presses Tab until the element has the focus. */
+  /** Presses Tab until `target` is focused. */
   async tabTo(target: Locator): Promise<void> {
     await target.waitFor();
     for (let presses = 0; !(await target.evaluate((element) => element.matches(':focus'))); presses += 1) {
@@ -87,7 +88,7 @@ export class Window {
     for (const key of keys) await this.page.keyboard.press(key);
   }
 
-  /** As from the desktop: the page gets entries, and must walk the folders itself. */
+  /** Simulates drag and drop from the desktop. The page receives entries, and must traverse directories itself. */
   async drop(...files: string[]): Promise<void> {
     await this.button('New folder').waitFor();
     await this.page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done, 50)))');
@@ -102,8 +103,8 @@ export class Window {
     await session.detach();
   }
 
-  /** What axe-core finds against WCAG 2.2 AA and its own good practices, and a page that is wider than its window. */
-  async barriers(): Promise<readonly string[]> {
+  /** Lists axe-core's WCAG 2.2 AA and best-practice violations, and reports horizontal overflow. */
+  async accessibilityViolations(): Promise<readonly string[]> {
     if (!(await this.page.evaluate("'axe' in window"))) await this.page.evaluate(axe.source);
     const { violations } = (await this.page.evaluate(
       "axe.run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })",

@@ -1,4 +1,5 @@
-// Who gets what from the console's calls, without a browser: logins, other sites, other users, ranks, and broken requests.
+// Tests the console's API without a browser: authentication, cross-origin requests, isolation between users, privilege
+// levels and malformed requests.
 
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
@@ -17,7 +18,7 @@ let bob: Person;
 const cookies = { anna: '', bob: '' };
 const id = 'ab'.repeat(16);
 
-/** The items of the answer, or the code of its problem. */
+/** Calls the API, and returns the items of the response or its error code. */
 async function post(cookie: string, name: string, body: unknown, headers: Headers = {}): Promise<unknown> {
   const { text } = await gateway.ask(
     'POST',
@@ -32,7 +33,7 @@ async function post(cookie: string, name: string, body: unknown, headers: Header
   return lines.at(-1).problem?.code ?? lines.slice(0, -1).map(({ item }) => item);
 }
 
-const codeOf = async (person: Person): Promise<string> =>
+const loginCodeOf = async (person: Person): Promise<string> =>
   new URL((await person.must(['console'])).stdout.trim()).hash.slice(1);
 const logIn = async (code: string): Promise<string> =>
   String((await gateway.ask('POST', '/api/login', { origin: gateway.url }, code)).headers['set-cookie']);
@@ -41,14 +42,14 @@ test.before(async () => {
   cluster = await LiveCluster.up({ trackers: 1, seeders: 1, gateways: 1, capacity: '512M' });
   gateway = new DavUser(cluster.url('gateway-1'));
   [anna, bob] = await Promise.all([Person.add(cluster, 'anna'), Person.add(cluster, 'bob', '--group', 'operators')]);
-  [cookies.anna, cookies.bob] = await Promise.all([codeOf(anna).then(logIn), codeOf(bob).then(logIn)]);
+  [cookies.anna, cookies.bob] = await Promise.all([loginCodeOf(anna).then(logIn), loginCodeOf(bob).then(logIn)]);
   await anna.script('cd /home/anna; echo a picture | put - a.jpg; echo "<script>" | put - a.html');
 });
 
 test.after(() => cluster?.down());
 
-test('a code logs in once, scripts cannot read its cookie, and logging out ends it', async () => {
-  const code = await codeOf(anna);
+test('a login code works only once, its cookie is HttpOnly, and logging out revokes the cookie', async () => {
+  const code = await loginCodeOf(anna);
   const cookie = await logIn(code);
   assert.match(cookie, /HttpOnly; SameSite=Strict/);
   assert.is(await post('', 'login', code), 'invitation-refused');
@@ -56,15 +57,15 @@ test('a code logs in once, scripts cannot read its cookie, and logging out ends 
   assert.is(await post(cookie, 'me', {}), 'key-refused');
 });
 
-test('the cookie is named after the cluster, which outlives its nodes, and that of an earlier release still works', async () => {
+test('the cookie name derives from the cluster id, and the node-based name of an earlier release still works', async () => {
   const { cluster: id } = JSON.parse((await cluster.must(['status', '--json'])).stdout);
   const { nodes } = JSON.parse(readFileSync(`${cluster.dir}/gateway-1/trust.json`, 'utf8')).trust;
-  const former = cookies.anna.replace(/^[^=]+/, `offshore-${nodes[0].key.slice(0, 12)}`);
+  const legacyCookie = cookies.anna.replace(/^[^=]+/, `offshore-${nodes[0].key.slice(0, 12)}`);
   assert.match(cookies.anna, `offshore-${id.slice(0, 12)}=`);
-  assert.equal(await post(former, 'me', {}), await post(cookies.anna, 'me', {}));
+  assert.equal(await post(legacyCookie, 'me', {}), await post(cookies.anna, 'me', {}));
 });
 
-test('every call refuses a stranger, a page of another site, and a user below its rank', async () => {
+test('every call rejects unauthenticated callers, cross-origin requests and users without the required privilege', async () => {
   for (const [name, { who }] of Object.entries({ ...calls, ...byteCalls, live: { who: 'user' } })) {
     assert.is(await post('', name, {}), 'key-refused', name);
     assert.is(await post(cookies.anna, name, {}, { origin: 'http://127.0.0.1:1' }), 'permission-denied', name);
@@ -73,7 +74,7 @@ test('every call refuses a stranger, a page of another site, and a user below it
   }
 });
 
-test("an operator gets nothing of another user's files, thumbnails and pieces", async () => {
+test("an operator cannot access another user's files, thumbnails or upload pieces", async () => {
   const [{ content }] = (await post(cookies.anna, 'stat', { path: '/home/anna/a.jpg' })) as [{ content: string }];
   const jpeg = Buffer.from([0xff, 0xd8, 0xff, 1]);
   await post(cookies.anna, `thumbnail?path=/home/anna/a.jpg&content=${content}`, jpeg);
@@ -118,7 +119,7 @@ test("an operator gets nothing of another user's files, thumbnails and pieces", 
 const stat = async (cookie: string, path: string) =>
   ((await post(cookie, 'stat', { path })) as [{ content: string; bytes: number }])[0];
 
-test('a thumbnail is open to the readers of its picture, and closes with it', async () => {
+test('a thumbnail is readable only by users who can currently read its image', async () => {
   await cluster.must(['mkdir', '-m', '777', '/pub']);
   await anna.script('echo a shared picture | put - /pub/p.jpg');
   const { content } = await stat(cookies.anna, '/pub/p.jpg');
@@ -133,7 +134,7 @@ test('a thumbnail is open to the readers of its picture, and closes with it', as
   await gateway.gets(200, 'GET', `/files${stored}`, { cookie: cookies.anna });
 });
 
-test('an upload neither writes into nor publishes from a folder that another user has created under its name', async () => {
+test('an upload neither writes to nor publishes from a staging directory that another user created', async () => {
   const upload = 'cd'.repeat(16);
   const folder = `/.offshore/uploads/~${upload}`;
   await bob.script(`mkdir -m 777 '${folder}'; echo planted | put - '${folder}/0'`);
@@ -142,7 +143,7 @@ test('an upload neither writes into nor publishes from a folder that another use
   assert.is(await post(cookies.anna, 'publish', { upload, operation: upload, pieces: 1, ...file }), 'not-found');
 });
 
-test('a large upload that cannot be published is refused before its first piece, or its pieces are removed', async () => {
+test('a large upload that cannot be published is rejected before its first piece, or its pieces are removed', async () => {
   await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /small; quota set --space 1M /small' });
   const begin = (path: string) => post(cookies.anna, 'pieces', { upload: 'ef'.repeat(16), path, bytes: 20e6 });
   assert.is(await begin('/small/film'), 'quota-exceeded');
@@ -155,7 +156,7 @@ test('a large upload that cannot be published is refused before its first piece,
   assert.is(await post(cookies.anna, 'stat', { path: `/.offshore/uploads/~${upload}` }), 'not-found');
 });
 
-test("a zip of the console or of a link leaves out the user's own unreadable files, and is whole", async () => {
+test("a zip from the console or a link skips the user's own unreadable files, and includes the rest", async () => {
   const link = await anna.script(
     'mkdir /home/anna/z; cd /home/anna/z; echo open | put - a; echo closed | put - b; chmod 200 b; mkdir c; cp a c/d; chmod 600 c; echo last | put - e; share .',
   );
@@ -165,10 +166,10 @@ test("a zip of the console or of a link leaves out the user's own unreadable fil
   }
 });
 
-test('search finds composed and decomposed names, and takes patterns', async () => {
+test('search matches both composed and decomposed Unicode names, and supports glob patterns', async () => {
   const names = ['Mu\u0308ller.pdf', 'müller.pdf.txt', 'what?.txt'];
   await anna.script(`mkdir /home/anna/s; cd /home/anna/s; touch ${names.map((name) => `'${name}'`).join(' ')}`);
-  const found = async (words: string): Promise<readonly number[]> => {
+  const search = async (words: string): Promise<readonly number[]> => {
     const entries = await post(cookies.anna, 'search', {
       path: '/home/anna/s',
       words,
@@ -178,14 +179,14 @@ test('search finds composed and decomposed names, and takes patterns', async () 
     });
     return (entries as { name: string }[]).map(({ name }) => names.indexOf(name));
   };
-  assert.equal(await found('müller'), [0, 1]);
-  assert.equal(await found('mu\u0308ller'), [0, 1]);
-  assert.equal(await found('*.pdf'), [0]);
-  assert.equal(await found('mü*.txt'), [1]);
-  assert.equal(await found('at?'), [2]);
+  assert.equal(await search('müller'), [0, 1]);
+  assert.equal(await search('mu\u0308ller'), [0, 1]);
+  assert.equal(await search('*.pdf'), [0]);
+  assert.equal(await search('mü*.txt'), [1]);
+  assert.equal(await search('at?'), [2]);
 });
 
-test('a refused change is never reported as done, and a partial one says how far it got', async () => {
+test('a rejected change is never reported as successful, and a partial change reports how much was done', async () => {
   await anna.script('echo gone | put - /home/anna/gone; rm /home/anna/gone');
   const trash = (await post(cookies.anna, 'trash', {})) as { ino: number; path: string }[];
   const ino = trash.find(({ path }) => path === '/home/anna/gone')?.ino;
@@ -202,7 +203,7 @@ test('a refused change is never reported as done, and a partial one says how far
   assert.equal(await outcomeOf('copy', { pairs }), [1, true]);
 });
 
-test("a new folder and an uploaded file in a team's folder are open to the team", async () => {
+test('directories and files created in a team directory are group-writable', async () => {
   await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir /ops; chgrp operators /ops; chmod 2775 /ops' });
   const operation = '34'.repeat(16);
   await post(cookies.bob, 'makeFolder', { folder: '/ops', name: 'a' });
@@ -214,12 +215,12 @@ test("a new folder and an uploaded file in a team's folder are open to the team"
   assert.is(await bob.script('cd /ops; stat -c %a a b c c/d e'), '2775\n2775\n2775\n664\n664\n');
 });
 
-test("the load of the last day includes the gateway's own requests", async () => {
+test("the load history includes the gateway's own requests", async () => {
   const [nodes] = (await post(cookies.bob, 'load', {})) as [{ role: string; minutes: { requests: number }[] }[]];
   assert.ok(nodes.some(({ role, minutes }) => role === 'gateway' && minutes.some(({ requests }) => requests > 0)));
 });
 
-test('a page among the files is downloaded, and never shown', async () => {
+test('a stored HTML file is served as an attachment, not rendered', async () => {
   const { headers } = await gateway.gets(200, 'GET', '/files/home/anna/a.html', { cookie: cookies.anna });
   assert.equal(
     [headers['content-disposition'], headers['x-content-type-options']],
@@ -227,7 +228,7 @@ test('a page among the files is downloaded, and never shown', async () => {
   );
 });
 
-test('broken calls are refused, and the gateway goes on', async () => {
+test('malformed calls are rejected, and the gateway keeps running', async () => {
   for (const name of Object.keys(calls).filter((each) => calls[each as keyof typeof calls].who === 'user'))
     assert.is(await post(cookies.anna, name, '{"path":'), 'bad-request', name);
   for (const path of ['', 'a', '/..', '/a//b', '/\ud800'])
@@ -244,7 +245,7 @@ test('broken calls are refused, and the gateway goes on', async () => {
   assert.is(await post(cookies.anna, 'stat', { path: '/home/anna/cut' }), 'not-found');
 });
 
-test('the gateway of an open cluster shows nothing but links unless it is told to', async () => {
+test('the gateway of an open cluster denies access to the console and WebDAV by default', async () => {
   await withCluster({ trackers: 1, seeders: 0, gateways: 1, access: 'open' }, async (open) => {
     const own = new DavUser(open.url('gateway-1'));
     await own.gets(403, 'POST', '/api/me', { origin: own.url }, '{}');

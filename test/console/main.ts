@@ -1,4 +1,5 @@
-// `npm run prove -- console`: the screenshots of the manual, the first paint on a slow line, and a folder with a million entries; each on a real cluster.
+// `npm run prove -- console` takes the screenshots for the manual, measures the first paint on a slow network, and
+// browses a directory with a million entries. Each part runs on a real cluster.
 
 import { mkdirSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
@@ -6,9 +7,9 @@ import { rootOf } from '../access/people.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { fillDirectory, nameOf } from '../large-directory/one-directory.ts';
 import { text, toldOptions, whole } from '../support/told-options.ts';
-import { launch, phone, Window } from './browser.ts';
+import { launch, phone, BrowserTab } from './browser.ts';
 import { fillSample } from './sample.ts';
-import { show, strangersViews, views } from './views.ts';
+import { show, publicViews, views } from './views.ts';
 
 const options = toldOptions(
   {
@@ -25,7 +26,7 @@ const options = toldOptions(
   },
 );
 const inManual = ['photos', 'past', 'machines', 'link-phone'];
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const printLine = (line: string): void => void process.stdout.write(`${line}\n`);
 const median = (values: number[]): number =>
   Math.round(values.sort((one, other) => one - other)[values.length >> 1] ?? 0);
 
@@ -35,31 +36,34 @@ async function screenshots(cluster: LiveCluster, browser: Browser): Promise<bool
   mkdirSync(folder, { recursive: true });
   await cluster.must(['secret', 'check'], { stdin: (await cluster.must(['secret', 'show'])).stdout });
   await cluster.must(['repair', '--wait']);
-  const looks = {
+  const variants = {
     '': { viewport: { width: 1100, height: 680 } },
     '-phone': { ...phone, viewport: { width: 360, height: 680 } },
     '-dark': { colorScheme: 'dark' },
   } as const;
-  for (const [ending, look] of Object.entries(looks)) {
-    const window = await Window.open(browser, cluster.url('gateway-1'), look);
-    for (const view of [...strangersViews(links), undefined, ...views]) {
-      if (view === undefined) await window.logIn(rootOf(cluster));
-      if (view === undefined || (options.all === '' && !inManual.includes(view.name + ending))) continue;
-      await show(window, view);
-      await window.page.waitForTimeout(view.name === 'photos' ? 3000 : 300);
-      await window.page.screenshot({ path: `${folder}/${view.name}${ending}.png` });
+  for (const [suffix, variant] of Object.entries(variants)) {
+    const tab = await BrowserTab.open(browser, cluster.url('gateway-1'), variant);
+    for (const view of [...publicViews(links), undefined, ...views]) {
+      if (view === undefined) await tab.logIn(rootOf(cluster));
+      if (view === undefined || (options.all === '' && !inManual.includes(view.name + suffix))) continue;
+      await show(tab, view);
+      await tab.page.waitForTimeout(view.name === 'photos' ? 3000 : 300);
+      await tab.page.screenshot({ path: `${folder}/${view.name}${suffix}.png` });
     }
-    await window.close();
+    await tab.close();
   }
-  say(`screenshots are in ${folder}`);
+  printLine(`screenshots are in ${folder}`);
   return true;
 }
 
-/** With an empty cache, at 10 Mbit/s and 50 ms, and a processor that is slowed down four times. */
+/**
+ * Measures first paint and click latency with an empty cache, at 10 Mbit/s and 50 ms, with and without 4x CPU
+ * throttling.
+ */
 async function paint(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   await fillDirectory(cluster, '/some', 200);
-  const window = await (await Window.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
-  const { page } = window;
+  const tab = await (await BrowserTab.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
+  const { page } = tab;
   await page.addInitScript(`new MutationObserver(() => { if (document.querySelector('.name a')) window.shown ??= new Promise((done) => requestAnimationFrame(() => setTimeout(() => done(performance.now())))); }).observe(document, { childList: true, subtree: true });
     addEventListener('click', ({ timeStamp }) => { window.answered = new Promise((done) => requestAnimationFrame(() => setTimeout(() => done(performance.now() - timeStamp)))); }, true);`);
   const session = await page.context().newCDPSession(page);
@@ -71,55 +75,57 @@ async function paint(cluster: LiveCluster, browser: Browser): Promise<boolean> {
     downloadThroughput: 1_250_000,
     uploadThroughput: 1_250_000,
   });
-  let isWell = true;
+  let isWithinBudget = true;
   for (const rate of [1, 4]) {
     await session.send('Emulation.setCPUThrottlingRate', { rate });
     const [paints, clicks] = [[] as number[], [] as number[]];
     for (let round = 0; round < 7; round += 1) {
       await page.goto('/browse/some');
-      // A locator would keep the page busy with its own scripts.
+      // Sleep instead of using a locator, whose polling scripts would distort the measurement.
       await page.waitForTimeout(4000);
       paints.push((await page.evaluate('shown')) as number);
       await page.locator('#row-3 input').click();
       clicks.push((await page.evaluate('answered')) as number);
     }
-    say(
+    printLine(
       `processor slowed down ${rate} times: first names after ${median(paints)} ms, a click answered after ${median(clicks)} ms (medians of 7)`,
     );
-    isWell &&= median(paints) <= 1000 && median(clicks) <= 100;
+    isWithinBudget &&= median(paints) <= 1000 && median(clicks) <= 100;
   }
-  await window.close();
-  return isWell;
+  await tab.close();
+  return isWithinBudget;
 }
 
 async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
   await fillDirectory(cluster, '/large', options.entries);
-  const window = await (await Window.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
-  const { page } = window;
+  const tab = await (await BrowserTab.open(browser, cluster.url('gateway-1'))).logIn(rootOf(cluster));
+  const { page } = tab;
   const timed = async (what: string, work: () => Promise<unknown>): Promise<void> => {
     const beganMs = performance.now();
     await work();
-    say(
+    printLine(
       `${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows in the page`,
     );
   };
-  await timed(`first names of ${options.entries}`, () => page.goto('/browse/large').then(() => window.sees(nameOf(0))));
+  await timed(`first names of ${options.entries}`, () =>
+    page.goto('/browse/large').then(() => tab.waitForText(nameOf(0))),
+  );
   const rows = Math.min(options.entries, 200_000) - 100;
   await timed(`scrolled to row ${rows}`, async () => {
     const scroll = `scrollTo(0, ${rows} * 36), document.getElementById('row-${rows}') !== null`;
     while (!(await page.evaluate(scroll))) await page.waitForTimeout(50);
   });
   await timed('back to the middle', () =>
-    page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => window.sees(nameOf(rows / 2))),
+    page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => tab.waitForText(nameOf(rows / 2))),
   );
   const last = nameOf(options.entries - 1);
   await timed('the last name, by its beginning', () =>
     page
       .getByLabel(/begin with/)
       .fill(last.slice(0, -1))
-      .then(() => window.sees(last)),
+      .then(() => tab.waitForText(last)),
   );
-  await window.close();
+  await tab.close();
   return true;
 }
 
@@ -138,5 +144,5 @@ try {
 } finally {
   await browser.close();
 }
-say(`${options.names.length - failed} passed, ${failed} failed`);
+printLine(`${options.names.length - failed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

@@ -1,4 +1,5 @@
-// The console in Chromium behind a proxy at a sub-path, and what it tells its user when something is refused, risky or broken.
+// Runs the console in Chromium under a sub-path of a reverse proxy, and checks its messages for rejected operations,
+// risky changes and failures.
 
 import { rename } from 'node:fs/promises';
 import { createServer, request, type Server } from 'node:http';
@@ -11,48 +12,48 @@ import { Person } from '../access/people.ts';
 import { LiveCluster, writeRandomFile } from '../cluster/live-cluster.ts';
 import { DavUser } from '../dav/dav-user.ts';
 import { skipGroupIf } from '../support/skip.ts';
-import { launch, Window, missingBrowser } from './browser.ts';
+import { launch, BrowserTab, missingBrowser } from './browser.ts';
 import { save } from './sample.ts';
 
 let cluster: LiveCluster;
 let browser: Browser;
 let proxy: Server;
 let anna: Person;
-let window: Window;
+let tab: BrowserTab;
 let origin: string;
 
-/** Also the name of one of the console's own routes. */
+/** Deliberately the same as one of the console's own routes. */
 const base = '/files';
-/** Requests that left the base path. */
-const strays: string[] = [];
+/** URLs that were requested outside the base path. */
+const escapedRequests: string[] = [];
 
 function startProxy(gateway: string): Promise<Server> {
   const server = createServer((incoming, outgoing) => {
     const { method, headers, url = '' } = incoming;
     if (!url.startsWith(`${base}/`)) {
-      strays.push(url);
+      escapedRequests.push(url);
       return void outgoing.writeHead(404).end();
     }
-    const onward = request(gateway, { method, headers, path: url.slice(base.length) }, (response) =>
+    const upstream = request(gateway, { method, headers, path: url.slice(base.length) }, (response) =>
       response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers)),
     );
-    outgoing.on('close', () => onward.destroy());
-    incoming.pipe(onward.on('error', () => outgoing.destroy()));
+    outgoing.on('close', () => upstream.destroy());
+    incoming.pipe(upstream.on('error', () => outgoing.destroy()));
   });
   return new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(server)));
 }
 
-const follow = (name: string): Promise<void> => window.page.getByRole('link', { name, exact: true }).first().click();
-const inDialog = (name: string): Promise<void> => window.button(name, window.page.getByRole('dialog')).click();
+const clickLink = (name: string): Promise<void> => tab.page.getByRole('link', { name, exact: true }).first().click();
+const clickInDialog = (name: string): Promise<void> => tab.button(name, tab.page.getByRole('dialog')).click();
 
-/** The line at the bottom, once it says something that matches. */
+/** Waits until the status line at the bottom matches `text`, and returns the whole line. */
 function noticeWith(text: string | RegExp): Promise<string> {
-  return window.page.locator('footer [role=status] .line > span').filter({ hasText: text }).innerText();
+  return tab.page.locator('footer [role=status] .line > span').filter({ hasText: text }).innerText();
 }
 
 async function openLoginLink(link: string): Promise<void> {
-  await window.page.goto('about:blank');
-  await window.page.goto(link);
+  await tab.page.goto('about:blank');
+  await tab.page.goto(link);
 }
 
 test.before(async () => {
@@ -61,7 +62,7 @@ test.before(async () => {
   origin = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   await cluster.must(['config', 'set', 'gateway', origin + base]);
   anna = await Person.add(cluster, 'anna');
-  // The gateway reads its settings every few seconds.
+  // The gateway reloads its settings only every few seconds.
   while (!(await new DavUser(origin).ask('GET', `${base}/`)).text.includes(`${base}/assets/`)) await anna.run(['ls']);
 });
 
@@ -72,7 +73,7 @@ test.after(async () => {
   await cluster?.down();
 });
 
-test('below a sub-path WebDAV lists, moves and locks by URLs that have it', async () => {
+test('WebDAV listings, moves and locks use URLs that include the sub-path', async () => {
   const user = new DavUser(origin, (await DavUser.withKey(cluster, '--user', 'anna')).key);
   const folder = `${base}/dav/home/anna/dav`;
   await user.gets(201, 'MKCOL', folder);
@@ -87,172 +88,172 @@ test('below a sub-path WebDAV lists, moves and locks by URLs that have it', asyn
   assert.equal(await user.list(`${base}/past/`), [`${base}/past/`]);
 });
 
-function pages(): void {
-  test('a login link that is opened again leads on to the files', async () => {
+function declareBrowserTests(): void {
+  test('opening a used login link again offers to continue the session', async () => {
     browser = await launch();
-    window = await Window.open(browser, origin);
+    tab = await BrowserTab.open(browser, origin);
     const link = (await anna.must(['console'])).stdout.trim();
     await openLoginLink(link);
-    await window.button('Log in as anna').click();
-    await window.row('dav').waitFor();
+    await tab.button('Log in as anna').click();
+    await tab.row('dav').waitFor();
     await openLoginLink(link);
-    await window.button('Continue as anna').waitFor();
-    assert.equal(await window.barriers(), []);
-    await window.button('Continue as anna').click();
-    await window.row('dav').waitFor();
+    await tab.button('Continue as anna').waitFor();
+    assert.equal(await tab.accessibilityViolations(), []);
+    await tab.button('Continue as anna').click();
+    await tab.row('dav').waitFor();
   });
 
-  test('below a sub-path the page uploads, shows, shares and reloads, and says where a small file is stored', async () => {
-    const { page } = window;
+  test('uploading, previewing, sharing and reloading work under a sub-path, and the page shows where a small file is stored', async () => {
+    const { page } = tab;
     save(cluster.path('notes.md'), `[onward](dav)\n\n${'word '.repeat(6000)}`, 0);
-    await window.drop(cluster.path('notes.md'));
-    await window.sees('Uploaded 1 file');
-    await follow('notes.md');
+    await tab.drop(cluster.path('notes.md'));
+    await tab.waitForText('Uploaded 1 file');
+    await clickLink('notes.md');
     await page.reload();
-    await window.sees(/^Stored on/);
+    await tab.waitForText(/^Stored on/);
     assert.is(await page.getByRole('link', { name: 'onward' }).getAttribute('href'), `${base}/browse/home/anna/dav`);
-    await window.button('Share').click();
-    await window.button('Make a link').click();
+    await tab.button('Share').click();
+    await tab.button('Make a link').click();
     assert.match(await page.locator('dialog pre').innerText(), `${origin}${base}/shared/`);
-    await inDialog('Close');
-    await window.button('anna').click();
-    await follow('Connect a program');
-    await window.button('Make a key').click();
-    await window.sees(`${origin}${base}/dav/home/anna`);
+    await clickInDialog('Close');
+    await tab.button('anna').click();
+    await clickLink('Connect a program');
+    await tab.button('Make a key').click();
+    await tab.waitForText(`${origin}${base}/dav/home/anna`);
   });
 
-  test('a refused restore says why, and offers no Undo', async () => {
+  test('a failed restore shows the reason, and does not offer Undo', async () => {
     await anna.script('cd /home/anna; mv notes.md dav; rm dav/notes.md');
     await cluster.must(['quota', 'set', '--space', '1K', '/home/anna/dav']);
-    await follow('Trash');
-    await window.button('Put back', window.row('notes.md')).click();
-    await window.sees(/Could not put back “notes.md”.*quota/i);
-    assert.is(await window.button('Undo').count(), 0);
+    await clickLink('Trash');
+    await tab.button('Put back', tab.row('notes.md')).click();
+    await tab.waitForText(/Could not put back “notes.md”.*quota/i);
+    assert.is(await tab.button('Undo').count(), 0);
   });
 
-  test('a file that replaces another one needs only the difference under a quota', async () => {
+  test('replacing a file counts only the difference in size against a quota', async () => {
     await anna.must(['mkdir', '/home/anna/tight']);
     await cluster.must(['quota', 'set', '--space', '100K', '/home/anna/tight']);
     await anna.must(['put', '-', '/home/anna/tight/report'], { stdin: 'a'.repeat(80_000) });
-    await window.page.goto(`${base}/browse/home/anna/tight`);
+    await tab.page.goto(`${base}/browse/home/anna/tight`);
     const replaceWith = async (bytes: number): Promise<string> => {
       save(cluster.path('report'), 'b'.repeat(bytes), 0);
-      await window.drop(cluster.path('report'));
-      await inDialog('Replace');
+      await tab.drop(cluster.path('report'));
+      await clickInDialog('Replace');
       return noticeWith(/uploaded/i);
     };
     assert.is(await replaceWith(90_000), 'Uploaded 1 file to “tight”.');
     assert.match(await replaceWith(120_000), '30 KB do not fit');
   });
 
-  test('a resumed upload is not refused for the space that its own pieces take', async () => {
-    const { page } = window;
+  test('a resumed upload is not rejected because of the space that its own pieces use', async () => {
+    const { page } = tab;
     await writeRandomFile(cluster.path('film'), 9 * 2 ** 20);
     await page.goto(`${base}/browse/home/anna`);
     await page.route('**/api/publish', (route) => route.abort());
-    await window.drop(cluster.path('film'));
-    await window.sees('waiting for the gateway');
+    await tab.drop(cluster.path('film'));
+    await tab.waitForText('waiting for the gateway');
     await page.reload();
     await page.unroute('**/api/publish');
-    // As if the pieces had filled the disks.
+    // Simulate disks that the uploaded pieces have filled.
     await page.route('**/api/room', (route) =>
       route.fulfill({
         contentType: 'application/x-ndjson',
         body: '{"item":{"usedBytes":0,"freeBytes":1000}}\n{"end":true}\n',
       }),
     );
-    await window.drop(cluster.path('film'));
+    await tab.drop(cluster.path('film'));
     const resumed = await noticeWith(/uploaded/i);
     save(cluster.path('new'), 'n'.repeat(2000), 0);
-    await window.button('Hide this line').click();
-    await window.drop(cluster.path('new'));
+    await tab.button('Hide this line').click();
+    await tab.drop(cluster.path('new'));
     const fresh = await noticeWith(/uploaded/i);
     await page.unroute('**/api/room');
     assert.is(resumed, 'Uploaded 1 file to “anna”.');
     assert.match(fresh, 'do not fit');
   });
 
-  test('an undo that takes back only some of the changes says so', async () => {
-    // A smaller operation is undone in one transaction.
+  test('an undo that reverts only some changes is reported as partial', async () => {
+    // A smaller operation would be undone atomically, in one transaction.
     const count = limits.togetherOperationsMax + 1;
     for (let at = 0; at < count; at += 1) save(cluster.path(`many/${at}`), '', 0);
-    await window.drop(cluster.path('many'));
-    await window.sees(`Uploaded ${count} files`);
+    await tab.drop(cluster.path('many'));
+    await tab.waitForText(`Uploaded ${count} files`);
     await anna.script('echo changed | put -f - /home/anna/many/7');
-    await window.button('Undo').click();
-    const said = await noticeWith(/undone/i);
-    assert.match(said, 'Only a part was undone. 7: ', said);
+    await tab.button('Undo').click();
+    const notice = await noticeWith(/undone/i);
+    assert.match(notice, 'Only a part was undone. 7: ', notice);
     const left = (await anna.script('ls /home/anna/many')).trim().split('\n');
     assert.ok(left.includes('7') && left.length < count, left.join(' '));
   });
 
-  test('shortening the history says what it would delete', async () => {
+  test('shortening the retention of history warns about what would be deleted', async () => {
     await openLoginLink((await cluster.must(['console'])).stdout.trim());
-    await window.button('Log in as root').click();
-    await follow('Cluster');
-    await follow('Settings');
-    await window.button('Change history-age').click();
-    await window.page.getByLabel(/Usually/).fill('0');
-    await inDialog('Go on');
-    await window.sees(/This deletes .*removed file.* permanently/);
-    await inDialog('Cancel');
+    await tab.button('Log in as root').click();
+    await clickLink('Cluster');
+    await clickLink('Settings');
+    await tab.button('Change history-age').click();
+    await tab.page.getByLabel(/Usually/).fill('0');
+    await clickInDialog('Go on');
+    await tab.waitForText(/This deletes .*removed file.* permanently/);
+    await clickInDialog('Cancel');
   });
 
   test('a user whose invitation fails is reported as added, without a login link', async () => {
-    const { page } = window;
-    await follow('People and keys');
+    const { page } = tab;
+    await clickLink('People and keys');
     await page.route('**/api/invite', (route) => route.abort(), { times: 1 });
-    await window.button('Add a person').click();
+    await tab.button('Add a person').click();
     await page.getByLabel('Name', { exact: true }).fill('carl');
-    await inDialog('Add the person');
-    await window.sees('The gateway does not answer');
+    await clickInDialog('Add the person');
+    await tab.waitForText('The gateway does not answer');
     assert.is(await page.getByRole('dialog').count(), 0, 'the form must not offer to add the user again');
     assert.match(await noticeWith('carl'), 'carl was added, but has no login link yet');
-    await window.row('carl').waitFor();
+    await tab.row('carl').waitFor();
   });
 
-  test('a change of a seeder that changes nothing is not reported as done', async () => {
-    await follow('Machines');
-    await window.button('Change seeder-1').click();
-    await window.page.getByRole('combobox').selectOption({ label: 'Begin maintenance: it will be off for a while' });
-    await inDialog('Go on');
-    await window.sees('No data moves.');
-    // Another administrator is faster.
+  test('a seeder change that has no effect is not reported as done', async () => {
+    await clickLink('Machines');
+    await tab.button('Change seeder-1').click();
+    await tab.page.getByRole('combobox').selectOption({ label: 'Begin maintenance: it will be off for a while' });
+    await clickInDialog('Go on');
+    await tab.waitForText('No data moves.');
+    // Another administrator makes the same change first.
     await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'on']);
-    await inDialog('Begin maintenance');
-    const said = await noticeWith(/Done|nothing/);
+    await clickInDialog('Begin maintenance');
+    const notice = await noticeWith(/Done|nothing/);
     await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'off']);
-    assert.is(said, 'There was nothing to change.');
+    assert.is(notice, 'There was nothing to change.');
   });
 
-  test('a seeder whose disk was exchanged is replaced from the overview', async () => {
-    await follow('Overview');
+  test('a seeder whose disk was swapped can be replaced from the overview', async () => {
+    await clickLink('Overview');
     await cluster.cluster('kill', 'seeder-2');
     await rename(`${cluster.dir}/seeder-2`, cluster.path('old-disk'));
     await cluster.cluster('start', 'seeder-2');
-    await window.sees('seeder-2 has an empty disk');
-    assert.is(await window.page.getByText('does not answer').count(), 0);
-    assert.equal(await window.barriers(), []);
-    await window.button('Replace seeder-2').click();
-    await inDialog('Replace seeder-2');
-    await window.sees('All files are safe, even if 2 disks fail.');
+    await tab.waitForText('seeder-2 has an empty disk');
+    assert.is(await tab.page.getByText('does not answer').count(), 0);
+    assert.equal(await tab.accessibilityViolations(), []);
+    await tab.button('Replace seeder-2').click();
+    await clickInDialog('Replace seeder-2');
+    await tab.waitForText('All files are safe, even if 2 disks fail.');
   });
 
-  test('with two of three seeders down the banner says that nothing can be stored', async () => {
+  test('with two of three seeders down, the banner warns that new files cannot be stored', async () => {
     await cluster.cluster('kill', 'seeder-1', 'seeder-3');
-    const banner = window.page.locator('.waterline');
-    // One read waits and returns the text: between two reads the banner can change with the next status.
+    const banner = tab.page.locator('.waterline');
+    // Wait and read in one call, because a status update could change the banner between two calls.
     const text = await banner
       .filter({ hasText: 'seeder-1 and seeder-3 do not answer' })
       .innerText()
       .catch(() => banner.innerText());
     for (const part of ['seeder-1 and seeder-3 do not answer', 'New files cannot be stored'])
       assert.match(text, part, `The banner says: ${text}`);
-    await window.close();
-    assert.equal(strays, []);
+    await tab.close();
+    assert.equal(escapedRequests, []);
   });
 }
 
-skipGroupIf(missingBrowser, pages);
+skipGroupIf(missingBrowser, declareBrowserTests);
 
 test.run();

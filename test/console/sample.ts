@@ -1,4 +1,5 @@
-// A cluster as a family might have it, for the tests and the screenshots. The photos are landscapes that the browser paints.
+// Sample data for the tests and screenshots: a family's documents and photos. The photos are landscapes that the
+// browser draws on a canvas.
 
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -63,7 +64,7 @@ For **two weeks** by the sea. <script>alert(1)</script>
 | Monday | Ferry |
 `;
 
-/** Answers anna, and the addresses of her two links. */
+/** Creates the user anna and her files. Returns her, and the URLs of her download link and upload link. */
 export async function fillSample(
   cluster: LiveCluster,
   browser: Browser,

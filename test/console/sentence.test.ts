@@ -1,4 +1,4 @@
-// The banner for a given status, with the verdict of `status` as the gateway computes it.
+// Tests the banner text for a given cluster status, using the same health verdict as the gateway.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -30,19 +30,19 @@ function bannerOf(seeders: readonly Seeder[], data: Pick<Survival, 'state' | 'lo
   return sentenceOf(status, headlineOf(status)).text;
 }
 
-test('a seeder that cannot write is not reported as one that does not answer', () => {
+test('a seeder that cannot write is not reported as unresponsive', () => {
   const text = bannerOf([{}, { condition: 'closed' }, {}], { state: 'readable', losses: 1 });
   assert.match(text, 'seeder-2 cannot write. Check its disk.', text);
   assert.not.match(text, 'not answer', text);
 });
 
-test('a seeder that could not write and then fell silent is reported only as one that does not answer', () => {
+test('a seeder that could not write and then went down is reported only as unresponsive', () => {
   const text = bannerOf([{}, { condition: 'closed', state: 'down' }, {}], { state: 'readable', losses: 1 });
   assert.match(text, 'seeder-2 does not answer. Start it.', text);
   assert.not.match(text, 'cannot write', text);
 });
 
-test('with two of three seeders away the banner says that nothing can be stored, whatever is known of the data', () => {
+test('with two of three seeders unavailable, the banner warns that new files cannot be stored, whatever the state of the data', () => {
   const reports = [
     ...[0, 1, 2].map((losses) => ({ state: 'readable', losses }) as const),
     ...(['unknown', 'unreadable', 'lost'] as const).map((state) => ({ state, losses: 0 })),

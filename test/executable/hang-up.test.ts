@@ -1,4 +1,5 @@
-// What the end of a terminal does to this program: nothing when `nohup` started it, a clean stop of a node that had the terminal.
+// SIGHUP handling. A process started with `nohup` or without a terminal ignores the signal. A node that runs in a
+// terminal shuts down cleanly when the terminal closes.
 
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -26,19 +27,19 @@ async function trackerArguments(name: string): Promise<readonly string[]> {
   ];
 }
 
-async function until(what: string, holds: () => boolean): Promise<void> {
+async function until(what: string, condition: () => boolean): Promise<void> {
   for (const endMs = performance.now() + 60_000; performance.now() < endMs; ) {
-    if (holds()) return;
+    if (condition()) return;
     await new Promise((settle) => setTimeout(settle, 20));
   }
-  assert.unreachable(`never seen: ${what}`);
+  assert.unreachable(`timed out waiting until ${what}`);
 }
 
-test('a node that nohup started goes on after a hang-up, and SIGTERM still stops it cleanly', async () => {
+test('a node started with nohup ignores SIGHUP, and still shuts down cleanly on SIGTERM', async () => {
   const node = spawn('nohup', [...offshore, ...(await trackerArguments('kept'))], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  const ended = new Promise((settle) => node.once('close', (code, signal) => settle({ code, signal })));
+  const exited = new Promise((settle) => node.once('close', (code, signal) => settle({ code, signal })));
   let log = '';
   node.stderr.on('data', (part: Buffer) => (log += part.toString()));
   await until('the node is ready', () => log.includes('"role.ready"'));
@@ -46,11 +47,11 @@ test('a node that nohup started goes on after a hang-up, and SIGTERM still stops
   node.kill('SIGHUP');
   node.kill('SIGTERM');
 
-  assert.equal(await ended, { code: 0, signal: null }, log);
+  assert.equal(await exited, { code: 0, signal: null }, log);
   assert.match(log, /"process.stopping".*"signal":"SIGTERM"/);
 });
 
-test('a node in a terminal stops cleanly when the terminal goes', async () => {
+test('a node in a terminal shuts down cleanly when the terminal closes', async () => {
   const file = join(program.cwd, 'terminal.log');
   const log = (): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
   const words = [...offshore, ...(await trackerArguments('ended'))];
@@ -63,7 +64,7 @@ test('a node in a terminal stops cleanly when the terminal goes', async () => {
   assert.match(log(), /"process.stopping".*"signal":"SIGHUP"/);
 });
 
-test('a shell without a terminal, and the programs that it starts, go on after a hang-up of their group', async () => {
+test('a shell without a terminal and its child processes survive a SIGHUP to their process group', async () => {
   const line = "! sh -c 'kill -HUP 0 && echo all go on'";
   const { done } = startOffshore(['shell', '--allow-local-shell', '-c', line], { group: 'own' });
 

@@ -1,4 +1,5 @@
-// Keys, links, invitations, audit records and the queue of last uses: one user takes all it can, and another is still served.
+// Per-user limits on keys, links, invitations, audit records and the queue of last-use updates. In each test one user
+// exhausts a resource, and other requests must still succeed.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -13,7 +14,7 @@ import { deedTable } from '../../src/storage/meta/core/access/records.ts';
 import { AccessWorld, ann, ben, drawHex, keyNamed, root } from '../meta/access/access-world.ts';
 import { TrackerWorld } from '../support/tracker-world.ts';
 
-/** Returns how many of the changes were accepted. */
+/** Submits `count` changes, and returns how many were accepted. */
 async function flood(
   world: AccessWorld,
   by: Asker,
@@ -38,7 +39,7 @@ const newKey = (user: string): AccessChange => ({
   scopes: [],
 });
 
-test('keys: a user with all keys does not stop another, and revoking one frees its place', async () => {
+test('keys: a user at the limit does not block another user, and revoking a key frees a slot', async () => {
   const world = await AccessWorld.make();
   const spare = await world.key(ann, '/team');
   assert.is(await flood(world, ann, limits.keysPerUserMax, () => newKey('ann')), limits.keysPerUserMax - 2);
@@ -47,7 +48,7 @@ test('keys: a user with all keys does not stop another, and revoking one frees i
   assert.is(await world.change(ann, newKey('ann')), 'ok');
 });
 
-test('keys: browsers that never logged out do not stop a login', async () => {
+test('keys: a login at the limit evicts an idle browser session', async () => {
   const world = await AccessWorld.make();
   const [used, idle] = [await world.browser(ann), await world.browser(ann)];
   await flood(world, ann, limits.keysPerUserMax, () => newKey('ann'));
@@ -56,7 +57,7 @@ test('keys: browsers that never logged out do not stop a login', async () => {
   assert.equal([await world.read(used, '/nothing'), await world.read(idle, '/nothing')], ['not-found', 'key-refused']);
 });
 
-test('links: a limited key leaves half of them to its user, and revoking it frees its links', async () => {
+test("links: a scoped key can use only half of its user's limit, and revoking it frees its links", async () => {
   const world = await AccessWorld.make();
   const [key, other] = [await world.key(ann, '/team'), await world.key(ann, '/team')];
   const half = limits.linksPerUserMax / 2;
@@ -67,7 +68,7 @@ test('links: a limited key leaves half of them to its user, and revoking it free
   assert.is(await world.change(other, world.newLink('/team')), 'ok');
 });
 
-test('invitations: a user holds one, and those of users and nodes do not compete', async () => {
+test("invitations: a user's repeated invitations do not accumulate, and user and node invitations have separate limits", async () => {
   const world = await AccessWorld.make();
   const invitation = (role: 'user' | 'seeder', name: string): AccessChange => ({
     kind: 'invite',
@@ -95,7 +96,7 @@ test("audit records: a user's flood evicts only that user's records", async () =
   assert.is(after.length, before.length + limits.deedsPerUserMax);
 });
 
-test("last uses: one user's links take only a share of the queue", async () => {
+test("last-use updates: one user's links can fill only their share of the queue", async () => {
   const world = await AccessWorld.make();
   const { raft, clock } = new TrackerWorld(world.state);
   const queued: string[] = [];

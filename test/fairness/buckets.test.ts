@@ -1,4 +1,4 @@
-// The bounds of buckets: one user takes as much as it can, and another user is still served.
+// Resource limits of S3 buckets. One user's uploads, lifecycle rules or deeply nested keys must not starve other users.
 
 import { promiseHooks } from 'node:v8';
 import { test } from 'uvu';
@@ -19,7 +19,7 @@ import type { Rows } from '../../src/storage/meta/core/records/tables.ts';
 import { ann, ben, mkdir, put, root } from '../meta/access/access-world.ts';
 import { lifecycle, TeamBucket, top, viaS3 } from '../meta/buckets/team-bucket.ts';
 
-test("one member's open uploads leave room for those of another", async () => {
+test("one member's open multipart uploads do not prevent another member from starting an upload", async () => {
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   const uploads = `${top}/.s3~uploads`;
@@ -28,7 +28,7 @@ test("one member's open uploads leave room for those of another", async () => {
       Array.from({ length: count }, (_, at) => mkdir(`${uploads}/${from + at}`)),
       500,
     ).map((part) => () => world.run(viaS3(user), part));
-  const mayOpen = async (user: Asker): Promise<boolean> => {
+  const canOpen = async (user: Asker): Promise<boolean> => {
     const actor = world.actor(user);
     async function* list(path: string) {
       for (let after: string | undefined = ''; after !== undefined; ) {
@@ -40,20 +40,20 @@ test("one member's open uploads leave room for those of another", async () => {
       }
     }
     const call = { request: { bucket: 'team' }, ticket: { user: actor } } as unknown as Call;
-    const entered = { user: actor, client: { files: { list } } } as unknown as Entered;
-    return checkUploadShare(call, entered, await bucket.stat('.s3~uploads')).then(
+    const authorized = { user: actor, client: { files: { list } } } as unknown as Entered;
+    return checkUploadShare(call, authorized, await bucket.stat('.s3~uploads')).then(
       () => true,
       (error: { code?: string }) => (error.code === 'QuotaExceeded' ? false : Promise.reject(error)),
     );
   };
   await world.must(viaS3(ann), mkdir(uploads, 0o2771));
   for (const send of open(ann, 1, limits.s3UploadsMax / 2 - 1)) await send();
-  assert.ok(await mayOpen(ann));
+  assert.ok(await canOpen(ann));
   await world.must(viaS3(ann), mkdir(`${uploads}/last`));
-  assert.equal([await mayOpen(ann), await mayOpen(ben)], [false, true]);
+  assert.equal([await canOpen(ann), await canOpen(ben)], [false, true]);
 });
 
-test("one owner's large bucket and many small ones do not delay the lifecycle rule of another owner", async () => {
+test("one owner's large bucket and many small buckets do not delay another owner's lifecycle rule", async () => {
   const rule = lifecycle('<Expiration><Days>1</Days></Expiration>');
   const bucket = await TeamBucket.make(rule);
   const { world } = bucket;
@@ -85,7 +85,7 @@ test("one owner's large bucket and many small ones do not delay the lifecycle ru
   assert.equal(await bucket.keys(), []);
 });
 
-test('the work of a listing grows with the depth of a key, not with its square', async () => {
+test('the cost of a listing is linear in the depth of a key, not quadratic', async () => {
   const promisesFor = async (depth: number): Promise<number> => {
     const { world } = await TeamBucket.make();
     await world.must(ann, mkdir(top + '/d'.repeat(depth)), put(`${top + '/d'.repeat(depth)}/k`));
@@ -102,7 +102,7 @@ test('the work of a listing grows with the depth of a key, not with its square',
   assert.ok((await promisesFor(400)) < 5 * (await promisesFor(100)));
 });
 
-test('authorizing a deep key reads a number of rows that grows with its depth, not with its square', async () => {
+test('the number of rows read to authorize a key is linear in its depth, not quadratic', async () => {
   const readsFor = async (depth: number): Promise<number> => {
     const { world } = await TeamBucket.make();
     await world.must(ann, mkdir(top + '/d'.repeat(depth)));

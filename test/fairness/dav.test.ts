@@ -1,4 +1,5 @@
-// What one user of WebDAV, of zips or of the console can take from the others. Requests, followers and memory in general are in gateway.test.ts.
+// Isolation between users of WebDAV, zip downloads and the console. The general limits on requests, change feed
+// subscribers and memory are tested in gateway.test.ts.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -17,12 +18,12 @@ import { headlineOf } from '../../src/shell/reports/health-text.ts';
 import { zipOfFlatFolder } from '../support/flat-zip.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
-/** The `reserve` of a caller that has used up its share. */
+/** A `reserve` stub for a caller that has exhausted its share. */
 function exhausted(): never {
   throw new OffshoreError('overloaded');
 }
 
-test("many busy keys do not split another client's copy into several operations, nor hide its save", () => {
+test("many active keys neither split another client's copy into several operations nor break detection of its save by rename", () => {
   const recent = new RecentChanges({ clock: new ManualClock(), rng: seededRng(1) });
   const anna = recent.of('anna');
   const old = { kind: 'file', mode: 0o600, uid: 1, gid: 1 } as const;
@@ -35,7 +36,7 @@ test("many busy keys do not split another client's copy into several operations,
   assert.is(recent.of('greedy 1').savedOver({ from: '/a.tmp', to: '/a' }), undefined);
 });
 
-test("the list of a zip is charged to its caller's share while it grows, and a small zip needs none", async () => {
+test("a zip's entry list is charged to the caller's memory share as it grows, and a small zip is not charged", async () => {
   const files = Array.from({ length: 5000 }, (_, at) => ({ name: `${'n'.repeat(100)}${at}` }));
   let charged = 0;
   await zipOfFlatFolder(files, (bytes) => {
@@ -46,9 +47,9 @@ test("the list of a zip is charged to its caller's share while it grows, and a s
   assert.ok((await zipOfFlatFolder(files.slice(0, 100), exhausted)).length > 0);
 });
 
-test("the pieces of an upload are charged to their user's share before the first one is opened", async () => {
+test("the pieces of an upload are charged to the user's memory share before any piece is opened", async () => {
   const [id, pieces] = ['ab'.repeat(16), 10_000];
-  const ask = { upload: id, operation: id, pieces, path: '/film', bytes: pieces, mtimeMs: 0 };
+  const request = { upload: id, operation: id, pieces, path: '/film', bytes: pieces, mtimeMs: 0 };
   const files = { open: () => Promise.reject(new Error('a piece was opened')) } as unknown as RemoteFiles;
   let charged = 0;
   const reserve = (bytes: number): void => {
@@ -56,12 +57,12 @@ test("the pieces of an upload are charged to their user's share before the first
     exhausted();
   };
   const caller = { files, reserve, signal: new AbortController().signal } as Caller;
-  const answer = uploadCalls.publish.run(ask, caller)[Symbol.asyncIterator]().next();
-  assert.is(await answer.catch((error: OffshoreError) => error.code ?? error.message), 'overloaded');
+  const response = uploadCalls.publish.run(request, caller)[Symbol.asyncIterator]().next();
+  assert.is(await response.catch((error: OffshoreError) => error.code ?? error.message), 'overloaded');
   assert.ok(charged > pieces * 500, `${charged} bytes`);
 });
 
-test("the parsed XML of a WebDAV request is charged to its user's share, and a small one needs none", async () => {
+test("the parsed XML of a WebDAV request is charged to the user's memory share, and a small body is not charged", async () => {
   const parse = (elements: number, reserve: HttpRequest['reserve']) => {
     const body = [Buffer.from(`<propfind xmlns="DAV:">${'<a/>'.repeat(elements)}</propfind>`)];
     return readXml({ header: () => undefined, body, reserve } as unknown as HttpRequest, 'propfind');
@@ -88,10 +89,10 @@ test("the pieces of one user's large upload do not push other changes out of the
 });
 
 test("a user who is over a limit does not make other users' pages report an outage", async () => {
-  const newsroom = new Newsroom({ clock: new ManualClock(), verdictOf: headlineOf });
+  const changeFeed = new Newsroom({ clock: new ManualClock(), verdictOf: headlineOf });
   const watching = { folder: undefined, after: undefined, withStatus: false, lastsMs: 1000 };
   const follow = (status: () => Promise<never>) =>
-    newsroom.follow({ status } as unknown as RemoteFiles, watching, new AbortController().signal);
+    changeFeed.follow({ status } as unknown as RemoteFiles, watching, new AbortController().signal);
   const pages = [
     follow(() => Promise.reject(new OffshoreError('overloaded'))),
     follow(() => new Promise(() => undefined)),

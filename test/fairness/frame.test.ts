@@ -1,4 +1,5 @@
-// The pools of the HTTP frame and of a node's server, each used up by one caller while another one is served.
+// The resource pools of the shared HTTP layer and of a node's server. One caller exhausts each pool, and another caller
+// must still be served.
 
 import { once, setMaxListeners } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -30,7 +31,7 @@ import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A frame whose requests stay open until the test ends them. */
+/** Creates an `HttpFrame` whose requests stay open until the test calls `end`. */
 function openFrame(): {
   readonly clock: ManualClock;
   open(user: string): { readonly request: HttpRequest; end(): void };
@@ -82,7 +83,7 @@ function openFrame(): {
   return { clock, open };
 }
 
-test('an address gets half of a pool, a credential two thirds, and a user three quarters', () => {
+test('an address is limited to half of a pool, a credential to two thirds, and a user to three quarters', () => {
   const pool = new FairPool({ resource: 'slots', size: 1200 });
   const takeAll = (...names: Parameters<typeof accountsOf>): number => {
     let taken = 0;
@@ -94,7 +95,7 @@ test('an address gets half of a pool, a credential two thirds, and a user three 
   assert.is(takeAll('bob', 'k4', 'a1'), 150);
 });
 
-test("memory: large bodies beyond a user's share wait for that user's uploads, and delay neither small ones nor other users", async () => {
+test("memory: large bodies beyond a user's share wait for that user's uploads, and do not delay small bodies or other users", async () => {
   const { open } = openFrame();
   const share = limits.httpMemoryBytesMax / limits.chunkBytesMax / 2;
   const upload = (user: string): { pieces: number; end(): void } => {
@@ -120,7 +121,7 @@ test("memory: large bodies beyond a user's share wait for that user's uploads, a
   assert.is(own[share]?.pieces, 3);
 });
 
-test('read-ahead: one user gets half, a slow client gives it up, and gets it back when it is fast again', async () => {
+test('read-ahead: one user is limited to half, and a slow client loses read-ahead until it speeds up', async () => {
   const { open, clock } = openFrame();
   const chunk = new Uint8Array(limits.chunkBytesMax);
   const download = (
@@ -151,7 +152,7 @@ test('read-ahead: one user gets half, a slow client gives it up, and gets it bac
   assert.is(await first?.(), chunk.length);
 });
 
-test("caches of keys and tickets: one user's entries evict only that user's", () => {
+test('key and ticket caches: a user who fills the cache evicts only their own entries', () => {
   const cache = new FairCache<number>({ entriesMax: 10 });
   cache.set('b', 0, 'bob');
   for (let at = 0; at < 100; at += 1) cache.set(`a${at}`, at, 'anna');
@@ -161,7 +162,7 @@ test("caches of keys and tickets: one user's entries evict only that user's", ()
   );
 });
 
-test("clients: one user's many links close neither another user's idle client nor a busy one", () => {
+test("client pool: one user's many links evict neither another user's idle client nor a busy client", () => {
   const closed: string[] = [];
   const pool = new ClientPool({ make: (name) => ({ close: async () => void closed.push(name) }) });
   pool.take('idle', 'bob').release();
@@ -170,7 +171,7 @@ test("clients: one user's many links close neither another user's idle client no
   assert.equal(closed, ['link 0', 'link 1']);
 });
 
-test('connections to trackers: the console pages of an open cluster leave those of ordinary requests free', async () => {
+test('tracker connections: in an open cluster, console pages do not use up the connections for ordinary requests', async () => {
   const clients = new ClientPool({
     make: () => ({ files: new MemoryRemoteFiles() as RemoteFiles, close: async (): Promise<void> => undefined }),
   });
@@ -193,7 +194,7 @@ test('connections to trackers: the console pages of an open cluster leave those 
   assert.not.ok(pages.has((await visitors.visitor(undefined, 'request', signal)).files));
 });
 
-test('unknown keys are verified a few at a time, and a known key does not wait for them', async () => {
+test('unknown keys are verified with limited concurrency, and a cached key does not wait for them', async () => {
   const me = { name: 'anna', uid: 1000, gid: 1000, groups: [], scopes: [] };
   const known = drawKeyPair();
   let verifying = 0;
@@ -219,7 +220,7 @@ test('unknown keys are verified a few at a time, and a known key does not wait f
   assert.is(verifying, limits.gatewayLoginsMax);
 });
 
-test("request bodies at a tracker or seeder: one user's stalled bodies leave room for another user's first try", () => {
+test("request bodies on a tracker or seeder: one user's stalled bodies do not block another user's request", () => {
   const pool = new BodyPool({ clock: new ManualClock() });
   const take = (user: string): void => {
     const budget = new BodyBudget(pool);
@@ -232,7 +233,7 @@ test("request bodies at a tracker or seeder: one user's stalled bodies leave roo
   take('bob');
 });
 
-test('the log of refusals: a flood from one address does not hide another address', () => {
+test('refusal log: a flood from one address does not suppress the entries for another address', () => {
   const [clock, lines] = [new ManualClock(), [] as LogRecord[]];
   const log = openLog({ node: 'gateway-1', level: 'debug' }, { sink: (line) => void lines.push(line), clock });
   const refusals = new RefusalLog({ log, clock });
@@ -242,7 +243,7 @@ test('the log of refusals: a flood from one address does not hide another addres
   assert.match(JSON.stringify(lines.at(-1)), '192.0.2.2');
 });
 
-/** A server of a closed cluster that answers every request, and takes `/login` for a credential. */
+/** Runs a server as in a closed cluster. A request for any path other than `/` authenticates its connection. */
 async function withServer(
   options: Partial<HttpServerOptions>,
   run: (open: () => Promise<Socket>) => Promise<void>,
@@ -261,7 +262,7 @@ async function withServer(
       tls: { isClosed: () => true, options: () => ({}) },
       ...options,
     },
-    // Its time stands still, so that a slow machine closes no connection.
+    // The clock never advances, so that no connection times out on a slow machine.
     { clock: new ManualClock() },
   );
   const sockets: Socket[] = [];
@@ -293,7 +294,7 @@ test('400 connections that are opened first and used later are all served', () =
     assert.equal(new Set(await Promise.all(sockets.map((socket) => isServed(socket)))), new Set([true]));
   }));
 
-test('unauthenticated connections beyond their limit evict the oldest of them, and no user', () =>
+test('at the limit of unauthenticated connections the oldest is evicted, and authenticated connections are kept', () =>
   withServer({}, async (open) => {
     const user = await open();
     assert.ok(await isServed(user));
@@ -302,7 +303,7 @@ test('unauthenticated connections beyond their limit evict the oldest of them, a
     assert.equal([await isServed(await open()), await isServed(user), await isServed(oldest)], [true, true, false]);
   }));
 
-test("one user's idle connections make room for new ones, and a running download is not cut", () =>
+test('idle connections are evicted to admit new connections, and an active download is not interrupted', () =>
   withServer({ connectionsMax: limits.connectionsSpare + 20 }, async (open) => {
     const download = await open();
     assert.ok(await isServed(download, '/download'));
@@ -311,8 +312,10 @@ test("one user's idle connections make room for new ones, and a running download
     assert.not.ok(download.destroyed);
   }));
 
-/** Serves every request by `answer`. The socket of a request for `/idle` times out after 20 ms. */
-function framed(answer: (request: HttpRequest) => Promise<unknown>): Partial<HttpServerOptions> {
+/**
+ * Returns server options that handle every request with `answer`. Requests for `/idle` get a socket timeout of 20 ms.
+ */
+function withHandler(answer: (request: HttpRequest) => Promise<unknown>): Partial<HttpServerOptions> {
   const clock = new ManualClock();
   const log = openLog({ node: 'gateway-1', level: 'error' }, { sink: () => undefined, clock });
   const service = {
@@ -330,9 +333,9 @@ function framed(answer: (request: HttpRequest) => Promise<unknown>): Partial<Htt
 
 const closed = (socket: Socket) => new Promise((resolve) => socket.once('close', resolve));
 
-test('the idle timeout cuts a client that stops sending, and not one that waits for the server', () =>
+test('the idle timeout disconnects a client that stops sending, but not a client that is waiting for the server', () =>
   withServer(
-    framed(({ method, body }) => (method === 'PUT' ? buffer(body) : sleep(200))),
+    withHandler(({ method, body }) => (method === 'PUT' ? buffer(body) : sleep(200))),
     async (open) => {
       assert.ok(await isServed(await open(), '/idle'));
       const silent = await open();
@@ -341,9 +344,9 @@ test('the idle timeout cuts a client that stops sending, and not one that waits 
     },
   ));
 
-test('pipelined requests are served up to their limit, and one more closes the connection', () =>
+test('pipelined requests are served up to the limit, and exceeding it closes the connection', () =>
   withServer(
-    framed(() => sleep(1)),
+    withHandler(() => sleep(1)),
     async (open) => {
       const responses = async (pipelined: number): Promise<number> => {
         const socket = await open();
@@ -354,8 +357,8 @@ test('pipelined requests are served up to their limit, and one more closes the c
         await closed(socket);
         return text.split('HTTP/1.1 200').length - 1;
       };
-      const most = limits.httpPipelinedMax;
-      assert.equal([await responses(most), await responses(most + 1)], [most + 1, 0]);
+      const limit = limits.httpPipelinedMax;
+      assert.equal([await responses(limit), await responses(limit + 1)], [limit + 1, 0]);
     },
   ));
 

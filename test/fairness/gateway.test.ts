@@ -1,4 +1,5 @@
-// Gateways and S3 roles under heavy use by one user: transfers end whole, and another user is still served.
+// Gateways and S3 roles under heavy load from one user. That user's transfers must complete intact, and another user
+// must still be served.
 
 import { randomBytes } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
@@ -12,14 +13,14 @@ import { DavUser } from '../dav/dav-user.ts';
 import { addS3Key, S3User } from '../s3/s3-user.ts';
 
 type Headers = Readonly<Record<string, string>>;
-type Sent = readonly [method: string, url: string, headers?: Headers];
+type RequestSpec = readonly [method: string, url: string, headers?: Headers];
 
 interface User {
   readonly person: Person;
   readonly s3: S3User;
   readonly basic: Headers;
   readonly cookie: Headers;
-  /** Links to the home folder. */
+  /** Both links point to the user's home directory. */
   readonly readLink: string;
   readonly uploadLink: string;
 }
@@ -27,7 +28,7 @@ interface User {
 let cluster: LiveCluster;
 let [gateway, s3] = ['', ''];
 let [anna, bob] = [] as unknown as [User, User];
-/** Larger than a chunk, and than the socket buffers of a paused client. */
+/** Larger than both a chunk and the socket buffers of a paused client. */
 const film = randomBytes(5 * MiB);
 const unsignedPayload = { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' };
 
@@ -54,22 +55,22 @@ async function addUser(name: string): Promise<User> {
   return user;
 }
 
-function signed({ s3: client }: User, method: string, path: string): Sent {
+function signed({ s3: client }: User, method: string, path: string): RequestSpec {
   return [method, s3 + path, client.signed(method, path, { headers: unsignedPayload }).headers];
 }
 
-/** Opens a connection of its own and sends the head. The response is not read until the caller reads it. */
-function begin(
-  [method, url, headers]: Sent,
+/** Sends the request headers on a new connection. The caller writes the body and consumes the response. */
+function startRequest(
+  [method, url, headers]: RequestSpec,
   bytes = 0,
-): { readonly sending: ClientRequest; readonly response: Promise<IncomingMessage> } {
-  const sending = request(url, { method, agent: false, headers: { ...headers, 'content-length': bytes } });
+): { readonly outgoing: ClientRequest; readonly response: Promise<IncomingMessage> } {
+  const outgoing = request(url, { method, agent: false, headers: { ...headers, 'content-length': bytes } });
   const response = new Promise<IncomingMessage>((resolve, reject) =>
-    sending.on('response', resolve).on('error', reject),
+    outgoing.on('response', resolve).on('error', reject),
   );
   response.catch(() => undefined);
-  sending.flushHeaders();
-  return { sending, response };
+  outgoing.flushHeaders();
+  return { outgoing, response };
 }
 
 async function textOf(response: IncomingMessage): Promise<string> {
@@ -78,19 +79,19 @@ async function textOf(response: IncomingMessage): Promise<string> {
   return `${response.statusCode} ${text}`;
 }
 
-async function ask(sent: Sent, body: string | Buffer = ''): Promise<string> {
-  const { sending, response } = begin(sent, Buffer.byteLength(body));
-  sending.end(body);
+async function sendRequest(spec: RequestSpec, body: string | Buffer = ''): Promise<string> {
+  const { outgoing, response } = startRequest(spec, Buffer.byteLength(body));
+  outgoing.end(body);
   return textOf(await response);
 }
 
-/** Bob lists his files in every interface. Returns the milliseconds that each took. */
-async function bobLists(): Promise<Record<string, number>> {
+/** Lists Bob's files through each HTTP interface, and returns the latencies in milliseconds. */
+async function listAsBob(): Promise<Record<string, number>> {
   const listings: Record<string, () => Promise<string>> = {
-    S3: () => ask(signed(bob, 'GET', '/bob-bucket?list-type=2')),
-    WebDAV: () => ask(['PROPFIND', `${gateway}/dav/home/bob/`, { ...bob.basic, depth: '1' }]),
-    console: () => ask(['POST', `${gateway}/api/list`, bob.cookie], '{"path":"/home/bob","limit":100}'),
-    link: () => ask(['GET', bob.readLink]),
+    S3: () => sendRequest(signed(bob, 'GET', '/bob-bucket?list-type=2')),
+    WebDAV: () => sendRequest(['PROPFIND', `${gateway}/dav/home/bob/`, { ...bob.basic, depth: '1' }]),
+    console: () => sendRequest(['POST', `${gateway}/api/list`, bob.cookie], '{"path":"/home/bob","limit":100}'),
+    link: () => sendRequest(['GET', bob.readLink]),
   };
   const times: Record<string, number> = {};
   for (const [name, list] of Object.entries(listings)) {
@@ -110,13 +111,13 @@ test.before(async () => {
   await anna.s3.must('PUT', '/anna-bucket/film', { body: film, headers: { 'x-amz-acl': 'public-read' } });
   await cluster.must(['s3', 'public', 'anna-bucket', 'read']);
   await bob.s3.must('PUT', '/bob-bucket/letter', { body: 'hello' });
-  await ask(['PUT', `${gateway}/dav/home/bob/letter`, bob.basic], 'hello');
+  await sendRequest(['PUT', `${gateway}/dav/home/bob/letter`, bob.basic], 'hello');
 });
 
 test.after(() => cluster?.down());
 
-test('500 slow downloads and 100 slow uploads from one address end whole, while another user is served', async () => {
-  const sources: readonly Sent[] = [
+test('500 slow downloads and 100 slow uploads from one address complete intact, while another user is served', async () => {
+  const sources: readonly RequestSpec[] = [
     ['GET', `${s3}/anna-bucket/film`],
     signed(anna, 'GET', '/anna-bucket/film'),
     ['GET', `${gateway}/dav/home/anna/film`, anna.basic],
@@ -124,38 +125,38 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
     ['GET', `${anna.readLink}film`],
   ];
   const content = film.subarray(0, 600 * KiB);
-  const uploadOf = (at: number): { readonly sent: Sent; readonly body: Buffer } => {
+  const uploadOf = (at: number): { readonly spec: RequestSpec; readonly body: Buffer } => {
     const name = `upload-${at}`;
-    if (at % 4 === 0) return { sent: signed(anna, 'PUT', `/anna-bucket/${name}`), body: content };
-    if (at % 4 === 1) return { sent: ['PUT', `${gateway}/dav/home/anna/${name}`, anna.basic], body: content };
-    if (at % 4 === 2) return { sent: ['PUT', anna.uploadLink + name], body: content };
+    if (at % 4 === 0) return { spec: signed(anna, 'PUT', `/anna-bucket/${name}`), body: content };
+    if (at % 4 === 1) return { spec: ['PUT', `${gateway}/dav/home/anna/${name}`, anna.basic], body: content };
+    if (at % 4 === 2) return { spec: ['PUT', anna.uploadLink + name], body: content };
     const head = `${JSON.stringify({ path: `/home/anna/${name}`, bytes: content.length, mtimeMs: 0 })}\n`;
     const url = `${gateway}/api/files?operation=${randomBytes(16).toString('hex')}`;
-    return { sent: ['POST', url, anna.cookie], body: Buffer.concat([Buffer.from(head), content]) };
+    return { spec: ['POST', url, anna.cookie], body: Buffer.concat([Buffer.from(head), content]) };
   };
   const uploads = Array.from({ length: 100 }, (_, at) => {
-    const { sent, body } = uploadOf(at);
-    const { sending, response } = begin(sent, body.length);
-    sending.write(body.subarray(0, 400 * KiB));
+    const { spec, body } = uploadOf(at);
+    const { outgoing, response } = startRequest(spec, body.length);
+    outgoing.write(body.subarray(0, 400 * KiB));
     return () => {
-      sending.end(body.subarray(400 * KiB));
+      outgoing.end(body.subarray(400 * KiB));
       return response.then(textOf);
     };
   });
   const downloads = await Promise.all(
-    sources.flatMap((sent) => Array.from({ length: 100 }, () => begin(sent).response)),
+    sources.flatMap((spec) => Array.from({ length: 100 }, () => startRequest(spec).response)),
   );
 
   assert.equal(new Set(downloads.map(({ statusCode }) => statusCode)), new Set([200]));
-  // The first round competes with the start of the transfers, which fill their socket buffers.
-  await bobLists();
-  const times = await bobLists();
+  // Discard the first round, which competes with the transfers while they fill their socket buffers.
+  await listAsBob();
+  const times = await listAsBob();
   assert.match(
-    await ask(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'),
+    await sendRequest(signed(anna, 'PUT', '/anna-bucket/tiny'), 'tiny'),
     /^200/,
     'the same key stores a small object',
   );
-  assert.match(await ask(['PUT', `${gateway}/dav/home/bob/film`, bob.basic], film), /^201/);
+  assert.match(await sendRequest(['PUT', `${gateway}/dav/home/bob/film`, bob.basic], film), /^201/);
 
   for (const text of await Promise.all(uploads.map((finish) => finish()))) assert.match(text, /^20[01] (?!.*problem)/s);
   await Promise.all(
@@ -175,26 +176,26 @@ test('500 slow downloads and 100 slow uploads from one address end whole, while 
   const peaks = ['gateway-1', 's3-1'].map((node) => Math.round(peakMemoryMiB(cluster.pid(node) ?? 0)));
   const figures = `listing beside 600 slow transfers, ms: ${JSON.stringify(times)}; peak MiB of gateway and S3 role: ${peaks}`;
   console.log(figures);
-  // The test runner shows the output of failed tests only.
+  // Save the figures, because the test runner shows output only for failed tests.
   await writeFile('.build/fairness.txt', `${figures}\n`);
-  // A chunk for each of the gateway's 300 downloads would take 1,200 MiB.
+  // Buffering one chunk for each of the gateway's 300 downloads would take 1,200 MiB.
   assert.ok(Math.max(...peaks) < 900, `peak memory: ${peaks} MiB`);
 });
 
-/** Starts more requests than the share allows, each waiting for its body, and runs `meanwhile` once the excess is refused. */
-async function overfill(
-  sent: (at: number) => Sent,
+/** Opens more stalled requests than `share` allows, and runs `whileFull` once the excess has been rejected. */
+async function exceedShare(
+  spec: (at: number) => RequestSpec,
   share: number,
-  meanwhile: () => Promise<unknown>,
+  whileFull: () => Promise<unknown>,
   bytes = 100,
 ): Promise<void> {
   const excess = 20;
-  const all: ReturnType<typeof begin>[] = [];
+  const all: ReturnType<typeof startRequest>[] = [];
   let refused = 0;
   const { promise: full, resolve } = deferred();
   try {
     for (let at = 0; at < share + excess; at += 1) {
-      const one = begin(sent(at), bytes);
+      const one = startRequest(spec(at), bytes);
       all.push(one);
       one.response.then(
         ({ statusCode }) => {
@@ -203,14 +204,14 @@ async function overfill(
         },
         () => undefined,
       );
-      // Stays within the backlog of connections.
-      if (at % 200 === 199) await ask(['GET', `${new URL(sent(at)[1]).origin}/healthz`]);
+      // Let the server catch up, so that its listen backlog does not overflow.
+      if (at % 200 === 199) await sendRequest(['GET', `${new URL(spec(at)[1]).origin}/healthz`]);
     }
     await full;
-    await meanwhile();
+    await whileFull();
     assert.is(refused, excess);
   } finally {
-    for (const { sending } of all) sending.destroy();
+    for (const { outgoing } of all) outgoing.destroy();
   }
 }
 
@@ -222,38 +223,42 @@ function deferred(): { readonly promise: Promise<void>; readonly resolve: () => 
   return { promise, resolve };
 }
 
-test('WebDAV requests: one user gets half, and another is served', () =>
-  overfill(() => ['PROPFIND', `${gateway}/dav/`, { ...anna.basic, depth: '0' }], limits.davRequestsMax / 2, bobLists));
+test('WebDAV requests: one user is limited to half, and another user is served', () =>
+  exceedShare(
+    () => ['PROPFIND', `${gateway}/dav/`, { ...anna.basic, depth: '0' }],
+    limits.davRequestsMax / 2,
+    listAsBob,
+  ));
 
-test('console requests: one user gets half, and another is served', () =>
-  overfill(() => ['POST', `${gateway}/api/stat`, anna.cookie], limits.consoleRequestsMax / 2, bobLists));
+test('console requests: one user is limited to half, and another user is served', () =>
+  exceedShare(() => ['POST', `${gateway}/api/stat`, anna.cookie], limits.consoleRequestsMax / 2, listAsBob));
 
-test('open console pages: one user gets half, and another can follow changes', () =>
-  overfill(
+test('open console pages: one user is limited to half, and another user can subscribe to changes', () =>
+  exceedShare(
     () => ['POST', `${gateway}/api/live`, anna.cookie],
     limits.consoleFollowersMax / 2,
     async () => {
-      const { sending, response } = begin(['POST', `${gateway}/api/live`, bob.cookie]);
+      const { outgoing, response } = startRequest(['POST', `${gateway}/api/live`, bob.cookie]);
       assert.is((await response).statusCode, 200);
-      sending.destroy();
+      outgoing.destroy();
     },
     0,
   ));
 
-test("link requests: all links of one user get three quarters, and another user's link is served", async () => {
+test("link requests: one user's links are limited to three quarters in total, and another user's link is served", async () => {
   const links = (await anna.person.script('share --method PUT /home/anna;'.repeat(8))).match(/http:\S+/g) ?? [];
   const form = { 'content-type': 'multipart/form-data; boundary=b' };
-  await overfill((at) => ['POST', links[at % 8] ?? '', form], 0.75 * limits.linkRequestsMax, bobLists);
+  await exceedShare((at) => ['POST', links[at % 8] ?? '', form], 0.75 * limits.linkRequestsMax, listAsBob);
 });
 
-test('S3 requests: stalled anonymous ones get half, and a large signed DeleteObjects is served', () => {
+test('S3 requests: stalled anonymous requests are limited to half, and a large signed DeleteObjects is served', () => {
   const keys = Array.from({ length: 1000 }, (_, at) => `<Object><Key>${'k'.repeat(250)}/${at}</Key></Object>`);
-  return overfill(
+  return exceedShare(
     () => ['POST', `${s3}/anna-bucket?delete`],
     limits.s3RequestsMax / 2,
     async () =>
       assert.match(
-        await ask(signed(bob, 'POST', '/bob-bucket?delete='), `<Delete>${keys.join('')}</Delete>`),
+        await sendRequest(signed(bob, 'POST', '/bob-bucket?delete='), `<Delete>${keys.join('')}</Delete>`),
         /^200 .*<Deleted>/s,
       ),
     limits.s3XmlBytesMax,

@@ -1,5 +1,5 @@
-// The space of the seeders, on small disks: an ordinary user stores a large file by every interface, what cannot be stored is refused
-// before it is sent, and a user who sends chunks without naming them leaves room for others.
+// Space accounting on small seeders. An ordinary user can store a large file through every interface, an upload that
+// cannot fit is rejected before it is sent, and unpublished chunks cannot fill the disks for other users.
 
 import { hash, randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -43,26 +43,28 @@ const freeBytesOf = (seeders: readonly SeederStatus[]): number =>
   Math.min(...seeders.map(({ freeBytes = 0 }) => freeBytes));
 const chunksOf = (seeders: readonly SeederStatus[]): number => Math.max(...seeders.map(({ chunks = 0 }) => chunks));
 
-/** Seeders report with their heartbeats. */
-async function seedersWhen(isSo: (seeders: readonly SeederStatus[]) => boolean): Promise<readonly SeederStatus[]> {
+/** Polls the status until `condition` holds, because seeders report their usage only with each heartbeat. */
+async function waitForSeeders(
+  condition: (seeders: readonly SeederStatus[]) => boolean,
+): Promise<readonly SeederStatus[]> {
   for (const endMs = Date.now() + 60_000; ; await pause(200)) {
     const { seeders } = await root.status(signal);
-    if (isSo(seeders)) return seeders;
+    if (condition(seeders)) return seeders;
     assert.ok(Date.now() < endMs, JSON.stringify(seeders));
   }
 }
 
-const emptied = (): Promise<unknown> =>
-  seedersWhen((seeders) => chunksOf(seeders) === 0 && freeBytesOf(seeders) >= emptyFreeBytes - 9 * MiB);
+const waitUntilEmpty = (): Promise<unknown> =>
+  waitForSeeders((seeders) => chunksOf(seeders) === 0 && freeBytesOf(seeders) >= emptyFreeBytes - 9 * MiB);
 
 async function removeAll(...paths: readonly string[]): Promise<void> {
-  await seedersWhen((seeders) => chunksOf(seeders) > 0);
+  await waitForSeeders((seeders) => chunksOf(seeders) > 0);
   const lines = [...paths.map((path) => `rm ${path}`), 'trash empty --yes', 'gc run --now'];
   await cluster.must(['shell', '--fail-fast'], { stdin: lines.join('\n') });
-  await emptied();
+  await waitUntilEmpty();
 }
 
-async function storesLargeFile(path: string, store: (bytes: Buffer) => Promise<unknown>): Promise<void> {
+async function assertStoresLargeFile(path: string, store: (bytes: Buffer) => Promise<unknown>): Promise<void> {
   const bytes = randomBytes(Math.ceil(0.7 * emptyFreeBytes));
   await store(bytes);
   assert.is(hash('sha256', await readAll(root, path)), hash('sha256', bytes));
@@ -81,8 +83,8 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   );
 }
 
-/** An endless stream of new bytes, which counts what was read of it. */
-function endless(announced?: number): UploadSource & { readonly read: { bytes: number } } {
+/** An endless stream of random bytes that counts how many have been read. */
+function endlessSource(announced?: number): UploadSource & { readonly read: { bytes: number } } {
   const read = { bytes: 0 };
   async function* stream(): AsyncGenerator<Uint8Array> {
     for (;;) {
@@ -93,8 +95,13 @@ function endless(announced?: number): UploadSource & { readonly read: { bytes: n
   return { kind: 'stream', stream: stream(), bytes: announced, read };
 }
 
-/** The status of a PUT that waits for `100 Continue`, or 100 when the server asks for the body. */
-function announce(url: string, path: string, bytes: number, headers: Record<string, string>): Promise<number> {
+/** Sends only the headers of a PUT. Returns 100 if the server requests the body, and otherwise the final status. */
+function putWithExpectContinue(
+  url: string,
+  path: string,
+  bytes: number,
+  headers: Record<string, string>,
+): Promise<number> {
   return new Promise((resolve, reject) => {
     const all = { ...headers, 'content-length': String(bytes), expect: '100-continue' };
     const sent = request(url, { method: 'PUT', path, headers: all, agent: false });
@@ -116,7 +123,7 @@ test.before(async () => {
   await s3.must('PUT', '/films');
   await anna.must(['mkdir', '/home/anna/small']);
   await cluster.must(['quota', 'set', '/home/anna/small', '--space', '10M']);
-  emptyFreeBytes = freeBytesOf(await seedersWhen((seeders) => freeBytesOf(seeders) > 0));
+  emptyFreeBytes = freeBytesOf(await waitForSeeders((seeders) => freeBytesOf(seeders) > 0));
 });
 
 test.after(async () => {
@@ -124,14 +131,14 @@ test.after(async () => {
   await cluster?.down();
 });
 
-test('a user stores a file of 70 % of the free space with the shell', () =>
-  storesLargeFile('/home/anna/film', async (bytes) => {
+test('a user can store a file that takes 70% of the free space with the shell', () =>
+  assertStoresLargeFile('/home/anna/film', async (bytes) => {
     await writeFile(cluster.path('film'), bytes);
     await anna.must(['put', cluster.path('film'), '/home/anna/film']);
   }));
 
-test('a user stores a file of 70 % of the free space through a mount', () =>
-  storesLargeFile('/home/anna/film', async (bytes) => {
+test('a user can store a file that takes 70% of the free space through a mount', () =>
+  assertStoresLargeFile('/home/anna/film', async (bytes) => {
     if (missingForMount() === undefined) {
       await mkdir(cluster.path('mnt'));
       await anna.must(['mount', '--detach', cluster.path('mnt')]);
@@ -141,7 +148,7 @@ test('a user stores a file of 70 % of the free space through a mount', () =>
         await cluster.must(['umount', cluster.path('mnt')]);
       }
     }
-    // Without the kernel, a draft is written as a mount would write it. That can fail the test, but not pass it.
+    // Without FUSE, write a draft as a mount would. An error fails the test, but success still counts as skipped.
     const draft = await draftOf(clientOf(anna), '/home/anna/film');
     for (const part of slices(bytes, MiB)) await draft.write('end', part);
     await draft.publish('/home/anna/film', { signal });
@@ -152,20 +159,20 @@ async function draftOf(files: RemoteFiles, path: string): ReturnType<RemoteFiles
   return files.draft(path, { ino: (await files.stat(path, 'never', signal)).ino, from: { kind: 'present' } }, signal);
 }
 
-test('a user stores a file of 70 % of the free space with one S3 PUT', () =>
-  storesLargeFile('/s3/films/one', (body) => s3.must('PUT', '/films/one', { body })));
+test('a user can store a file that takes 70% of the free space with one S3 PUT', () =>
+  assertStoresLargeFile('/s3/films/one', (body) => s3.must('PUT', '/films/one', { body })));
 
-test('a user stores a file of 70 % of the free space in S3 parts', () =>
-  storesLargeFile('/s3/films/parts', async (bytes) => {
+test('a user can store a file that takes 70% of the free space with an S3 multipart upload', () =>
+  assertStoresLargeFile('/s3/films/parts', async (bytes) => {
     const { id, body } = await s3.uploadParts('/films/parts', slices(bytes, 8 * MiB));
     await s3.must('POST', `/films/parts?uploadId=${id}`, { body });
   }));
 
-test('a user stores a file of 70 % of the free space by WebDAV', () =>
-  storesLargeFile('/home/anna/film', (bytes) => dav.gets(201, 'PUT', '/dav/home/anna/film', {}, bytes)));
+test('a user can store a file that takes 70% of the free space through WebDAV', () =>
+  assertStoresLargeFile('/home/anna/film', (bytes) => dav.gets(201, 'PUT', '/dav/home/anna/film', {}, bytes)));
 
-test('a user stores a file of 70 % of the free space in the console', () =>
-  storesLargeFile('/home/anna/film', async (bytes) => {
+test('a user can store a file that takes 70% of the free space through the console', () =>
+  assertStoresLargeFile('/home/anna/film', async (bytes) => {
     const page = new DavUser(dav.url);
     const origin = page.url;
     const code = new URL((await anna.must(['console'])).stdout.trim()).hash.slice(1);
@@ -179,7 +186,7 @@ test('a user stores a file of 70 % of the free space in the console', () =>
     await call('publish', JSON.stringify({ upload, operation: upload, pieces: pieces.length, ...file }));
   }));
 
-test('a stream of known length is refused before it is read: over the quota, without room, without permission', async () => {
+test('a stream of known length is rejected before it is read if it lacks quota, space, permission or a parent directory', async () => {
   const files = clientOf(anna);
   for (const [path, bytes, code] of [
     ['/home/anna/small/film', 11 * MiB, 'quota-exceeded'],
@@ -187,12 +194,12 @@ test('a stream of known length is refused before it is read: over the quota, wit
     ['/home/bob/film', 11 * MiB, 'permission-denied'],
     ['/home/anna/missing/film', 11 * MiB, 'not-found'],
   ] as const) {
-    const source = endless(bytes);
+    const source = endlessSource(bytes);
     assert.equal([await codeOf(files.upload(source, path, { signal })), source.read.bytes], [code, 0], path);
   }
 });
 
-test('WebDAV, S3 and links refuse an upload that cannot be stored before they ask for its body', async () => {
+test('WebDAV, S3 and links reject an upload that exceeds a quota instead of sending 100 Continue', async () => {
   await cluster.must(['quota', 'set', '/s3/films', '--space', '10M']);
   const authorization = `Basic ${btoa(`${dav.key?.id}:${dav.key?.secret}`)}`;
   const link = new URL((await anna.must(['share', '--method', 'PUT', '/home/anna/small'])).stdout.trim());
@@ -200,10 +207,10 @@ test('WebDAV, S3 and links refuse an upload that cannot be stored before they as
     s3.signed('PUT', path, { headers: { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' } }).headers;
   const part = `/films/film?partNumber=1&uploadId=${(await s3.uploadParts('/films/film', [])).id}`;
   const statuses = async (bytes: number): Promise<readonly number[]> => [
-    await announce(dav.url, '/dav/home/anna/small/film', bytes, { authorization }),
-    await announce(link.origin, `${link.pathname.replace(/\/$/, '')}/film`, bytes, {}),
-    await announce(s3.url, '/films/film', bytes, signed('/films/film')),
-    await announce(s3.url, part, bytes, signed(part)),
+    await putWithExpectContinue(dav.url, '/dav/home/anna/small/film', bytes, { authorization }),
+    await putWithExpectContinue(link.origin, `${link.pathname.replace(/\/$/, '')}/film`, bytes, {}),
+    await putWithExpectContinue(s3.url, '/films/film', bytes, signed('/films/film')),
+    await putWithExpectContinue(s3.url, part, bytes, signed(part)),
   ];
   const refused = await statuses(11 * MiB);
   assert.ok(
@@ -213,7 +220,7 @@ test('WebDAV, S3 and links refuse an upload that cannot be stored before they as
   assert.equal(await statuses(9 * MiB), [100, 100, 100, 100]);
 });
 
-test('a file is refused before a chunk is sent, unless its holes and known chunks make it fit; small uploads are not checked', async () => {
+test('an oversized file is rejected before any chunk is sent, unless its holes make it fit; small uploads skip the check', async () => {
   const paths: string[] = [];
   const files = clientOf(anna, (send) => (message, inner) => {
     paths.push(`${message.method} ${message.path}`);
@@ -240,15 +247,15 @@ test('a file is refused before a chunk is sent, unless its holes and known chunk
   paths.length = 0;
   await files.upload(inMemory(randomBytes(4 * MiB)), '/home/anna/small/photo', { signal });
   assert.not.ok(paths.some((path) => path.includes('upload-check')));
-  // The file that is replaced makes room for its successor.
+  // The file that is being replaced does not count against the quota.
   await files.upload(inMemory(randomBytes(9 * MiB)), '/home/anna/small/photo', { signal });
   await removeAll('/home/anna/small/photo');
 });
 
-test('a stream, an append and a draft of unknown length stop at the quota, and their chunks are freed without a quarantine', async () => {
+test('a stream, an append and a draft of unknown length stop at the quota, and their chunks are freed without quarantine', async () => {
   const files = clientOf(anna);
   const path = '/home/anna/small/film';
-  const [uploaded, appended] = [endless(), endless()];
+  const [uploaded, appended] = [endlessSource(), endlessSource()];
   assert.is(await codeOf(files.upload(uploaded, path, { signal })), 'quota-exceeded');
   assert.is(uploaded.read.bytes, 12 * MiB);
   assert.is(
@@ -261,23 +268,23 @@ test('a stream, an append and a draft of unknown length stop at the quota, and t
   assert.is(await codeOf(draft.write('end', randomBytes(1))), 'quota-exceeded');
   draft.drop();
 
-  // Too short to be checked first: it is refused by the publish.
+  // The upload below is too small to be checked in advance, so it fails only when it is published.
   const { index } = await files.edit(path, { kind: 'resize', to: 10 * MiB }, { signal });
   const late = files.upload(inMemory(randomBytes(3 * MiB)), '/home/anna/small/photo', { signal });
   assert.is(await codeOf(late), 'quota-exceeded');
-  // Of about 30 MiB only the last copies, whose requests were cut off, may arrive too late to be freed.
-  await seedersWhen((seeders) => seeders.every(({ upkeep }) => (upkeep?.collectedThrough ?? 0) >= index));
-  await seedersWhen((seeders) =>
+  // About 30 MiB were sent. Only the last copies, whose requests were aborted, can arrive too late to be freed.
+  await waitForSeeders((seeders) => seeders.every(({ upkeep }) => (upkeep?.collectedThrough ?? 0) >= index));
+  await waitForSeeders((seeders) =>
     seeders.every(({ chunkBytes = 0, upkeep }) => chunkBytes <= 8 * MiB && upkeep?.quarantinedChunks === 0),
   );
-  // Such a copy looks like another upload's, which rescues it from one condemnation.
+  // A late copy appears to belong to another upload, so it survives one round of garbage collection.
   for (let round = 0; round < 3 && chunksOf((await root.status(signal)).seeders) > 0; round += 1)
     await cluster.must(['gc', 'run', '--now']);
   await files.upload(inMemory(randomBytes(5000)), '/home/anna/marker', { signal });
   await removeAll(path, '/home/anna/marker');
 });
 
-test('a failed upload frees no chunk that another running upload relies on', async () => {
+test('a failed upload does not free chunks that a concurrent upload depends on', async () => {
   const [first, second] = [randomBytes(4 * MiB), randomBytes(4 * MiB)];
   const stored = (count: number) => {
     let reached = (): void => undefined;
@@ -285,46 +292,46 @@ test('a failed upload frees no chunk that another running upload relies on', asy
     return { when, onProgress: ({ chunksDone }: { chunksDone: number }) => void (chunksDone >= count && reached()) };
   };
   const [annas, bobs] = [stored(2), stored(1)];
-  async function* breaking(): AsyncGenerator<Uint8Array> {
+  async function* failingStream(): AsyncGenerator<Uint8Array> {
     yield* [first, second];
     await bobs.when;
     throw new Error('connection lost');
   }
   const broken = clientOf(anna)
-    .upload({ kind: 'stream', stream: breaking() }, '/home/anna/film', { signal, onProgress: annas.onProgress })
+    .upload({ kind: 'stream', stream: failingStream() }, '/home/anna/film', { signal, onProgress: annas.onProgress })
     .catch((error: Error) => error.message);
   await annas.when;
-  // It uses the first chunk before the other upload fails, and the second one right after that.
-  async function* following(): AsyncGenerator<Uint8Array> {
+  // Bob reuses the first chunk before Anna's upload fails, and the second chunk right afterwards.
+  async function* overlappingStream(): AsyncGenerator<Uint8Array> {
     yield first;
     assert.is(await broken, 'connection lost');
     yield second;
     await pause(2000);
   }
-  const source = { kind: 'stream', stream: following() } as const;
+  const source = { kind: 'stream', stream: overlappingStream() } as const;
   await clientOf(bob).upload(source, '/home/bob/film', { signal, onProgress: bobs.onProgress });
   assert.ok(Buffer.concat([first, second]).equals(await readAll(root, '/home/bob/film')));
   await removeAll('/home/bob/film');
 });
 
-test('a stamp from the future, which would keep a chunk forever, is refused', async () => {
-  const later = (message: Message): Message =>
+test('a stamp in the future, which would pin a chunk forever, is rejected', async () => {
+  const withFutureStamp = (message: Message): Message =>
     message.method === 'PUT'
       ? { ...message, headers: { ...message.headers, [headerNames.stamp]: String(2 ** 50) } }
       : message;
-  const files = clientOf(bob, (send) => (message, inner) => send(later(message), inner));
+  const files = clientOf(bob, (send) => (message, inner) => send(withFutureStamp(message), inner));
   assert.is(await codeOf(files.upload(inMemory(randomBytes(5000)), '/home/bob/pinned', { signal })), 'bad-request');
 });
 
-test('a user who sends chunks and never names them leaves room for others', async () => {
-  const keepsAll =
+test('a user who uploads chunks and never publishes them cannot fill the disks for other users', async () => {
+  const ignoreAbandon =
     (send: Send): Send =>
     (message, inner) =>
       message.path.endsWith('/abandon')
         ? Promise.resolve({ status: 200, headers: {}, body: [] })
         : send(message, inner);
   const options = { signal, chunkBytes: MiB };
-  assert.is(await codeOf(clientOf(bob, keepsAll).upload(endless(), '/home/bob/junk', options)), 'disk-full');
+  assert.is(await codeOf(clientOf(bob, ignoreAbandon).upload(endlessSource(), '/home/bob/junk', options)), 'disk-full');
   const bytes = randomBytes(2 * MiB);
   await dav.gets(201, 'PUT', '/dav/home/anna/photo', {}, bytes);
   assert.ok(bytes.equals(await readAll(root, '/home/anna/photo')));

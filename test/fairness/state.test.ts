@@ -1,4 +1,5 @@
-// What users hold in the state and at a tracker: one user takes as much as it can, and another user's ordinary request is still served.
+// Per-user shares of the resources in the replicated state and on a tracker. One user takes as much as possible, and
+// another user's ordinary request must still be served.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -43,12 +44,12 @@ function davWrite(path: string): Operation {
   return { kind: 'edit-lock', path, step: { kind: 'heed', change: 'node', tokens: [] } };
 }
 
-/** How many of the operations were accepted. */
-async function take(client: Client, operations: readonly Operation[]): Promise<number> {
-  let taken = 0;
+/** Runs the operations, and returns how many succeeded. */
+async function countAccepted(client: Client, operations: readonly Operation[]): Promise<number> {
+  let accepted = 0;
   for (const part of partsOf(operations, limits.entryCommandsMax))
-    taken += (await client.run(part)).filter(({ ok }) => ok).length;
-  return taken;
+    accepted += (await client.run(part)).filter(({ ok }) => ok).length;
+  return accepted;
 }
 
 async function expire({ state, tracker }: KeyedWorld): Promise<void> {
@@ -56,7 +57,7 @@ async function expire({ state, tracker }: KeyedWorld): Promise<void> {
   await new Expiry({ raft: tracker.raft, proposer }).round(tracker.mustLead(), never);
 }
 
-/** The routes of a tracker that takes a client's word for who it is. */
+/** Serves a tracker's routes with stub authentication that trusts the `x-client` header. Returns a request function. */
 function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
   const gate: Gate = {
     isClosed: () => true,
@@ -88,28 +89,31 @@ function routesOf({ tracker }: KeyedWorld, clients: readonly Client[]) {
       'content-type': 'application/json',
     };
     const body = method === 'POST' ? [Buffer.from('{}')] : [];
-    // Thousands of requests on one signal would exceed its limit of listeners.
+    // Use a new signal each time, because thousands of requests would exceed the listener limit of a shared signal.
     const { signal } = new AbortController();
     return (await network.send({ to: 'http://t1', method, path, headers, body }, signal)).status;
   };
 }
 
-/** Sends a request `count` times, and returns once each is waiting or refused. `statuses` resolves to the distinct statuses. */
+/**
+ * Sends `count` requests, and returns once each is waiting or rejected. `statuses` resolves to the distinct status
+ * codes.
+ */
 async function flood(count: number, send: () => Promise<number>): Promise<{ readonly statuses: Promise<number[]> }> {
   const responses = range(count).map(send);
   await settle();
   return { statuses: Promise.all(responses).then((all) => [...new Set(all)].sort()) };
 }
 
-test('sessions: a key that holds all makes room for other users and keys, and loses them when it is revoked', async () => {
+test('sessions: a key that fills the table does not block other users or keys, and revoking it frees its sessions', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const { state } = world;
   const reader = await world.key('bob', ['read', 'list']);
   const first = await state.command({ kind: 'register-session', user: ann.by.id });
   const registration = { kind: 'register-session', user: reader.by.id } as const;
   for (const part of partsOf(range(limits.sessionsMax), 1000)) await state.entry(part.map(() => registration));
-  const ask = routesOf(world, [ann, bob, reader]);
-  const register = (client: Client): Promise<number> => ask(client, 'POST', '/v1/sessions');
+  const request = routesOf(world, [ann, bob, reader]);
+  const register = (client: Client): Promise<number> => request(client, 'POST', '/v1/sessions');
   assert.equal([await register(reader), await register(bob), await register(ann)], [503, 200, 200]);
   assert.ok(
     first.kind === 'session' && state.machine.rows.get(sessionTable, first.session),
@@ -133,15 +137,15 @@ const resources = {
 };
 
 for (const [name, { perUser, one }] of Object.entries(resources)) {
-  test(`${name}: a key has a share, and revoking it frees what it held`, async () => {
+  test(`${name}: a key is limited to its share, and revoking it frees the share`, async () => {
     const { world, ann, bob } = await KeyedWorld.ready();
-    await take(
+    await countAccepted(
       bob,
       range(400).map((at) => put(`/home/bob/${at}`, '')),
     );
     await ann.must(put('/home/ann/0', ''));
     assert.is(
-      await take(
+      await countAccepted(
         bob,
         range(perUser / 4 + 1).map((at) => one('bob', at)),
       ),
@@ -155,23 +159,23 @@ for (const [name, { perUser, one }] of Object.entries(resources)) {
   });
 }
 
-test('upload sessions: the links of a user cannot lock that user out, nor many keys another user', async () => {
+test("upload sessions: a user's links cannot lock out that user, and a user's keys cannot lock out another user", async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const { one, perUser } = resources['upload sessions'];
-  const taken: number[] = [];
+  const accepted: number[] = [];
   const links = [await world.uploadLink(ann), await world.uploadLink(ann), await world.uploadLink(ann)];
   for (const [at, client] of [...links, ann, await world.key('ann'), await world.key('ann')].entries())
-    taken.push(
-      await take(
+    accepted.push(
+      await countAccepted(
         client,
         range(at % 3 === 2 ? 1 : perUser / 4, at * 10_000).map((each) => one('ann', each)),
       ),
     );
-  assert.equal(taken, [perUser / 4, perUser / 4, 0, perUser / 4, perUser / 4, 0]);
+  assert.equal(accepted, [perUser / 4, perUser / 4, 0, perUser / 4, perUser / 4, 0]);
   assert.is(await bob.code(one('bob', 100_000)), 'ok');
 });
 
-test('what is given back or was taken at format level 4 counts for nobody', async () => {
+test('releasing locks and uploads leaves no claims behind, even if they were acquired at format level 4', async () => {
   const { world, ann } = await KeyedWorld.ready(4);
   const takeAll = (at: number): Promise<number> =>
     ann.must(lock('/home/ann', at, 'shared'), davLock('/home/ann/f', at, 'shared'), {
@@ -195,7 +199,7 @@ test('what is given back or was taken at format level 4 counts for nobody', asyn
   assert.equal(counts, [0, 0]);
 });
 
-test('holders of a shared lock: one user cannot take all places', async () => {
+test('shared locks: one user cannot take all holder slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   await world.root.must(put('/a', ''), put('/b', ''), chmod('/b', 0o666));
   for (const [path, one] of [
@@ -203,7 +207,7 @@ test('holders of a shared lock: one user cannot take all places', async () => {
     ['/b', davLock],
   ] as const) {
     assert.is(
-      await take(
+      await countAccepted(
         bob,
         range(200).map((at) => one(path, at, 'shared')),
       ),
@@ -213,21 +217,21 @@ test('holders of a shared lock: one user cannot take all places', async () => {
   }
 });
 
-test('a lock binds WebDAV only where its holder may write', async () => {
+test('a lock blocks WebDAV writes only where its holder has write permission', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   await world.root.must(mkdir('/tmp'), chmod('/tmp', 0o1777));
   await ann.must(mkdir('/tmp/private'), put('/tmp/private/f', ''), put('/tmp/team', ''), chmod('/tmp/team', 0o666));
   await bob.must(davLock('/tmp', 1), lock('/tmp/private/f', 1));
-  const shown = async (path: string): Promise<number> =>
+  const visibleLocks = async (path: string): Promise<number> =>
     (await world.state.machine.queries.pinned((view) => editLocks(view, path, world.now()))).length;
   for (const path of ['/tmp/private/f', '/tmp/private/new'])
-    assert.equal([await ann.code(davWrite(path)), await shown(path)], ['ok', 0]);
+    assert.equal([await ann.code(davWrite(path)), await visibleLocks(path)], ['ok', 0]);
   assert.is(await ann.code(davLock('/tmp/private', 2)), 'ok');
   for (const path of ['/tmp/team', '/tmp/new'])
-    assert.equal([await ann.code(davWrite(path)), await shown(path)], ['locked', 1]);
+    assert.equal([await ann.code(davWrite(path)), await visibleLocks(path)], ['locked', 1]);
 });
 
-test("the lock of a key that may only read does not stop its own user's WebDAV", async () => {
+test("a lock taken with a read-only key does not block the same user's WebDAV writes", async () => {
   const { world, ann } = await KeyedWorld.ready();
   await ann.must(put('/home/ann/f', ''));
   await (await world.key('ann', ['read', 'list'])).must(lock('/home/ann/f', 1, 'shared'));
@@ -236,7 +240,7 @@ test("the lock of a key that may only read does not stop its own user's WebDAV",
   assert.is(await ann.code(davWrite('/home/ann/f')), 'locked');
 });
 
-test('the locks of a revoked key stop binding at once', async () => {
+test('the locks of a revoked key stop being enforced immediately', async () => {
   const { world, ann } = await KeyedWorld.ready();
   const stolen = await world.key('ann');
   await stolen.must(put('/home/ann/f', ''), davLock('/home/ann/f', 1), lock('/home/ann/job', 1));
@@ -249,17 +253,17 @@ test('the locks of a revoked key stop binding at once', async () => {
   assert.equal(await codes(), ['ok', 'ok']);
 });
 
-test("leases on trees: one user leaves some, and gets none around other users' private directories", async () => {
+test('leases on trees: a user is limited to three quarters, and cannot lease a shared sticky directory', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   await world.root.must(mkdir('/tmp'), chmod('/tmp', 0o1777));
   assert.is(await bob.code({ kind: 'take-lease', path: '/tmp' }), 'locked');
   const paths = range(limits.treeLeasesMax).map((at) => `/home/bob/${at}`);
-  await take(
+  await countAccepted(
     bob,
     paths.map((path) => mkdir(path)),
   );
   assert.is(
-    await take(
+    await countAccepted(
       bob,
       paths.map((path) => ({ kind: 'take-lease', path })),
     ),
@@ -268,11 +272,11 @@ test("leases on trees: one user leaves some, and gets none around other users' p
   assert.is(await ann.code({ kind: 'take-lease', path: '/home/ann' }), 'ok');
 });
 
-test('leases on trees: a thousand quotas elsewhere keep nobody from a lease', async () => {
+test('leases on trees: a thousand quotas in another tree do not prevent a lease', async () => {
   const { world } = await KeyedWorld.ready();
   const { queries } = world.state.machine;
   const paths = range(limits.leaseQuotasMax).map((at) => `/home/bob/a/${at}`);
-  await take(
+  await countAccepted(
     world.root,
     paths.flatMap((path): Operation[] => [mkdir(path), { kind: 'set-quota', path, quota: { bytes: 1 } }]),
   );
@@ -281,25 +285,25 @@ test('leases on trees: a thousand quotas elsewhere keep nobody from a lease', as
   assert.equal([await isBounded('/home/ann'), await isBounded('/home/bob')], [false, true]);
 });
 
-test('snapshots: an operator leaves room for root', async () => {
+test('snapshots: an operator is limited to three quarters, so root can still create a snapshot', async () => {
   const { world } = await KeyedWorld.ready();
   const operator = await world.user('olga', ['operators']);
   const snapshots = range(limits.snapshotsMax).map((at): Operation => ({ kind: 'make-snapshot', name: `s${at}` }));
-  assert.is(await take(operator, snapshots), 0.75 * limits.snapshotsMax);
+  assert.is(await countAccepted(operator, snapshots), 0.75 * limits.snapshotsMax);
   assert.is(await world.root.code({ kind: 'make-snapshot', name: 'mine' }), 'ok');
 });
 
-test('watches: a key leaves slots for its user, and a user for other users', async () => {
+test("watches: a key cannot take all of its user's slots, and a user cannot take all of the tracker's slots", async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const other = await world.key('bob');
-  const ask = routesOf(world, [ann, bob, other]);
+  const request = routesOf(world, [ann, bob, other]);
   const watches: Promise<number>[] = [];
-  /** How many of them wait for news. */
+  /** Starts `count` watches, and returns how many were accepted and are waiting for changes. */
   const watch = async (client: Client, count: number): Promise<number> => {
     let refused = 0;
     for (const _ of range(count))
       watches.push(
-        ask(client, 'GET', `/v1/watch?path=/&after=${world.state.index}`).finally(() => {
+        request(client, 'GET', `/v1/watch?path=/&after=${world.state.index}`).finally(() => {
           refused += 1;
         }),
       );
@@ -311,14 +315,14 @@ test('watches: a key leaves slots for its user, and a user for other users', asy
   assert.is((await Promise.all(watches)).filter((status) => status === 200).length, 1135);
 });
 
-test('searches: a user with many keys leaves slots for another user', async () => {
+test('searches: a user with many keys cannot take all slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const keys = [bob, await world.key('bob'), await world.key('bob'), await world.key('bob'), await world.key('bob')];
-  const ask = routesOf(world, [ann, ...keys]);
+  const request = routesOf(world, [ann, ...keys]);
   const question = encodeURIComponent(JSON.stringify({ test: { kind: 'always' }, shownAs: '.' }));
   const find = (client: Client): Promise<number> =>
-    ask(client, 'GET', `/v1/find?path=/home/${client.user}&question=${question}`);
-  // Stalled reads keep each search in its slot.
+    request(client, 'GET', `/v1/find?path=/home/${client.user}&question=${question}`);
+  // Stall the reads, so that each search keeps its slot.
   const { queries } = world.state.machine;
   const pinned = queries.pinned.bind(queries);
   queries.pinned = (read) => sleep(1, world.tracker.clock, never).then(() => pinned(read));
@@ -331,26 +335,27 @@ test('searches: a user with many keys leaves slots for another user', async () =
   assert.is(await find(bob), 200);
 });
 
-test('watches of leases: a user leaves slots for another user', async () => {
+test('lease watches: one user cannot take all slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
-  const ask = routesOf(world, [ann, bob]);
+  const request = routesOf(world, [ann, bob]);
   const watch = async (client: Client, count: number) => {
     const path = `/home/${client.user}`;
     await client.must({ kind: 'take-lease', path });
     const { ino } = await world.state.machine.queries.stat(path, 'never');
-    return flood(count, () => ask(client, 'GET', `/v1/lease?top=${ino}`));
+    return flood(count, () => request(client, 'GET', `/v1/lease?top=${ino}`));
   };
   const [greedy, modest] = [await watch(bob, limits.watchersMax), await watch(ann, 10)];
   await world.tracker.clock.advance(limits.watchMs + limits.tickMs);
   assert.equal([await greedy.statuses, await modest.statuses], [[200, 503], [200]]);
 });
 
-test('requests that wait for a lease: a user leaves room for another user', async () => {
+test('requests waiting for a lease: one user cannot take all slots', async () => {
   const { world, ann, bob } = await KeyedWorld.ready();
   const holder = await world.user('cy');
   await holder.must({ kind: 'take-lease', path: '/home/cy' }, put('/home/cy/f', ''));
-  const ask = routesOf(world, [ann, bob]);
-  const wait = (client: Client, count: number) => flood(count, () => ask(client, 'GET', '/v1/node?path=/home/cy/f'));
+  const request = routesOf(world, [ann, bob]);
+  const wait = (client: Client, count: number) =>
+    flood(count, () => request(client, 'GET', '/v1/node?path=/home/cy/f'));
   const [greedy, modest] = [await wait(bob, limits.leaseWaitersMax), await wait(ann, 10)];
   for (const { top } of world.state.machine.treeLeases()) await holder.must({ kind: 'drop-lease', top });
   world.tracker.wakeUps.look();

@@ -1,4 +1,5 @@
-// What a new user types: npm installs the program from a packed file, and from a git URL. Each brings one package, which runs a cluster.
+// Installs the program with npm as a new user would, from a tarball and from a git URL. Each must install exactly one
+// package, which can run a cluster.
 
 import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -12,7 +13,7 @@ import { withTempFolder } from '../support/temp-folder.ts';
 const runFile = promisify(execFile);
 const root = resolve('.');
 
-/** In a folder of its own, with a prefix and a cache that nothing else uses. */
+/** A user with a private working directory, npm prefix and npm cache. */
 class User implements AsyncDisposable {
   readonly #home: string;
   readonly #env: NodeJS.ProcessEnv;
@@ -26,19 +27,19 @@ class User implements AsyncDisposable {
       npm_config_prefix: join(home, 'prefix'),
       npm_config_cache: join(home, 'cache'),
       npm_config_update_notifier: 'false',
-      // From npm 12 on it must be told that git URLs are welcome.
+      // Since version 12, npm requires git URLs to be allowed explicitly.
       npm_config_allow_git: 'all',
       PATH: `${join(home, 'prefix/bin')}:${process.env['PATH']}`,
     };
   }
 
-  async types(program: string, ...args: readonly string[]): Promise<string> {
+  async run(program: string, ...args: readonly string[]): Promise<string> {
     const { stdout } = await runFile(program, args, { cwd: join(this.#home, 'empty'), env: this.#env });
     return stdout;
   }
 
-  /** Every file below the folder of global packages, relative to that of this package. */
-  installed(): readonly string[] {
+  /** Asserts that `offshore` is the only global package, and returns the relative paths of its files. */
+  installedFiles(): readonly string[] {
     const packages = join(this.#home, 'prefix/lib/node_modules');
     assert.equal(
       readdirSync(packages).filter((name) => !name.startsWith('.')),
@@ -49,18 +50,18 @@ class User implements AsyncDisposable {
     return all.filter((path) => statSync(join(packages, 'offshore', path)).isFile()).sort();
   }
 
-  async storesFile(): Promise<void> {
+  async assertStoresFile(): Promise<void> {
     const basePort = await freeBasePort();
     writeFileSync(join(this.#home, 'empty/note'), 'kept');
     const shape = ['--base-port', String(basePort), '--trackers', '1', '--seeders', '2'];
-    const up = await this.types('offshore', 'cluster', 'up', '--detach', ...shape);
+    const up = await this.run('offshore', 'cluster', 'up', '--detach', ...shape);
     const tracker = `--tracker=${up.trim().replace('OFFSHORE_TRACKER=', '')}`;
-    await this.types('offshore', 'put', 'note', '/note', tracker);
-    assert.is(await this.types('offshore', 'cat', '/note', tracker), 'kept');
+    await this.run('offshore', 'put', 'note', '/note', tracker);
+    assert.is(await this.run('offshore', 'cat', '/note', tracker), 'kept');
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (readdirSync(join(this.#home, 'empty')).includes('.disks')) await this.types('offshore', 'cluster', 'down');
+    if (readdirSync(join(this.#home, 'empty')).includes('.disks')) await this.run('offshore', 'cluster', 'down');
   }
 }
 
@@ -75,8 +76,8 @@ async function asUser(use: (user: User, home: string) => Promise<void>): Promise
   });
 }
 
-/** The program with its addons and licences; nothing of tests, sources and scripts. */
-function mustBeProgramAlone(files: readonly string[]): void {
+/** The package must contain the program, its addons and its licences, but no tests, sources or scripts. */
+function assertOnlyProgramFiles(files: readonly string[]): void {
   const others = files.filter(
     (path) =>
       !/^dist\/(?:offshore|offshore-.+\.(?:cjs|compiled)|(?:attributes|ffi|leveldb)-.+\.node|LICENCES\.txt)$/.test(
@@ -87,19 +88,19 @@ function mustBeProgramAlone(files: readonly string[]): void {
   assert.ok(files.includes('dist/offshore'));
 }
 
-test('a packed file brings one package of a few files, and its program stores a file', () =>
+test('installing a tarball adds one package with only the program, which can store a file', () =>
   asUser(async (user, home) => {
-    // The build is that of scripts/test.mjs: without scripts nothing changes in the project while other tests use it.
+    // Reuse the build from scripts/test.mjs. Lifecycle scripts would rebuild it while other tests are using it.
     const pack = ['pack', root, '--ignore-scripts', '--silent', '--pack-destination', home];
-    const file = (await user.types('npm', ...pack)).trim();
+    const file = (await user.run('npm', ...pack)).trim();
 
-    await user.types('npm', 'install', '--global', join(home, file));
+    await user.run('npm', 'install', '--global', join(home, file));
 
-    mustBeProgramAlone(user.installed());
-    await user.storesFile();
+    assertOnlyProgramFiles(user.installedFiles());
+    await user.assertStoresFile();
   }));
 
-test('a git URL does the same: npm builds the program', () =>
+test('installing from a git URL builds the program, which can store a file', () =>
   asUser(async (user, home) => {
     const project = join(home, 'project');
     mkdirSync(project);
@@ -120,14 +121,14 @@ test('a git URL does the same: npm builds the program', () =>
     git('add', '.');
     git('commit', '--quiet', '--message', 'a release');
 
-    await user.types('npm', 'install', '--global', `git+file://${project}`);
+    await user.run('npm', 'install', '--global', `git+file://${project}`);
 
-    mustBeProgramAlone(user.installed());
+    assertOnlyProgramFiles(user.installedFiles());
     const revision = git('rev-parse', '--short=10', 'HEAD').toString().trim();
-    assert.match(await user.types('offshore', 'version'), `(${revision})`);
+    assert.match(await user.run('offshore', 'version'), `(${revision})`);
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
-    assert.match(await user.types('offshore', 'version'), version);
-    await user.storesFile();
+    assert.match(await user.run('offshore', 'version'), version);
+    await user.assertStoresFile();
   }));
 
 test.run();

@@ -1,5 +1,6 @@
-// The rules of permission beside those of Linux: the same steps by the same users in a directory of a local disk and in a closed cluster.
-// The cluster is asked through the client library, so the trackers alone judge. This process changes its own user for the local steps, and needs root.
+// Differential test of permissions against Linux: the same users run the same steps on a local disk and in a closed
+// cluster. The cluster is accessed through the client library, so only the trackers authorize. Requires root, because
+// the process switches its effective user for the local steps.
 
 import * as fs from 'node:fs';
 import { isOffshoreError } from '../../src/base/errors.ts';
@@ -9,13 +10,13 @@ import { Person } from '../access/people.ts';
 import { type LiveCluster, withCluster } from '../cluster/live-cluster.ts';
 import { type ProcessClient, processClient } from '../support/process-client.ts';
 import type { Missing } from '../support/skip.ts';
-import { type Account, drawStep, type Step } from './steps.ts';
+import { type Account, randomStep, type Step } from './steps.ts';
 
 const { signal } = new AbortController();
-const stepsOfTree = 250;
+const stepsPerTree = 250;
 const groupsOf = { ann: ['red'], ben: ['red', 'blue'], cy: ['blue'] };
 
-export interface Compared {
+export interface ComparisonResult {
   readonly done: number;
   readonly denied: number;
   readonly differences: readonly string[];
@@ -30,37 +31,40 @@ export function missingForComparison(): Missing | undefined {
     : { kind: 'kernel feature', reason: 'fs.protected_hardlinks is off' };
 }
 
-export function comparePermissions(options: { readonly steps: number; readonly seed: number }): Promise<Compared> {
+export function comparePermissions(options: {
+  readonly steps: number;
+  readonly seed: number;
+}): Promise<ComparisonResult> {
   return withCluster({ trackers: 1, seeders: 1, capacity: '256M' }, async (cluster) => {
-    const actors = await actorsOf(cluster);
+    const actors = await createActors(cluster);
     const root = actors[0].client.files;
     const rng = seededRng(options.seed);
     const counts = { done: 0, denied: 0 };
     const differences: string[] = [];
     const umask = process.umask(0);
     fs.chmodSync(cluster.path(''), 0o755);
-    for (let tree = 0; tree * stepsOfTree < options.steps; tree += 1) {
+    for (let tree = 0; tree * stepsPerTree < options.steps; tree += 1) {
       const [local, remote] = [cluster.path(`tree-${tree}`), `/tree-${tree}`];
       fs.mkdirSync(local, 0o777);
       await root.run([{ kind: 'make-directory', path: remote, mode: 0o777, parents: 'must-exist' }], { signal });
-      for (let at = 0; at < stepsOfTree; at += 1) {
+      for (let at = 0; at < stepsPerTree; at += 1) {
         const before = localTree(local);
         const actor = (rng() < 0.04 ? undefined : actors[randomInt(rng, 1, 3)]) ?? actors[0];
-        const step = drawStep(
+        const step = randomStep(
           rng,
           actors,
           before.map((line) => line.slice(0, line.indexOf(' '))),
         );
-        const [here, there] = [onDisk(step, actor, local), await inCluster(step, actor, remote)];
-        const after = here.startsWith('done')
+        const [localResult, remoteResult] = [runOnDisk(step, actor, local), await runInCluster(step, actor, remote)];
+        const after = localResult.startsWith('done')
           ? [localTree(local).join('\n'), (await remoteTree(root, remote)).join('\n')]
           : [];
-        if (here.startsWith('done')) counts.done += 1;
-        if (here === 'denied') counts.denied += 1;
-        if (isAlike(here, there) && after[0] === after[1]) continue;
+        if (localResult.startsWith('done')) counts.done += 1;
+        if (localResult === 'denied') counts.denied += 1;
+        if (isEquivalent(localResult, remoteResult) && after[0] === after[1]) continue;
         const trees = after[0] === after[1] ? '' : `\non the disk then:\n${after[0]}\nin the cluster:\n${after[1]}`;
         differences.push(
-          `${actor.name} (${actor.groups}): ${step.text}: "${here}" on the disk, "${there}" in the cluster, in\n${before.join('\n')}${trees}`,
+          `${actor.name} (${actor.groups}): ${step.text}: "${localResult}" on the disk, "${remoteResult}" in the cluster, in\n${before.join('\n')}${trees}`,
         );
         break;
       }
@@ -71,8 +75,8 @@ export function comparePermissions(options: { readonly steps: number; readonly s
   });
 }
 
-/** Root comes first. */
-async function actorsOf(cluster: LiveCluster): Promise<[Actor, ...Actor[]]> {
+/** The first actor is root. */
+async function createActors(cluster: LiveCluster): Promise<[Actor, ...Actor[]]> {
   const actors: [Actor, ...Actor[]] = [
     { name: 'root', uid: 0, groups: [0], client: processClient(cluster.trackerUrls) },
   ];
@@ -85,12 +89,16 @@ async function actorsOf(cluster: LiveCluster): Promise<[Actor, ...Actor[]]> {
   return actors;
 }
 
-/** Where a step is wrong in two ways, POSIX lets a system name either. */
-function isAlike(here: string, there: string): boolean {
-  return here === there || (here === 'failed' && there === 'denied') || (here === 'denied' && there === 'failed');
+/** When several errors apply to a call, POSIX allows any of them to be reported. */
+function isEquivalent(localResult: string, remoteResult: string): boolean {
+  return (
+    localResult === remoteResult ||
+    (localResult === 'failed' && remoteResult === 'denied') ||
+    (localResult === 'denied' && remoteResult === 'failed')
+  );
 }
 
-function onDisk(step: Step, { uid, groups }: Account, top: string): string {
+function runOnDisk(step: Step, { uid, groups }: Account, top: string): string {
   const own = process.getgroups?.() ?? [];
   process.setgroups?.([...groups]);
   process.setegid?.(uid);
@@ -106,7 +114,7 @@ function onDisk(step: Step, { uid, groups }: Account, top: string): string {
   }
 }
 
-async function inCluster(step: Step, { client }: Actor, top: string): Promise<string> {
+async function runInCluster(step: Step, { client }: Actor, top: string): Promise<string> {
   try {
     return `done ${(await step.remote(client.files, top)) ?? ''}`;
   } catch (error) {
@@ -115,7 +123,7 @@ async function inCluster(step: Step, { client }: Actor, top: string): Promise<st
   }
 }
 
-/** A line a node; the path of a directory ends with a slash. */
+/** Returns one line for each file or directory. Directory paths end with a slash. */
 function localTree(top: string, below = '/'): string[] {
   return fs
     .readdirSync(top + below)

@@ -1,4 +1,5 @@
-// `npm run prove -- permissions`: random steps of three users on a local disk and in a closed cluster. Exit 0: both allow and refuse the same.
+// `npm run prove -- permissions` runs random operations as three users and root, on a local disk and in a closed
+// cluster. It exits with 0 if both allow and deny the same operations.
 
 import { toldOptions, whole, wrongUse } from '../support/told-options.ts';
 import { comparePermissions, missingForComparison } from './compare.ts';
@@ -8,8 +9,8 @@ const options = toldOptions(
   { name, about: 'Compares who may do what with a directory of a local disk. Needs root.' },
   { steps: whole(10_000, 'random steps'), seed: whole(1, 'the seed') },
 );
-const why = missingForComparison()?.reason;
-if (why !== undefined) wrongUse(name, why);
+const missingReason = missingForComparison()?.reason;
+if (missingReason !== undefined) wrongUse(name, missingReason);
 const { done, denied, differences } = await comparePermissions(options);
 for (const difference of differences) process.stdout.write(`${difference}\n\n`);
 process.stdout.write(`${options.steps} steps: ${done} done, ${denied} denied, ${differences.length} differences\n`);

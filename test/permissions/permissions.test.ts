@@ -4,14 +4,14 @@ import { skipIf } from '../support/skip.ts';
 import { comparePermissions, missingForComparison } from './compare.ts';
 import { mayChange } from '../../src/model/permission.ts';
 
-test('the trackers allow and refuse what a local disk does', async () => {
+test('the trackers allow and deny the same operations as a local disk', async () => {
   skipIf(missingForComparison());
   const { done, denied, differences } = await comparePermissions({ steps: 1000, seed: 1 });
   assert.is(differences.join('\n\n'), '');
   assert.ok(done > 200 && denied > 100, `${done} done, ${denied} denied`);
 });
 
-test('a user who may write clears the set-id bits of a file, and not those of a directory', () => {
+test('a user with write permission can clear the set-id bits of a file, but not of a directory', () => {
   const [user, node] = [
     { uid: 2, gid: 2, groups: [2] },
     { uid: 1, gid: 1, mode: 0o2777 },

@@ -1,4 +1,5 @@
-// Random steps of three users and root in a small tree. Each step has two forms: a system call on a local disk, and a request to the trackers.
+// Generates random operations on a small tree. Each step has two implementations: a system call on a local disk, and a
+// request to the trackers.
 
 import * as fs from 'node:fs';
 import { Readable } from 'node:stream';
@@ -15,7 +16,7 @@ export interface Account {
 
 export interface Step {
   readonly text: string;
-  /** `top` is the directory that the paths lie in. Both answer what they read. */
+  /** Paths are relative to `top`. Both implementations return the data that they read, if any. */
   local(top: string): string | undefined;
   remote(files: RemoteFiles, top: string): Promise<string | undefined>;
 }
@@ -32,15 +33,20 @@ async function run(files: RemoteFiles, operation: Operation): Promise<undefined>
   return undefined;
 }
 
-/** `paths`: what is there now, so that most steps find their file. */
-export function drawStep(rng: Rng, accounts: readonly Account[], paths: readonly string[]): Step {
+/** `paths` lists the current contents of the tree, so that most steps operate on an existing file. */
+export function randomStep(rng: Rng, accounts: readonly Account[], paths: readonly string[]): Step {
   const pick = <T>(list: readonly T[]): T => list[randomInt(rng, 0, list.length - 1)] as T;
-  const inside = (): string =>
+  const randomChildPath = (): string =>
     `${pick(['', ...paths.filter((each) => each.endsWith('/') && each.length < 8)]) || '/'}${pick([...'abcd'])}`;
-  const there = (): string => (paths.length === 0 || rng() < 0.1 ? inside() : pick(paths).replace(/\/$/, ''));
+  const likelyExistingPath = (): string =>
+    paths.length === 0 || rng() < 0.1 ? randomChildPath() : pick(paths).replace(/\/$/, '');
   const mode = rng() < 0.25 ? randomInt(rng, 0, 0o1777) : pick(modes);
   const bytes = Buffer.from(String(randomInt(rng, 0, 999_999)));
-  const [path, fresh, second] = [there(), inside(), rng() < 0.3 ? there() : inside()];
+  const [path, fresh, second] = [
+    likelyExistingPath(),
+    randomChildPath(),
+    rng() < 0.3 ? likelyExistingPath() : randomChildPath(),
+  ];
   const { uid } = pick(accounts);
   const gid = pick(accounts.flatMap(({ groups }) => groups));
   const change = (top: string, wanted: object): Operation => ({
@@ -101,7 +107,8 @@ export function drawStep(rng: Rng, accounts: readonly Account[], paths: readonly
     },
     {
       text: `list ${path}`,
-      // A list of the cluster has attributes, as that of `ls -l` has: it needs the right to search, too.
+      // A cluster listing includes attributes, like `ls -l`, so it also requires search permission. `/.` makes the
+      // local call require it too.
       local: (top) => fs.readdirSync(`${top}${path}/.`).sort().join(),
       remote: async (files, top) => {
         const names = [];
