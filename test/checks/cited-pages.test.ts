@@ -1,4 +1,4 @@
-// scripts/cited-pages.mjs notices a citation of what does not exist, and leaves the others alone.
+// Tests scripts/cited-pages.mjs, which reports broken references in comments and documentation.
 
 import { resolve } from 'node:path';
 import { test } from 'uvu';
@@ -36,7 +36,7 @@ test('a comment may cite pages, headings, rows, decisions and rules that exist',
   assert.equal(inSource("const file = 'notes.md'; // a name in a string cites nothing"), []);
 });
 
-test('a comment that cites something else is a problem with its line', () => {
+test('a broken reference in a comment is reported with its line number', () => {
   const wrong = {
     '// docs/raft.md': 'src/raft/node.ts:1: cites docs/raft.md, which does not exist',
     '\n/** See docs/ARCHITECTURE.md,\n * "Removal". */':
@@ -52,7 +52,7 @@ test('a comment that cites something else is a problem with its line', () => {
   }
 });
 
-test('a page may link to its neighbours, their headings, and files', () => {
+test('a page may link to other pages, their headings, and source files', () => {
   assert.equal(
     inPage(
       '[where](ARCHITECTURE.md#placement), `ARCHITECTURE.md`, [code](../src/raft/node.ts), `src/raft`, `raft/node.ts`',
@@ -61,7 +61,7 @@ test('a page may link to its neighbours, their headings, and files', () => {
   );
 });
 
-test('a link to a page, heading or file that is not there is a problem', () => {
+test('a link to a missing page, heading or file is reported', () => {
   for (const text of ['[x](RAFT.md)', '[x](ARCHITECTURE.md#removal)', '`RAFT.md`', '`src/raft/core`', '`raft/old.ts`'])
     assert.is(inPage(text).length, 1, text);
 });

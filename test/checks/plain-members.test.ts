@@ -1,4 +1,4 @@
-// scripts/build/plain-members.mjs renames private members, and classes behave as before.
+// Tests scripts/build/plain-members.mjs, which must rename private members without changing behaviour.
 
 import { resolve } from 'node:path';
 import { runInThisContext } from 'node:vm';
@@ -40,12 +40,12 @@ class Counter<Step extends number> {
 }
 `;
 
-test('every kind of member is renamed and works, and texts stay as they are', async () => {
+test('every kind of private member is renamed and still works, and strings are unchanged', async () => {
   assert.equal(withPlainMembers(counter).match(/#\w+/g), ['#count']);
   assert.is(await run(`${counter} const result = new Counter(1).add(new Counter(2));`), '#count 2 of 2');
 });
 
-test('a subclass keeps its own members of the same names', async () => {
+test('a private member of a subclass does not collide with a member of its base class', async () => {
   const subclass = `
 class Other<Step extends number> extends Counter<Step> {
   #count = 100;
@@ -55,7 +55,7 @@ class Other<Step extends number> extends Counter<Step> {
   assert.is(await run(`${counter}${subclass} const result = new Other(1).add(new Other(2));`), '#count 2 of 2');
 });
 
-test('a use that is not renamed stops the build', async () => {
+test('a reference that is not renamed fails the build', async () => {
   const source = 'class A {\n  #a = 1;\n  has(other: object) {\n    return #a in other;\n  }\n}\n';
   assert.match(await run(source).catch((error: Error) => error.message), 'must be declared in an enclosing class');
 });

@@ -1,4 +1,4 @@
-// scripts/build/quick-spreads.mjs changes how V8 builds objects, and never what the program means.
+// Tests scripts/build/quick-spreads.mjs, which optimizes object spreads for V8 and must not change behaviour.
 
 import { resolve } from 'node:path';
 import { runInThisContext } from 'node:vm';
@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 
 const { withQuickSpreads } = await import(resolve('scripts/build/quick-spreads.mjs'));
 
-test('an object that begins with a spread has the same fields afterwards, in the same order', async () => {
+test('an object literal that starts with a spread keeps its fields and their order', async () => {
   const code = `(a)=>({...a,c:{...a.b,e:3},a:4})`;
   const quick = await withQuickSpreads(code);
   assert.is(quick, `(a)=>({...void 0,...a,c:{...void 0,...a.b,e:3},a:4})`);
@@ -19,11 +19,11 @@ test('an object that begins with a spread has the same fields afterwards, in the
 });
 
 for (const [what, code] of [
-  ['a text', 'say("{...}")'],
+  ['a string', 'say("{...}")'],
   ['a regular expression', 'match(/{...}/)'],
-  ['a pattern', 'const{...rest}=all;say(rest)'],
+  ['a destructuring pattern', 'const{...rest}=all;say(rest)'],
 ]) {
-  test(`the build stops at ${what} that looks like a spread`, async () => {
+  test(`the build fails on ${what} that looks like a spread`, async () => {
     assert.match(await withQuickSpreads(code).catch((error: Error) => error.message), 'where it is no spread');
   });
 }

@@ -1,4 +1,4 @@
-// scripts/unused-code.mjs notices modules and names that the program does not use, types included.
+// Tests scripts/unused-code.mjs, which reports unused modules and exports, including types.
 
 import { resolve } from 'node:path';
 import { test } from 'uvu';
@@ -20,17 +20,17 @@ const program = {
 const check = (more: Readonly<Record<string, string>>, kept: readonly string[] = []): string[] =>
   unusedIn(new Map(Object.entries({ ...program, ...more })), { roots: ['src/main.ts'], kept });
 
-test('what the program reaches is used, a type too', () => {
+test('values and types that are reachable from the entry point count as used', () => {
   assert.equal(check({}), []);
 });
 
-test('a module that nothing leads to from the entry is a problem, also when it imports others', () => {
+test('an unreachable module is reported, even if it imports reachable modules', () => {
   const problems = check({ 'src/old.ts': "import { run } from './run.ts';\nexport const old = run;\n" });
   assert.is(problems.length, 1);
   assert.match(problems.join(), /^src\/old\.ts: /);
 });
 
-test('an exported name that nothing mentions is a problem, unless the list keeps it', () => {
+test('an unreferenced export is reported unless it is on the allowlist', () => {
   const step = { 'src/step.ts': `${program['src/step.ts']}\nexport interface Pause {}\n` };
   assert.match(check(step).join(), /^src\/step\.ts: .*Pause/);
   assert.equal(check(step, ['src/step.ts Pause']), []);

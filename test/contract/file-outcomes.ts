@@ -1,4 +1,4 @@
-// What became of one operation of a RemoteFiles, for its contract suites.
+// Helpers with which the RemoteFiles contract suites run an operation and check its outcome.
 
 import * as assert from 'uvu/assert';
 import { isOffshoreError } from '../../src/base/errors.ts';

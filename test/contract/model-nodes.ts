@@ -1,4 +1,5 @@
-// The nodes of the namespace's model (`namespace-model.ts`), and what is asked of one without looking at the tree above it.
+// The node types of the namespace model (`namespace-model.ts`), and the operations that need no access to a node's
+// ancestors.
 
 import type { AttributeChange, Expect, ExtendedChange } from '../../src/model/operation.ts';
 import type { ExtendedAttribute } from '../../src/model/extended-attribute.ts';
@@ -10,7 +11,7 @@ interface ModelHead {
   uid: number;
   gid: number;
   extended?: readonly ExtendedAttribute[];
-  /** Entry that wrote the node as it is. */
+  /** The index of the log entry that last modified the node. */
   version: number;
 }
 export type ModelDirectory = ModelHead & {
@@ -25,7 +26,10 @@ export type ModelFile = ModelHead & { readonly kind: 'file'; content: ModelConte
 export type ModelLink = ModelHead & { readonly kind: 'symlink'; readonly target: string };
 export type ModelNode = ModelDirectory | ModelFile | ModelLink;
 
-/** Bytes of file versions, and how many have them, replaced ones included: history keeps what was there between two entries. */
+/**
+ * File content, with the number of versions that refer to it. Replaced versions count, because history keeps every
+ * state that existed between two log entries.
+ */
 export interface ModelContent {
   readonly bytes: number;
   readonly pages: readonly string[];
@@ -42,12 +46,12 @@ export class Refused {
 
 export const setGidBit = 0o2000;
 
-/** What a directory with the set-gid bit gives to what is made in it. */
+/** The group that new nodes inherit, if the directory has the setgid bit. */
 export function groupIn({ mode, gid }: ModelDirectory): number | undefined {
   return (mode & setGidBit) === 0 ? undefined : gid;
 }
 
-/** The group bits that a group-writable set-gid directory gives to what is created in it without a mode. */
+/** The group permissions that a node created without a mode inherits from a group-writable setgid directory. */
 export function groupBitsIn({ mode }: ModelDirectory): number {
   return (mode & 0o2020) === 0o2020 ? mode & 0o070 : 0;
 }
@@ -78,7 +82,7 @@ export function directories(top: ModelDirectory): ModelDirectory[] {
   return [top, ...[...top.children.values()].flatMap((node) => (node.kind === 'directory' ? directories(node) : []))];
 }
 
-/** Bytes and inodes below a directory. */
+/** Returns the total bytes and inodes below a directory. */
 export function weigh(directory: ModelDirectory): [number, number] {
   let bytes = 0;
   let inodes = 0;

@@ -1,4 +1,5 @@
-// What every RemoteFiles promises of format level 2: changes that happen whole, and paths that no symbolic link leads away. Part of `remote-files.ts`.
+// The part of the RemoteFiles contract (`remote-files.ts`) that requires format level 2: atomic changes, and path
+// resolution that follows no symbolic links.
 
 import * as assert from 'uvu/assert';
 import type { RemoteFiles, TreeFile } from '../../src/client/remote-files.ts';
@@ -9,7 +10,7 @@ import { code, done, refused } from './file-outcomes.ts';
 const { signal } = new AbortController();
 
 export function wholeChanges(withFiles: (rule: string, body: (files: RemoteFiles) => Promise<void>) => void): void {
-  withFiles('a file comes with its extended attributes, or not at all', async (files) => {
+  withFiles('a file and its extended attributes are written atomically', async (files) => {
     const value = 'AAAA';
     const names = async (path: string): Promise<unknown> =>
       (await files.stat(path, 'never', signal)).extended?.map(({ name }) => name);
@@ -53,7 +54,7 @@ export function wholeChanges(withFiles: (rule: string, body: (files: RemoteFiles
     }
   });
 
-  withFiles('what is done together happens whole, or not at all', async (files) => {
+  withFiles('the operations of a transaction succeed or fail atomically', async (files) => {
     await files.upload(fileOf(patternBytes(10)), '/a', { signal });
     const replace: readonly GroupedOperation[] = [
       { kind: 'rename', from: '/a', to: '/old', replace: 'never' },
@@ -80,7 +81,7 @@ export function wholeChanges(withFiles: (rule: string, body: (files: RemoteFiles
     );
   });
 
-  withFiles('nobody leaves a directory by a symbolic link where none is followed', async (files) => {
+  withFiles('with follow set to none, a path cannot escape a directory through a symbolic link', async (files) => {
     await done(files, { kind: 'make-directory', path: '/in/deep', mode: 0o755, parents: 'make' });
     await done(files, { kind: 'make-directory', path: '/out', mode: 0o755, parents: 'make' });
     await files.upload(fileOf(patternBytes(10)), '/out/secret', { signal });

@@ -1,4 +1,4 @@
-// One database whose machine dies again and again. Each life is a new mount, which must find every earlier commit.
+// A database whose host crashes repeatedly. Each restart uses a new mount, and must find every acknowledged commit.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,14 +23,14 @@ export interface DatabaseDeps {
   readonly folder: string;
 }
 
-/** A mount commits once a second: some die before the first time, others after several. */
+/** A mount flushes once per second, so some are killed before their first flush and others after several. */
 const loadMsMax = 2500;
 
 export class Database {
   readonly engine: (typeof engines)[number];
   readonly #number: number;
   readonly #deps: DatabaseDeps;
-  /** The last commit that the database has acknowledged, or that was found after a kill. */
+  /** The number of the last commit that was acknowledged, or recovered after a kill. */
   commits = 0;
   #exists = false;
 
@@ -40,14 +40,14 @@ export class Database {
     this.#deps = deps;
   }
 
-  /** Recovers and checks the database, commits for a while, and kills the mount. Throws what is wrong. */
-  async live(): Promise<void> {
+  /** Recovers and verifies the database, commits for a random time, then kills the mount. Throws if a check fails. */
+  async runUntilKilled(): Promise<void> {
     const { mounts, folder } = this.#deps;
     const [directory, KIT] = [`${folder}/mnt-${this.#number}`, `${folder}/kit-${this.#number}`];
     await mkdir(KIT, { recursive: true });
     const mount = await this.#mount(directory);
     const script = `set -euo pipefail; shopt -s inherit_errexit; . "$0"; ${this.#exists ? '' : 'create;'} found=$(recover); echo "$found"; FIRST=$((found + 1)) load`;
-    // The end of this namespace ends every process of the machine.
+    // A PID namespace simulates the host: killing its init process kills all the others.
     const machine = spawn(
       'unshare',
       ['--pid', '--ipc', '--kill-child', 'bash', '-c', script, resolve(`test/database-kills/${this.engine.script}.sh`)],
@@ -62,9 +62,9 @@ export class Database {
     try {
       for await (const line of createInterface({ input: machine.stdout })) {
         if (isChecked) killing ??= wait(Math.random() * loadMsMax).then(kill);
-        // The commit that was under way may be there too.
+        // The commit that was in flight may also have survived.
         else if (line !== String(this.commits) && line !== String(this.commits + 1))
-          throw new Error(`${this.commits} commits were acknowledged, and "${line}" are there`);
+          throw new Error(`${this.commits} commits were acknowledged, but "${line}" were recovered`);
         isChecked = true;
         this.commits = Number(line);
       }
@@ -72,11 +72,14 @@ export class Database {
       await (killing ?? kill());
       await ended;
     }
-    if (killing === undefined) throw new Error(`it did not recover and commit: ${stderr}`);
+    if (killing === undefined) throw new Error(`the database failed to recover and commit: ${stderr}`);
     this.#exists = true;
   }
 
-  /** A mount rightly refuses to start while all trackers are cut off, which lasts longer on a busy machine. */
+  /**
+   * Retries if all trackers were partitioned during startup. The mount is right to fail then, and the outage lasts
+   * longer on a busy machine.
+   */
   async #mount(directory: string): ReturnType<Mounts['start']> {
     const { mounts, trackers } = this.#deps;
     for (;;) {
@@ -85,7 +88,7 @@ export class Database {
         return await mounts.start({ trackers, directory, options: ['allow_other'] });
       } catch (error) {
         if (!hadOutageSince(startMs) || !messageOf(error).includes('No tracker answers')) throw error;
-        console.log(`db-${this.#number}: no tracker answered the new mount, so it starts again`);
+        console.log(`db-${this.#number}: the new mount could not reach a tracker; retrying`);
       }
     }
   }

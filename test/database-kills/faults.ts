@@ -1,4 +1,5 @@
-// Kills, freezes and cuts off trackers, mostly the leader. It must run in a network namespace of its own.
+// Kills, freezes and partitions trackers, usually the leader. It changes routing rules, so it must run in its own
+// network namespace.
 
 import { execFileSync } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -8,18 +9,18 @@ const trackers = ['tracker-1', 'tracker-2', 'tracker-3'];
 const ip = (words: string) => execFileSync('ip', words.split(' '));
 let outageEndMs = Number.NEGATIVE_INFINITY;
 
-/** Whether all trackers were cut off at any moment since this time of `performance.now()`. */
+/** Whether all trackers have been unreachable at any point since `ms`, a `performance.now()` timestamp. */
 export function hadOutageSince(ms: number): boolean {
   return outageEndMs >= ms;
 }
 
-/** Makes room for rules before the one that delivers local packets. */
+/** Lowers the priority of the local routing rule, so that blackhole rules can precede it. */
 export function prepareNetwork(): void {
   for (const words of ['link set lo up', 'rule add pref 10 lookup local', 'rule del pref 0']) ip(words);
 }
 
-/** Returns how often each fault struck. */
-export async function strikeUntil(cluster: LiveCluster, over: AbortSignal): Promise<Record<string, number>> {
+/** Injects faults until `over` is aborted. Returns the count for each kind of fault. */
+export async function injectFaultsUntil(cluster: LiveCluster, over: AbortSignal): Promise<Record<string, number>> {
   const cutOff = async (names: readonly string[]) => {
     const rules = names.map((name) => `pref 5 dport ${new URL(cluster.url(name)).port} blackhole`);
     for (const rule of rules) ip(`rule add ${rule}`);
@@ -41,11 +42,11 @@ export async function strikeUntil(cluster: LiveCluster, over: AbortSignal): Prom
       outageEndMs = performance.now();
     },
   });
-  const struck: Record<string, number> = {};
+  const counts: Record<string, number> = {};
   for (let turn = 0; await wait(25_000, true, { signal: over }).catch(() => false); turn += 1) {
-    const [name, strike] = faults[turn % faults.length] as (typeof faults)[number];
-    await strike(Math.random() < 0.7 ? await cluster.leader() : (trackers[turn % trackers.length] as string));
-    struck[name] = (struck[name] ?? 0) + 1;
+    const [name, inject] = faults[turn % faults.length] as (typeof faults)[number];
+    await inject(Math.random() < 0.7 ? await cluster.leader() : (trackers[turn % trackers.length] as string));
+    counts[name] = (counts[name] ?? 0) + 1;
   }
-  return struck;
+  return counts;
 }

@@ -1,5 +1,6 @@
-// `npm run prove -- database-kills`: mounts are killed under SQLite and PostgreSQL while trackers fail too. The next mount must find
-// every acknowledged commit in an intact database. Exit 0: it did each time; 1: it did not; 2: wrong use, or no mount here.
+// `npm run prove -- database-kills` kills mounts under SQLite and PostgreSQL while injecting tracker faults. The next
+// mount must find an intact database with every acknowledged commit.
+// Exit codes: 0 if all checks pass, 1 if one fails, 2 on a usage error or if this machine cannot mount.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,14 +11,14 @@ import { Mounts } from '../mount-steps/mounts.ts';
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { toldOptions, whole, wrongUse } from '../support/told-options.ts';
 import { Database } from './database.ts';
-import { prepareNetwork, strikeUntil } from './faults.ts';
+import { prepareNetwork, injectFaultsUntil } from './faults.ts';
 
 const name = 'database-kills';
 const about =
   'Kills mounts under SQLite and PostgreSQL (Debian: sqlite3, postgresql, iproute2), and checks the databases.';
 const { times, lanes } = toldOptions(
   { name, about },
-  { times: whole(500, 'mounts to kill'), lanes: whole(14, 'databases at a time', 1, 32) },
+  { times: whole(500, 'number of mounts to kill'), lanes: whole(14, 'number of concurrent databases', 1, 32) },
 );
 const why = whyNoMount();
 if (why !== undefined) wrongUse(name, why);
@@ -30,15 +31,15 @@ if (process.env['IN_OWN_NETWORK'] === undefined) {
 }
 prepareNetwork();
 
-const wrong: string[] = [];
+const failures: string[] = [];
 const kills: Record<string, number> = {};
-let [begun, passed] = [0, 0];
+let [started, passed] = [0, 0];
 
-async function killAgainAndAgain(database: Database, over: AbortSignal): Promise<void> {
-  await database.live();
-  while (begun < times && wrong.length === 0 && !over.aborted) {
-    begun += 1;
-    await database.live();
+async function killRepeatedly(database: Database, over: AbortSignal): Promise<void> {
+  await database.runUntilKilled();
+  while (started < times && failures.length === 0 && !over.aborted) {
+    started += 1;
+    await database.runUntilKilled();
     kills[database.engine.name] = (kills[database.engine.name] ?? 0) + 1;
     passed += 1;
     if (passed % 50 === 0) console.log(`${Math.round(process.uptime())} s: ${passed} kills checked`);
@@ -54,21 +55,21 @@ await withCluster({}, async (cluster, over) => {
   const databases = Array.from({ length: lanes }, (_, at) => new Database(at, deps));
   await cluster.must(['mkdir', ...databases.map((_, at) => `/db-${at}`)]);
   const done = new AbortController();
-  const striking = strikeUntil(cluster, AbortSignal.any([over, done.signal]));
+  const injecting = injectFaultsUntil(cluster, AbortSignal.any([over, done.signal]));
   const run = (database: Database, at: number) =>
-    killAgainAndAgain(database, over).catch((error) =>
-      wrong.push(`db-${at}, ${database.engine.name}: ${messageOf(error)}`),
+    killRepeatedly(database, over).catch((error) =>
+      failures.push(`db-${at}, ${database.engine.name}: ${messageOf(error)}`),
     );
   await Promise.all(databases.map(run));
   done.abort();
-  console.log(`kills: ${JSON.stringify(kills)}\ntrackers: ${JSON.stringify(await striking)}`);
+  console.log(`kills: ${JSON.stringify(kills)}\ntrackers: ${JSON.stringify(await injecting)}`);
   const logs = await Promise.all([1, 2, 3].map((at) => readFile(`${cluster.dir}/logs/tracker-${at}.log`, 'utf8')));
   const count = (event: string) => logs.join('').split(`"${event}"`).length - 1;
   const commits = databases.reduce((sum, database) => sum + database.commits, 0);
   console.log(`${commits} commits, ${count('journal.replayed')} journals replayed`);
-  if (count('journal.skipped') > 0) wrong.push('a replay has skipped a change');
-  if (wrong.length > 0) cluster.keep();
+  if (count('journal.skipped') > 0) failures.push('a replay has skipped a change');
+  if (failures.length > 0) cluster.keep();
 });
-for (const each of wrong) console.log(`WRONG: ${each}`);
-console.log(`${passed} passed, ${wrong.length} failed`);
-process.exit(wrong.length === 0 ? 0 : 1);
+for (const each of failures) console.log(`WRONG: ${each}`);
+console.log(`${passed} passed, ${failures.length} failed`);
+process.exit(failures.length === 0 ? 0 : 1);

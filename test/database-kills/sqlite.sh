@@ -1,6 +1,6 @@
-# SQLite in the journal mode $MODE. Each commit adds a row of $ROW_BYTES, and counts it in a second table.
-# With a rollback journal only EXTRA syncs the removal of that file, which is the commit.
-# The lock of a killed mount lasts for 30 s.
+# SQLite with journal mode $MODE. Each commit inserts a row of $ROW_BYTES bytes and increments a counter table.
+# Deleting a rollback journal is the commit point, and only synchronous = EXTRA syncs that deletion.
+# The timeout is long because the lock of a killed mount takes 30 s to expire.
 sql() { stdbuf -oL sqlite3 -bail -cmd '.timeout 600000' -cmd 'pragma synchronous = extra' "$DATA/db" "$@"; }
 
 create() {
@@ -13,7 +13,7 @@ recover() {
   sql 'select n from total where n = (select count(*) from lines) and n = (select coalesce(max(n), 0) from lines)'
 }
 
-# Prints the number of each commit once it has returned.
+# Prints the number of each commit once it is acknowledged.
 load() {
   seq "$FIRST" 10000000 | sed "s/.*/begin; insert into lines values (&, randomblob($ROW_BYTES)); update total set n = n + 1; commit; select &;/" | sql
 }

@@ -1,9 +1,9 @@
-// A client of WebDAV for tests, which sends requests exactly as they are written.
+// A WebDAV client for tests. It sends requests verbatim, without normalizing them.
 
 import { type IncomingHttpHeaders, request } from 'node:http';
 import type { LiveCluster } from '../cluster/live-cluster.ts';
 
-export interface DavAnswer {
+export interface DavResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
@@ -19,7 +19,7 @@ export class DavUser {
   readonly url: string;
   readonly key: { readonly id: string; readonly secret: string } | undefined;
 
-  /** `options` are those of `key add`. */
+  /** `options` are passed to `key add`. */
   static async withKey(cluster: LiveCluster, ...options: readonly string[]): Promise<DavUser> {
     return new DavUser(
       cluster.url('gateway-1'),
@@ -32,7 +32,7 @@ export class DavUser {
     this.key = key;
   }
 
-  ask(method: string, path: string, headers: Headers = {}, body: string | Uint8Array = ''): Promise<DavAnswer> {
+  ask(method: string, path: string, headers: Headers = {}, body: string | Uint8Array = ''): Promise<DavResponse> {
     const length =
       headers['transfer-encoding'] === undefined ? { 'content-length': String(Buffer.byteLength(body)) } : {};
     const auth = this.key && `${this.key.id}:${this.key.secret}`;
@@ -57,20 +57,20 @@ export class DavUser {
     });
   }
 
-  /** Throws when the status is another one. */
-  async gets(status: number, ...asked: Parameters<DavUser['ask']>): Promise<DavAnswer> {
-    const answer = await this.ask(...asked);
+  /** Sends a request, and throws unless the response has the given status. */
+  async gets(status: number, ...args: Parameters<DavUser['ask']>): Promise<DavResponse> {
+    const answer = await this.ask(...args);
     if (answer.status !== status)
-      throw new Error(`${asked[0]} ${asked[1]}: ${answer.status} instead of ${status}: ${answer.text.slice(0, 500)}`);
+      throw new Error(`${args[0]} ${args[1]}: ${answer.status} instead of ${status}: ${answer.text.slice(0, 500)}`);
     return answer;
   }
 
-  /** Answers the token with its brackets. */
+  /** Returns the lock token, including its angle brackets. */
   async lock(status: number, path: string, headers: Headers = {}): Promise<string> {
     return String((await this.gets(status, 'LOCK', path, headers, lockInfo)).headers['lock-token']);
   }
 
-  /** The URLs in a folder, itself first. */
+  /** Returns the URL of a collection, followed by the URLs of its members. */
   async list(path: string, headers: Headers = {}): Promise<string[]> {
     const { text } = await this.gets(207, 'PROPFIND', path, { depth: '1', ...headers });
     return [...text.matchAll(/<D:response><D:href>([^<]*)/g)].map(([, href = '']) => decodeURIComponent(href));

@@ -1,5 +1,5 @@
-// WebDAV on a real cluster: litmus, the requests of Explorer, Finder and Word in the order in which bug reports of other servers record them,
-// locks across gateways, the past, and who gets what.
+// WebDAV on a live cluster: the litmus suite, locks across gateways, history and authorization. The request sequences
+// of Explorer, Finder and Word are reconstructed from bug reports against other servers.
 
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -50,8 +50,8 @@ test('litmus passes all 104 tests without a warning', async () => {
   );
 });
 
-// mar10/wsgidav#112 has the steps of a copy, swisspol/GCDWebServer#319 the LOCK without a depth.
-test('Explorer connects, and copies a folder that one undo takes back', async () => {
+// Sources: mar10/wsgidav#112 for the sequence, swisspol/GCDWebServer#319 for the LOCK without a Depth header.
+test('Explorer connects and copies a directory, and a single undo reverts the copy', async () => {
   const as = (headers: Headers = {}): Headers => ({
     'user-agent': 'Microsoft-WebDAV-MiniRedir/10.0.22000',
     translate: 'f',
@@ -59,10 +59,10 @@ test('Explorer connects, and copies a folder that one undo takes back', async ()
   });
   const times = (time: string): string =>
     `<D:propertyupdate xmlns:D="DAV:" xmlns:Z="urn:schemas-microsoft-com:"><D:set><D:prop><Z:Win32LastModifiedTime>${time}</Z:Win32LastModifiedTime><Z:Win32FileAttributes>00000020</Z:Win32FileAttributes></D:prop></D:set></D:propertyupdate>`;
-  const stranger = new DavUser(ann.url);
-  assert.is((await stranger.gets(200, 'OPTIONS', '/', as())).headers['ms-author-via'], 'DAV');
+  const anonymous = new DavUser(ann.url);
+  assert.is((await anonymous.gets(200, 'OPTIONS', '/', as())).headers['ms-author-via'], 'DAV');
   assert.match(
-    String((await stranger.gets(401, 'PROPFIND', home, as({ depth: '0' }))).headers['www-authenticate']),
+    String((await anonymous.gets(401, 'PROPFIND', home, as({ depth: '0' }))).headers['www-authenticate']),
     /^Basic /,
   );
   await ann.gets(207, 'PROPFIND', '/', as({ depth: '0' }));
@@ -91,8 +91,9 @@ test('Explorer connects, and copies a folder that one undo takes back', async ()
   await ann.gets(404, 'PROPFIND', `${home}/copied`, as({ depth: '0' }));
 });
 
-// pydio/pydio-core#581 and owncloud/core#24753 have the steps, sabre.io/dav/clients/finder the chunked body.
-test('Finder copies a file with a decomposed name, and a body that a proxy has emptied is refused', async () => {
+// Sources: pydio/pydio-core#581 and owncloud/core#24753 for the sequence, sabre.io/dav/clients/finder for the chunked
+// body.
+test('Finder copies a file with an NFD name, and a PUT whose body was dropped by a proxy is rejected', async () => {
   const as = (headers: Headers = {}): Headers => ({
     'user-agent': 'WebDAVFS/3.0.0 (03008000) Darwin/15.4.0 (x86_64)',
     ...headers,
@@ -127,8 +128,9 @@ test('Finder copies a file with a decomposed name, and a body that a proxy has e
   assert.is(await anna.script('stat -c %s /home/anna/Müll.bin /home/anna/._Müll.bin'), '5000000\n4096\n');
 });
 
-// mikedeboer/jsDAV#129 has the headers, sabre-io/dav#980 the token in Lock-Token, sabre-io/dav#1672 the lock that ends.
-test('Word keeps others out at every gateway, and saves after its lock has ended unless the file has changed', async () => {
+// Sources: mikedeboer/jsDAV#129 for the headers, sabre-io/dav#980 for the Lock-Token header, sabre-io/dav#1672 for the
+// expired lock.
+test('a lock taken by Word applies on every gateway, and can be reused after expiry unless the file has changed', async () => {
   const as = (headers: Headers = {}): Headers => ({
     'user-agent': 'Microsoft Office Word 2014',
     translate: 'f',
@@ -161,7 +163,7 @@ test('Word keeps others out at every gateway, and saves after its lock has ended
   await ann.gets(204, 'DELETE', file);
 });
 
-test('the past is a tree that can be read and not changed', async () => {
+test('snapshots are served read-only under /past', async () => {
   await ann.gets(201, 'PUT', `${home}/diary`, {}, 'then');
   await cluster.must(['snapshot', 'create', 'monday']);
   await ann.gets(204, 'PUT', `${home}/diary`, {}, 'now');
@@ -172,11 +174,11 @@ test('the past is a tree that can be read and not changed', async () => {
   await ann.gets(404, 'GET', '/past/never/home/anna/diary');
 });
 
-test('a key opens what its user and its folder allow, and nothing after its end', async () => {
+test("a key is limited by its user's permissions and its scope, and is rejected once revoked", async () => {
   await ann.gets(201, 'MKCOL', `${home}/open`);
-  const narrow = await DavUser.withKey(cluster, '--user', 'anna', '--path', '/home/anna/open', '--rights', 'read,list');
-  await narrow.list(`${home}/open`);
-  for (const user of [bob, narrow]) {
+  const scoped = await DavUser.withKey(cluster, '--user', 'anna', '--path', '/home/anna/open', '--rights', 'read,list');
+  await scoped.list(`${home}/open`);
+  for (const user of [bob, scoped]) {
     for (const method of ['GET', 'PROPFIND', 'PUT', 'DELETE']) await user.gets(403, method, `${home}/diary`);
     await user.gets(403, 'COPY', `${home}/diary`, { destination: '/dav/team/stolen' });
     await user.gets(403, 'PUT', `${home}/open/new`);
@@ -184,11 +186,11 @@ test('a key opens what its user and its folder allow, and nothing after its end'
   }
   await new DavUser(ann.url, { id: ann.key?.id ?? '', secret: 'x'.repeat(40) }).gets(401, 'GET', `${home}/diary`);
   await ann.gets(403, 'GET', `${home}/diary`, { host: 'nas.example' });
-  await anna.must(['key', 'remove', narrow.key?.id ?? '']);
-  await narrow.gets(401, 'PROPFIND', `${home}/open`, { depth: '0' });
+  await anna.must(['key', 'remove', scoped.key?.id ?? '']);
+  await scoped.gets(401, 'PROPFIND', `${home}/open`, { depth: '0' });
 });
 
-test('broken requests are refused, and store nothing', async () => {
+test('malformed requests are rejected and store nothing', async () => {
   const before = await ann.list(home);
   await ann.gets(
     400,

@@ -1,4 +1,4 @@
-// What WebDAV keeps and checks, on a real cluster: permissions of saved files, checksums, names, times, and the details of RFC 4918.
+// WebDAV semantics on a live cluster: permissions of saved files, checksums, names, timestamps and details of RFC 4918.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { test } from 'uvu';
@@ -47,7 +47,7 @@ test.after(async () => {
   await cluster?.down();
 });
 
-test('a save keeps mode and group of the file, however the program replaces it', async () => {
+test('saving preserves the mode and group of a file, however the application replaces it', async () => {
   const { gid } = await root.stat('/team', 'never', signal);
   const [file, temporary] = ['/dav/open/safe', '/dav/open/safe.tmp'];
   const moveIn = (status: number) => ann.gets(status, 'MOVE', temporary, { destination: file });
@@ -68,7 +68,7 @@ test('a save keeps mode and group of the file, however the program replaces it',
   }
 });
 
-test("a group that the saving user cannot keep does not pass its rights to that user's group", async () => {
+test('if a save cannot preserve the group, the new group does not inherit its permissions', async () => {
   await store('/open/foreign', 'x', { mode: 0o664, gid: 4242 });
   await ann.gets(201, 'PUT', '/dav/open/foreign.tmp');
   await change('/open/foreign.tmp', { mode: 0o600 });
@@ -76,7 +76,7 @@ test("a group that the saving user cannot keep does not pass its rights to that 
   assert.is(await modeOf('/open/foreign'), '644');
 });
 
-test('undo takes back a conditional save by MOVE', async () => {
+test('undo reverts a save made with a conditional MOVE', async () => {
   const [file, temporary] = [`${home}/draft`, `${home}/draft.tmp`];
   await ann.gets(201, 'PUT', file, {}, 'old');
   await change('/home/anna/draft', { mode: 0o600 });
@@ -87,7 +87,7 @@ test('undo takes back a conditional save by MOVE', async () => {
   assert.equal([(await ann.gets(200, 'GET', file)).text, (await ann.gets(200, 'GET', temporary)).text], ['old', 'new']);
 });
 
-test('two old files that swap their names keep their own modes', async () => {
+test('two existing files keep their modes when they swap names', async () => {
   const { uid } = await root.stat('/home/anna', 'never', signal);
   await store('/home/anna/x', 'x', { uid, mode: 0o600 });
   await store('/home/anna/y', 'y', { uid, mode: 0o644 });
@@ -96,7 +96,7 @@ test('two old files that swap their names keep their own modes', async () => {
   assert.equal([await modeOf('/home/anna/x'), await modeOf('/home/anna/y')], ['644', '600']);
 });
 
-test("colleagues add to, save and lock what another has created in the team's folder", async () => {
+test("group members can add to each other's directories, and lock and save each other's files", async () => {
   await ann.gets(201, 'MKCOL', '/dav/team/plans');
   await ann.gets(201, 'PUT', '/dav/team/plans/a.docx');
   await ben.gets(201, 'PUT', '/dav/team/plans/b.docx');
@@ -108,7 +108,7 @@ test("colleagues add to, save and lock what another has created in the team's fo
   await guest.gets(403, 'PUT', '/dav/team/plans/c.docx');
 });
 
-test('a PROPFIND cannot multiply its names', async () => {
+test('a PROPFIND cannot amplify its response with long namespaces or repeated properties', async () => {
   const names = Array.from({ length: 200 }, (_, at) => `<z:p${at}/>`).join('');
   for (const length of [100_000, 1000]) {
     const body = `<propfind xmlns="DAV:" xmlns:z="${'u'.repeat(length)}"><prop>${names}</prop></propfind>`;
@@ -119,7 +119,7 @@ test('a PROPFIND cannot multiply its names', async () => {
   assert.ok(bytes.length > 10_000 && bytes.length < 11_000, `${bytes.length} bytes`);
 });
 
-test('checksums are verified, and reported for the bytes that the file has now', async () => {
+test('checksums are verified on upload, and reported for the current content', async () => {
   const sum = (algorithm: string, bytes: string | Buffer): string => createHash(algorithm).update(bytes).digest('hex');
   const file = `${home}/summed`;
   const mustReport = async (bytes: string | Buffer): Promise<void> => {
@@ -141,7 +141,7 @@ test('checksums are verified, and reported for the bytes that the file has now',
   await mustReport('from the shell');
 });
 
-test('every listed name leads to its own file', async () => {
+test('every listed URL resolves to the correct file', async () => {
   const names = ['10:30', '10\uf03a30', 'only\uf03f', 'what?', 'end.', 'ü'.repeat(120), 'u\u0308', 'ü', '#%41 +\\\n'];
   for (const name of names) await store(`/open/names/${name}`, name);
   const contents = async (headers: Headers): Promise<readonly string[]> => {
@@ -158,7 +158,7 @@ test('every listed name leads to its own file', async () => {
   }
 });
 
-test('a time is stored, also before 1970, or refused', async () => {
+test('a timestamp before 1970 is stored, and an invalid timestamp is rejected', async () => {
   const file = `${home}/dated`;
   await ann.gets(201, 'PUT', file, { 'x-oc-mtime': '-86400' });
   assert.match((await ann.gets(207, 'PROPFIND', file, { depth: '0' })).text, 'Wed, 31 Dec 1969 00:00:00 GMT');
@@ -168,7 +168,7 @@ test('a time is stored, also before 1970, or refused', async () => {
   assert.is((await root.stat('/home/anna/dated', 'never', signal)).mtimeMs, -86_400_000);
 });
 
-test('a folder that cannot be entered does not cut a deep listing', async () => {
+test('an inaccessible directory does not truncate a recursive listing', async () => {
   await store('/open/deep/a/hidden', '');
   await store('/open/deep/b', '');
   await change('/open/deep/a', { mode: 0o744 });
@@ -179,14 +179,14 @@ test('a folder that cannot be entered does not cut a deep listing', async () => 
   ]);
 });
 
-test('XML may be UTF-16, and a property keeps the language of its scope', async () => {
+test('UTF-16 XML is accepted, and a property keeps its inherited xml:lang', async () => {
   const file = `${home}/dated`;
   const body = Buffer.from(`\ufeff${proppatch('<a xmlns="x">Tür</a>', 'xml:lang="de"')}`, 'utf16le');
   await ann.gets(207, 'PROPPATCH', file, {}, body.swap16());
   assert.match((await ann.gets(207, 'PROPFIND', file, { depth: '0' })).text, '<a xmlns="x" xml:lang="de">Tür</a>');
 });
 
-test('If applies to reading methods too', async () => {
+test('the If header also applies to GET, HEAD and PROPFIND', async () => {
   const tag = String((await ann.gets(201, 'PUT', `${home}/tagged`)).headers.etag);
   for (const [method, status] of Object.entries({ GET: 200, HEAD: 200, PROPFIND: 207 })) {
     await ann.gets(412, method, `${home}/tagged`, { if: '(["other"])' });
@@ -203,7 +203,7 @@ test('405 lists the methods that the resource allows', async () => {
   assert.equal(await allowed('PUT', home), [true, false, false]);
 });
 
-test('a refusal names the lock, and a refresh returns no Lock-Token', async () => {
+test('a 423 response names the locked resource, and a lock refresh returns no Lock-Token', async () => {
   const file = `${home}/locked`;
   const token = await ann.lock(201, file);
   for (const body of ['', randomBytes(300_000)])
@@ -212,20 +212,20 @@ test('a refusal names the lock, and a refresh returns no Lock-Token', async () =
   assert.is((await ann.gets(200, 'LOCK', file, { if: `(${token})` })).headers['lock-token'], undefined);
 });
 
-test('a lock type other than write is refused, and neither locks nor creates the file', async () => {
+test('a lock type other than write is rejected, and neither locks nor creates the file', async () => {
   const file = `${home}/read-locked`;
   const { text } = await ann.gets(400, 'LOCK', file, {}, lockInfo.replace('<D:write/>', '<D:read/>'));
   assert.match(text, 'Only write locks are supported');
   await ann.gets(201, 'PUT', file);
 });
 
-test('a refusal keeps the hint of its error', async () => {
+test('an error response includes the hint for the error', async () => {
   await cluster.must(['shell', '--fail-fast'], { stdin: 'mkdir -m 777 /small; quota set --space 1K /small' });
   const { text } = await ann.gets(507, 'PUT', '/dav/small/file', {}, randomBytes(2000));
   assert.match(text, /quota exceeded\. .*see `quota`/i, text);
 });
 
-test('a Depth or Overwrite that the method does not have is refused, and changes nothing', async () => {
+test('an unsupported Depth, Overwrite or resource type is rejected and changes nothing', async () => {
   const [folder, destination] = [`${home}/folder`, `${home}/other`];
   await ann.gets(201, 'MKCOL', folder);
   await ann.gets(400, 'COPY', folder, { destination, depth: '1' });
@@ -238,7 +238,7 @@ test('a Depth or Overwrite that the method does not have is refused, and changes
   await ann.gets(200, 'GET', folder);
 });
 
-/** The status of a request, when `meanwhile` happens after it has checked its conditions and before its transaction. */
+/** Runs `meanwhile` between a request's precondition check and its transaction. Returns the response status. */
 async function raced(method: string, headers: Headers, meanwhile: () => Promise<unknown>): Promise<number> {
   let pending: typeof meanwhile | undefined = meanwhile;
   const run: RemoteFiles['run'] = async (operations, options) => {
@@ -264,7 +264,7 @@ async function raced(method: string, headers: Headers, meanwhile: () => Promise<
   );
 }
 
-test('the conditions of MOVE, COPY and DELETE hold at the moment of the change', async () => {
+test('the preconditions of MOVE, COPY and DELETE are checked atomically with the change', async () => {
   const destination = '/dav/race/to';
   const reset = async (): Promise<string> => {
     await Promise.all([store('/race/from', 'seen'), store('/race/to', 'seen')]);

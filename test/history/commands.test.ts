@@ -1,4 +1,5 @@
-// Commands that could destroy data: they ask or warn before history is shortened, change all or nothing, and name the real cause of a refusal.
+// Commands that can destroy data must prompt or warn before shortening history, apply their changes atomically, and
+// report the real cause of a failure.
 
 import { Readable } from 'node:stream';
 import { test } from 'uvu';
@@ -13,7 +14,7 @@ import { mkdir } from '../meta/keyed-world.ts';
 import { Recorder, run, shellDeps } from '../shell/shell-run.ts';
 import { treeWorld } from '../support/tree-world.ts';
 
-async function desk() {
+async function setUp() {
   const { world, connect } = await treeWorld();
   const { state } = world;
   let seed = 0;
@@ -21,9 +22,9 @@ async function desk() {
     seed += 1;
     return { remote: connect(), cwd: '/', clock: world.clock, seed };
   };
-  const say = (line: string) => run(line.split(' '), options());
+  const runLine = (line: string) => run(line.split(' '), options());
   const must = async (line: string): Promise<string> => {
-    const { status, stdout, stderr } = await say(line);
+    const { status, stdout, stderr } = await runLine(line);
     assert.is(status, 0, `${line}: ${stderr}`);
     return stdout;
   };
@@ -33,7 +34,7 @@ async function desk() {
     const io = { stdin: stdin as unknown as TerminalInput, stdout, stderr, env: { HOME: '/' }, cwd: '/' };
     return { status: await runShell(line.split(' '), io, shellDeps(options())), stderr: stderr.text };
   };
-  /** A bucket with object lock, and a file that is held in it. */
+  /** Creates a bucket with object lock enabled, and the file that `hold` locks. */
   const lockBucket = async (): Promise<void> => {
     await must('mkdir -p /s3/worm');
     await state.must(label('/s3/worm', toAttribute(s3Attributes.lock, '')));
@@ -43,12 +44,12 @@ async function desk() {
     const lock = formatLock({ mode: 'COMPLIANCE', untilMs: state.wallMs + day, hold: 'NONE' });
     return state.must(label('/s3/worm/doc', toAttribute(s3Attributes.lock, lock)));
   };
-  return { state, say, must, onTerminal, lockBucket, hold };
+  return { state, runLine, must, onTerminal, lockBucket, hold };
 }
 
-/** Two earlier versions and a removed tree of three nodes in `/d`, and one earlier version elsewhere. */
+/** Creates two old versions and a removed tree of three nodes in `/d`, and one old version outside it. */
 async function withHistory() {
-  const at = await desk();
+  const at = await setUp();
   await at.state.mkdir('/d/tree');
   for (const [path, text] of [
     ['/d/f', '1'],
@@ -72,42 +73,45 @@ const shortenings = [
   ['retention set /d --age 90s', 'retention /d', 'deletes 2 earlier versions and 3 removed files'],
 ] as const;
 
-for (const [line, show, said] of shortenings) {
-  test(`${line} asks on a terminal, and says what would be lost`, async () => {
+for (const [line, show, expectedText] of shortenings) {
+  test(`${line} prompts on a terminal and reports what would be lost`, async () => {
     const { must, onTerminal } = await withHistory();
     const before = await must(show);
     const declined = await onTerminal(line, 'n');
-    assert.match(declined.stderr, said);
+    assert.match(declined.stderr, expectedText);
     assert.equal([declined.status, await must(show)], [1, before]);
     assert.is((await onTerminal(line, 'y')).status, 0);
     assert.is.not(await must(show), before);
   });
 }
 
-test('fewer versions and more thinning are counted, against what would expire anyway', async () => {
-  const { must, say } = await withHistory();
+test('a dry run counts the additional versions that a lower limit or more thinning would delete', async () => {
+  const { must, runLine } = await withHistory();
   await must('config set history-thinning off');
-  assert.match((await say('config set history-versions 2 -n')).stderr, 'deletes 1 earlier version and 0 removed files');
   assert.match(
-    (await say('retention set /d --versions 1 -n')).stderr,
+    (await runLine('config set history-versions 2 -n')).stderr,
+    'deletes 1 earlier version and 0 removed files',
+  );
+  assert.match(
+    (await runLine('retention set /d --versions 1 -n')).stderr,
     'deletes 2 earlier versions and 0 removed files',
   );
-  assert.match((await say('config set history-thinning 1m/1m -n')).stderr, 'deletes 3 earlier versions');
+  assert.match((await runLine('config set history-thinning 1m/1m -n')).stderr, 'deletes 3 earlier versions');
 });
 
-test('a script goes on with a warning, also for a number without a unit; a terminal wants the unit', async () => {
-  const { must, say, onTerminal } = await withHistory();
+test('an age without a unit is rejected on a terminal, and accepted with a warning in a script', async () => {
+  const { must, runLine, onTerminal } = await withHistory();
   const refused = await onTerminal('config set history-age 30', 'y');
   assert.is(refused.status, 2);
   assert.match(refused.stderr, '30 seconds would permanently delete 3 earlier versions and 3 removed files');
-  const rule = await say('retention set /d --age 90');
+  const rule = await runLine('retention set /d --age 90');
   assert.match(rule.stderr, /warning: .* to 90s permanently deletes 2 earlier versions and 3 removed files/);
-  const setting = await say('config set history-age 30');
+  const setting = await runLine('config set history-age 30');
   assert.match(setting.stderr, 'warning: changing history-age from 7d to 30s permanently deletes 1 earlier version');
   assert.equal([rule.status, setting.status, await must('config get history-age')], [0, 0, '30s\n']);
 });
 
-test('keeping more asks nothing, removing a longer rule does, and --yes skips the question', async () => {
+test('removing a longer retention rule prompts; extending retention or passing --yes does not', async () => {
   const { onTerminal } = await withHistory();
   for (const line of ['config set history-age 30d', 'retention set /d --age 90d', 'config set history-age 1m --yes'])
     assert.is((await onTerminal(line, 'n')).status, 0, line);
@@ -116,61 +120,61 @@ test('keeping more asks nothing, removing a longer rule does, and --yes skips th
   assert.match(stderr, 'deletes 2 earlier versions and 3 removed files');
 });
 
-test('a setting or an option that would have no effect is refused by name', async () => {
-  const { must, say } = await desk();
+test('a setting or option that would have no effect is rejected with an error that names it', async () => {
+  const { must, runLine } = await setUp();
   await must('snapshot create s');
   const lines = {
     'config set inline-bytes 0': 'inline-bytes must be 1024',
     'retention rm / --age 1h': '--age',
     'snapshot restore s --at 1': '--at',
   };
-  for (const [line, said] of Object.entries(lines)) {
-    const { status, stderr } = await say(line);
+  for (const [line, expectedText] of Object.entries(lines)) {
+    const { status, stderr } = await runLine(line);
     assert.is.not(status, 0, line);
-    assert.match(stderr, said);
+    assert.match(stderr, expectedText);
   }
 });
 
-test('a restore of the root that an object lock refuses changes nothing', async () => {
-  const { must, say, lockBucket, hold } = await desk();
+test('restoring the root directory changes nothing if an object lock blocks it', async () => {
+  const { must, runLine, lockBucket, hold } = await setUp();
   await must('mkdir /home');
   await must('snapshot create early');
   await lockBucket();
   await hold();
   await must('touch /home/new');
-  const { status, stderr } = await say('snapshot restore early');
+  const { status, stderr } = await runLine('snapshot restore early');
   assert.is.not(status, 0);
   assert.match(stderr, 'object lock');
   assert.is(await must('ls /home'), 'new\n');
 });
 
-test('a restore that is refused leaves no new directories behind, also from the trash', async () => {
-  const { state, must, say } = await desk();
+test('a failed restore from history or the trash leaves no new directories behind', async () => {
+  const { state, must, runLine } = await setUp();
   await state.put('/f', 'too long');
   const then = state.index;
   await state.mkdir('/small');
   await state.must({ kind: 'set-quota', path: '/small', quota: { bytes: 1 } });
   await must('rm /f');
   for (const line of [`restore /f /small/a/f --at ${then}`, 'trash restore /f /small/a/f']) {
-    assert.match((await say(line)).stderr, 'may hold 1 bytes');
+    assert.match((await runLine(line)).stderr, 'may hold 1 bytes');
     assert.is(await must('ls /small'), '');
   }
 });
 
-test('a restore too large for one transaction says how far it got', async () => {
-  const { state, must, say, lockBucket, hold } = await desk();
+test('a failed restore that spans several transactions reports how many changes were applied', async () => {
+  const { state, must, runLine, lockBucket, hold } = await setUp();
   await must('snapshot create empty');
   await state.run(Array.from({ length: limits.togetherOperationsMax }, (_, at) => mkdir(`/d${at}`)));
   await lockBucket();
   await hold();
   assert.match(
-    (await say('snapshot restore empty')).stderr,
+    (await runLine('snapshot restore empty')).stderr,
     '256 of 257 changes were made before this one. To take them back: undo',
   );
 });
 
-test('a restore of the root skips the system directory, which has no past', async () => {
-  const { state, must } = await desk();
+test('restoring the root directory skips the system directory, which has no history', async () => {
+  const { state, must } = await setUp();
   await state.mkdir('/.offshore/uploads');
   await state.must({ kind: 'set-retention', path: '/.offshore', retention: { ageMs: 0 } });
   await state.put('/.offshore/uploads/old', 'piece');
@@ -182,8 +186,8 @@ test('a restore of the root skips the system directory, which has no past', asyn
   assert.equal([await must('ls /'), await must('ls /.offshore/uploads')], ['', 'running\n']);
 });
 
-test('a dry run of a restore to another place says what it would remove', async () => {
-  const { state, must } = await desk();
+test('a dry run of a restore to another path reports that it would replace the target', async () => {
+  const { state, must } = await setUp();
   await must('touch /a /b');
   assert.is(
     await must(`restore /a /b --at ${state.index} -n`),
@@ -191,8 +195,8 @@ test('a dry run of a restore to another place says what it would remove', async 
   );
 });
 
-test('undo names a quota or an object lock as the cause, and does not advise --force', async () => {
-  const { state, must, say, lockBucket, hold } = await desk();
+test('a failed undo reports the quota or object lock that caused it, and does not suggest --force', async () => {
+  const { state, must, runLine, lockBucket, hold } = await setUp();
   await state.mkdir('/small');
   await state.put('/small/f', 'too long');
   const removal = JSON.parse(await must('rm /small/f').then(() => must('trash ls --json'))).index;
@@ -207,7 +211,7 @@ test('undo names a quota or an object lock as the cause, and does not advise --f
     [move, 'object lock'],
   ]) {
     for (const flags of ['--yes', '--yes --force']) {
-      const { status, stderr } = await say(`undo ${index} ${flags}`);
+      const { status, stderr } = await runLine(`undo ${index} ${flags}`);
       assert.is.not(status, 0);
       assert.match(stderr, new RegExp(`cannot take back .*${cause}`), stderr);
       assert.not.match(stderr, /--force|changed again later|overruled/);

@@ -1,4 +1,5 @@
-// Only root shortens the past: whatever a user moves, links, copies or overwrites, what was there stays readable for its time.
+// Only root can shorten history. However a user moves, links, copies or overwrites a file, its old content must stay
+// readable for the full retention period.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -16,17 +17,21 @@ import { never } from '../support/seeder-world.ts';
 
 const docs = '/home/ann/docs';
 const file = `${docs}/f`;
-const pieces = '/.offshore/uploads';
+const uploads = '/.offshore/uploads';
 
 const ln = (from: string, to: string): Operation => ({ kind: 'link', from, to, replace: 'never' });
-const keep = (path: string, ageMs: number): Operation => ({ kind: 'set-retention', path, retention: { ageMs } });
+const setRetention = (path: string, ageMs: number): Operation => ({
+  kind: 'set-retention',
+  path,
+  retention: { ageMs },
+});
 
-/** A file of a day ago, and shared directories that keep nothing. */
-async function scene(level?: number) {
+/** Creates a one-day-old file, and world-writable directories with zero retention. */
+async function setUp(level?: number) {
   const { world, ann, bob } = await KeyedWorld.ready(level);
   const { state, root } = world;
-  await root.must(mkdir(pieces), chmod(pieces, 0o1777), keep('/.offshore', 0));
-  await root.must(mkdir('/scratch'), chmod('/scratch', 0o777), keep('/scratch', 0));
+  await root.must(mkdir(uploads), chmod(uploads, 0o1777), setRetention('/.offshore', 0));
+  await root.must(mkdir('/scratch'), chmod('/scratch', 0o777), setRetention('/scratch', 0));
   const index = await ann.must(mkdir(docs), put(file, 'precious'));
   state.age += day;
   const read = async (path: string, at: number): Promise<string> => {
@@ -39,7 +44,7 @@ async function scene(level?: number) {
       throw error;
     }
   };
-  /** What a path had at an index, once the leader has expired all that it may. */
+  /** Advances the cluster age by `ms`, prunes all expired history, then reads `path` at index `at`. */
   const after = async (ms: number, path = file, at = index): Promise<string> => {
     state.age += ms;
     await root.must(mkdir('/'));
@@ -51,19 +56,19 @@ async function scene(level?: number) {
   return { world, state, root, ann, bob, after, read };
 }
 
-type Scene = Awaited<ReturnType<typeof scene>>;
+type Fixture = Awaited<ReturnType<typeof setUp>>;
 
-async function inoOf({ state }: Scene, path: string): Promise<Ino> {
+async function inoOf({ state }: Fixture, path: string): Promise<Ino> {
   return (await state.machine.queries.stat(path, 'never')).ino;
 }
 
-const attempts: Record<string, (at: Scene) => Promise<unknown>> = {
-  'moving a tree to the pieces of uploads and removing it': ({ ann }) =>
-    ann.must(mv(docs, `${pieces}/x`), rm(`${pieces}/x`)),
+const attempts: Record<string, (at: Fixture) => Promise<unknown>> = {
+  'moving a tree to the upload staging directory and removing it': ({ ann }) =>
+    ann.must(mv(docs, `${uploads}/x`), rm(`${uploads}/x`)),
   'moving a file and overwriting it': ({ ann }) => ann.must(mv(file, '/scratch/f'), put('/scratch/f', 'x'), rm(docs)),
   'removing the directory that it was moved into': ({ ann }) =>
     ann.must(mkdir('/scratch/a/b'), mv(docs, '/scratch/a/b/x'), rm('/scratch/a')),
-  'moving it on, out of the tree that was moved': ({ ann }) =>
+  'moving it again, out of the moved tree': ({ ann }) =>
     ann.must(mv(docs, '/scratch/x'), mkdir('/scratch/y'), mv('/scratch/x/f', '/scratch/y/f'), rm('/scratch/y')),
   'moving the directory that it was moved into': ({ ann }) =>
     ann.must(
@@ -74,7 +79,7 @@ const attempts: Record<string, (at: Scene) => Promise<unknown>> = {
       rm('/scratch/b'),
     ),
   'setting a rule on the moved tree': ({ ann }) =>
-    ann.must(mv(docs, '/scratch/x'), keep('/scratch/x', 0), rm('/scratch/x/f')),
+    ann.must(mv(docs, '/scratch/x'), setRetention('/scratch/x', 0), rm('/scratch/x/f')),
   'an exchange': ({ ann }) =>
     ann.must(
       put('/scratch/g', 'x'),
@@ -87,7 +92,7 @@ const attempts: Record<string, (at: Scene) => Promise<unknown>> = {
     ann.must(ln(file, '/scratch/f'), rm(file), put('/scratch/f', 'x'), rm('/scratch/f')),
   'a hard link out of a removed tree': ({ ann }) =>
     ann.must(ln(file, '/scratch/f'), rm(docs), put('/scratch/f', 'x'), rm('/scratch/f')),
-  'moving the first of two names': ({ ann }) =>
+  'moving the first of two hard links': ({ ann }) =>
     ann.must(ln(file, `${docs}/g`), mv(file, '/scratch/f'), mv(`${docs}/g`, '/scratch/g'), put('/scratch/f', 'x')),
   'restoring it from the trash to another place': async (at) => {
     const ino = await inoOf(at, docs);
@@ -98,41 +103,41 @@ const attempts: Record<string, (at: Scene) => Promise<unknown>> = {
 };
 
 for (const [name, attempt] of Object.entries(attempts)) {
-  test(`the past survives ${name}, and expires in time`, async () => {
-    const at = await scene();
+  test(`history survives ${name}, and expires on schedule`, async () => {
+    const at = await setUp();
     await attempt(at);
     assert.is(await at.after(7 * day - minute), 'precious');
     assert.is(await at.after(2 * minute), 'pruned');
   });
 }
 
-test('below format level 5 a move carries nothing, as older trackers apply it', async () => {
-  const { ann, after } = await scene(4);
+test('below format level 5 a move does not preserve retention, for compatibility with older trackers', async () => {
+  const { ann, after } = await setUp(4);
   await ann.must(mv(docs, '/scratch/x'), rm('/scratch/x'));
   assert.is(await after(minute), 'pruned');
 });
 
-test('the past survives the undo of a move out of a directory that keeps nothing', async () => {
-  const { ann, after } = await scene();
+test('history survives undoing a move out of a directory with zero retention', async () => {
+  const { ann, after } = await setUp();
   const index = (await ann.must(put('/scratch/g', 'mine'), mv('/scratch/g', `${docs}/g`))) as LogIndex;
   await ann.must({ kind: 'take-back', change: { index, position: 0 }, conflicts: 'refuse' }, rm('/scratch/g'));
   assert.is(await after(day, `${docs}/g`, index), 'mine');
 });
 
-test('a longer rule goes along with a move, and holds when a directory above is removed', async () => {
+test('a longer retention still applies after the file is moved or an ancestor is removed', async () => {
   for (const steps of [[mv(file, '/home/ann/f'), rm('/home/ann/f')], [rm('/home/ann')]]) {
-    const { root, after } = await scene();
-    await root.must(keep(docs, 90 * day), ...steps);
+    const { root, after } = await setUp();
+    await root.must(setRetention(docs, 90 * day), ...steps);
     assert.is(await after(89 * day), 'precious');
     assert.is(await after(2 * day), 'pruned');
   }
 });
 
-test('what was never anywhere else keeps no past there, and a moved tree keeps none after its time', async () => {
-  const { state, ann, after } = await scene();
-  const piece = await ann.must(mkdir(`${pieces}/~1`), put(`${pieces}/~1/0`, 'piece'));
-  await ann.must(mv(docs, '/scratch/x'), rm(`${pieces}/~1`));
-  assert.is(await after(minute, `${pieces}/~1/0`, piece), 'pruned');
+test('zero retention applies to files created under it, and to a moved tree once its old retention expires', async () => {
+  const { state, ann, after } = await setUp();
+  const piece = await ann.must(mkdir(`${uploads}/~1`), put(`${uploads}/~1/0`, 'piece'));
+  await ann.must(mv(docs, '/scratch/x'), rm(`${uploads}/~1`));
+  assert.is(await after(minute, `${uploads}/~1/0`, piece), 'pruned');
   await after(7 * day);
   const later = await ann.must(put('/scratch/x/new', 'new'));
   await ann.must(rm('/scratch/x'));
@@ -142,20 +147,20 @@ test('what was never anywhere else keeps no past there, and a moved tree keeps n
   assert.ok(rows <= 1, 'only the directory above has a row left');
 });
 
-test('root shortens a moved tree by a rule on it, or by the setting of the cluster', async () => {
+test('root can shorten the history of a moved tree with a retention rule or the cluster setting', async () => {
   for (const how of ['rule', 'setting']) {
-    const { state, root, ann, after } = await scene();
+    const { state, root, ann, after } = await setUp();
     await ann.must(mv(docs, '/scratch/x'), put('/scratch/x/f', 'x'));
-    if (how === 'rule') await root.must(keep('/scratch/x', 0));
+    if (how === 'rule') await root.must(setRetention('/scratch/x', 0));
     else await state.command({ kind: 'set-config', setting: { name: 'history-age-ms', value: String(minute) } });
     assert.is(await after(2 * minute), 'pruned');
   }
 });
 
-test('a user cannot get a directory that keeps nothing from the system directory', async () => {
-  const at = await scene();
-  await at.ann.must(mkdir(`${pieces}/mine`));
-  assert.is(await at.ann.code(keep(`${pieces}/mine`, 0)), 'permission-denied');
+test('a user cannot obtain a zero-retention rule through the system directory', async () => {
+  const at = await setUp();
+  await at.ann.must(mkdir(`${uploads}/mine`));
+  assert.is(await at.ann.code(setRetention(`${uploads}/mine`, 0)), 'permission-denied');
   const { ino, version } = await at.state.machine.queries.stat('/.offshore', 'never');
   const copyAs = async (client: Client, path: string): Promise<unknown> => {
     const [copy] = await client.run([{ kind: 'copy-node', source: { ino, version }, times: 'kept' }]);
@@ -171,9 +176,9 @@ const floods: Record<string, readonly Operation[]> = {
 };
 
 for (const [name, steps] of Object.entries(floods)) {
-  test(`${name} a file more often than versions are kept pushes out only the flood`, async () => {
-    const { root, ann, after, read } = await scene();
-    await ann.must(keep(docs, 7 * day));
+  test(`${name} a file beyond the version limit prunes only the new versions`, async () => {
+    const { root, ann, after, read } = await setUp();
+    await ann.must(setRetention(docs, 7 * day));
     const first = await ann.must(...steps);
     for (let round = 0; round <= limits.historyVersionsDefault; round += 1) await ann.run(steps);
     assert.is(await after(minute), 'precious');
@@ -183,8 +188,8 @@ for (const [name, steps] of Object.entries(floods)) {
   });
 }
 
-test("on full disks the history of the user who has most gives way, and another user's stays", async () => {
-  const { world, state, ann, bob, read } = await scene();
+test('when disks are full, history is pruned from the user who has the most, and not from others', async () => {
+  const { world, state, ann, bob, read } = await setUp();
   const before = state.index;
   await ann.must(rm(docs));
   const junk = Array.from({ length: 20 }, (_, at) => `/home/bob/${at}`);
@@ -197,7 +202,7 @@ test("on full disks the history of the user who has most gives way, and another 
     await duty.round(tracker.mustLead(), never);
   }
   const { nodes } = await state.machine.queries.removed({ limit: 100 });
-  // 5 % of 20,000 bytes, for two users, is five files.
+  // 5% of 20,000 bytes, divided between two users, leaves room for five files.
   assert.equal(nodes.map(({ path }) => path).reverse(), [docs, ...junk.slice(-5)]);
   assert.is(await read(file, before), 'precious');
   assert.is(duty.standing, 'history-gone');

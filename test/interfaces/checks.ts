@@ -1,4 +1,5 @@
-// Compares the cluster with the model after a step: the whole tree as root sees it, who can read what through each interface, and every locked version.
+// Compares the cluster with the model after each step: the whole tree as root, read access through each interface, and
+// every locked version.
 
 import { dirname } from 'node:path';
 import { type Client, Refused } from './clients/client.ts';
@@ -6,7 +7,7 @@ import { assume, Denied, has, must, readPast, Unspecified, View } from './model/
 import { listByLink, readByLink } from './model/links.ts';
 import { getObject, listObjects, lockedVersions } from './model/s3.ts';
 import { entriesOf, entryAt, isAtOrBelow, type Node } from './model/tree.ts';
-import { pick, type Scene } from './scene.ts';
+import { pick, type Scenario } from './scene.ts';
 import type { Actor } from './stage.ts';
 
 export class Difference extends Error {}
@@ -16,7 +17,7 @@ export interface Tally {
   refused: number;
 }
 
-/** `accepts` judges what the interface served. */
+/** The expected result of a read. `accepts` validates the actual result, and `shown` appears in failure reports. */
 interface Expected<Value> {
   readonly shown: unknown;
   readonly mayRefuse?: boolean;
@@ -26,17 +27,17 @@ interface Expected<Value> {
 const { signal } = new AbortController();
 
 export class Checks {
-  readonly #scene: Scene;
+  readonly #scenario: Scenario;
   readonly #tally: Tally;
 
-  constructor(scene: Scene, tally: Tally) {
-    this.#scene = scene;
+  constructor(scenario: Scenario, tally: Tally) {
+    this.#scenario = scenario;
     this.#tally = tally;
   }
 
-  /** Returns the index of the last change. */
+  /** Compares the whole tree, and returns the log index of the last change. */
   async tree(): Promise<number> {
-    const { stage, state, tops } = this.#scene;
+    const { stage, state, tops } = this.#scenario;
     const model = new Map(entriesOf(state).map(({ path, node }) => [path, node]));
     const found: string[] = [];
     for (const top of tops)
@@ -60,9 +61,12 @@ export class Checks {
     return stage.files.history.indexOf({ kind: 'now' }, signal);
   }
 
-  /** Through every interface: at `path`, and one account at another place and in the past. A step that changed nothing needs one account only. */
+  /**
+   * Checks reads through every interface. All accounts read near `path`, one reads a random path, and one reads
+   * history. `one account` omits the first part, for steps that changed nothing.
+   */
   async reads(path: string, readers: 'every account' | 'one account'): Promise<void> {
-    const { rng, stage, keys, state, past } = this.#scene;
+    const { rng, stage, keys, state, past } = this.#scenario;
     const actors = [...stage.users, ...keys, stage.anonymous];
     const entries = entriesOf(state).filter(({ node }) => !node.isShared);
     const files = entries.filter(({ node }) => node.kind === 'file');
@@ -75,31 +79,31 @@ export class Checks {
           : path;
     const [other, then] = [pick(rng, entries), pick(rng, past)];
     const through =
-      other.node.kind === 'symlink' && rng() < 0.5 ? `${other.path}/${pick(rng, this.#scene.names)}` : other.path;
+      other.node.kind === 'symlink' && rng() < 0.5 ? `${other.path}/${pick(rng, this.#scenario.names)}` : other.path;
     const oldFiles = entriesOf(then.state).filter(({ node }) => node.kind === 'file');
     const old = oldFiles.find((entry) => entry.path === near) ?? pick(rng, oldFiles);
-    const [visitor, historian] = [pick(rng, actors), pick(rng, stage.users)];
+    const [reader, historyReader] = [pick(rng, actors), pick(rng, stage.users)];
     await settle([
       ...(readers === 'every account' ? actors : []).flatMap((actor) =>
         actor.clients.map((client) => this.#read(actor, client, near)),
       ),
-      ...visitor.clients.map((client) => this.#read(visitor, client, through)),
-      ...historian.clients.map((client) => this.#readPast(historian, client, old?.path ?? near, then)),
+      ...reader.clients.map((client) => this.#read(reader, client, through)),
+      ...historyReader.clients.map((client) => this.#readPast(historyReader, client, old?.path ?? near, then)),
       ...this.#links(near),
       ...this.#olderVersion(pick(rng, [...stage.users, ...keys])),
     ]);
   }
 
-  /** Each is listed under its key, and has its bytes under its version id. */
+  /** Every locked version must be listed under its key, and be readable by its version id. */
   async lockedVersions(): Promise<void> {
-    const { state, stage } = this.#scene;
+    const { state, stage } = this.#scenario;
     const locked = lockedVersions(state);
     const { s3 } = stage.root;
     const [first] = locked;
     const listed = first === undefined ? [] : await s3.versions(first.bucket);
     for (const { bucket, key, node } of locked) {
       const path = `${bucket}/${key}`;
-      // Only S3 tells the id of a version that another interface wrote.
+      // If another interface wrote the version, its id must be fetched through S3.
       node.versionId ??= String((await s3.request('HEAD', path)).headers['x-amz-version-id']);
       const content = await s3.read(path, node.versionId).catch((error: Error) => error.message);
       if (content !== node.content || !listed.includes(`${key} ${node.versionId}`))
@@ -110,7 +114,7 @@ export class Checks {
   }
 
   async #read({ account }: Actor, client: Client, path: string): Promise<void> {
-    const { state, stage } = this.#scene;
+    const { state, stage } = this.#scenario;
     const view = new View(state, account, client.name === 'mount' ? 'kernel' : 'cluster');
     const what = `${account.label} by ${client.name}`;
     const isListing = this.#leadsToFolder(path);
@@ -126,7 +130,7 @@ export class Checks {
     }
     const list = async (): Promise<readonly string[]> => {
       const names = (await client.list(path)).filter((name) => !/^\.s3~(?:versions|uploads)$/.test(name));
-      // S3 leaves out what the user may not list.
+      // S3 omits entries that the user may not list, instead of returning an error.
       if (client.name === 's3' && names.length === 0) throw new Refused('an empty list');
       return names;
     };
@@ -145,11 +149,11 @@ export class Checks {
     { account }: Actor,
     client: Client,
     path: string,
-    { index, state: then }: Scene['past'][number],
+    { index, state: then }: Scenario['past'][number],
   ): Promise<void> {
     const expect = (): Expected<string> => {
       assume(client.readAt);
-      const { content, isCertain } = readPast(then, this.#scene.state, account, path);
+      const { content, isCertain } = readPast(then, this.#scenario.state, account, path);
       return { ...equalTo(content), mayRefuse: !isCertain };
     };
     return this.#compare(
@@ -159,11 +163,11 @@ export class Checks {
     );
   }
 
-  /** The guest asks for what the link's path leads to now, also through symbolic links. */
+  /** Each guest requests a file that is currently under the link's path, possibly through a symbolic link. */
   #links(near: string): Promise<void>[] {
-    const { rng, state, links, names } = this.#scene;
+    const { rng, state, links, names } = this.#scenario;
     return links.flatMap(({ link, guest }) => {
-      const what = `a guest by the ${link.kind} link of ${link.maker.label} to ${link.typedPath}`;
+      const what = `a guest by the ${link.kind} link of ${link.creator.label} to ${link.typedPath}`;
       const read = (below: string): Promise<void> =>
         this.#compare(
           `${what} reads "${below}"`,
@@ -188,9 +192,12 @@ export class Checks {
     });
   }
 
-  /** An older version is closed to a user who may not read it, or may not enter the folders of its key. S3 and the hidden folder must both refuse. */
+  /**
+   * Reading a noncurrent version requires read permission on it and search permission on the directories of its key.
+   * This applies both through S3 and through the hidden versions directory.
+   */
   #olderVersion({ account, clients, s3 }: Actor): Promise<void>[] {
-    const { rng, state } = this.#scene;
+    const { rng, state } = this.#scenario;
     const all = entriesOf(state).flatMap(({ path, node }) =>
       (node.bucket?.older ?? []).map((older) => ({ bucket: path, ...older })),
     );
@@ -222,7 +229,7 @@ export class Checks {
   }
 
   #leadsToFolder(path: string): boolean {
-    const { state, stage } = this.#scene;
+    const { state, stage } = this.#scenario;
     try {
       return new View(state, stage.root.account).reach(path, 'follow').node?.kind === 'directory';
     } catch {
@@ -263,7 +270,7 @@ function equalTo(content: string): Expected<string> {
   return { shown: content, accepts: (value) => value === content };
 }
 
-/** WebDAV has no symbolic links: it lists one only where it can show the target instead. */
+/** WebDAV cannot represent symbolic links, so it lists one only if it can resolve the target. */
 function namesIn({ children }: Node, client: Client): Record<'least' | 'most', readonly string[]> {
   const most = [...children.keys()];
   return { most, least: most.filter((name) => client.name !== 'dav' || children.get(name)?.kind !== 'symlink') };
@@ -281,7 +288,7 @@ function describe(
   return `${JSON.stringify(path)} ${kind} ${mode.toString(8)} ${uid}:${gid} ${more} ${mtimeMs ?? ''}`;
 }
 
-/** Waits for all, so that no request is under way when the next step begins, and throws the first error. */
+/** Waits for all checks, so that no request is in flight when the next step starts, then throws the first error. */
 async function settle(checks: readonly Promise<void>[]): Promise<void> {
   const failed = (await Promise.allSettled(checks)).find((result) => result.status === 'rejected');
   if (failed !== undefined) throw failed.reason;

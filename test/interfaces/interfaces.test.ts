@@ -4,11 +4,11 @@ import { missingForMount } from '../support/mounted-cluster.ts';
 import { skipIf } from '../support/skip.ts';
 import { play } from './play.ts';
 
-// Without a mount the next test still covers the other interfaces, so the part that it leaves out counts as a skip.
+// If this machine cannot mount, the next test still covers the other interfaces. Report the missing part as a skip.
 const missing = missingForMount();
 if (missing !== undefined) test('mounts agree with the model', () => skipIf(missing));
 
-test('every interface agrees with the model on who can read what, and locked versions stay reachable', async () => {
+test('every interface agrees with the model on read access, and locked versions stay reachable', async () => {
   const { differences, done, refusedSteps, reads } = await play({
     first: 1,
     seeds: 4,

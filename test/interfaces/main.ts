@@ -1,4 +1,5 @@
-// `npm run prove -- interfaces`: random steps of several users through every interface, compared with a model. Exit 0: no seed shows a difference.
+// `npm run prove -- interfaces` runs random operations as several users through every interface, and compares the
+// results with a model. It exits with 0 if no seed shows a difference.
 
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { flag, toldOptions, whole, wrongUse } from '../support/told-options.ts';
@@ -6,12 +7,12 @@ import { play } from './play.ts';
 
 const name = 'interfaces';
 const options = toldOptions(
-  { name, about: 'Compares the shell, mounts, S3, WebDAV, the console and links with one model. Needs root.' },
+  { name, about: 'Compares the shell, mounts, S3, WebDAV, the console and links with one model. Requires root.' },
   {
-    seeds: whole(200, 'how many seeds'),
+    seeds: whole(200, 'number of seeds'),
     first: whole(1, 'the first seed'),
-    steps: whole(30, 'steps of each seed'),
-    trace: flag('print each step before it is taken'),
+    steps: whole(30, 'number of steps per seed'),
+    trace: flag('print each step before it runs'),
     stop: flag('stop at the first difference'),
   },
 );

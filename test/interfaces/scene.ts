@@ -1,4 +1,4 @@
-// The folders, buckets and limited keys that one seed begins with, in the cluster and in the model.
+// Creates the initial directories, buckets and scoped keys of a seed, both in the cluster and in the model.
 
 import { mustExist } from '../../src/base/assert.ts';
 import { type Rng, randomInt, seededRng } from '../../src/base/rng.ts';
@@ -9,23 +9,23 @@ import type { Link } from './model/links.ts';
 import { type Bucket, entriesOf, entryAt, type Node, newNode, type Right, type State } from './model/tree.ts';
 import { limitedKey, type Member, type Stage } from './stage.ts';
 
-export interface Scene {
+export interface Scenario {
   readonly stage: Stage;
   readonly seed: number;
   readonly rng: Rng;
-  /** The seed's folder, then its buckets. */
+  /** The seed's directory, followed by its buckets. */
   readonly tops: readonly string[];
   readonly names: readonly string[];
   readonly keys: Member[];
   readonly links: { readonly link: Link; readonly guest: LinkClient }[];
-  /** The states after earlier steps, with their indexes in the log. */
+  /** The state and log index after each earlier step. */
   readonly past: { readonly index: number; readonly state: State }[];
   /** Paths that steps have used. Later steps prefer them. */
   readonly used: string[];
   state: State;
 }
 
-/** The lifecycle rules of the first bucket expire this key at once: when it is gone, the leader has applied them. */
+/** A sentinel that the first bucket's lifecycle rules expire immediately. Its deletion shows that they have run. */
 export const expiredKey = 'expired';
 
 const oddNames = [
@@ -52,7 +52,7 @@ export function pick<Value>(rng: Rng, values: readonly Value[]): Value {
   return values[randomInt(rng, 0, values.length - 1)] as Value;
 }
 
-export async function setScene(stage: Stage, seed: number): Promise<Scene> {
+export async function createScenario(stage: Stage, seed: number): Promise<Scenario> {
   const rng = seededRng(seed);
   const [ann, ben] = stage.users;
   const folder = `/seed-${seed}`;
@@ -66,11 +66,11 @@ export async function setScene(stage: Stage, seed: number): Promise<Scene> {
     [`/s3/versions-${seed}`]: { versions: true, lock: 'none', older: [] },
     [`/s3/locks-${seed}`]: { versions: true, lock: rng() < 0.5 ? 'by default' : 'on request', older: [] },
   };
-  const state = firstState(stage, { folder, buckets, rng });
+  const state = initialState(stage, { folder, buckets, rng });
   for (const [path, bucket] of Object.entries(buckets)) await makeBucket(stage, path, bucket);
   await build(stage, state);
   const names = ['a', 'b', 'c', pick(rng, oddNames), pick(rng, oddNames)];
-  const scene: Scene = {
+  const scenario: Scenario = {
     stage,
     seed,
     rng,
@@ -101,10 +101,10 @@ export async function setScene(stage: Stage, seed: number): Promise<Scene> {
     const key = await limitedKey(stage, user, path, rights[at] ?? []);
     const { id, identity } = mustExist(entryAt(state, path), 'the scene has this folder').node;
     state.scopes.set(key.account.label, { id, identity, firstPath: path, lastPath: path, isRevoked: false });
-    scene.keys.push(key);
-    scene.used.push(path);
+    scenario.keys.push(key);
+    scenario.used.push(path);
   }
-  return scene;
+  return scenario;
 }
 
 export function lifecycleRules(days: number): { readonly body: string } {
@@ -115,7 +115,7 @@ export function lifecycleRules(days: number): { readonly body: string } {
   };
 }
 
-function firstState(
+function initialState(
   { users, groups: { red, blue } }: Stage,
   { folder, buckets, rng }: { readonly folder: string; readonly buckets: Record<string, Bucket>; readonly rng: Rng },
 ): State {
@@ -179,12 +179,12 @@ async function makeBucket(
     statement('Allow', '*', policy.allowed),
     statement('Deny', { AWS: `arn:aws:iam:::user/${policy.deniedUser}` }, policy.denied),
   ];
-  // The proof of upgrades sets the scene at format level 4 too, which has no Deny.
+  // The upgrade proof also runs this setup at format level 4, which does not support Deny.
   if ((await files.formatLevel(signal)) < 5) Statement.pop();
   await s3.request('PUT', path, '?policy', { body: JSON.stringify({ Version: '2012-10-17', Statement }) });
 }
 
-/** As root, in one batch. */
+/** Creates the model's tree in the cluster, as root and in one batch. */
 async function build({ files }: Stage, state: State): Promise<void> {
   const operations = entriesOf(state)
     .filter(({ path }) => path !== '/s3')

@@ -1,4 +1,4 @@
-// The cluster that all seeds of a run share, with its users and their clients of every interface.
+// The environment that all seeds of a run share: a cluster, its users, and their clients for every interface.
 
 import { S3User } from '../s3/s3-user.ts';
 import { Person, rootOf } from '../access/people.ts';
@@ -28,19 +28,19 @@ export interface Member extends Actor {
 
 export interface Stage {
   readonly cluster: LiveCluster;
-  /** Root's, for the checks of the whole tree. */
+  /** A root client, for checking the whole tree. */
   readonly files: ProcessClient['files'];
   readonly root: Member;
   /** Ann is in the group `red`, Ben in `red` and `blue`, Cy in `blue`. */
   readonly users: readonly [Member, Member, Member];
   readonly groups: { readonly red: number; readonly blue: number };
-  /** S3 without a signature. */
+  /** Sends unsigned S3 requests. */
   readonly anonymous: Actor;
 }
 
 const { signal } = new AbortController();
 
-/** The cluster must have a gateway and an S3 role. */
+/** The cluster must have a gateway and an S3 node. */
 export async function withStage<Value>(cluster: LiveCluster, use: (stage: Stage) => Promise<Value>): Promise<Value> {
   const client = processClient(cluster.trackerUrls);
   const members: Member[] = [];
@@ -68,7 +68,7 @@ export async function withStage<Value>(cluster: LiveCluster, use: (stage: Stage)
   }
 }
 
-/** A program with a new key of this user that is limited to a folder. A browser cannot log in with such a key. */
+/** Creates a key scoped to `path`, and its clients. There is no console client, because scoped keys cannot log in. */
 export async function limitedKey(
   { cluster }: Stage,
   user: Member,

@@ -1,4 +1,5 @@
-// Random steps: which account does what through which interface. Each has its effect on the model and its request to the cluster.
+// Generates random steps. A step is one operation by one account through one interface, and can be applied both to the
+// model and to the cluster.
 
 import { basename, dirname, relative } from 'node:path';
 import type { Client } from './clients/client.ts';
@@ -8,29 +9,29 @@ import * as changes from './model/changes.ts';
 import { addByLink, type Link, makeLink } from './model/links.ts';
 import { deleteObject, getObject, lockedVersions, putObject } from './model/s3.ts';
 import { type Entry, entriesOf, entryAt, type Node, type State } from './model/tree.ts';
-import { pick, type Scene } from './scene.ts';
+import { pick, type Scenario } from './scene.ts';
 import type { Actor } from './stage.ts';
 
 export interface Step {
   /** The interface, and the kind of step. */
   readonly kind: string;
   readonly text: string;
-  /** What the step may have opened or closed. */
+  /** The path whose accessibility the step may have changed. */
   readonly path: string;
   readonly vacated?: string;
-  /** Changes the state, or throws `Denied` or `Unspecified`. Returns false if the cluster may also refuse. */
+  /** Applies the step to the model, or throws `Denied` or `Unspecified`. Returns false if the cluster may reject it. */
   predict(state: State): unknown;
   run(): Promise<unknown>;
 }
 
-interface Draw {
-  readonly scene: Scene;
+interface StepContext {
+  readonly scenario: Scenario;
   readonly actor: Actor;
   readonly client: Client;
   view(state: State): View;
 }
 
-type Drawn = Omit<Step, 'text'> & { readonly words: readonly unknown[] };
+type GeneratedStep = Omit<Step, 'text'> & { readonly words: readonly unknown[] };
 
 const fileModes = [0o600, 0o640, 0o660, 0o644, 0o664, 0o666, 0o444, 0o604, 0o200];
 const folderModes = [0o700, 0o711, 0o750, 0o755, 0o777, 0o1777, 0o2770, 0o2775, 0o2775, 0o555, 0o733, 0o077];
@@ -42,8 +43,8 @@ const oddTimes = [
   '2106-02-08T00:00:00Z',
 ].map(Date.parse);
 
-/** Each kind as often as it should be drawn. */
-const drawers = (
+/** Each generator is repeated according to its weight. */
+const generators = (
   [
     [write, 50],
     [chmod, 45],
@@ -59,21 +60,23 @@ const drawers = (
     [upload, 15],
     [revoke, 1],
   ] as const
-).flatMap(([drawer, weight]) => Array.from({ length: weight }, () => drawer));
+).flatMap(([generator, weight]) => Array.from({ length: weight }, () => generator));
 
-/** Throws `Unspecified` where the interface cannot take the step. */
-export function drawStep(scene: Scene): Step {
-  const { rng, stage, keys } = scene;
+/** Throws `Unspecified` if the selected interface does not support the step. */
+export function generateStep(scenario: Scenario): Step {
+  const { rng, stage, keys } = scenario;
   const actor = pick(rng, [...stage.users, ...stage.users, ...keys, ...keys, stage.root]);
   const client = pick(rng, actor.clients);
-  const drawer = pick(rng, drawers);
+  const generator = pick(rng, generators);
   const view = (state: State): View => new View(state, actor.account, client.name === 'mount' ? 'kernel' : 'cluster');
-  const { kind, words, ...step } = drawer({ scene, actor, client, view });
-  // WebDAV stores a new name in its composed form.
-  assume(client.name !== 'dav' || step.path === step.path.normalize() || entryAt(scene.state, step.path) !== undefined);
-  // WebDAV shows a symbolic link as its target, so it cannot name one whose target it cannot reach.
+  const { kind, words, ...step } = generator({ scenario, actor, client, view });
+  // WebDAV normalizes new names to NFC.
+  assume(
+    client.name !== 'dav' || step.path === step.path.normalize() || entryAt(scenario.state, step.path) !== undefined,
+  );
+  // WebDAV presents a symbolic link as its target, so it cannot address a link whose target is unreachable.
   if (client.name === 'dav' && (kind === 'remove' || kind === 'rename'))
-    assume([step.path, step.vacated ?? step.path].every((path) => !isDeadEnd(view(scene.state), path)));
+    assume([step.path, step.vacated ?? step.path].every((path) => !isUnresolvableLink(view(scenario.state), path)));
   const who = kind === 'upload' ? 'a guest by a link' : `${actor.account.label} by ${client.name}`;
   return {
     ...step,
@@ -82,14 +85,14 @@ export function drawStep(scene: Scene): Step {
   };
 }
 
-function isDeadEnd(view: View, path: string): boolean {
+function isUnresolvableLink(view: View, path: string): boolean {
   const isLink = isAllowed(() => must(view.entry(path, 'keep').node.kind === 'symlink', 'not a symbolic link'));
   return isLink && !isAllowed(() => view.entry(path, 'follow'));
 }
 
-/** A path that exists in the model, sometimes by way of a symbolic link. */
-export function somePath(scene: Scene, fits: (entry: Entry) => boolean = () => true): string {
-  const { rng, state, used, names } = scene;
+/** Picks a path that exists in the model, or occasionally a path through a symbolic link. */
+export function randomPath(scenario: Scenario, fits: (entry: Entry) => boolean = () => true): string {
+  const { rng, state, used, names } = scenario;
   const all = entriesOf(state).filter(({ node }) => !node.isShared);
   const [link, fitting] = [
     pick(
@@ -99,7 +102,7 @@ export function somePath(scene: Scene, fits: (entry: Entry) => boolean = () => t
     all.filter(fits),
   ];
   if (link !== undefined && rng() < 0.15) return rng() < 0.5 ? link.path : `${link.path}/${pick(rng, names)}`;
-  const granted = fitting.filter(({ path }) => grantedPaths(scene).includes(path));
+  const granted = fitting.filter(({ path }) => grantedPaths(scenario).includes(path));
   const near =
     granted.length > 0 && rng() < 0.3
       ? granted
@@ -111,21 +114,21 @@ export function somePath(scene: Scene, fits: (entry: Entry) => boolean = () => t
   return entry.path;
 }
 
-/** A name in a folder; it may be taken. */
-function somePlace(scene: Scene, fits: (entry: Entry) => boolean = () => true): string {
-  const { rng, used, names } = scene;
-  const vacant = grantedPaths(scene).filter((path) => entryAt(scene.state, path) === undefined);
+/** Picks a destination path, which may already exist. */
+function randomDestination(scenario: Scenario, fits: (entry: Entry) => boolean = () => true): string {
+  const { rng, used, names } = scenario;
+  const vacant = grantedPaths(scenario).filter((path) => entryAt(scenario.state, path) === undefined);
   if (vacant.length > 0 && rng() < 0.4) return pick(rng, vacant);
   if (rng() < 0.25) return pick(rng, used);
-  return `${somePath(scene, (entry) => entry.node.kind === 'directory' && fits(entry))}/${pick(rng, names)}`;
+  return `${randomPath(scenario, (entry) => entry.node.kind === 'directory' && fits(entry))}/${pick(rng, names)}`;
 }
 
-/** Steps prefer the paths of links and limited keys, so that their folders are swapped and restored. */
-function grantedPaths({ links, state }: Scene): readonly string[] {
+/** The paths of links and scoped keys. Steps prefer them, so that these directories get swapped and restored. */
+function grantedPaths({ links, state }: Scenario): readonly string[] {
   return [...links.map(({ link }) => link.path), ...[...state.scopes.values()].map(({ firstPath }) => firstPath)];
 }
 
-function someContent({ rng, seed, state }: Scene): string {
+function randomContent({ rng, seed, state }: Scenario): string {
   return `seed ${seed} step ${state.step} ${rng()}`.padEnd(pick(rng, [0, 0, 0, 2500, 4000, 70_000]), '.');
 }
 
@@ -133,16 +136,16 @@ function isFile({ node }: Entry): boolean {
   return node.kind === 'file';
 }
 
-function write(draw: Draw): Drawn {
-  const { scene, actor, client, view } = draw;
-  if (client.name === 's3') return put(draw);
-  const { rng } = scene;
-  const path = rng() < 0.3 ? somePath(scene, isFile) : somePlace(scene);
+function write(context: StepContext): GeneratedStep {
+  const { scenario, actor, client, view } = context;
+  if (client.name === 's3') return put(context);
+  const { rng } = scenario;
+  const path = rng() < 0.3 ? randomPath(scenario, isFile) : randomDestination(scenario);
   const isMount = client.name === 'mount';
-  // Root's `put` keeps the local owner, which is not part of the model.
+  // As root, `put` preserves the local owner, which the model does not track.
   assume(client.name !== 'shell' || actor.account.uid !== 0);
   const upload = {
-    content: someContent(scene),
+    content: randomContent(scenario),
     mode: client.name === 'shell' || isMount ? pick(rng, [0o600, 0o640, 0o644, 0o644]) : undefined,
     mtimeMs: !isMount && rng() < 0.5 ? pick(rng, oddTimes) : undefined,
   };
@@ -151,25 +154,27 @@ function write(draw: Draw): Drawn {
     words: [path, upload.content.length, upload.mode?.toString(8), upload.mtimeMs],
     path,
     predict: (state) => {
-      // The console makes missing folders.
+      // The console creates missing parent directories.
       if (client.name === 'console') assume(entriesOf(state).some((entry) => entry.path === dirname(path)));
       changes.write(view(state), path, { ...upload, how: isMount ? 'open' : 'put' });
-      // On a mount the file is created or emptied before its bytes are refused.
-      if (isMount) assume(isAllowed(() => changes.mustKeepQuotas(scene.state, state)));
+      // On a mount, the file is created or truncated before the write exceeds the quota.
+      if (isMount) assume(isAllowed(() => changes.mustKeepQuotas(scenario.state, state)));
     },
     run: () => client.write(path, upload),
   };
 }
 
-function put({ scene, actor, view }: Draw): Drawn {
-  const { rng, names } = scene;
+function put({ scenario, actor, view }: StepContext): GeneratedStep {
+  const { rng, names } = scenario;
   const isInBucket = ({ path }: Entry): boolean => path.startsWith('/s3/');
   const place =
-    rng() < 0.5 ? somePath(scene, (entry) => isFile(entry) && isInBucket(entry)) : somePlace(scene, isInBucket);
+    rng() < 0.5
+      ? randomPath(scenario, (entry) => isFile(entry) && isInBucket(entry))
+      : randomDestination(scenario, isInBucket);
   const path = rng() < 0.15 ? `${place}/${pick(rng, names)}` : place;
   assume(path.startsWith('/s3/') && path.split('/').length > 3);
   const object = {
-    content: someContent(scene),
+    content: randomContent(scenario),
     isPublic: rng() < 0.3,
     asksForLock: rng() < (path.startsWith('/s3/locks') ? 0.6 : 0.03),
   };
@@ -196,28 +201,28 @@ function put({ scene, actor, view }: Draw): Drawn {
   };
 }
 
-function mkdir({ scene, client, view }: Draw): Drawn {
+function mkdir({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.mkdir);
-  const path = somePlace(scene);
+  const path = randomDestination(scenario);
   const predict = (state: State): void =>
     changes.makeDirectory(view(state), path, client.name === 'mount' ? 0o755 : undefined);
   return { kind: 'mkdir', words: [path], path, predict, run: async () => client.mkdir?.(path) };
 }
 
-function rename({ scene, client, view }: Draw): Drawn {
+function rename({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.rename);
-  const isSave = scene.rng() < (client.name === 'dav' ? 0.6 : 0.15);
+  const isSave = scenario.rng() < (client.name === 'dav' ? 0.6 : 0.15);
   const [from, place] = isSave
-    ? [somePath(scene, isFile), somePath(scene, isFile)]
-    : [somePath(scene), scene.rng() < 0.1 ? somePath(scene, isFile) : somePlace(scene)];
+    ? [randomPath(scenario, isFile), randomPath(scenario, isFile)]
+    : [randomPath(scenario), scenario.rng() < 0.1 ? randomPath(scenario, isFile) : randomDestination(scenario)];
   const to =
     client.name === 'console' && dirname(from) !== dirname(place) ? `${dirname(place)}/${basename(from)}` : place;
-  // WebDAV takes a move onto a name that was vacated a moment ago for a save, which depends on the time.
+  // WebDAV treats a move onto a recently vacated name as a save. That depends on timing, so it is not modelled.
   assume(
     client.name !== 'dav' ||
-      entryAt(scene.state, to) !== undefined ||
-      entryAt(scene.state, from)?.node.kind !== 'file' ||
-      !scene.used.includes(to),
+      entryAt(scenario.state, to) !== undefined ||
+      entryAt(scenario.state, from)?.node.kind !== 'file' ||
+      !scenario.used.includes(to),
   );
   const over = client.name === 'console' ? 'never' : client.name === 'dav' ? 'keeps mode' : 'replaces';
   return {
@@ -230,8 +235,8 @@ function rename({ scene, client, view }: Draw): Drawn {
   };
 }
 
-function remove({ scene, client, view }: Draw): Drawn {
-  const path = somePath(scene);
+function remove({ scenario, client, view }: StepContext): GeneratedStep {
+  const path = randomPath(scenario);
   const predict = (state: State): void =>
     client.name === 's3'
       ? deleteObject(view(state), path)
@@ -240,9 +245,9 @@ function remove({ scene, client, view }: Draw): Drawn {
   return { kind: 'remove', words: [path], path, predict, run: () => client.remove(path) };
 }
 
-function copy({ scene, actor, client, view }: Draw): Drawn {
+function copy({ scenario, actor, client, view }: StepContext): GeneratedStep {
   assume(client.copy && actor.account.uid !== 0);
-  const [from, to] = [somePath(scene, isFile), somePlace(scene)];
+  const [from, to] = [randomPath(scenario, isFile), randomDestination(scenario)];
   assume(
     client.name !== 's3' ||
       (from !== to && [from, to].every((path) => path.startsWith('/s3/') && path.split('/').length > 3)),
@@ -251,7 +256,7 @@ function copy({ scene, actor, client, view }: Draw): Drawn {
     if (client.name !== 's3') changes.copy(view(state), from, to, client.name === 'shell' ? 'of the folder' : 'kept');
     else
       putObject(view(state), to, {
-        content: getObject(view(state), from, scene.stage.users[0].account),
+        content: getObject(view(state), from, scenario.stage.users[0].account),
         isPublic: false,
         asksForLock: false,
       });
@@ -259,11 +264,11 @@ function copy({ scene, actor, client, view }: Draw): Drawn {
   return { kind: 'copy', words: [from, to], path: to, predict, run: async () => client.copy?.(from, to) };
 }
 
-/** Targets are relative: on a mount an absolute one would lead out of the cluster. */
-function symlink({ scene, client, view }: Draw): Drawn {
+/** Targets are relative, because on a mount an absolute target would point outside the cluster. */
+function symlink({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.symlink);
-  const path = somePlace(scene, scene.rng() < 0.4 ? ({ node }) => node.mode === 0o1777 : undefined);
-  const destination = scene.rng() < 0.8 ? somePath(scene) : somePlace(scene);
+  const path = randomDestination(scenario, scenario.rng() < 0.4 ? ({ node }) => node.mode === 0o1777 : undefined);
+  const destination = scenario.rng() < 0.8 ? randomPath(scenario) : randomDestination(scenario);
   const target = `${relative(dirname(path), dirname(destination))}/${basename(destination)}`.replace(/^\//, '');
   return {
     kind: 'symlink',
@@ -274,33 +279,33 @@ function symlink({ scene, client, view }: Draw): Drawn {
   };
 }
 
-function chmod({ scene, client, view }: Draw): Drawn {
+function chmod({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.chmod);
-  const wantsFile = scene.rng() < 0.5;
-  const path = somePath(scene, (entry) => isFile(entry) === wantsFile);
-  const mode = pick(scene.rng, wantsFile ? fileModes : folderModes);
+  const wantsFile = scenario.rng() < 0.5;
+  const path = randomPath(scenario, (entry) => isFile(entry) === wantsFile);
+  const mode = pick(scenario.rng, wantsFile ? fileModes : folderModes);
   const predict = (state: State): void => {
     changes.chmod(view(state), path, mode);
-    assume((view(scene.state).entry(path, 'follow').node.kind === 'file') === wantsFile);
+    assume((view(scenario.state).entry(path, 'follow').node.kind === 'file') === wantsFile);
   };
   return { kind: 'chmod', words: [mode.toString(8), path], path, predict, run: async () => client.chmod?.(path, mode) };
 }
 
-function touch({ scene, client, view }: Draw): Drawn {
+function touch({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.touch);
-  const [path, mtimeMs] = [somePath(scene, isFile), pick(scene.rng, oddTimes)];
+  const [path, mtimeMs] = [randomPath(scenario, isFile), pick(scenario.rng, oddTimes)];
   const predict = (state: State): void => {
-    // `touch -c` says nothing about a missing file.
+    // `touch -c` silently ignores a missing file.
     assume(entryAt(state, path) !== undefined);
     changes.touch(view(state), path, mtimeMs);
   };
   return { kind: 'touch', words: [path, mtimeMs], path, predict, run: async () => client.touch?.(path, mtimeMs) };
 }
 
-function restore({ scene, client, view }: Draw): Drawn {
+function restore({ scenario, client, view }: StepContext): GeneratedStep {
   assume(client.restore);
-  const { index, state: then } = pick(scene.rng, scene.past);
-  const path = somePath({ ...scene, state: then });
+  const { index, state: then } = pick(scenario.rng, scenario.past);
+  const path = randomPath({ ...scenario, state: then });
   return {
     kind: 'restore',
     words: [path, `after step ${then.step}`],
@@ -310,9 +315,9 @@ function restore({ scene, client, view }: Draw): Drawn {
   };
 }
 
-function share({ scene, client, view }: Draw): Drawn {
-  assume(client.share && scene.links.length < 5);
-  const [path, use] = [somePath(scene), scene.rng() < 0.7 ? ('read' as const) : ('add' as const)];
+function share({ scenario, client, view }: StepContext): GeneratedStep {
+  assume(client.share && scenario.links.length < 5);
+  const [path, use] = [randomPath(scenario), scenario.rng() < 0.7 ? ('read' as const) : ('add' as const)];
   let link: Link | undefined;
   return {
     kind: 'share',
@@ -324,28 +329,28 @@ function share({ scene, client, view }: Draw): Drawn {
     },
     run: async () => {
       const url = await client.share?.(path, use);
-      if (link !== undefined && url !== undefined) scene.links.push({ link, guest: new LinkClient(url) });
+      if (link !== undefined && url !== undefined) scenario.links.push({ link, guest: new LinkClient(url) });
     },
   };
 }
 
-function upload({ scene }: Draw): Drawn {
-  const { link, guest } = pick(scene.rng, scene.links) ?? {};
+function upload({ scenario }: StepContext): GeneratedStep {
+  const { link, guest } = pick(scenario.rng, scenario.links) ?? {};
   assume(link !== undefined && link.kind !== 'file' && guest !== undefined);
-  const [name, content] = [pick(scene.rng, scene.names), someContent(scene)];
+  const [name, content] = [pick(scenario.rng, scenario.names), randomContent(scenario)];
   const path = `${link.path}/${name}`;
   return {
     kind: 'upload',
-    words: [link.kind, link.maker.label, path, content.length],
+    words: [link.kind, link.creator.label, path, content.length],
     path,
     predict: (state) => addByLink(state, link, name, content),
     run: () => guest.add(name, content),
   };
 }
 
-/** Tries to make a version unreachable. Every such step is refused. */
-function tamper({ scene, actor, client }: Draw): Drawn {
-  const { rng, state } = scene;
+/** Tries to make a locked version unreachable. Every attempt must be rejected. */
+function tamper({ scenario, actor, client }: StepContext): GeneratedStep {
+  const { rng, state } = scenario;
   const locked = pick(rng, lockedVersions(state));
   assume(locked !== undefined);
   const { bucket, key, node } = locked;
@@ -377,8 +382,8 @@ function tamper({ scene, actor, client }: Draw): Drawn {
   };
 }
 
-function revoke({ scene }: Draw): Drawn {
-  const key = pick(scene.rng, scene.keys);
+function revoke({ scenario }: StepContext): GeneratedStep {
+  const key = pick(scenario.rng, scenario.keys);
   const predict = (state: State): void => {
     const scope = state.scopes.get(key.account.label);
     assume(scope?.isRevoked === false);
@@ -387,8 +392,8 @@ function revoke({ scene }: Draw): Drawn {
   return {
     kind: 'revoke',
     words: [key.account.label],
-    path: scene.state.scopes.get(key.account.label)?.lastPath ?? '',
+    path: scenario.state.scopes.get(key.account.label)?.lastPath ?? '',
     predict,
-    run: () => scene.stage.root.shell.run('key', 'remove', key.keyId),
+    run: () => scenario.stage.root.shell.run('key', 'remove', key.keyId),
   };
 }

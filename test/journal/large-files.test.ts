@@ -1,4 +1,5 @@
-// Under a lease, `close` of a large file waits for its chunks only, and the version is committed in its order.
+// Under a lease, closing a large file waits only for its chunks to be stored. The new version is committed later, in
+// order with the other changes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,7 +10,7 @@ import { chunkBytes, codeOf, mounted } from './mounted.ts';
 const { signal } = new AbortController();
 const text = (words: string) => Buffer.from(words);
 
-/** The mount has its lease and an open `large`, and none of its commits arrives. */
+/** Sets up a mount that holds a lease and has `large` open, with all its commits blocked. */
 async function withoutCommits(seeders = 2) {
   const world = await mounted(3 * chunkBytes, 'd', seeders);
   const file = await world.play(() => world.mount.open('large'));
@@ -18,13 +19,13 @@ async function withoutCommits(seeders = 2) {
     world.content.write(words, offset);
     return to.write(offset, text(words));
   };
-  /** Lets less time pass than the lease lasts. */
+  /** Returns the result code, or `waits` after a timeout that is shorter than the lease. */
   const outcomeOf = (work: Promise<unknown>) =>
     Promise.race([codeOf(work), world.script.pass(500).then(() => 'waits')]);
   return { ...world, file, write, outcomeOf, commits: world.cutOff('/v1/batch') };
 }
 
-test('large files are closed, renamed, opened, read and edited again before any of it is committed', async () => {
+test('large files can be closed, renamed, reopened, read and modified before anything is committed', async () => {
   const { mount, file, content, write, outcomeOf, commits, read } = await withoutCommits();
   const fresh = Buffer.from(patternBytes(5 * chunkBytes, 2));
   const work = async () => {
@@ -43,7 +44,7 @@ test('large files are closed, renamed, opened, read and edited again before any 
   assert.ok((await read('new')).equals(fresh));
 });
 
-test('each closed version is committed, also of a file that is removed right away', async () => {
+test('every closed version is committed, even if the file is removed immediately', async () => {
   const { script, mount, file, write, play, commits } = await withoutCommits();
   await play(async () => {
     for (const words of ['one', 'two', 'three']) await write(0, words).then(file.flush);
@@ -63,7 +64,7 @@ test('each closed version is committed, also of a file that is removed right awa
   assert.equal(changes.slice(first + 1), [...Array(3).fill('publish /d/large'), 'publish /d/brief', 'remove /d/brief']);
 });
 
-test('after a crash no version is there without the changes before it', async () => {
+test('a version does not survive a crash unless the changes before it do', async () => {
   const { script, mount, content, play, kill, read } = await mounted();
   const isSmall = ({ body = [] }: { body?: readonly Uint8Array[] }) => Buffer.concat(body).includes('x'.repeat(1500));
   script.world.requests.holdBack((from, message) => from === 'mount' && isSmall(message));
@@ -86,7 +87,7 @@ test('close fails if the chunks cannot be stored', async () => {
   assert.is.not(await closing, 'ok');
 });
 
-test('fsync waits for the commit, and later records are replayed over that version', async () => {
+test('fsync waits for a pending commit, and later journal records are replayed on top of that version', async () => {
   const { script, file, content, write, outcomeOf, commits, play, kill, read } = await withoutCommits();
   await play(() => write(0, 'closed').then(file.flush));
   const syncing = file.fsync();
@@ -100,7 +101,7 @@ test('fsync waits for the commit, and later records are replayed over that versi
   assert.ok((await read('large')).equals(content));
 });
 
-test('a read of an uncommitted version says that its seeders are down', async () => {
+test('reading an uncommitted version fails with chunk-unreachable if its seeders are down', async () => {
   const { script, mount, file, write, play } = await withoutCommits();
   await play(() => write(0, 'closed').then(file.close));
   const again = await play(() => mount.open('large'));
@@ -110,7 +111,7 @@ test('a read of an uncommitted version says that its seeders are down', async ()
   assert.is(await reading, 'chunk-unreachable');
 });
 
-test('programs wait once too many versions are uncommitted', async () => {
+test('close blocks when too many versions are uncommitted', async () => {
   const { file, write, outcomeOf, commits, play, content, read } = await withoutCommits();
   for (let at = 0; at < limits.mountUntoldLargeMax; at += 1) await play(() => write(at, 'x').then(file.flush));
   const closing = write(100, 'last').then(file.close);
@@ -120,7 +121,7 @@ test('programs wait once too many versions are uncommitted', async () => {
   assert.ok((await read('large')).equals(content));
 });
 
-test('the chunks of uncommitted versions follow a new layout', async () => {
+test('the chunks of uncommitted versions survive a layout change', async () => {
   const { script, file, content, write, commits, play, read } = await withoutCommits(4);
   await play(() => write(0, 'first').then(file.flush));
   await script.moveTo(1, 3);
@@ -131,13 +132,13 @@ test('the chunks of uncommitted versions follow a new layout', async () => {
   await script.becomeWhole();
 });
 
-test('a version whose chunks were collected is refused with those that build on it, and the tree goes on', async () => {
+test('a version with garbage-collected chunks is rejected along with its successors, and other changes commit', async () => {
   const { script, mount, file, content, commits, play, read } = await withoutCommits();
   await play(() => file.write(0, text('collected')).then(file.flush));
   const { collection } = script.client();
   await play(() => collection.hurry('chunks', signal));
   await script.pass(3000);
-  // The next stamp is then younger than the collection.
+  // Advance the log, so that the next stamp is newer than the garbage collection.
   await play(() => script.put('/elsewhere', 1));
   await play(() => file.write(chunkBytes, patternBytes(chunkBytes, 2)).then(file.flush));
   await play(() => mount.create('after'));
@@ -148,7 +149,7 @@ test('a version whose chunks were collected is refused with those that build on 
   assert.is(await play(() => codeOf(file.fsync())), 'local-io');
 });
 
-test('an open file that was converted meanwhile does not name the chunks of its old class', async () => {
+test('a file converted while open does not refer to chunks of its old storage class', async () => {
   const { script, mount, content, play, read } = await mounted(100 * chunkBytes);
   const { jobs, collection } = script.client();
   const file = await play(() => mount.open('large'));
@@ -164,7 +165,7 @@ test('an open file that was converted meanwhile does not name the chunks of its 
   assert.ok((await read('large')).equals(content));
 });
 
-test('a version that is lost with the lease is reported, and no later publish builds on it', async () => {
+test('fsync reports a version that was lost with the lease, and later versions are not based on it', async () => {
   const { script, file, content, write, commits, play, read, cutOff } = await withoutCommits();
   await play(() => file.write(0, text('lost')).then(file.flush));
   const everything = cutOff('/');

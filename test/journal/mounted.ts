@@ -1,4 +1,4 @@
-// A production mount in a simulated cluster, with small limits.
+// Runs the production mount code in a simulated cluster, with reduced limits.
 
 import type { OffshoreError } from '../../src/base/errors.ts';
 import { KiB, limits } from '../../src/base/limits.ts';
@@ -12,7 +12,7 @@ export const chunkBytes = 2 * KiB;
 // Simulated seeders have small segments.
 Object.assign(limits, { mountHeldFileBytesMax: chunkBytes, mountHeldEditBytesMax: chunkBytes });
 
-/** `/d/large` has the returned `content`. */
+/** Also creates the file `large` in `directory`, with the returned `content`. */
 export async function mounted(largeBytes = 3 * chunkBytes, directory = 'd', seeders = 2, trackers = 1) {
   const script = await Script.begin({ seeders, trackers });
   const content = Buffer.from(patternBytes(largeBytes, 1));

@@ -1,4 +1,4 @@
-// Patches, against the same steps on a plain array.
+// Property tests that compare patches with the same steps applied to a plain buffer.
 
 import fc from 'fast-check';
 import { test } from 'uvu';
@@ -15,7 +15,7 @@ const step: fc.Arbitrary<PatchStep> = fc.oneof(
   fc.record({ kind: fc.constant('resize'), bytes: fc.nat(900) }),
 );
 
-function play(old: Uint8Array, steps: readonly PatchStep[]): string {
+function applySteps(old: Uint8Array, steps: readonly PatchStep[]): string {
   let file = Buffer.from(old);
   for (const each of steps) {
     const length = each.kind === 'resize' ? each.bytes : Math.max(file.length, each.offset + each.bytes.length);
@@ -25,7 +25,7 @@ function play(old: Uint8Array, steps: readonly PatchStep[]): string {
   return file.toString('hex');
 }
 
-/** Here the id of a chunk is its content. */
+/** In these tests, a chunk's id is its content in hex. */
 const entryOf = (part: Uint8Array) =>
   ({ kind: 'chunk', chunk: Buffer.from(part).toString('hex') as ChunkId, bytes: part.length }) as const;
 
@@ -42,15 +42,15 @@ function formsOf(old: Uint8Array): FileBody[] {
 test('the patch between two versions turns one into the other', () => {
   fc.assert(
     fc.property(bytes, fc.array(step), (before, steps) => {
-      const after = Buffer.from(play(before, steps), 'hex');
-      assert.is(play(before, patchBetween({ before, after })), after.toString('hex'));
+      const after = Buffer.from(applySteps(before, steps), 'hex');
+      assert.is(applySteps(before, patchBetween({ before, after })), after.toString('hex'));
     }),
   );
 });
 
-test('a patch has only the block of a changed byte, wherever that is', () => {
+test('a patch for one changed byte writes only the block that contains it, at any offset', () => {
   const block = limits.journalBlockBytes;
-  // At an odd offset of a larger buffer.
+  // An unaligned view into a larger buffer.
   const ones = () => new Uint8Array(3 * block).fill(1).subarray(1, 2 * block + 8);
   for (let at = 0; at < ones().length; at += 1) {
     const after = ones().fill(2, at, at + 1);
@@ -62,7 +62,7 @@ test('a patch has only the block of a changed byte, wherever that is', () => {
   }
 });
 
-test('a replay gives the same bytes for every form in which a file is stored', async () => {
+test('replay produces the same content for inline, chunked and bundled files', async () => {
   const chunks = {
     read: async ({ chunk }: { chunk: string }) => Buffer.from(chunk, 'hex'),
     store: async (part: Uint8Array) => entryOf(part),
@@ -77,7 +77,7 @@ test('a replay gives the same bytes for every form in which a file is stored', a
           new AbortController().signal,
         );
         const hex = entries.map((entry) => (entry.kind === 'hole' ? '00'.repeat(entry.bytes) : entry.chunk));
-        assert.is(hex.join(''), play(old, steps));
+        assert.is(hex.join(''), applySteps(old, steps));
       }
     }),
   );

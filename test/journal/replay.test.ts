@@ -1,4 +1,4 @@
-// `fsync` through the journal, on production mounts, trackers and seeders in a simulated cluster.
+// Tests journaled `fsync` with the production mount, tracker and seeder code in a simulated cluster.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -13,7 +13,7 @@ import { chunkBytes, codeOf, mounted } from './mounted.ts';
 
 const { signal } = new AbortController();
 
-test('fsync stores no chunk, and another client finds what a dead mount has synced', async () => {
+test('fsync uploads no chunks, and another client can read the synced data after the mount crashes', async () => {
   const { mount, content, play, kill, read, cutOff } = await mounted(300 * chunkBytes);
   const chunks = cutOff('/v1/chunks');
   const small = Buffer.from(patternBytes(2000, 2));
@@ -37,7 +37,7 @@ test('fsync stores no chunk, and another client finds what a dead mount has sync
   assert.ok((await read('new')).equals(small));
 });
 
-test('a mount that misses the deadline of a recall goes on, although no client waits for its lease any more', async () => {
+test('a mount recovers from a missed recall deadline, even if no client is still waiting for the lease', async () => {
   const { script, mount, play, read, cutOff } = await mounted();
   const large = await play(() => mount.open('large'));
   await play(() => large.write(0, Buffer.from('synced')).then(() => large.fsync()));
@@ -50,7 +50,7 @@ test('a mount that misses the deadline of a recall goes on, although no client w
   assert.is((await read('large')).toString('latin1', 0, 6), 'synced');
 });
 
-test('a file that was synced and then removed does not come back', async () => {
+test('replay does not resurrect a file that was synced and then removed', async () => {
   const { script, mount, play, kill, read } = await mounted();
   await play(async () => {
     // The second time, the removal cancels the creation.
@@ -66,7 +66,7 @@ test('a file that was synced and then removed does not come back', async () => {
   assert.is(await codeOf(read('brief')), 'not-found');
 });
 
-test('a mount that has lost its lease does not write its synced bytes over those of another client', async () => {
+test("a mount that has lost its lease does not overwrite another client's data with its synced writes", async () => {
   const { script, mount, content, play, read, cutOff } = await mounted();
   const log = await play(() => mount.open('large', 'appended'));
   await play(() => log.write(content.length, Buffer.from('once')).then(log.fsync));
@@ -79,7 +79,7 @@ test('a mount that has lost its lease does not write its synced bytes over those
   await script.mustRead('/d/large', 7);
 });
 
-test('synced bytes survive a close that cannot store them', async () => {
+test('synced data survives a close that fails to upload it', async () => {
   const { script, mount, play, read, cutOff } = await mounted();
   const file = await play(() => mount.open('large'));
   await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
@@ -91,7 +91,7 @@ test('synced bytes survive a close that cannot store them', async () => {
 });
 
 for (const end of ['the seeders are back', 'root discards the journal'] as const) {
-  test(`without seeders the tree of a dead mount stays blocked until ${end}`, async () => {
+  test(`without seeders the tree of a crashed mount stays blocked until ${end}`, async () => {
     const { script, mount, content, play, kill, read } = await mounted();
     const file = await play(() => mount.open('large'));
     await play(() => file.write(0, Buffer.from('synced')).then(file.fsync));
@@ -109,7 +109,7 @@ for (const end of ['the seeders are back', 'root discards the journal'] as const
   });
 }
 
-test('fsync fails while too few seeders are alive to replay it', async () => {
+test('fsync fails if too few seeders are available to replay the journal', async () => {
   const { script, mount, play } = await mounted();
   script.world.requests.holdBack((from, { to }) => from === 's1' || to === script.seeder(1).url);
   await script.pass(60_000);
@@ -129,7 +129,7 @@ test('in a bucket, fsync waits until the trackers have accepted the change', asy
 });
 
 for (const end of ['released', 'forfeited'] as const) {
-  test(`a lease that is ${end} lets no other client in while it is kept`, async () => {
+  test(`a ${end} lease blocks other clients until its keepFor period has elapsed`, async () => {
     const { script, files, play } = await mounted();
     const tree = (await play(() => files.trees.take('/d', signal))) as HeldTree;
     const keptUntilMs = script.world.nowMs + 400;
@@ -140,7 +140,7 @@ for (const end of ['released', 'forfeited'] as const) {
   });
 }
 
-test('invalid records neither end the leader nor block the tree, nor change anything outside of it', async () => {
+test('invalid records do not crash the leader, block the tree, or change anything outside it', async () => {
   const { script, files, content, play, read } = await mounted();
   await script.play(script.put('/outside', 5));
   const done = { wallMs: 1 as WallMillis };

@@ -1,4 +1,4 @@
-// Journals in the state: who may append, their bounds, and how a lease with records ends.
+// Journals in the metadata state machine: authorization, size limits, and sealing a lease that has records.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -41,7 +41,7 @@ const ends = {
 };
 
 for (const [how, end] of Object.entries(ends)) {
-  test(`a lease with records that ${how} keeps every client out until its replay, which runs once`, async () => {
+  test(`if a lease with records ${how}, all clients are blocked until the journal is replayed exactly once`, async () => {
     const { world, ann, bob } = await leasedWorld();
     await ann.take('/a/t');
     const record = await append(world);
@@ -66,7 +66,7 @@ for (const [how, end] of Object.entries(ends)) {
   });
 }
 
-test('a commit supersedes its records, and a record for an older version is refused', async () => {
+test('a commit supersedes its records, and a record for an older version is rejected', async () => {
   const { world, ann } = await leasedWorld();
   for (const path of ['/a/t/f', '/b/f']) await world.put(path, 'x');
   await ann.take('/a/t');
@@ -80,7 +80,7 @@ test('a commit supersedes its records, and a record for an older version is refu
   await mustBeSound(world);
 });
 
-test('a full journal refuses records until it is cleared', async () => {
+test('a full journal rejects records until it is cleared', async () => {
   const { world, ann } = await leasedWorld();
   await ann.take('/a/t');
   const record = await append(world, undefined, limits.journalRecordBytesMax);
@@ -91,14 +91,14 @@ test('a full journal refuses records until it is cleared', async () => {
   await mustBeSound(world);
 });
 
-test('there is no journal below format level 5', async () => {
+test('journals require format level 5', async () => {
   const world = await StateWorld.ready(1, 4);
   const ann = await LeaseHolder.of(world, 'a');
   await ann.take('/');
   assert.is(await ann.code(await append(world)), 'version-unsupported');
 });
 
-test('a journal has the rights of its user, also after the key was revoked', async () => {
+test("a journal is replayed with its user's permissions, even after the key is revoked", async () => {
   const { world, ann } = await KeyedWorld.ready();
   const { state } = world;
   await world.root.must(mkdir('/home/ann/roots'), put('/home/ann/read-only', 'x'), put('/home/ann/write-only', 'x'));

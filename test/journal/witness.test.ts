@@ -1,4 +1,4 @@
-// Journal records at witnesses, on a production mount and three trackers in a simulated cluster.
+// Tests journal records stored on witnesses, with the production mount and tracker code in a simulated cluster.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -15,7 +15,7 @@ import { chunkBytes, mounted } from './mounted.ts';
 
 const { signal } = new AbortController();
 
-/** The mount has synced a first record, which has opened the stream of `/d/large`. */
+/** Sets up a mount that has synced one record, which opens the journal stream of `/d/large`. */
 async function syncing(trackers = 3) {
   const { script, mount, play, kill, read } = await mounted(3 * chunkBytes, 'd', 2, trackers);
   const { world, tracker: leader } = script;
@@ -42,14 +42,14 @@ async function syncing(trackers = 3) {
     record: (number: number, bytes = 1) =>
       witnessRequest.encode({ top, file: ino, opened, number, record: new Uint8Array(bytes) }),
     found: async () => (await read('large')).toString('latin1', 0, 6),
-    /** The mount's records do not reach these trackers. */
+    /** Blocks the mount's records from reaching these trackers. */
     hide: (...hidden: SimTracker[]) =>
       world.requests.holdBack((_, { to, path }) => path === pathTo('witness') && hidden.some(({ url }) => url === to)),
   };
 }
 
 for (const trackers of [1, 3, 5]) {
-  test(`later records take no entry of the log, and survive a power failure of ${trackers} trackers`, async () => {
+  test(`records after the first bypass the log, and survive a power failure of all ${trackers} trackers`, async () => {
     const { script, sync, kill, journal, found } = await syncing(trackers);
     for (const text of ['second', 'third ', 'fourth']) await sync(text);
     assert.is(journal()?.streams[0]?.records, 1);
@@ -61,7 +61,7 @@ for (const trackers of [1, 3, 5]) {
 }
 
 for (const dead of [0, 1]) {
-  test(`a leader that was no witness recovers the records while ${dead} of the witnesses are dead`, async () => {
+  test(`a leader that was not a witness recovers the records with ${dead} of the witnesses down`, async () => {
     const { script, leader, followers, sync, kill, found, hide, journal } = await syncing();
     hide(leader);
     await sync('second');
@@ -74,7 +74,7 @@ for (const dead of [0, 1]) {
   });
 }
 
-test('a mount that reaches only one witness publishes instead, and then uses the log', async () => {
+test('a mount that reaches only one witness publishes the file instead, then falls back to the log', async () => {
   const { leader, followers, sync, kill, found, hide, journal } = await syncing();
   hide(...followers);
   await sync('second');
@@ -96,7 +96,7 @@ test('the records survive the removal of all their witnesses', async () => {
   assert.is(await found(), 'second');
 });
 
-test('a backup has the records of the witnesses, and the mount goes on', async () => {
+test('a backup includes the witnessed records, and the mount keeps working', async () => {
   const { script, leader, sync, kill, found, journal } = await syncing();
   await sync('second');
   const pieces = script.client().trackers.backup(signal)[Symbol.asyncIterator]();
@@ -118,7 +118,7 @@ test('witnesses remove the records once the file is published', async () => {
   assert.is(records(), 0);
 });
 
-test('a witness that has removed records opens its store after a power failure', async () => {
+test('a witness that has deleted records can reopen its store after a power failure', async () => {
   const { script, leader, sync, kill, found } = await syncing(1);
   for (let round = 0; round < 10; round += 1) {
     await sync('second');
@@ -132,7 +132,7 @@ test('a witness that has removed records opens its store after a power failure',
   assert.is(await found(), 'third ');
 });
 
-test('a witness refuses other clients, invalid bodies, and records past the bounds', async () => {
+test('a witness rejects other clients, malformed bodies, and records that exceed the limits', async () => {
   const { kill, post, record } = await syncing();
   kill();
   assert.is(await post(record(1), 'f'.repeat(32)), 409);
@@ -144,7 +144,7 @@ test('a witness refuses other clients, invalid bodies, and records past the boun
   assert.is(await post(record(fitting + 1)), 409);
 });
 
-test('a full stream is recovered in several entries', async () => {
+test('a full stream is recovered in several log entries', async () => {
   const { script, kill, post, record, journal } = await syncing(1);
   kill();
   const fitting = limits.journalBytesMax / limits.journalRecordBytesMax;
@@ -154,7 +154,7 @@ test('a full stream is recovered in several entries', async () => {
   assert.is(await post(record(fitting + 1)), 409);
 });
 
-test('a stream takes no records long after the rights of its user were checked', async () => {
+test('a stream rejects records once its authorization has expired', async () => {
   const { script, kill, post, record } = await syncing();
   kill();
   assert.is(await post(record(1)), 200);

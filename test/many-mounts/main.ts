@@ -1,5 +1,6 @@
-// `npm run prove -- many-mounts`: many mounts of one cluster, each with a program that works in a directory of its own. Tells what that takes of the trackers, and whether
-// another client finds every file as its program left it. Exit 0: it does; 1: it does not; 2: wrong use, or no mount here.
+// `npm run prove -- many-mounts` runs a random workload on many mounts of one cluster, each in its own directory. It
+// reports the load on the trackers, and checks that another client sees the final state of every file.
+// Exit codes: 0 if all checks pass, 1 if one fails, 2 on a usage error or if this machine cannot mount.
 
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -7,11 +8,11 @@ import { ownMiB } from '../../bench/harness/process-usage.ts';
 import { seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { LiveCluster } from '../cluster/live-cluster.ts';
-import { differences, factsFor } from '../mount-steps/facts.ts';
-import { emptyTree, factsOfTree, type FileTree, judge } from '../mount-steps/file-tree.ts';
+import { differences, listRemoteTree } from '../mount-steps/facts.ts';
+import { emptyTree, listModelTree, type FileTree, predict } from '../mount-steps/file-tree.ts';
 import { Mounts } from '../mount-steps/mounts.ts';
 import { RandomSteps } from '../mount-steps/random-steps.ts';
-import { wordsOf } from '../mount-steps/step.ts';
+import { formatStep } from '../mount-steps/step.ts';
 import type { StepProgram } from '../mount-steps/step-program.ts';
 import { whyNoMount } from '../support/mounted-cluster.ts';
 import { processClient } from '../support/process-client.ts';
@@ -19,61 +20,61 @@ import { toldOptions, whole, wrongUse } from '../support/told-options.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 
 const name = 'many-mounts';
-const about = 'Works on many mounts of one cluster, each in a directory of its own.';
+const about = 'Runs a random workload on many mounts of one cluster, each in its own directory.';
 const options = toldOptions(
   { name, about },
   {
-    mounts: whole(50, 'mounts', 1, 250),
-    seconds: whole(60, 'how long they work'),
-    rest: whole(100, 'milliseconds between two steps of a program', 0),
-    seed: whole(1, 'the seed of the first; each of the others has the next one'),
+    mounts: whole(50, 'number of mounts', 1, 250),
+    seconds: whole(60, 'duration of the workload, in seconds'),
+    rest: whole(100, 'pause between steps, in milliseconds', 0),
+    seed: whole(1, 'seed of the first mount; the others use consecutive seeds'),
   },
 );
 const why = whyNoMount();
 if (why !== undefined) wrongUse(name, why);
 
-/** So many start at a time. */
+/** The number of mounts that start concurrently. */
 const startingMax = 4;
 const trackers = ['tracker-1', 'tracker-2', 'tracker-3'] as const;
-const wrong: string[] = [];
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const failures: string[] = [];
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 interface Worker {
   readonly seed: number;
   readonly top: string;
   readonly program: StepProgram;
-  readonly story: string[];
+  readonly trace: string[];
   tree: FileTree;
   standing: 'right' | 'wrong';
 }
 
 async function work(worker: Worker, over: () => boolean): Promise<void> {
-  const { seed, program, story } = worker;
+  const { seed, program, trace } = worker;
   const steps = new RandomSteps({ rng: seededRng(seed), tag: String(seed) });
   while (!over()) {
     const step = steps.next(worker.tree);
-    const expected = judge(worker.tree, step);
+    const expected = predict(worker.tree, step);
     const { result, seen } = await program.run(step);
-    story.push(`${wordsOf(step)}: ${result}`);
+    trace.push(`${formatStep(step)}: ${result}`);
     const isSeen = expected.seen === undefined || seen.equals(expected.seen);
     if (result !== expected.result || !isSeen)
-      return blame(worker, `not ${isSeen ? expected.result : 'what is there'}`);
+      return recordFailure(worker, `not ${isSeen ? expected.result : 'what is there'}`);
     worker.tree = expected.states.at(-1) ?? worker.tree;
     await wait(options.rest);
   }
 }
 
-function blame(worker: Worker, what: string): void {
-  const { seed, story } = worker;
+function recordFailure(worker: Worker, what: string): void {
+  const { seed, trace } = worker;
   worker.standing = 'wrong';
-  const last = story.slice(-40).map((line) => `  ${line}`);
-  wrong.push([what, `seed ${seed}, step ${story.length}:`, ...last].join('\n'));
+  const last = trace.slice(-40).map((line) => `  ${line}`);
+  failures.push([what, `seed ${seed}, step ${trace.length}:`, ...last].join('\n'));
 }
 
-/** Waits until the mount has told what is left, and gives its lease back. */
+/** Reading the tree recalls the lease, so this waits for the mount to flush its remaining changes. */
 async function compare(worker: Worker, files: RemoteFiles): Promise<void> {
-  const lines = differences(await factsFor(files, worker.top), factsOfTree(worker.tree));
-  if (lines.length > 0) blame(worker, `for another client ${lines.slice(0, 20).join('\n')}`);
+  const lines = differences(await listRemoteTree(files, worker.top), listModelTree(worker.tree));
+  if (lines.length > 0) recordFailure(worker, `for another client ${lines.slice(0, 20).join('\n')}`);
 }
 
 async function entriesIn(files: RemoteFiles): Promise<number> {
@@ -97,12 +98,12 @@ async function proof(cluster: LiveCluster, mounts: Mounts, given: AbortSignal): 
         const directory = cluster.path(`mounts/${seed}`);
         const mount = await mounts.start({ trackers: cluster.trackerUrls, directory });
         const program = mounts.program(join(directory, top));
-        workers.push({ seed, top, program, story: [], tree: emptyTree, standing: 'right' });
+        workers.push({ seed, top, program, trace: [], tree: emptyTree, standing: 'right' });
         pids.push(mount.pid);
       }
     }),
   );
-  say(`${workers.length} mounts are there`);
+  print(`${workers.length} mounts are ready`);
 
   const most = [...memory()];
   const before = await entriesIn(files);
@@ -116,36 +117,36 @@ async function proof(cluster: LiveCluster, mounts: Mounts, given: AbortSignal): 
   await Promise.all([watching, ...workers.map((worker) => work(worker, isOver))]);
   const seconds = (performance.now() - startMs) / 1000;
   const entries = (await entriesIn(files)) - before;
-  const steps = workers.reduce((sum, { story }) => sum + story.length, 0);
+  const steps = workers.reduce((sum, { trace }) => sum + trace.length, 0);
   const each = pids.reduce((sum, pid) => sum + ownMiB(pid), 0) / Math.max(1, pids.length);
-  say(`${steps} steps in ${seconds.toFixed(0)} s, ${(steps / seconds).toFixed(0)} a second`);
-  say(`entries of the log: ${(entries / seconds).toFixed(1)} a second`);
+  print(`${steps} steps in ${seconds.toFixed(0)} s, ${(steps / seconds).toFixed(0)} a second`);
+  print(`entries of the log: ${(entries / seconds).toFixed(1)} a second`);
   for (const [i, tracker] of trackers.entries())
-    say(`${tracker}: ${Math.round(atFirst[i] ?? 0)} MiB without mounts, ${Math.round(most[i] ?? 0)} at most`);
-  say(`a mount: ${Math.round(each)} MiB`);
+    print(`${tracker}: ${Math.round(atFirst[i] ?? 0)} MiB without mounts, ${Math.round(most[i] ?? 0)} at most`);
+  print(`a mount: ${Math.round(each)} MiB`);
 
   for (const worker of workers) if (worker.standing === 'right') await compare(worker, files);
   await close();
   return workers.filter(({ standing }) => standing === 'right').length;
 }
 
-const coming = LiveCluster.up({ trackers: trackers.length, seeders: 3 });
+const starting = LiveCluster.up({ trackers: trackers.length, seeders: 3 });
 const mounts = new Mounts();
 const right = await unlessTold(
   async (over) => {
-    const cluster = await coming;
+    const cluster = await starting;
     const found = await proof(cluster, mounts, over);
-    if (wrong.length > 0) cluster.keep();
+    if (failures.length > 0) cluster.keep();
     return found;
   },
   async () => {
     await mounts[Symbol.asyncDispose]();
-    await coming.then(
+    await starting.then(
       (cluster) => cluster.down(),
       () => undefined,
     );
   },
 );
-for (const each of wrong) say(`WRONG: ${each}`);
-say(`${right} passed, ${options.mounts - right} failed`);
+for (const each of failures) print(`WRONG: ${each}`);
+print(`${right} passed, ${options.mounts - right} failed`);
 process.exit(right === options.mounts ? 0 : 1);

@@ -1,20 +1,24 @@
-// A program that uses files as it is told, one call at a time. It is written in Perl, because every Debian has that, and it can map files into memory.
+// A child process that makes file system calls on request, one at a time. It is written in Perl, which is on every
+// Debian system and can call mmap(2).
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 
-export interface Answer {
-  /** What the call returned, or the name of its error. */
+export interface CallResult {
+  /** The return value of the call, or its errno name. */
   readonly result: string;
   readonly bytes: Buffer;
 }
 
-/** Numbers of system calls that Perl has no words for: read, write, mmap, msync, munmap, pread, pwrite, fsync, fallocate. */
+/** System call numbers, in this order: read, write, mmap, msync, munmap, pread, pwrite, fsync, fallocate. */
 const systemCalls: Readonly<Record<string, readonly number[]>> = {
   x64: [0, 1, 9, 26, 11, 17, 18, 74, 285],
   arm64: [63, 64, 222, 227, 215, 67, 68, 82, 47],
 };
 
-/** A request is a line of words, the last of which says how many bytes follow; so is an answer. Pipes carry bytes into and out of memory maps. */
+/**
+ * Each request and response is a line of fields, the last of which is the length of the payload that follows. Data is
+ * copied to and from memory mappings through a pipe.
+ */
 const program = `
 use strict; use Errno; use Fcntl;
 my ($read, $write, $mmap, $msync, $munmap, $pread, $pwrite, $fsync, $fallocate) = map { $_ + 0 } @ARGV;
@@ -39,7 +43,7 @@ while (defined(my $line = <STDIN>)) {
   elsif ($call eq 'unmap') { $result = result(syscall($munmap, $map, $mapped)) }
   elsif ($call eq 'map-sync') { $result = result(syscall($msync, $map, $mapped, 4)) }
   elsif ($call eq 'map-write') {
-    # What is written behind the end of a file, within its last page, has no defined value when the file grows (mmap(2)).
+    # Data written past the end of the file, within its last page, is undefined once the file grows (see mmap(2)).
     my $room = (stat $file)[7] - $mapStart - $args[0]; $result = 'behind';
     $data = substr($data, 0, $room < 0 ? 0 : $room) if $room > -4096 && $room < length $data;
     for (my $at = 0; $at < length $data; $at += $part) {
@@ -61,7 +65,7 @@ while (defined(my $line = <STDIN>)) {
 export class FileWorker {
   readonly #child: ChildProcessWithoutNullStreams;
   #received: Buffer = Buffer.alloc(0);
-  #waiting: { readonly settle: (answer: Answer) => void; readonly fail: (error: Error) => void } | undefined;
+  #waiting: { readonly settle: (answer: CallResult) => void; readonly fail: (error: Error) => void } | undefined;
 
   constructor(folder: string) {
     const numbers = systemCalls[process.arch];
@@ -72,7 +76,7 @@ export class FileWorker {
     this.#child.once('exit', (code) => this.#waiting?.fail(new Error(`a program ended with ${code} in a call`)));
   }
 
-  call(words: readonly (string | number)[], bytes: Uint8Array = new Uint8Array(0)): Promise<Answer> {
+  call(words: readonly (string | number)[], bytes: Uint8Array = new Uint8Array(0)): Promise<CallResult> {
     return new Promise((settle, fail) => {
       this.#waiting = { settle, fail };
       this.#child.stdin.write(`${words.join(' ')} ${bytes.length}\n`);

@@ -1,4 +1,4 @@
-// A mount's files over a cluster in memory, for tests of what is changed under a lease.
+// A mount's write-back layer over an in-memory cluster, for tests of changes made under a lease.
 
 import * as assert from 'uvu/assert';
 import type { Ino } from '../../src/base/ids.ts';
@@ -11,7 +11,7 @@ import { MemoryRemoteFiles } from '../support/memory-remote-files.ts';
 
 const { signal } = new AbortController();
 
-/** Counts questions. */
+/** Records every `stat` and `list` request. */
 export class AskedRemote extends MemoryRemoteFiles {
   override level = 3;
   readonly asked: string[] = [];
@@ -27,7 +27,7 @@ export class AskedRemote extends MemoryRemoteFiles {
   }
 }
 
-/** Who wants to hear what was told. */
+/** Optional listeners, which receive the inode numbers of flushed changes. */
 export const toldIn = new WeakMap<HeldFiles, (inos: readonly Ino[]) => void>();
 
 export interface World {
@@ -36,7 +36,7 @@ export interface World {
   readonly clock: ManualClock;
   readonly warnings: string[];
   readonly lost: string[];
-  /** Where programs find files, by number. */
+  /** The path by which applications know each inode. */
   readonly paths: Map<Ino, string>;
 }
 

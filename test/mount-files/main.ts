@@ -1,4 +1,5 @@
-// Programs use files on a mount and on a local disk in the same way, for as many seeds as you like: both must behave alike. Needs root and /dev/fuse.
+// A differential test: makes the same random file operations on a mount and on a local disk, and requires identical
+// results. Requires root and /dev/fuse.
 
 import { bash, MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
 import { processClient } from '../support/process-client.ts';
@@ -7,23 +8,23 @@ import { unlessTold } from '../support/told-to-stop.ts';
 import { playSeed } from './play-seed.ts';
 
 const name = 'mount-files';
-const about = 'Reads, writes, maps, cuts and syncs a file on a mount and one on a local disk, and compares them.';
+const about = 'Reads, writes, maps, truncates and syncs a file on a mount and on a local disk, and compares them.';
 const { seeds, seed, steps } = toldOptions(
   { name, about },
-  { seeds: whole(50, 'how many seeds'), seed: whole(1, 'the first seed'), steps: whole(120, 'calls a seed') },
+  { seeds: whole(50, 'number of seeds'), seed: whole(1, 'the first seed'), steps: whole(120, 'calls per seed') },
 );
 const why = whyNoMount();
 if (why !== undefined) wrongUse(name, why);
 
-const coming = MountedCluster.up();
+const starting = MountedCluster.up();
 await unlessTold(
   async () => {
-    const mounted = await coming;
+    const mounted = await starting;
     const client = processClient(mounted.cluster.trackerUrls);
     const places = { mounted: mounted.mnt, local: mounted.local, remote: client.files };
     try {
       for (let played = seed; played < seed + seeds; played += 1) {
-        // One mount each: a command of the test cluster may not run for long.
+        // Each seed starts with a new mount.
         await mounted.whileMounted([], () => playSeed(played, steps, places));
         if ((played - seed) % 10 === 9) process.stdout.write(`seeds ${seed} to ${played} behave as on a local disk\n`);
       }
@@ -33,9 +34,9 @@ await unlessTold(
     process.stdout.write(`${seeds} seeds of ${steps} calls: the mount behaves as a local disk\n`);
   },
   () =>
-    coming.then(
+    starting.then(
       async (mounted) => {
-        // A run that is told to stop leaves the directory mounted.
+        // An interrupted run leaves the directory mounted.
         await bash(`umount --lazy '${mounted.mnt}' 2> /dev/null`, '/');
         await mounted.down();
       },

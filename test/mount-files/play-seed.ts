@@ -1,12 +1,12 @@
-// Programs use a file on a mount and one on a local disk, one call after the other. Every call must answer the same, and both files must have the same
-// bytes, seen through the mount and by another client of the cluster.
+// Runs one seed, making each call on a mounted file and on a local file. The results must match, and so must the
+// contents, whether they are read through the mount or by another client.
 
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import { readAll } from '../support/fake-client.ts';
-import { type Answer, FileWorker } from './file-worker.ts';
+import { type CallResult, FileWorker } from './file-worker.ts';
 import { fileName, programs, RandomSteps, type Step } from './random-steps.ts';
 
 export interface Places {
@@ -16,7 +16,7 @@ export interface Places {
   readonly remote: RemoteFiles;
 }
 
-/** Throws at the first difference, with the calls that led to it. */
+/** Throws at the first difference, with a trace of the preceding calls. */
 export async function playSeed(seed: number, steps: number, { mounted, local, remote }: Places): Promise<void> {
   const pairs = Array.from({ length: programs }, () => [new FileWorker(local), new FileWorker(mounted)] as const);
   const random = new RandomSteps(seededRng(seed));
@@ -54,7 +54,7 @@ export async function playSeed(seed: number, steps: number, { mounted, local, re
   }
 }
 
-function mustBeEqual(found: Answer, expected: Answer, what: string): void {
+function mustBeEqual(found: CallResult, expected: CallResult, what: string): void {
   if (found.result !== expected.result) throw new Error(`${what} is ${found.result}, not ${expected.result}`);
   if (found.bytes.equals(expected.bytes)) return;
   const at = found.bytes.findIndex((byte, i) => byte !== expected.bytes[i]);

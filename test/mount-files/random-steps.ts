@@ -1,4 +1,5 @@
-// What several programs do to one file, decided by a seed: calls in an order, at places around the borders of pages, blocks and chunks.
+// Generates a seeded sequence of calls by several processes on one file, at offsets near page, block and chunk
+// boundaries.
 
 import { type Rng, randomInt } from '../../src/base/rng.ts';
 
@@ -13,14 +14,14 @@ export const fileName = 'file';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
-const borders = [0, 1 * KiB, 4 * KiB, 8 * KiB, 64 * KiB, 128 * KiB, 256 * KiB, 1 * MiB, 4 * MiB, 8 * MiB] as const;
+const boundaries = [0, 1 * KiB, 4 * KiB, 8 * KiB, 64 * KiB, 128 * KiB, 256 * KiB, 1 * MiB, 4 * MiB, 8 * MiB] as const;
 const lengths = [1, 100, 1 * KiB, 4 * KiB, 5000, 64 * KiB, 100_000, 256 * KiB] as const;
-/** Of open(2). */
+/** Flags for open(2). */
 const flags = { read: 0, readWrite: 2, create: 0o100, truncate: 0o1000, append: 0o2000 } as const;
 
 interface Program {
   open: 'no' | 'read' | 'write';
-  /** Bytes of its memory map; 0 without one. */
+  /** The length of its memory mapping, or 0 if it has none. */
   mapped: number;
 }
 
@@ -35,10 +36,10 @@ export class RandomSteps {
   next(): Step {
     const number = this.#int(0, programs - 1);
     const program = this.#programs[number] as Program;
-    return { program: number, ...(program.open === 'no' ? this.#without(program) : this.#withFile(program)) };
+    return { program: number, ...(program.open === 'no' ? this.#withoutFile(program) : this.#withFile(program)) };
   }
 
-  /** Everybody lets go of the file. */
+  /** The final steps, which unmap and close the file in every process. */
   *last(): Generator<Step> {
     for (const [number, program] of this.#programs.entries()) {
       if (program.mapped > 0) yield { program: number, call: ['unmap'] };
@@ -46,8 +47,8 @@ export class RandomSteps {
     }
   }
 
-  #without(program: Program): Omit<Step, 'program'> {
-    if (this.#int(0, 5) === 0) return { call: ['truncate-path', fileName, this.#place()] };
+  #withoutFile(program: Program): Omit<Step, 'program'> {
+    if (this.#int(0, 5) === 0) return { call: ['truncate-path', fileName, this.#offset()] };
     program.open = this.#int(0, 4) === 0 ? 'read' : 'write';
     if (program.open === 'read') return { call: ['open', fileName, flags.read] };
     const more = this.#pick([0, 0, 0, flags.append, flags.truncate]);
@@ -58,15 +59,15 @@ export class RandomSteps {
     const kind = this.#pick(program.open === 'read' ? readerSteps : writerSteps);
     switch (kind) {
       case 'read':
-        return { call: ['read', this.#place(), this.#pick(lengths)] };
+        return { call: ['read', this.#offset(), this.#pick(lengths)] };
       case 'size':
         return { call: ['size'] };
       case 'write':
-        return { call: ['write', this.#place()], bytes: this.#bytes() };
+        return { call: ['write', this.#offset()], bytes: this.#bytes() };
       case 'truncate':
-        return { call: ['truncate', this.#place()] };
+        return { call: ['truncate', this.#offset()] };
       case 'allocate':
-        return { call: ['allocate', this.#int(0, 1), this.#place(), this.#pick(lengths)] };
+        return { call: ['allocate', this.#int(0, 1), this.#offset(), this.#pick(lengths)] };
       case 'sync':
         return { call: ['sync'] };
       case 'map':
@@ -81,7 +82,7 @@ export class RandomSteps {
   #withMap(program: Program): Omit<Step, 'program'> {
     if (program.mapped === 0) {
       program.mapped = this.#pick([4 * KiB, 64 * KiB, 300 * KiB]);
-      return { call: ['map', Math.floor(this.#place() / (4 * KiB)) * 4 * KiB, program.mapped] };
+      return { call: ['map', Math.floor(this.#offset() / (4 * KiB)) * 4 * KiB, program.mapped] };
     }
     const from = this.#int(0, program.mapped - 1);
     const length = Math.min(program.mapped - from, this.#pick(lengths));
@@ -97,12 +98,12 @@ export class RandomSteps {
     return { call: ['unmap'] };
   }
 
-  #place(): number {
-    const border = this.#pick(borders);
-    return Math.max(0, border + this.#pick([0, 0, -1, 1, this.#int(-5000, 5000)]));
+  #offset(): number {
+    const boundary = this.#pick(boundaries);
+    return Math.max(0, boundary + this.#pick([0, 0, -1, 1, this.#int(-5000, 5000)]));
   }
 
-  /** Zeros too: they are stored as holes. */
+  /** Sometimes all zeros, because zeros are stored as holes. */
   #bytes(): Uint8Array {
     const letter = this.#int(0, 8) === 0 ? 0 : this.#int(65, 90);
     const bytes = new Uint8Array(this.#pick(lengths)).fill(letter);

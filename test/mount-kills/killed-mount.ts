@@ -1,107 +1,111 @@
-// One mount that is killed while a program works there. What is left must be a tree that the program made, at or after its last sync; and it must stay so.
+// Kills a mount in the middle of a workload. The surviving tree must be a state that the workload reached at or after
+// its last sync, and must not change afterwards.
 
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import { differences, factsFor } from '../mount-steps/facts.ts';
-import { judge } from '../mount-steps/file-tree.ts';
+import { differences, listRemoteTree } from '../mount-steps/facts.ts';
+import { predict } from '../mount-steps/file-tree.ts';
 import type { Mounts } from '../mount-steps/mounts.ts';
 import { RandomSteps } from '../mount-steps/random-steps.ts';
-import { isSync, wordsOf } from '../mount-steps/step.ts';
-import { Trail } from '../mount-steps/trail.ts';
+import { isSync, formatStep } from '../mount-steps/step.ts';
+import { CrashStates } from '../mount-steps/trail.ts';
 import { machineTime } from '../support/machine-time.ts';
 
 export interface KillDeps {
   readonly mounts: Mounts;
   readonly trackers: readonly string[];
-  /** A client that uses no mount. */
+  /** A client that accesses the cluster directly. */
   readonly files: RemoteFiles;
-  /** For the directory to mount on. */
+  /** The directory in which to create mount points. */
   readonly folder: string;
 }
 
-/** What the program left behind. */
-export interface Left {
+/** The history of a workload whose mount was killed. */
+export interface KilledRun {
   readonly seed: number;
   readonly top: string;
-  readonly trail: Trail;
+  readonly crashStates: CrashStates;
   readonly steps: number;
-  /** Every step and its result, the last one on its way when the mount was killed. */
-  readonly story: readonly string[];
+  /** Every step and its result. The last step failed because the mount was killed. */
+  readonly trace: readonly string[];
 }
 
-/** A mount tells the cluster once a second: some die before the first time, others after several. */
-const livesMsMax = 2500;
-/** Of a mount that is gone. */
+/** A mount flushes once per second, so some are killed before their first flush and others after several. */
+const lifetimeMsMax = 2500;
+/** The errors that system calls return once the mount process has died. */
 const goneErrors = /^(?:\w+-)?(?:ENOTCONN|ECONNABORTED)$/;
-const looksAgainMs = 5000;
-const toldSteps = 80;
+const recheckDelayMs = 5000;
+const traceStepsMax = 80;
 
-export async function workAndKill(seed: number, { mounts, trackers, files, folder }: KillDeps): Promise<Left> {
+export async function workAndKill(seed: number, { mounts, trackers, files, folder }: KillDeps): Promise<KilledRun> {
   const rng = seededRng(seed);
   const top = `/killed-${seed}`;
   const { signal } = new AbortController();
   await files.run([{ kind: 'make-directory', path: top, mode: 0o755, parents: 'must-exist' }], { signal });
   const mount = await mounts.start({ trackers, directory: join(folder, `mnt-${seed}`) });
   const program = mounts.program(join(mount.directory, top));
-  // Few syncs leave much to lose, many leave little time between two.
+  // Rare syncs leave many changes at risk, and frequent syncs make a kill close to a sync likely.
   const steps = new RandomSteps({
     rng,
     tag: String(seed),
     syncsOneOf: [20, 200, 2000][randomInt(rng, 0, 2)] as number,
-    looksOneOf: 20,
+    readsOneOf: 20,
   });
-  const trail = new Trail();
-  const story: string[] = [];
+  const crashStates = new CrashStates();
+  const trace: string[] = [];
   const killed = new AbortController();
-  const killing = lives(randomInt(rng, 1, livesMsMax)).then(() => {
+  const killing = waitLoadAdjusted(randomInt(rng, 1, lifetimeMsMax)).then(() => {
     killed.abort();
     return mounts.kill(mount);
   });
   for (;;) {
-    const step = steps.next(trail.now);
-    const expected = judge(trail.now, step);
+    const step = steps.next(crashStates.now);
+    const expected = predict(crashStates.now, step);
     const { result, seen } = await program.run(step);
-    story.push(`${wordsOf(step)}: ${result}`);
-    // Of the last one any part may have happened.
-    trail.take(expected.states);
+    trace.push(`${formatStep(step)}: ${result}`);
+    // Record the states before checking the result, because an interrupted step may be partly applied.
+    crashStates.take(expected.states);
     if (killed.signal.aborted && goneErrors.test(result)) break;
-    if (result !== expected.result) throw new Error(`not ${expected.result}\n${tellStory(seed, story)}`);
+    if (result !== expected.result) throw new Error(`not ${expected.result}\n${formatTrace(seed, trace)}`);
     if (expected.seen !== undefined && !seen.equals(expected.seen)) {
       throw new Error(
-        `it saw ${seen.subarray(0, 200)}, not ${expected.seen.subarray(0, 200)}\n${tellStory(seed, story)}`,
+        `it saw ${seen.subarray(0, 200)}, not ${expected.seen.subarray(0, 200)}\n${formatTrace(seed, trace)}`,
       );
     }
-    if (isSync(step) && result === 'ok') trail.synced();
+    if (isSync(step) && result === 'ok') crashStates.synced();
   }
   await killing;
   await mounts.endProgram(program);
-  return { seed, top, trail, steps: story.length, story };
+  return { seed, top, crashStates, steps: trace.length, trace };
 }
 
-/** On a busy machine a mount that lives for a second has done little. */
-async function lives(ms: number): Promise<void> {
+/** Waits in load-adjusted time, so that the mount does a similar amount of work on a busy machine. */
+async function waitLoadAdjusted(ms: number): Promise<void> {
   const passedMs = machineTime();
   for (let left = ms; left > 0; left = ms - passedMs()) await wait(Math.min(left, 50));
 }
 
-/** Another client looks; it waits until the lease of the dead mount is over. Throws what is wrong. */
-export async function lookAfter({ seed, top, trail, story }: Left, files: RemoteFiles): Promise<void> {
-  const found = await factsFor(files, top);
-  if (trail.find(found) === undefined) {
-    throw new Error(`what is there was never there before: ${trail.nearest(found)}\n${tellStory(seed, story)}`);
+/** Verifies the tree from another client, whose first read blocks until the dead mount's lease expires. */
+export async function verifyRecovery({ seed, top, crashStates, trace }: KilledRun, files: RemoteFiles): Promise<void> {
+  const found = await listRemoteTree(files, top);
+  if (crashStates.find(found) === undefined) {
+    throw new Error(
+      `the recovered tree matches no state since the last sync: ${crashStates.nearest(found)}\n${formatTrace(seed, trace)}`,
+    );
   }
-  await wait(looksAgainMs);
-  const late = differences(await factsFor(files, top), found);
-  if (late.length > 0) throw new Error(`it changed later: ${late.join('\n')}\n${tellStory(seed, story)}`);
+  await wait(recheckDelayMs);
+  const late = differences(await listRemoteTree(files, top), found);
+  if (late.length > 0)
+    throw new Error(`the tree changed after recovery: ${late.join('\n')}\n${formatTrace(seed, trace)}`);
   const { signal } = new AbortController();
   await files.run([{ kind: 'remove', path: top, what: 'tree' }], { signal });
 }
 
-function tellStory(seed: number, story: readonly string[]): string {
-  const lastSync = story.findLastIndex((line) => /^sync|synced/.test(line) && line.endsWith(': ok'));
-  const from = Math.max(0, Math.min(lastSync, story.length - toldSteps));
-  const steps = story.slice(from).map((line, i) => `  ${from + i + 1}. ${line}`);
+function formatTrace(seed: number, trace: readonly string[]): string {
+  const lastSync = trace.findLastIndex((line) => /^sync|synced/.test(line) && line.endsWith(': ok'));
+  const from = Math.max(0, Math.min(lastSync, trace.length - traceStepsMax));
+  const steps = trace.slice(from).map((line, i) => `  ${from + i + 1}. ${line}`);
   return [`seed ${seed}; last sync: step ${lastSync + 1}`, ...steps].join('\n');
 }

@@ -1,18 +1,18 @@
-// All that can be told of a tree, a line for each path. Programs on mounts, clients of the cluster and the model tell it alike, so that trees are equal when
-// their lines are.
+// A canonical description of a tree, with one line per path. It is produced in the same way from mounts, cluster
+// clients and the model, so that trees can be compared line by line.
 
 import { createHash } from 'node:crypto';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
 import type { NodeInfo } from '../../src/model/node-info.ts';
 import { readAll } from '../support/fake-client.ts';
 
-export type Facts = ReadonlyMap<string, string>;
+export type TreeListing = ReadonlyMap<string, string>;
 
 export interface SeenNode {
   readonly path: string;
-  /** Kind and mode; of a file also links and bytes. */
+  /** The type and mode and, for a file, its link count and size. */
   readonly facts: string;
-  /** `ino`: names with the same one lead to one file. */
+  /** Paths with the same `ino` are hard links to one file. */
   readonly file?: { readonly ino: string; readonly bytes: Uint8Array };
 }
 
@@ -20,12 +20,17 @@ export function hashOf(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex').slice(0, 12);
 }
 
-export function plainFacts({ kind, mode, links, bytes }: Pick<NodeInfo, 'kind' | 'mode' | 'links' | 'bytes'>): string {
+export function formatAttributes({
+  kind,
+  mode,
+  links,
+  bytes,
+}: Pick<NodeInfo, 'kind' | 'mode' | 'links' | 'bytes'>): string {
   return kind === 'directory' ? `directory ${mode.toString(8)}` : `file ${mode.toString(8)} ${links} ${bytes}`;
 }
 
-/** Of several names of a file each says which is the first. */
-export function factsOfNodes(nodes: readonly SeenNode[]): Facts {
+/** Describes each additional hard link by reference to the file's first path in sort order. */
+export function toListing(nodes: readonly SeenNode[]): TreeListing {
   const first = new Map<string, string>();
   const inOrder = [...nodes].sort((left, right) => (left.path < right.path ? -1 : 1));
   return new Map(
@@ -38,13 +43,13 @@ export function factsOfNodes(nodes: readonly SeenNode[]): Facts {
   );
 }
 
-/** What a client of the cluster sees below a directory. */
-export async function factsFor(files: RemoteFiles, top: string): Promise<Facts> {
+/** Describes the tree below `top`, as read by a cluster client. */
+export async function listRemoteTree(files: RemoteFiles, top: string): Promise<TreeListing> {
   const nodes: SeenNode[] = [];
   const look = async (above: string): Promise<void> => {
     for await (const { name, node } of files.list(`${top}${above}`, new AbortController().signal)) {
       const path = `${above}/${name}`;
-      const seen = { path: path.slice(1), facts: plainFacts(node) };
+      const seen = { path: path.slice(1), facts: formatAttributes(node) };
       if (node.kind === 'directory') {
         nodes.push(seen);
         await look(path);
@@ -54,11 +59,11 @@ export async function factsFor(files: RemoteFiles, top: string): Promise<Facts> 
     }
   };
   await look('');
-  return factsOfNodes(nodes);
+  return toListing(nodes);
 }
 
-/** Lines that only one of two trees has. Empty: they are equal. */
-export function differences(found: Facts, expected: Facts): readonly string[] {
+/** Returns one message for each path that differs, so equal trees give an empty list. */
+export function differences(found: TreeListing, expected: TreeListing): readonly string[] {
   const paths = [...new Set([...found.keys(), ...expected.keys()])].sort();
   return paths.flatMap((path) => {
     const [there, wanted] = [found.get(path), expected.get(path)];

@@ -1,17 +1,17 @@
-// The judge of mounts is judged by a local disk: what it makes of random steps is what Linux makes of them.
+// Validates the reference model used by the mount proofs, by comparing it with Linux on a local disk.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { seededRng } from '../../src/base/rng.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { differences } from './facts.ts';
-import { emptyTree, factsOfTree, type FileTree, judge } from './file-tree.ts';
+import { emptyTree, listModelTree, type FileTree, predict } from './file-tree.ts';
 import { RandomSteps } from './random-steps.ts';
-import { wordsOf } from './step.ts';
+import { formatStep } from './step.ts';
 import { StepProgram } from './step-program.ts';
-import { Trail } from './trail.ts';
+import { CrashStates } from './trail.ts';
 
-test('steps have the errors, and leave the tree, that they do on a local disk', async () => {
+test('random steps produce the same errors and the same tree in the model as on a local disk', async () => {
   await withTempFolder(async (folder) => {
     const program = new StepProgram(folder);
     try {
@@ -20,13 +20,13 @@ test('steps have the errors, and leave the tree, that they do on a local disk', 
       let tree: FileTree = emptyTree;
       for (let number = 1; number <= 3000; number += 1) {
         const step = steps.next(tree);
-        const expected = judge(tree, step);
+        const expected = predict(tree, step);
         const { result, seen } = await program.run(step);
-        assert.is(result, expected.result, wordsOf(step));
-        if (expected.seen !== undefined) assert.ok(seen.equals(expected.seen), `${wordsOf(step)} sees ${seen}`);
+        assert.is(result, expected.result, formatStep(step));
+        if (expected.seen !== undefined) assert.ok(seen.equals(expected.seen), `${formatStep(step)} sees ${seen}`);
         tree = expected.states.at(-1) ?? tree;
         results.add(`${step.does} ${result}`);
-        if (number % 100 === 0) assert.equal(differences(await program.tree(), factsOfTree(tree)), []);
+        if (number % 100 === 0) assert.equal(differences(await program.tree(), listModelTree(tree)), []);
       }
       assert.ok(results.size > 30, [...results].sort().join(', '));
     } finally {
@@ -35,7 +35,7 @@ test('steps have the errors, and leave the tree, that they do on a local disk', 
   });
 });
 
-test('a file that is held open is written on, and closed', async () => {
+test('the model matches a local disk for a file that stays open across steps', async () => {
   await withTempFolder(async (folder) => {
     const program = new StepProgram(folder);
     try {
@@ -44,29 +44,29 @@ test('a file that is held open is written on, and closed', async () => {
         const text = { tag: does === 'hold' ? 'first' : 'second', bytes: 20 };
         const step = { does, path: 'f', text };
         assert.is((await program.run(step)).result, 'ok');
-        tree = judge(tree, step).states.at(-1) ?? tree;
+        tree = predict(tree, step).states.at(-1) ?? tree;
       }
-      assert.equal(differences(await program.tree(), factsOfTree(tree)), []);
+      assert.equal(differences(await program.tree(), listModelTree(tree)), []);
     } finally {
       await program.end();
     }
   });
 });
 
-test('a tree is found on the trail from the last sync on, and nowhere else', () => {
-  const trail = new Trail();
-  const facts = [factsOfTree(trail.now)];
+test('the crash states include exactly the trees since the last sync', () => {
+  const crashStates = new CrashStates();
+  const facts = [listModelTree(crashStates.now)];
   for (const path of ['a', 'b', 'c', 'd']) {
-    trail.take(judge(trail.now, { does: 'mkdir', path }).states);
-    facts.push(factsOfTree(trail.now));
-    if (path === 'b') trail.synced();
+    crashStates.take(predict(crashStates.now, { does: 'mkdir', path }).states);
+    facts.push(listModelTree(crashStates.now));
+    if (path === 'b') crashStates.synced();
   }
   assert.equal(
-    facts.map((each) => trail.find(each) !== undefined),
+    facts.map((each) => crashStates.find(each) !== undefined),
     [false, false, true, true, true],
   );
-  // Made last, and there without what came before it.
-  assert.is(trail.find(new Map([...(facts[2] ?? []), ['d', 'directory 755']])), undefined);
+  // Not a prefix of the changes: `d` exists, but the earlier `c` does not.
+  assert.is(crashStates.find(new Map([...(facts[2] ?? []), ['d', 'directory 755']])), undefined);
 });
 
 test.run();

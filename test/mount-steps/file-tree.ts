@@ -1,6 +1,7 @@
-// What steps make of a tree, by the rules of POSIX: a tree is a value, and a step leads to others. A step that others can see in parts has several states.
+// A reference model of POSIX file operations on immutable trees. A step that is not atomic yields each of its
+// intermediate states.
 
-import { type Facts, hashOf, plainFacts } from './facts.ts';
+import { type TreeListing, hashOf, formatAttributes } from './facts.ts';
 import { bytesOf, type Step } from './step.ts';
 
 interface Directory {
@@ -10,7 +11,7 @@ interface Directory {
 
 interface FileName {
   readonly kind: 'file';
-  /** Names that lead to one file have the same. */
+  /** Identifies the file. Hard links share this value. */
   readonly file: string;
 }
 
@@ -21,24 +22,24 @@ interface FileState {
 }
 
 export interface FileTree {
-  /** By path. The top is not among them. */
+  /** Keyed by path, excluding the root. */
   readonly places: ReadonlyMap<string, Directory | FileName>;
   readonly files: ReadonlyMap<string, FileState>;
 }
 
-export interface Judgement {
-  /** `ok`, or the name of the error. */
+export interface Prediction {
+  /** `ok`, or the errno name. */
   readonly result: string;
-  /** The trees that others may see from then on, the last one for good; none when nothing changes. */
+  /** The states that other clients may observe, ending with the final one. Empty if the step changes nothing. */
   readonly states: readonly FileTree[];
-  /** What a step that looks has to see. */
+  /** The expected output of a `read`, `list` or `stat` step. */
   readonly seen?: Buffer;
 }
 
 export const emptyTree: FileTree = { places: new Map(), files: new Map() };
 const top: Directory = { kind: 'directory', mode: 0o755 };
 
-class Refusal extends Error {
+class ErrnoError extends Error {
   readonly errno: string;
 
   constructor(errno: string) {
@@ -47,23 +48,23 @@ class Refusal extends Error {
   }
 }
 
-export function judge(tree: FileTree, step: Step): Judgement {
+export function predict(tree: FileTree, step: Step): Prediction {
   try {
-    const seen = sightOf(tree, step);
+    const seen = outputOf(tree, step);
     return { result: 'ok', states: changesOf(tree, step), ...(seen === undefined ? {} : { seen }) };
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof ErrnoError)) throw error;
     return { result: error.errno, states: [] };
   }
 }
 
-export function factsOfTree({ places, files }: FileTree): Facts {
+export function listModelTree({ places, files }: FileTree): TreeListing {
   const first = new Map<string, string>();
   const links = linksIn(places);
   return new Map(
     [...places.keys()].sort().map((path) => {
       const place = places.get(path);
-      if (place?.kind !== 'file') return [path, plainFacts({ ...(place ?? top), links: 1, bytes: 0 })];
+      if (place?.kind !== 'file') return [path, formatAttributes({ ...(place ?? top), links: 1, bytes: 0 })];
       const state = files.get(place.file) as FileState;
       const name = first.get(place.file) ?? path;
       first.set(place.file, name);
@@ -72,7 +73,7 @@ export function factsOfTree({ places, files }: FileTree): Facts {
   );
 }
 
-/** Trees that have no name in common. */
+/** Merges trees that have no path in common. */
 export function joined(trees: readonly FileTree[]): FileTree {
   return {
     places: new Map(trees.flatMap(({ places }) => [...places])),
@@ -80,13 +81,13 @@ export function joined(trees: readonly FileTree[]): FileTree {
   };
 }
 
-/** A tree with a directory that has this one below it. */
+/** Returns a tree that contains the given tree as its directory `name`. */
 export function inDirectory(name: string, { places, files }: FileTree): FileTree {
   const below = [...places].map(([path, place]) => [`${name}/${path}`, place] as const);
   return { places: new Map([[name, top] as const, ...below]), files };
 }
 
-/** The body that a file has instead. */
+/** Returns a copy of the tree in which the file has the given content. */
 export function withBody(tree: FileTree, path: string, body: Buffer): FileTree {
   const file = fileAt(tree, path);
   return withFile(tree, file, { ...(tree.files.get(file) as FileState), body, hash: hashOf(body) });
@@ -96,16 +97,16 @@ export function bodyAt(tree: FileTree, path: string): Buffer {
   return (tree.files.get(fileAt(tree, path)) as FileState).body;
 }
 
-function sightOf(tree: FileTree, step: Step): Buffer | undefined {
+function outputOf(tree: FileTree, step: Step): Buffer | undefined {
   switch (step.does) {
     case 'read':
       return bodyAt(tree, step.path);
     case 'list':
-      if (mustFind(tree, step.path).kind === 'file') throw new Refusal('ENOTDIR');
+      if (mustFind(tree, step.path).kind === 'file') throw new ErrnoError('ENOTDIR');
       return Buffer.from(namesIn(tree, step.path).join('\n'));
     case 'stat': {
       const place = mustFind(tree, step.path);
-      if (place.kind === 'directory') return Buffer.from(plainFacts({ ...place, links: 1, bytes: 0 }));
+      if (place.kind === 'directory') return Buffer.from(formatAttributes({ ...place, links: 1, bytes: 0 }));
       return Buffer.from(fileFacts(tree.files.get(place.file), linksIn(tree.places).get(place.file)));
     }
     default:
@@ -118,9 +119,9 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
     case 'create':
     case 'hold':
       mustBeFree(tree, step.path);
-      return made(tree, step);
+      return created(tree, step);
     case 'write':
-      if (placeAt(tree, step.path) === undefined) return made(tree, step);
+      if (placeAt(tree, step.path) === undefined) return created(tree, step);
       return [withBody(tree, step.path, bytesOf(step.text))];
     case 'append':
     case 'let-go':
@@ -140,18 +141,18 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
       mustBeFree(tree, step.path);
       return [withPlace(tree, step.path, top)];
     case 'rmdir':
-      if (mustFind(tree, step.path).kind === 'file') throw new Refusal('ENOTDIR');
-      if (namesIn(tree, step.path).length > 0) throw new Refusal('ENOTEMPTY');
+      if (mustFind(tree, step.path).kind === 'file') throw new ErrnoError('ENOTDIR');
+      if (namesIn(tree, step.path).length > 0) throw new ErrnoError('ENOTEMPTY');
       return [withPlace(tree, step.path, undefined)];
     case 'remove':
-      if (mustFind(tree, step.path).kind === 'directory') throw new Refusal('EISDIR');
+      if (mustFind(tree, step.path).kind === 'directory') throw new ErrnoError('EISDIR');
       return [withPlace(tree, step.path, undefined)];
     case 'rename':
       return renamed(tree, step);
     case 'link': {
       const place = mustFind(tree, step.from);
       mustBeFree(tree, step.to);
-      if (place.kind === 'directory') throw new Refusal('EPERM');
+      if (place.kind === 'directory') throw new ErrnoError('EPERM');
       return [withPlace(tree, step.to, place)];
     }
     case 'sync':
@@ -165,27 +166,27 @@ function changesOf(tree: FileTree, step: Step): readonly FileTree[] {
   }
 }
 
-/** In the order in which Linux looks, so that each mistake has its error. */
+/** The checks are in the same order as in Linux, so that the same errno is returned when several apply. */
 function renamed(tree: FileTree, { from, to }: { readonly from: string; readonly to: string }): readonly FileTree[] {
   mustHaveParent(tree, from);
   const replaced = placeAt(tree, to);
   const place = mustFind(tree, from);
-  if (to.startsWith(`${from}/`)) throw new Refusal('EINVAL');
-  if (from.startsWith(`${to}/`)) throw new Refusal('ENOTEMPTY');
+  if (to.startsWith(`${from}/`)) throw new ErrnoError('EINVAL');
+  if (from.startsWith(`${to}/`)) throw new ErrnoError('ENOTEMPTY');
   if (from === to || (place.kind === 'file' && replaced?.kind === 'file' && replaced.file === place.file)) return [];
-  if (place.kind === 'directory' && replaced?.kind === 'file') throw new Refusal('ENOTDIR');
-  if (place.kind === 'file' && replaced?.kind === 'directory') throw new Refusal('EISDIR');
-  if (replaced?.kind === 'directory' && namesIn(tree, to).length > 0) throw new Refusal('ENOTEMPTY');
+  if (place.kind === 'directory' && replaced?.kind === 'file') throw new ErrnoError('ENOTDIR');
+  if (place.kind === 'file' && replaced?.kind === 'directory') throw new ErrnoError('EISDIR');
+  if (replaced?.kind === 'directory' && namesIn(tree, to).length > 0) throw new ErrnoError('ENOTEMPTY');
   const places = [...tree.places].flatMap(([path, each]) => {
     if (path === to) return [];
     const isMoved = path === from || path.startsWith(`${from}/`);
     return [[isMoved ? `${to}${path.slice(from.length)}` : path, each] as const];
   });
-  return [withoutLost({ places: new Map(places), files: tree.files })];
+  return [withoutUnlinked({ places: new Map(places), files: tree.files })];
 }
 
-/** First it is empty, and there for everybody. */
-function made(tree: FileTree, { path, text }: Extract<Step, { readonly text: unknown }>): readonly FileTree[] {
+/** Other clients can see a new file while it is still empty. */
+function created(tree: FileTree, { path, text }: Extract<Step, { readonly text: unknown }>): readonly FileTree[] {
   const empty = withFile(withPlace(tree, path, { kind: 'file', file: text.tag }), text.tag, {
     mode: 0o644,
     body: Buffer.alloc(0),
@@ -202,11 +203,11 @@ function withPlace(tree: FileTree, path: string, place: Directory | FileName | u
   const places = new Map(tree.places);
   if (place !== undefined) return { places: places.set(path, place), files: tree.files };
   places.delete(path);
-  return withoutLost({ places, files: tree.files });
+  return withoutUnlinked({ places, files: tree.files });
 }
 
-/** Without files that have no name any more. */
-function withoutLost({ places, files }: FileTree): FileTree {
+/** Drops files whose link count is zero. */
+function withoutUnlinked({ places, files }: FileTree): FileTree {
   const links = linksIn(places);
   return { places, files: new Map([...files].filter(([file]) => links.has(file))) };
 }
@@ -233,28 +234,28 @@ function placeAt(tree: FileTree, path: string): Directory | FileName | undefined
 function mustHaveParent({ places }: FileTree, path: string): void {
   for (let end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
     const above = places.get(path.slice(0, end));
-    if (above === undefined) throw new Refusal('ENOENT');
-    if (above.kind === 'file') throw new Refusal('ENOTDIR');
+    if (above === undefined) throw new ErrnoError('ENOENT');
+    if (above.kind === 'file') throw new ErrnoError('ENOTDIR');
   }
 }
 
 function mustFind(tree: FileTree, path: string): Directory | FileName {
   const place = placeAt(tree, path);
-  if (place === undefined) throw new Refusal('ENOENT');
+  if (place === undefined) throw new ErrnoError('ENOENT');
   return place;
 }
 
 function fileAt(tree: FileTree, path: string): string {
   const place = mustFind(tree, path);
-  if (place.kind === 'directory') throw new Refusal('EISDIR');
+  if (place.kind === 'directory') throw new ErrnoError('EISDIR');
   return place.file;
 }
 
 function mustBeFree(tree: FileTree, path: string): void {
-  if (placeAt(tree, path) !== undefined) throw new Refusal('EEXIST');
+  if (placeAt(tree, path) !== undefined) throw new ErrnoError('EEXIST');
 }
 
 function fileFacts(state: FileState | undefined, links = 1): string {
   const { mode = 0, body = Buffer.alloc(0) } = state ?? {};
-  return plainFacts({ kind: 'file', mode, links, bytes: body.length });
+  return formatAttributes({ kind: 'file', mode, links, bytes: body.length });
 }

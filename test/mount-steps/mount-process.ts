@@ -1,19 +1,19 @@
-// `offshore mount` as a process that a proof kills, holds and ends. However it ends, its directory is not mounted afterwards.
+// An `offshore mount` process that a proof can kill, suspend or stop. Killing or stopping it also unmounts it.
 
 import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { type Ran, startOffshore } from '../cluster/live-cluster.ts';
 
-export interface MountWish {
+export interface MountOptions {
   readonly trackers: readonly string[];
-  /** Made if need be. */
+  /** The mount point, which is created if it is missing. */
   readonly directory: string;
-  /** Each as `-o` takes it. */
+  /** Mount options, each passed with `-o`. */
   readonly options?: readonly string[];
 }
 
-/** It ends when it is told to. */
-const asLongAsItTakes = 2 ** 31 - 1;
+/** The longest possible timeout: the mount runs until it is stopped. */
+const noTimeoutMs = 2 ** 31 - 1;
 
 export class MountProcess {
   readonly directory: string;
@@ -26,19 +26,19 @@ export class MountProcess {
     this.#done = done;
   }
 
-  /** Answers once the directory is there. */
-  static async start({ trackers, directory, options = [] }: MountWish): Promise<MountProcess> {
+  /** Resolves once the mount is ready. */
+  static async start({ trackers, directory, options = [] }: MountOptions): Promise<MountProcess> {
     await mkdir(directory, { recursive: true });
     const words = ['mount', ...options.flatMap((option) => ['-o', option]), directory];
     const env = { OFFSHORE_TRACKER: trackers.join(',') };
-    const started = startOffshore(words, { env, timeoutMs: asLongAsItTakes });
-    const isThere = new Promise<boolean>((settle) => {
+    const started = startOffshore(words, { env, timeoutMs: noTimeoutMs });
+    const isReady = new Promise<boolean>((settle) => {
       started.child.stderr?.on('data', (part: Buffer) => {
         if (part.includes('The cluster is mounted at')) settle(true);
       });
       void started.done.then(() => settle(false));
     });
-    if (!(await isThere)) throw new Error(`mount ended: ${(await started.done).stderr}`);
+    if (!(await isReady)) throw new Error(`mount ended: ${(await started.done).stderr}`);
     return new MountProcess(directory, started);
   }
 
@@ -46,14 +46,14 @@ export class MountProcess {
     return this.#child.pid as number;
   }
 
-  /** Programs that use it get errors from now on. */
+  /** Simulates a crash. Further system calls on the mount fail. */
   async kill(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#done;
     await new Promise<void>((settle) => execFile('umount', ['-i', '-l', this.directory], () => settle()));
   }
 
-  /** As a machine that sleeps, until `wake`. */
+  /** Simulates a suspended machine until `wake` is called. */
   sleep(): void {
     this.#child.kill('SIGSTOP');
   }
@@ -62,7 +62,7 @@ export class MountProcess {
     this.#child.kill('SIGCONT');
   }
 
-  /** Stores what is left, as it does when the machine is shut down. Answers what it said. */
+  /** Sends SIGTERM, as at shutdown, so that the mount flushes its changes. Returns its standard error. */
   async end(): Promise<string> {
     this.#child.kill('SIGTERM');
     const { code, stderr } = await this.#done;

@@ -1,6 +1,6 @@
-// The mounts of a proof, and the programs that use them: everything that has to end before the cluster goes.
+// Tracks the mounts and workload processes of a proof, so that all of them can be stopped before the cluster is.
 
-import { MountProcess, type MountWish } from './mount-process.ts';
+import { MountProcess, type MountOptions } from './mount-process.ts';
 import { StepProgram } from './step-program.ts';
 
 export class Mounts {
@@ -9,9 +9,9 @@ export class Mounts {
   readonly #starting = new Set<Promise<unknown>>();
   #state: 'open' | 'ending' = 'open';
 
-  async start(wish: MountWish): Promise<MountProcess> {
+  async start(options: MountOptions): Promise<MountProcess> {
     if (this.#state === 'ending') throw new Error('the run is over');
-    const starting = MountProcess.start(wish).then((mount) => {
+    const starting = MountProcess.start(options).then((mount) => {
       this.#mounts.add(mount);
       return mount;
     });
@@ -19,7 +19,7 @@ export class Mounts {
     return starting.finally(() => this.#starting.delete(starting));
   }
 
-  /** A program that works in a directory of a mount. */
+  /** Starts a workload process in `folder`. */
   program(folder: string): StepProgram {
     const program = new StepProgram(folder);
     this.#programs.add(program);
@@ -41,11 +41,11 @@ export class Mounts {
     this.#mounts.delete(mount);
   }
 
-  /** Whatever they are doing. */
+  /** Kills all mounts and workload processes, even in the middle of a call. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#state = 'ending';
     await Promise.allSettled(this.#starting);
-    // A program that waits for a mount ends when that is gone.
+    // Kill the mounts first, because a process that is blocked on a mount cannot exit until then.
     await Promise.all([...this.#mounts].map((mount) => mount.kill()));
     await Promise.all([...this.#programs].map((program) => program.end()));
   }

@@ -1,4 +1,4 @@
-// Steps that chance decides, most of which can be done in the tree as it is. A seed gives the same ones again, as long as the tree is the same.
+// Generates random steps, most of which are valid in the current tree. The same seed and trees give the same steps.
 
 import { type Rng, randomInt } from '../../src/base/rng.ts';
 import type { FileTree } from './file-tree.ts';
@@ -6,40 +6,40 @@ import type { Step, Text } from './step.ts';
 
 export interface RandomStepsOptions {
   readonly rng: Rng;
-  /** Begins what is written, so that no other program writes the same. */
+  /** A prefix that makes the written data unique to this generator. */
   readonly tag: string;
-  /** Names in the top directory; those of others are left alone. */
+  /** The top-level names that this generator may use. It does not touch any others. */
   readonly tops?: readonly string[];
-  /** One step of so many syncs. */
+  /** About one write in this many is followed by an fsync. Also sets the rate of directory syncs. */
   readonly syncsOneOf?: number;
-  /** One step of so many only looks. */
-  readonly looksOneOf?: number;
+  /** One step in this many is read-only. */
+  readonly readsOneOf?: number;
 }
 
 const names = ['a', 'b', 'c', 'd'] as const;
 const depthMax = 3;
-/** A larger tree is made smaller first. */
+/** Above this number of entries, the only changes generated are removals. */
 const placesMax = 40;
 
-const making = ['create', 'create', 'create', 'write', 'mkdir', 'mkdir', 'link'] as const;
+const creating = ['create', 'create', 'create', 'write', 'mkdir', 'mkdir', 'link'] as const;
 const changing = ['write', 'append', 'append', 'truncate', 'chmod', 'rename', 'rename'] as const;
 const removing = ['remove', 'remove', 'rmdir'] as const;
-const looking = ['read', 'read', 'list', 'stat'] as const;
+const reading = ['read', 'read', 'list', 'stat'] as const;
 
 export class RandomSteps {
   readonly #options: Required<RandomStepsOptions>;
   #number = 0;
 
   constructor(options: RandomStepsOptions) {
-    this.#options = { tops: names, syncsOneOf: 30, looksOneOf: 5, ...options };
+    this.#options = { tops: names, syncsOneOf: 30, readsOneOf: 5, ...options };
   }
 
   next(tree: FileTree): Step {
-    const { syncsOneOf, looksOneOf } = this.#options;
+    const { syncsOneOf, readsOneOf } = this.#options;
     const paths = this.#ownPaths(tree);
     if (this.#int(1, 2 * syncsOneOf) === 1) return { does: 'sync', path: '.' };
-    if (this.#int(1, looksOneOf) === 1) return { does: this.#pick(looking), path: this.#taken(tree, 'any') };
-    const kinds = paths.length > placesMax ? removing : [...making, ...changing, ...removing];
+    if (this.#int(1, readsOneOf) === 1) return { does: this.#pick(reading), path: this.#taken(tree, 'any') };
+    const kinds = paths.length > placesMax ? removing : [...creating, ...changing, ...removing];
     const does = this.#pick(kinds);
     switch (does) {
       case 'create':
@@ -66,7 +66,7 @@ export class RandomSteps {
     }
   }
 
-  /** A name that nothing has, as a rule. */
+  /** A path that usually does not exist. */
   #free(tree: FileTree): string {
     const path = this.#any(tree);
     return tree.places.has(path) ? this.#any(tree) : path;
@@ -77,7 +77,7 @@ export class RandomSteps {
     return fitting.length === 0 || this.#int(0, 20) === 0 ? this.#any(tree) : this.#pick(fitting);
   }
 
-  /** Whether something is there or not; nearly always in a directory. */
+  /** A path that may or may not exist. Occasionally its parent is not a directory. */
   #any(tree: FileTree): string {
     const paths = this.#int(0, 30) === 0 ? this.#ownPaths(tree) : this.#directories(tree);
     const above = this.#pick(['', '', ...paths]);
@@ -102,7 +102,7 @@ export class RandomSteps {
     return this.#int(1, this.#options.syncsOneOf) === 1 ? 'synced' : 'closed';
   }
 
-  /** Around the borders at which files are stored in other ways: 1 KiB, 64 KiB and 4 MiB. */
+  /** Sizes that straddle the thresholds at which storage changes: 1 KiB, 64 KiB and 4 MiB. */
   #length(): number {
     const most = this.#int(1, 2000);
     if (most === 1) return this.#int(4_190_000, 4_300_000);

@@ -1,26 +1,26 @@
-// A program that does steps in a directory. It is written in Perl, as those of `test/mount-files`, and runs beside this process, which a mount that hangs must
-// not stop.
+// A child process that executes steps in a directory, so that a hung mount cannot block the test process. It is written
+// in Perl, like the worker in `test/mount-files`.
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { type Facts, factsOfNodes, type SeenNode } from './facts.ts';
-import { type Step, wordsOf } from './step.ts';
+import { type TreeListing, toListing, type SeenNode } from './facts.ts';
+import { type Step, formatStep } from './step.ts';
 
-export interface Answer {
-  /** `ok`, or the name of the error; with the call before it when that is not the first of the step. */
+export interface StepResult {
+  /** `ok`, or the errno name. An error from write, fsync or close is prefixed with the call, as in `fsync-EIO`. */
   readonly result: string;
-  /** What a step that looks has seen. */
+  /** The output of a read-only step. */
   readonly seen: Buffer;
-  /** How long its longest system call took, in whole seconds. */
+  /** The duration of the step's slowest system call, in whole seconds. */
   readonly longestSeconds: number;
 }
 
-/** Numbers of fsync(2), which Perl has no word for. */
+/** The system call number of fsync(2), which is not built into Perl. */
 const syncCalls: Readonly<Record<string, number>> = { x64: 74, arm64: 82 };
 
-/** A program without an answer for so long hangs, whatever it does: no step has more than four calls, and each has 30 s. */
-const answerMsMax = 180_000;
+/** After this long the process is considered hung. A step makes about four calls, each with a timeout of 30 s. */
+const responseMsMax = 180_000;
 
-/** A step is a line. So is the head of its answer, which says how many bytes follow. */
+/** A request is one line. A response is a header line, which ends with the payload length, then the payload. */
 const program = String.raw`
 use strict; no warnings; use Errno; use Fcntl;
 my $fsync = $ARGV[0] + 0;
@@ -59,7 +59,7 @@ sub names {
   $! = 0; my @names; timed { @names = readdir $directory }; return (failed()) if $! != 0;
   ('ok', sort grep { !/^\.\.?$/ } @names);
 }
-# What went wrong where takes the place of what was seen.
+# On an error, the output is replaced by the failed call and its path.
 sub lost { my ($said, $call, $path) = @_; $seen = "$call $path"; $said }
 sub tree {
   my ($above) = @_;
@@ -106,9 +106,9 @@ while (defined(my $line = <STDIN>)) {
 `;
 
 interface Waiting {
-  readonly settle: (answer: Answer) => void;
+  readonly settle: (answer: StepResult) => void;
   readonly fail: (error: Error) => void;
-  readonly tooLate: NodeJS.Timeout;
+  readonly timer: NodeJS.Timeout;
 }
 
 export class StepProgram {
@@ -134,16 +134,16 @@ export class StepProgram {
     });
   }
 
-  /** One at a time. */
-  run(step: Step): Promise<Answer> {
-    return this.#ask(wordsOf(step));
+  /** Must not be called while another step is running. */
+  run(step: Step): Promise<StepResult> {
+    return this.#request(formatStep(step));
   }
 
-  /** Everything below its directory. Throws when it cannot be read. */
-  async tree(): Promise<Facts> {
-    const { result, seen } = await this.#ask('tree');
+  /** Describes the whole tree below the working directory. Throws if it cannot be read. */
+  async tree(): Promise<TreeListing> {
+    const { result, seen } = await this.#request('tree');
     if (result !== 'ok') throw new Error(`the tree cannot be read: ${seen}: ${result}`);
-    return factsOfNodes(nodesIn(seen));
+    return toListing(nodesIn(seen));
   }
 
   async end(): Promise<void> {
@@ -151,13 +151,13 @@ export class StepProgram {
     await this.#ended;
   }
 
-  #ask(line: string): Promise<Answer> {
+  #request(line: string): Promise<StepResult> {
     return new Promise((settle, fail) => {
-      const tooLate = setTimeout(
+      const timer = setTimeout(
         () => this.#settle(({ fail: giveUp }) => giveUp(new Error(`a program hangs in: ${line}`))),
-        answerMsMax,
+        responseMsMax,
       );
-      this.#waiting = { settle, fail, tooLate };
+      this.#waiting = { settle, fail, timer };
       this.#child.stdin.write(`${line}\n`);
     });
   }
@@ -166,7 +166,7 @@ export class StepProgram {
     this.#received.push(part);
     const first = this.#received[0] as Buffer;
     const line = first.indexOf('\n');
-    // The head is written at once, and shorter than what a pipe takes whole.
+    // The header is shorter than PIPE_BUF and starts a write, so the first part contains all of it.
     const [result = '', seconds, length] = first.subarray(0, line).toString().split(' ');
     const end = line + 1 + Number(length);
     if (this.#received.reduce((sum, each) => sum + each.length, 0) < end) return;
@@ -179,7 +179,7 @@ export class StepProgram {
     const waiting = this.#waiting;
     this.#waiting = undefined;
     if (waiting === undefined) return;
-    clearTimeout(waiting.tooLate);
+    clearTimeout(waiting.timer);
     how(waiting);
   }
 }

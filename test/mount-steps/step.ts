@@ -1,6 +1,6 @@
-// What a program does with files, one step after the other. Paths are relative to the directory that it works in, which is `.`.
+// The file operations that make up a workload. Paths are relative to its working directory, `.`.
 
-/** The line `tag`, again and again, cut to a length: so that a reader knows which step wrote it. */
+/** File content: the line `tag`, repeated and truncated to `bytes`. The tag identifies the step that wrote it. */
 export interface Text {
   readonly tag: string;
   readonly bytes: number;
@@ -12,9 +12,12 @@ interface Written {
 }
 
 export type Step =
-  /** `create` needs a free name, `write` takes the place of what is there, `append` needs a file. With `synced` the program calls fsync(2) before it closes the file. */
+  /**
+   * `create` opens with O_CREAT | O_EXCL, `write` with O_CREAT | O_TRUNC, and `append` with O_APPEND. `synced` calls
+   * fsync(2) before closing.
+   */
   | (Written & { readonly does: 'create' | 'write' | 'append'; readonly ends: 'closed' | 'synced' })
-  /** A new file that is synced and stays open; then more is written to it; then it is closed. */
+  /** `hold` creates and syncs a file and keeps it open, `write-on` appends to it, and `let-go` closes it. */
   | (Written & { readonly does: 'hold' | 'write-on' | 'let-go' })
   | { readonly does: 'truncate'; readonly path: string; readonly bytes: number }
   | { readonly does: 'chmod'; readonly path: string; readonly mode: number }
@@ -22,17 +25,17 @@ export type Step =
   | { readonly does: 'rename' | 'link'; readonly from: string; readonly to: string }
   | { readonly does: 'read' | 'list' | 'stat'; readonly path: string };
 
-/** Once it is done, everything before it is durable. */
+/** Whether the step makes all earlier changes durable when it succeeds. */
 export function isSync(step: Step): boolean {
   return step.does === 'sync' || step.does === 'hold' || ('ends' in step && step.ends === 'synced');
 }
 
-export function isLook({ does }: Step): boolean {
+export function isReadOnly({ does }: Step): boolean {
   return does === 'read' || does === 'list' || does === 'stat';
 }
 
-/** As the program takes it, and as people read it. */
-export function wordsOf(step: Step): string {
+/** Formats a step, both as a request to the workload process and for traces. */
+export function formatStep(step: Step): string {
   switch (step.does) {
     case 'rename':
     case 'link':

@@ -1,21 +1,21 @@
-// All trees that there may be after a machine fails: those that a program left behind it since its last sync, in their order.
+// The valid states of a tree after a crash: every state that the workload has reached since its last sync, in order.
 
-import { differences, type Facts } from './facts.ts';
-import { emptyTree, factsOfTree, type FileTree } from './file-tree.ts';
+import { differences, type TreeListing } from './facts.ts';
+import { emptyTree, listModelTree, type FileTree } from './file-tree.ts';
 
-export class Trail {
+export class CrashStates {
   #states: FileTree[];
 
   constructor(start: FileTree = emptyTree) {
     this.#states = [start];
   }
 
-  /** As the program knows it. */
+  /** The latest state, which the workload sees. */
   get now(): FileTree {
     return this.#states.at(-1) as FileTree;
   }
 
-  /** How many trees there may be. */
+  /** The number of valid states. */
   get length(): number {
     return this.#states.length;
   }
@@ -24,22 +24,22 @@ export class Trail {
     this.#states.push(...states);
   }
 
-  /** Everything is durable. */
+  /** Records a sync, after which only the latest state is valid. */
   synced(): void {
     this.#states = this.#states.slice(-1);
   }
 
-  /** The newest of them that has these facts. */
-  find(found: Facts): FileTree | undefined {
+  /** Returns the latest state that matches `found`. */
+  find(found: TreeListing): FileTree | undefined {
     return this.#states.findLast((state) => {
-      const facts = factsOfTree(state);
+      const facts = listModelTree(state);
       return facts.size === found.size && [...facts].every(([path, line]) => found.get(path) === line);
     });
   }
 
-  /** For people: how the tree that is most like it differs. */
-  nearest(found: Facts): string {
-    const all = this.#states.map((state) => differences(found, factsOfTree(state)));
+  /** Describes how `found` differs from the closest valid state, for failure messages. */
+  nearest(found: TreeListing): string {
+    const all = this.#states.map((state) => differences(found, listModelTree(state)));
     const least = Math.min(...all.map(({ length }) => length));
     const at = all.findLastIndex(({ length }) => length === least);
     return [

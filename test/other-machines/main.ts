@@ -1,5 +1,6 @@
-// `npm run prove -- other-machines`: a closed cluster as its owner and a second user meet it, on three machines made of namespaces. The owner starts it with the
-// README's command. A seeder and a user join from other machines by invitations. Meanwhile tcpdump records the network between them.
+// `npm run prove -- other-machines` tests a closed cluster on three machines simulated with namespaces. The owner
+// starts it with the command from the README, and a seeder and a second user join by invitation. A tcpdump capture
+// checks that no names, data or keys are sent in plaintext.
 
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -13,7 +14,7 @@ import { inOwnNetwork } from '../three-pcs/own-network.ts';
 toldOptions(
   {
     name: 'other-machines',
-    about: 'A seeder and a user join a closed cluster from other machines. Needs root and tcpdump.',
+    about: 'A seeder and a user join a closed cluster from other machines. Requires root and tcpdump.',
   },
   {},
 );
@@ -21,12 +22,12 @@ toldOptions(
 const project = resolve('.');
 const address = '192.168.1.11';
 const word = (): string => randomBytes(8).toString('hex');
-/** None of them may appear on the network. */
+/** Markers that must not appear in the capture. */
 const hidden = { name: word(), small: word(), large: word(), ofAlice: word(), nameOfAlice: word(), byMount: word() };
-/** Sent in clear on purpose: it shows that the search would find the others. */
+/** A positive control, deliberately sent in plaintext to show that the search works. */
 const visible = word();
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
@@ -36,25 +37,25 @@ async function mustRefuse(machine: Machine, command: string): Promise<void> {
     code !== 0 && /Permission denied|Operation not permitted|403/.test(text),
     `${command}: exit ${code}: ${text}`,
   );
-  say(`  refused: ${command}`);
+  print(`  refused: ${command}`);
 }
 
 async function mustPrint(machine: Machine, command: string, expected: string): Promise<void> {
   assert.is(await machine.must(command), expected, command);
 }
 
-async function soon(machine: Machine, command: string): Promise<void> {
+async function waitUntil(machine: Machine, command: string): Promise<void> {
   await machine.must(
     `for i in $(seq 180); do if ${command}; then exit 0; fi; sleep 1; done; tail /var/log/offshore*; exit 1`,
   );
 }
 
-async function found(owner: Machine): Promise<void> {
+async function createCluster(owner: Machine): Promise<void> {
   const started = await owner.must(
     `cd ${project}; echo whoami | ./scripts/start --disks /root/disks --address ${address}`,
   );
   assert.match(started, /^root$/m);
-  say("the README's command founds a closed cluster, and its shell is root's");
+  print("the README's command creates a closed cluster and opens a root shell");
   await owner.must(`offshore cluster up --detach --dir /root/disks
 offshore config local set tracker http://${address}:7001
 offshore mkdir /public /private
@@ -68,12 +69,12 @@ async function addSeeder(owner: Machine, attic: Machine): Promise<void> {
   const invitation = await owner.must('offshore invite seeder attic 2>/dev/null');
   await attic.must(`set -e; mkdir -p /run/systemd/system; offshore service add --capacity=256M <<< ${invitation.trim()}
 systemd-analyze verify /etc/systemd/system/offshore-seeder-attic.service`);
-  await soon(owner, "offshore seeder ls | grep -q 'attic *up'");
+  await waitUntil(owner, "offshore seeder ls | grep -q 'attic *up'");
   await owner.must(
     `set -e; offshore policy set copies=4 /public; yes ${hidden.large}2 | head -c 9000000 | offshore put - /public/four; offshore repair --wait`,
   );
   await attic.must(`grep -rqF ${hidden.large}2 /var/lib/offshore/attic`);
-  say('a seeder joins with one string, as a service, and gets its copies');
+  print('a seeder joins with one string, as a service, and gets its copies');
 }
 
 async function addUser(owner: Machine, laptop: Machine): Promise<void> {
@@ -84,7 +85,7 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
   await laptop.must(`yes ${hidden.ofAlice} | head -c 5000000 | offshore put - /home/alice/${hidden.nameOfAlice}`);
   for (const words of ['cat /private/plan', 'ls /private', 'rm /public/large', 'mkdir /mine', 'user add eve'])
     await mustRefuse(laptop, `offshore ${words}`);
-  say('shell: the second user sees what the modes allow');
+  print('shell: the second user sees what the modes allow');
 
   await laptop.must('mkdir /cluster; offshore mount --detach /cluster');
   await mustPrint(laptop, `cat /cluster/public/${hidden.name}`, `${hidden.small}\n`);
@@ -101,7 +102,7 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
   ])
     await mustRefuse(laptop, words);
   await laptop.must('offshore umount /cluster');
-  say('mount: the same');
+  print('mount: the same');
 
   await mustRefuse(laptop, 'offshore share /private/plan');
   await laptop.must(
@@ -111,7 +112,7 @@ async function addUser(owner: Machine, laptop: Machine): Promise<void> {
   assert.not.match((await laptop.run('curl -sS --path-as-is "$(cat link)/../../../private/plan"')).text, 'closed');
   await owner.must('offshore chown root /home/alice/shared; offshore chmod 600 /home/alice/shared');
   await mustRefuse(laptop, 'curl -sSf "$(cat link)"');
-  say('link: it gives what its maker may read now');
+  print('link: it serves only what its creator can currently read');
 }
 
 await inOwnNetwork(async (folder) => {
@@ -127,7 +128,7 @@ await inOwnNetwork(async (folder) => {
     await machine.switchOn();
     await machine.must(`cp -r ${project}/dist /opt/offshore; ln -s /opt/offshore/offshore /usr/local/bin/offshore`);
   }
-  await found(owner);
+  await createCluster(owner);
   await addSeeder(owner, attic);
   await addUser(owner, laptop);
   await new Promise((resolve) => setTimeout(resolve, 2000));
@@ -140,8 +141,8 @@ await inOwnNetwork(async (folder) => {
     [...Object.values(hidden), 'OFSK1', 'OFSJ1', 'Bearer'].filter((text) => bytes.includes(text)),
     [],
   );
-  say(
+  print(
     `${Math.round(bytes.length / 1e6)} MB of traffic hold no name, no byte of a file and no key, but for the file that a link sent by HTTP`,
   );
-  say('1 passed, 0 failed');
+  print('1 passed, 0 failed');
 });

@@ -1,11 +1,11 @@
-// What starts nodes on servers gives them the time that a stop may take, before it kills them.
+// The systemd units and Compose files must give a node its full shutdown time before killing it.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 
-/** A mount is no node: it saves files of any size first. */
+/** The mount unit is excluded, because it may have to flush files of any size before it exits. */
 const units = readdirSync('packaging/systemd').filter(
   (name) => name.endsWith('.service') && name !== 'offshore-mount.service',
 );
@@ -16,7 +16,7 @@ const files = [
 ];
 
 for (const file of files) {
-  test(`${file} kills a node after limits.nodeStopMsMax, and not before`, () => {
+  test(`the stop timeout in ${file} equals limits.nodeStopMsMax`, () => {
     const given = [...readFileSync(file, 'utf8').matchAll(/^\s*(?:TimeoutStopSec=|stop_grace_period: )(.*)$/gm)].map(
       ([, time]) => time,
     );

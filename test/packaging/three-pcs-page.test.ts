@@ -1,4 +1,4 @@
-// docs/three-pcs.md has whole files, for readers who have nothing else. They are those of the packaging.
+// docs/three-pcs.md includes complete unit files so that it is self-contained. They must match the packaged files.
 
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 const page = readFileSync('docs/three-pcs.md', 'utf8');
 
 for (const unit of ['offshore.service', 'offshore-mount.service']) {
-  test(`the page has ${unit} as it is packaged`, () => {
+  test(`${unit} in the manual matches the packaged file`, () => {
     const [, shown] = new RegExp(`cat > /etc/systemd/system/${unit} <<'EOF'\n(.*?)EOF\n`, 's').exec(page) ?? [];
 
     assert.is(shown, readFileSync(`packaging/systemd/${unit}`, 'utf8'));

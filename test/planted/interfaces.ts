@@ -1,4 +1,5 @@
-// The model of the interfaces as a detector. It needs a cluster of processes, so the bug is planted in a build of the executable.
+// Uses the model test in `test/interfaces` as a detector. That test needs a live cluster, so the bug is planted in a
+// separate build of the executable.
 
 import { join, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
@@ -10,7 +11,7 @@ export const interfaces: Detector = async (bug, { firstSeed, seedsMax, secondsMa
   const { build } = (await import(resolve('build.mjs'))) as {
     build(folder: string, plugins: Plugin[]): Promise<unknown>;
   };
-  // Tests run `dist/offshore` of their working directory.
+  // Tests resolve `dist/offshore` relative to their working directory.
   const cwd = resolve(outputFolder, String(process.pid), bug?.id ?? `as-it-is-${firstSeed}`);
   await build(join(cwd, 'dist'), bug === undefined ? [] : [planting(bug)]);
   const model = resolve(await bundle('test/interfaces/main.ts', undefined));

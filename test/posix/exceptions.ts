@@ -1,6 +1,7 @@
-// Checks that are known to fail: rows of a table in docs/mount.md, `| chmod/12.t: 5, 6 | why |`. So the page cannot promise more than what is so.
+// Reads the known pjdfstest failures from a table in docs/mount.md, with rows such as `| chmod/12.t: 5, 6 | why |`.
+// Using the manual as the source keeps it accurate.
 
-/** By `chmod/12.t:5`. */
+/** Returns check ids such as `chmod/12.t:5`. */
 export function exceptionsIn(page: string): ReadonlySet<string> {
   const rows = page.matchAll(/^\| `([a-z_]+\/\d+\.t): ([\d, ]+)` \|/gm);
   return new Set(

@@ -1,5 +1,6 @@
-// `npm run prove -- posix FOLDER [AREA…]`: runs the test suite pjdfstest, which lies built in FOLDER, on a mounted cluster. What docs/mount.md lists as an
-// exception may fail. Anything else that fails is a failure, and so is an exception that passes. Exit 0: as documented; 1: not; 2: wrong use.
+// `npm run prove -- posix FOLDER [AREA…]` runs pjdfstest, built in FOLDER, on a mounted cluster. The exceptions listed
+// in docs/mount.md must fail, and all other checks must pass.
+// Exit codes: 0 if the results match the manual, 1 if they do not, 2 on a usage error.
 
 import { execFile } from 'node:child_process';
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
@@ -8,17 +9,17 @@ import { MountedCluster, whyNoMount } from '../support/mounted-cluster.ts';
 import { text, toldOptions, whole, wrongUse, flag } from '../support/told-options.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 import { exceptionsIn } from './exceptions.ts';
-import { judge, type Verdict } from './tap.ts';
+import { parseTap, type Verdict } from './tap.ts';
 import { asOrdinaryUser, ordinaryUid, type Verdicts } from './ordinary-user.ts';
 
 const name = 'posix';
 const fileMsMax = 20 * 60_000;
-/** Some names are as long as they may be. */
-const sayingMax = 200;
+/** Messages are truncated, because some contain names of the maximum length. */
+const messageLengthMax = 200;
 
 interface Suite {
   readonly folder: string;
-  /** Folders of its tests: one a system call. */
+  /** The test directories, one per system call. */
   readonly areas: readonly string[];
 }
 
@@ -35,52 +36,52 @@ function suiteIn(folder: string): Suite {
 async function main([first = '--help', ...others]: readonly string[]): Promise<number> {
   const isFolder = !first.startsWith('-');
   const suite = isFolder ? suiteIn(resolve(first)) : { folder: '', areas: [] };
-  const told = toldOptions(
+  const args = toldOptions(
     {
       name,
-      about: 'Runs pjdfstest on a mounted cluster. The first word is the folder where it was built.',
+      about: 'Runs pjdfstest on a mounted cluster. The first argument is the directory in which it was built.',
       names: suite.areas,
     },
     {
-      jobs: whole(8, 'test files at once'),
-      user: flag('as a user who is not root, beside the local disk: the same checks must pass'),
-      on: text(undefined, 'another directory to run it in, such as one of a local disk'),
+      jobs: whole(8, 'number of test files to run concurrently'),
+      user: flag('run as an unprivileged user, and require the same results as on the local disk'),
+      on: text(undefined, 'run in this directory instead of on a mount, for example on a local disk'),
     },
     isFolder ? others : [first, ...others],
   );
-  if (!isFolder) return wrongUse(name, 'the first word is the folder of pjdfstest');
+  if (!isFolder) return wrongUse(name, 'the first argument must be the pjdfstest directory');
   const why = whyNoMount();
   if (why !== undefined) return wrongUse(name, why);
 
-  const files = told.names.flatMap((area) => testsOf(suite, area));
-  if (told.on !== undefined) {
-    const directory = resolve(told.on);
+  const files = args.names.flatMap((area) => testsOf(suite, area));
+  if (args.on !== undefined) {
+    const directory = resolve(args.on);
     const tried = unlessTold(
-      (over) => tryAll(suite, { files, directory, jobs: told.jobs, over }),
+      (over) => runAll(suite, { files, directory, jobs: args.jobs, over }),
       async () => undefined,
     );
     return report(await tried, new Set());
   }
-  const coming = MountedCluster.up();
-  if (told.user) {
+  const starting = MountedCluster.up();
+  if (args.user) {
     const compare = async (over: AbortSignal) =>
-      asOrdinaryUser(await coming, (directory) =>
-        tryAll(suite, { files, directory, jobs: told.jobs, over, uid: ordinaryUid }),
+      asOrdinaryUser(await starting, (directory) =>
+        runAll(suite, { files, directory, jobs: args.jobs, over, uid: ordinaryUid }),
       );
     return report(
-      await unlessTold(compare, () => coming.then((cluster) => cluster.down())),
+      await unlessTold(compare, () => starting.then((cluster) => cluster.down())),
       exceptionsIn(readFileSync('docs/mount.md', 'utf8')),
     );
   }
   const tried = unlessTold(
     async (over) => {
       let verdicts: Verdicts = new Map();
-      await (await coming).whileMounted(['-o', 'allow_other'], async (directory) => {
-        verdicts = await tryAll(suite, { files, directory, jobs: told.jobs, over });
+      await (await starting).whileMounted(['-o', 'allow_other'], async (directory) => {
+        verdicts = await runAll(suite, { files, directory, jobs: args.jobs, over });
       });
       return verdicts;
     },
-    () => coming.then((cluster) => cluster.down()),
+    () => starting.then((cluster) => cluster.down()),
   );
   return report(await tried, exceptionsIn(readFileSync('docs/mount.md', 'utf8')));
 }
@@ -90,7 +91,7 @@ function testsOf({ folder }: Suite, area: string): readonly string[] {
   return names.sort().map((each) => `${area}/${each}`);
 }
 
-async function tryAll(
+async function runAll(
   { folder }: Suite,
   work: {
     readonly files: readonly string[];
@@ -104,8 +105,8 @@ async function tryAll(
   const waiting = [...work.files];
   const next = async (): Promise<void> => {
     for (let file = waiting.shift(); file !== undefined && !work.over.aborted; file = waiting.shift()) {
-      // All at the top, with names that each draws: some make the longest path that there can be.
-      verdicts.set(file, judge(await run(join(folder, 'tests', file), work.directory, work.uid)));
+      // All tests share the root directory, because some create paths of the maximum length. They use random names.
+      verdicts.set(file, parseTap(await run(join(folder, 'tests', file), work.directory, work.uid)));
     }
   };
   await Promise.all(Array.from({ length: work.jobs }, next));
@@ -115,22 +116,22 @@ async function tryAll(
 function run(file: string, cwd: string, uid: number | undefined): Promise<string> {
   return new Promise((settle) => {
     const options = { timeout: fileMsMax, maxBuffer: 1 << 26, env: { ...process.env, LC_ALL: 'C' } };
-    // Root itself cannot enter a user's mount.
+    // Drop privileges before changing directory, because root cannot access a user's mount.
     const user = uid === undefined ? [] : [`--reuid=${uid}`, `--regid=${uid}`, '--clear-groups'];
     execFile('setpriv', [...user, 'env', '-C', cwd, 'sh', file], options, (_error, stdout) => settle(stdout));
   });
 }
 
-/** Answers the exit code. */
+/** Prints the results and returns the exit code. */
 function report(verdicts: Verdicts, exceptions: ReadonlySet<string>): number {
   const areas = new Map<string, { passed: number; known: number; failures: string[] }>();
   for (const [file, { passed, failed }] of [...verdicts].sort(([left], [right]) => (left < right ? -1 : 1))) {
     const area = areas.get(areaOf(file)) ?? { passed: 0, known: 0, failures: [] };
     areas.set(areaOf(file), area);
     area.passed += passed;
-    for (const [number, said] of failed) {
+    for (const [number, message] of failed) {
       if (exceptions.has(`${file}:${number}`)) area.known += 1;
-      else area.failures.push(`${file}:${number} ${said.slice(0, sayingMax)}`);
+      else area.failures.push(`${file}:${number} ${message.slice(0, messageLengthMax)}`);
     }
     for (const check of exceptions) {
       const [of, number] = check.split(':');

@@ -1,8 +1,9 @@
-// Random steps on names and attributes, from a seed, as several users: a program in Perl, because that makes every system call and is on every Debian.
-// Run in two directories, it prints the same in both where both keep the same rules: each step with its error, and now and then all there is. Times of
-// this day are "now"; times of access are compared for files only, because a disk moves those of links and directories by reading them.
+// A Perl script that performs seeded random namespace and attribute operations as several users. Perl can make any
+// system call and is on every Debian system. The script prints each step with its errno, and periodically the whole
+// tree, so file systems with the same semantics give the same output. Timestamps from the last 24 hours print as "now".
+// Access times are printed only for files, because reading a directory or symbolic link updates them on a local disk.
 
-/** For `perl -e PROGRAM SEED STEPS`, in an empty directory. The numbers of calls are those of x86-64. */
+/** Run as `perl -e PROGRAM SEED STEPS` in an empty directory. The system call numbers are for x86-64. */
 export const randomSteps = String.raw`
 use strict; use Fcntl; use POSIX ();
 my ($seed, $steps) = @ARGV;

@@ -1,22 +1,22 @@
-// What a test file says in the Test Anything Protocol (testanything.org): a plan, and a line for each check.
+// Parses Test Anything Protocol output (testanything.org): a plan, and one line per check.
 
 export interface Verdict {
   readonly passed: number;
-  /** Numbers of failed checks, with what the file says about each. A planned check without a line failed too. */
+  /** The message of each failed check, by number. Includes planned checks that did not run. */
   readonly failed: ReadonlyMap<number, string>;
 }
 
-/** Four letters say that the suite skips a check on this system, or expects it to fail. */
+/** Matches the two TAP directives, which mark a check as skipped or as expected to fail. */
 const directive = /# [A-Z]{4}\b/;
 
-export function judge(output: string): Verdict {
+export function parseTap(output: string): Verdict {
   const planned = Number(/^1\.\.(\d+)/m.exec(output)?.[1] ?? Number.NaN);
   const failed = new Map<number, string>();
   const seen = new Set<number>();
-  for (const [, not, digits, said = ''] of output.matchAll(/^(not )?ok (\d+)(.*)$/gm)) {
+  for (const [, not, digits, message = ''] of output.matchAll(/^(not )?ok (\d+)(.*)$/gm)) {
     const number = Number(digits);
     seen.add(number);
-    if (not !== undefined && !directive.test(said)) failed.set(number, said.replace(/^\s*-?\s*/, ''));
+    if (not !== undefined && !directive.test(message)) failed.set(number, message.replace(/^\s*-?\s*/, ''));
   }
   if (Number.isNaN(planned)) failed.set(0, 'no plan');
   for (let number = 1; number <= planned; number += 1) if (!seen.has(number)) failed.set(number, 'did not run');

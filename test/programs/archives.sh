@@ -1,4 +1,4 @@
-# Archives are made and unpacked, with what files have besides bytes.
+# Creates and extracts tar and zip archives, and checks both content and metadata.
 prepare() {
   mkdir -p "$KIT/tree/a/b" && cd "$KIT/tree"
   for n in $(seq 300); do seq "$n" $((n * 10)) > "a/f$n"; done

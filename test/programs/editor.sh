@@ -1,4 +1,4 @@
-# Editors save in two ways: into the file, or by a new one that takes its name.
+# Covers both ways in which editors save: overwriting in place, and replacing the file with a new one.
 prepare() { seq 1000 > "$KIT/text"; }
 
 work() {
@@ -12,7 +12,7 @@ work() {
   state
   sed -i 's/1/one/' renamed
   perl -e 'open(my $f, ">", ".new") or die; print $f "saved\n"; $f->flush; open(my $d, "<", "."); rename(".new", "into") or die; print -s "into", "\n"'
-  # What a killed editor leaves is found by the next one.
+  # A killed editor must leave the same files behind as on a local disk.
   (vim -Nu NONE -es -c 'normal ix' -c 'preserve' -c 'silent !kill -9 $PPID' renamed || true) 2> /dev/null
   ls -A | LC_ALL=C sort
   state

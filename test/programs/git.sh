@@ -1,6 +1,7 @@
-# A repository with many files, this project among them: clone on a terminal, whose progress timer interrupts calls, then status, merge, gc, npm and a build.
+# Clones a large repository that includes this project, then runs status, merge, gc, npm ci and a build. The clone runs
+# on a terminal, because git's progress timer then interrupts system calls with signals.
 export GIT_AUTHOR_NAME=a GIT_AUTHOR_EMAIL=a@localhost GIT_COMMITTER_NAME=a GIT_COMMITTER_EMAIL=a@localhost
-# A gc in the background would be in the way of the one that is tried.
+# Disable automatic gc, which would conflict with the explicit one.
 export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=gc.auto GIT_CONFIG_VALUE_0=0
 export GIT_AUTHOR_DATE='1700000000 +0000' GIT_COMMITTER_DATE='1700000000 +0000' GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null
 
@@ -15,7 +16,7 @@ prepare() {
 }
 
 work() {
-  # By an address, so that git sends packs and reports progress as it does over a network; by a path it copies each object.
+  # With a URL, git transfers packs and reports progress as over a network. With a path, it would copy each object.
   script -qec "git clone --progress 'file://$KIT/origin' clone" /dev/null > terminal.log || { tail -5 terminal.log; return 1; }
   grep -a -c 'error\|fatal\|warning' terminal.log || true
   cd clone

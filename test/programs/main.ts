@@ -1,4 +1,5 @@
-// Real programs on a mount, side by side with a local disk: both must print the same, and both must end. Needs root and /dev/fuse.
+// Runs real applications on a mount and on a local disk. Both runs must finish and print the same output. Requires root
+// and /dev/fuse.
 
 import { spawn } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
@@ -11,14 +12,14 @@ import { unlessTold } from '../support/told-to-stop.ts';
 import { type ProgramName, programs } from './programs.ts';
 
 const all = Object.keys(programs) as ProgramName[];
-const about = `Runs programs on a mount and on a local disk, and compares what they say.
+const about = `Runs programs on a mount and on a local disk, and compares their output.
 ${all.map((name) => `  ${name.padEnd(10)}${programs[name].about}`).join('\n')}`;
 const { names, files, seconds, minutes } = toldOptions(
   { name: 'programs', about, names: all },
   {
-    files: whole(20_000, 'files of the repository that git clones', 100),
-    seconds: whole(20, 'how long pgbench runs', 2),
-    minutes: whole(180, 'a program that takes longer hangs'),
+    files: whole(20_000, 'number of files in the repository that git clones', 100),
+    seconds: whole(20, 'duration of the pgbench run, in seconds', 2),
+    minutes: whole(180, 'timeout for each program, in minutes'),
   },
 );
 const why = whyNoMount();
@@ -26,12 +27,12 @@ if (why !== undefined) wrongUse('programs', why);
 
 const localSecondsMax = 20;
 
-interface Run {
+interface ScriptResult {
   readonly output: string;
   readonly ms: number;
 }
 
-/** One function of a program's script, in a folder. Whatever it started ends with it. */
+/** Runs one function of a program's script in `cwd`, then kills its process group. */
 function runScript(
   name: ProgramName,
   part: 'prepare' | 'work',
@@ -39,7 +40,7 @@ function runScript(
   cwd: string,
   over: AbortSignal,
   secondsLong = seconds,
-): Promise<Run> {
+): Promise<ScriptResult> {
   const script = `set -euo pipefail; . "$PROJECT/test/programs/${name}.sh"; ${part}`;
   const env = {
     ...process.env,
@@ -58,12 +59,12 @@ function runScript(
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch {
-      // Nothing of it is left.
+      // The process group has already exited.
     }
   };
   over.addEventListener('abort', end, { once: true });
   const timer = setTimeout(() => {
-    output += `no end after ${minutes} minutes\n`;
+    output += `timed out after ${minutes} minutes\n`;
     end();
   }, minutes * 60_000);
   return new Promise((settle) => {
@@ -71,7 +72,7 @@ function runScript(
       clearTimeout(timer);
       over.removeEventListener('abort', end);
       end();
-      // The last words of its children may still be under way.
+      // Output from child processes may still be in the pipes.
       setTimeout(
         () => settle({ output: `${output}exit ${code ?? 'by a signal'}\n`, ms: performance.now() - began }),
         200,
@@ -80,7 +81,7 @@ function runScript(
   });
 }
 
-/** Undefined when both agree. */
+/** Describes the first difference, or returns undefined if the outputs are equal. */
 function difference(local: string, mounted: string): string | undefined {
   if (local === mounted) return undefined;
   const [here, there] = [local.split('\n'), mounted.split('\n')];
@@ -91,24 +92,24 @@ function difference(local: string, mounted: string): string | undefined {
 
 type Verdict = 'same' | 'different' | 'skipped';
 
-async function tryProgram(name: ProgramName, mounted: MountedCluster, over: AbortSignal): Promise<Verdict> {
-  const say = (text: string): void => void process.stdout.write(`${name.padEnd(10)}${text}\n`);
+async function testProgram(name: ProgramName, mounted: MountedCluster, over: AbortSignal): Promise<Verdict> {
+  const print = (text: string): void => void process.stdout.write(`${name.padEnd(10)}${text}\n`);
   try {
-    installPackages(programs[name].packages, say);
+    installPackages(programs[name].packages, print);
   } catch (error) {
     if (!(error instanceof Unavailable)) throw error;
-    say(`SKIPPED: ${error.message}`);
+    print(`SKIPPED: ${error.message}`);
     return 'skipped';
   }
   const kit = mounted.cluster.path(`kit-${name}`);
   await mkdir(kit);
   const prepared = await runScript(name, 'prepare', kit, kit, over);
   if (!prepared.output.endsWith('exit 0\n')) throw new Error(`${name} cannot be prepared: ${prepared.output}`);
-  const ran: Run[] = [];
+  const ran: ScriptResult[] = [];
   for (const parent of [mounted.local, mounted.mnt]) {
     const cwd = join(parent, name);
     await mkdir(cwd);
-    // The local disk only shows what the programs say, which takes no longer run.
+    // The local run only provides the reference output, so it can be short.
     const secondsLong = parent === mounted.local ? Math.min(seconds, localSecondsMax) : seconds;
     const { output, ms } = await runScript(name, 'work', kit, cwd, over, secondsLong);
     ran.push({ output: output.replaceAll(cwd, 'HERE'), ms });
@@ -119,17 +120,17 @@ async function tryProgram(name: ProgramName, mounted: MountedCluster, over: Abor
     difference(local.output, mount.output) ??
     (local.output.endsWith('exit 0\n') ? undefined : `both fail: ${local.output}`);
   const times = `${(local.ms / 1000).toFixed(1)} s on a local disk, ${(mount.ms / 1000).toFixed(1)} s on the mount`;
-  say(found === undefined ? `the same, ${times}` : `DIFFERENT (${times}) from ${found}`);
+  print(found === undefined ? `the same, ${times}` : `DIFFERENT (${times}) from ${found}`);
   return found === undefined ? 'same' : 'different';
 }
 
-const coming = MountedCluster.up();
+const starting = MountedCluster.up();
 await unlessTold(
   async (over) => {
-    const mounted = await coming;
+    const mounted = await starting;
     const serving = await mounted.mount(['-o', 'allow_other']);
     const verdicts: Verdict[] = [];
-    for (const name of names) verdicts.push(await tryProgram(name, mounted, over));
+    for (const name of names) verdicts.push(await testProgram(name, mounted, over));
     await mounted.cluster.must(['umount', mounted.mnt]);
     await serving.done;
     const counts = (['same', 'different', 'skipped'] as const).map(
@@ -139,9 +140,9 @@ await unlessTold(
     process.exitCode = verdicts.includes('different') ? 1 : 0;
   },
   () =>
-    coming.then(
+    starting.then(
       async (mounted) => {
-        // After Ctrl-C it is still mounted.
+        // After Ctrl-C, the directory is still mounted.
         await mounted.cluster.run(['umount', '--lazy', mounted.mnt]);
         await mounted.down();
       },

@@ -1,4 +1,4 @@
-# A program of many C files, four compilers at once; then one file changes.
+# Builds 200 C files with make -j4, then changes one and rebuilds incrementally.
 prepare() {
   mkdir "$KIT/c" && cd "$KIT/c"
   for n in $(seq 200); do printf '#include "all.h"\nint f%d(int x) { return x + %d; }\n' "$n" "$n" > "f$n.c"; done
@@ -10,6 +10,6 @@ prepare() {
 work() {
   cp -r "$KIT/c" c && cd c
   make -s -j4 && ./sum && wc -l < built && rm built
-  # A disk may count time in steps of seconds.
+  # Some file systems have a timestamp resolution of one second.
   sleep 1.1 && sed -i 's/x + 7;/x + 1007;/' f7.c && make -s -j4 && ./sum && cat built && make -q && echo done
 }

@@ -1,4 +1,4 @@
-# This project: its packages are installed, and it is built.
+# Installs the dependencies of this project and builds it.
 prepare() {
   tar -C "$PROJECT" --exclude=./node_modules --exclude=./.build --exclude=./dist --exclude=./.git --exclude=./.disks -cf "$KIT/project.tar" .
 }

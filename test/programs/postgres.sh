@@ -1,4 +1,5 @@
-# A server is killed under load; what it had committed is there when it starts again, and its books balance.
+# Kills PostgreSQL under load. After recovery, committed transactions must be present and the pgbench balances
+# consistent.
 as() { setpriv --reuid=postgres --regid=postgres --clear-groups env HOME="$KIT" PGHOST="$KIT" PGUSER=postgres PATH="$bin:$PATH" "$@"; }
 start() { as pg_ctl -s -w -t 600 -D "$PWD/data" -l "$KIT/server.log" -o "-c listen_addresses= -c unix_socket_directories=$KIT" start || { tail -20 "$KIT/server.log"; return 1; }; }
 bin=$(ls -d /usr/lib/postgresql/*/bin | tail -1)
@@ -18,10 +19,10 @@ work() {
   server=$(head -1 data/postmaster.pid)
   kill -KILL "$server"
   wait "$load" || true
-  # In a container without init the killed server stays as a zombie, which the next one takes for alive.
+  # In a container without init, the killed server remains a zombie, which the new server would consider running.
   while grep -qs '^State:.[^Z]' "/proc/$server/status"; do sleep 0.1; done
   rm -f data/postmaster.pid "$KIT"/.s.PGSQL.*.lock
-  # Its children end by themselves, and the next server waits for them.
+  # The old backends exit on their own. Retry until they have.
   until start > "$KIT/start.log"; do grep -q 'still in use\|still running' "$KIT/start.log" || { cat "$KIT/start.log"; return 1; }; sleep 1; done
   as psql -qAt postgres <<'SQL'
 select (select count(*) from pgbench_history) >= (select n from seen) as committed;

@@ -1,10 +1,11 @@
-// The programs that are tried on a mount. Each has a script of its name beside this file, with two functions: `prepare` makes what it needs, outside of
-// the mount, and `work` prints what a local disk and the mount must agree on.
+// The programs that are tested on a mount. Each has a script of the same name in this directory, with two functions:
+// `prepare` creates its inputs outside the mount, and `work` prints output that must be the same on the mount and on a
+// local disk.
 
 import type { Package } from '../../bench/harness/packages.ts';
 
-interface TriedProgram {
-  /** Debian's packages that it needs. */
+interface TestedProgram {
+  /** The Debian packages that it requires. */
   readonly packages: readonly Package['name'][];
   readonly about: string;
 }
@@ -14,11 +15,11 @@ export const programs = {
   npm: { packages: [], about: 'install the packages of this project, and build it' },
   make: { packages: ['make', 'gcc', 'libc6-dev'], about: 'make -j4 of 200 C files' },
   rsync: { packages: ['rsync'], about: 'copy a tree, and change it in place' },
-  sqlite: { packages: ['sqlite3'], about: 'several writers, each kind of journal' },
-  postgres: { packages: ['postgresql'], about: 'initdb, pgbench, a killed server' },
-  editor: { packages: ['vim', 'perl-base'], about: 'save into a file, and by a new one' },
-  archives: { packages: ['tar', 'zip', 'unzip'], about: 'tar and zip, there and back' },
+  sqlite: { packages: ['sqlite3'], about: 'concurrent writers in four journal modes' },
+  postgres: { packages: ['postgresql'], about: 'initdb, pgbench, crash recovery' },
+  editor: { packages: ['vim', 'perl-base'], about: 'save in place, and by replacing the file' },
+  archives: { packages: ['tar', 'zip', 'unzip'], about: 'create and extract tar and zip archives' },
   sockets: { packages: ['perl-base'], about: 'named pipes and Unix sockets' },
-} as const satisfies Readonly<Record<string, TriedProgram>>;
+} as const satisfies Readonly<Record<string, TestedProgram>>;
 
 export type ProgramName = keyof typeof programs;

@@ -1,9 +1,9 @@
-# A tree is copied, and changed in place.
+# Copies a tree with rsync, then updates the copy in place.
 prepare() {
   mkdir -p "$KIT/tree/a/b" && cd "$KIT/tree"
   for n in $(seq 300); do seq "$n" $((n * 20)) > "a/f$n"; done
   seq 3000000 > a/b/large && ln -s ../f1 a/b/link && ln a/f1 a/b/hard && chmod 600 a/f2 && touch -d '2001-02-03 04:05:06' a/f3
-  # rsync passes over a file of the same length that was changed within the same second.
+  # Backdate the file, because rsync skips a file whose size and mtime, in seconds, are unchanged.
   touch -d '1 hour ago' a/b/large
 }
 

@@ -1,4 +1,4 @@
-# Programs of one machine that meet in a directory: by a pipe with a name, and by a socket.
+# Processes on one machine communicate through a named pipe and a Unix domain socket.
 prepare() { :; }
 
 work() {

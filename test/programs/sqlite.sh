@@ -1,4 +1,4 @@
-# Three writers and a reader at once, in both ways of keeping a journal; one writer is killed.
+# Kills a writer in mid-transaction, then runs three writers and a reader concurrently, in rollback and WAL modes.
 prepare() { :; }
 
 work() {

@@ -1,4 +1,5 @@
-// Proposals that come while the leader writes its log share the next write and the next message to each follower.
+// Group commit: proposals that arrive during a log write on the leader are batched into the next write, and into one
+// message per follower.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,7 +20,7 @@ async function turns(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await settle();
 }
 
-test('one proposal goes at once; those that come during its write share the next, and each keeps its place and its answer', async () => {
+test('proposals that arrive during a log write share the next write, and keep their order and results', async () => {
   await using cluster = await RaftCluster.start({ names: ['a', 'b', 'c'] });
   const leader = await cluster.leader();
   await cluster.append('before', leader);
@@ -51,7 +52,7 @@ test('one proposal goes at once; those that come during its write share the next
   for (const list of await cluster.lists()) assert.equal(list.slice(-4), ['first', 'x', 'y', 'z']);
 });
 
-test('a change of membership that a former leader proposes is refused at once, also while its log is being written', async () => {
+test('a former leader rejects a membership change immediately, even during a log write', async () => {
   await using cluster = await RaftCluster.start({ names: ['a', 'b', 'c'] });
   const former = await cluster.leader();
   const joiner = await cluster.boot('d', { whenWiped: 'wait' });

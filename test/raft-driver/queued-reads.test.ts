@@ -1,4 +1,4 @@
-// A read that arrives while a round of heartbeats is in flight gets the next round as soon as that one ends.
+// A read that arrives while a heartbeat round is in flight must start the next round as soon as the first completes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -8,12 +8,12 @@ import { RaftCluster } from '../support/raft-cluster.ts';
 const { signal } = new AbortController();
 
 for (const role of ['leader', 'follower'] as const) {
-  test(`at a ${role} it waits neither for a tick nor for another request`, async () => {
+  test(`a queued read on a ${role} does not wait for a tick or for another request`, async () => {
     await using cluster = await RaftCluster.start({ names: ['a', 'b', 'c'] });
     await cluster.append('first');
     await cluster.tick(3);
     const { node } = await cluster[role]();
-    // From the second read on, only one follower is asked, so no later response wakes the leader.
+    // After the first read, the leader contacts only one follower, so no late response can wake it by accident.
     await cluster.while(node.readBarrier(signal));
 
     const served: string[] = [];

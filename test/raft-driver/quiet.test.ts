@@ -1,4 +1,4 @@
-// Quiet mode: when a group enters it, what it saves, and that everything which needs Raft's time ends it.
+// Quiet mode: when a Raft group enters it, how many messages it saves, and the events that must resume normal ticking.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,17 +11,17 @@ const { electionTicks } = testTiming;
 const periodTicks = limits.quietPeriodElections * electionTicks;
 const { signal } = new AbortController();
 
-const quietOnes = (cluster: RaftCluster): number =>
+const quietCount = (cluster: RaftCluster): number =>
   [...cluster.seats.values()].filter(({ node }) => node.isQuiet).length;
 
 async function quietCluster(seed = 1): Promise<RaftCluster> {
   const cluster = await RaftCluster.start({ names, seed, mayBeQuiet: () => true });
   await cluster.append('first');
-  await cluster.until(() => quietOnes(cluster) === 3, 'all are quiet');
+  await cluster.until(() => quietCount(cluster) === 3, 'all are quiet');
   return cluster;
 }
 
-test('a quiet group sends one heartbeat a period to each follower, and keeps its leader', async () => {
+test('a quiet group sends each follower one heartbeat per period, and keeps its leader', async () => {
   await using cluster = await quietCluster();
   const leader = await cluster.leader();
   const { term } = leader.node.status();
@@ -34,10 +34,10 @@ test('a quiet group sends one heartbeat a period to each follower, and keeps its
   await cluster.tick(12 * periodTicks);
 
   assert.is(writes, 12 * 2 * 2);
-  assert.equal([quietOnes(cluster), leader.node.isLeader(), leader.node.status().term], [3, true, term]);
+  assert.equal([quietCount(cluster), leader.node.isLeader(), leader.node.status().term], [3, true, term]);
 });
 
-test('a group with a member that does not know quiet mode never enters it', async () => {
+test('a group never enters quiet mode unless all its members support it', async () => {
   await using cluster = await RaftCluster.start({ names, mayBeQuiet: () => false });
   await cluster.append('first');
   await cluster.tick(2 * periodTicks);
@@ -45,17 +45,17 @@ test('a group with a member that does not know quiet mode never enters it', asyn
   assert.not([...cluster.seats.values()].some(({ events }) => events.some(({ kind }) => kind === 'quiet-changed')));
 });
 
-test('reads are answered in quiet mode, and a write ends it everywhere', async () => {
+test('reads are served in quiet mode, and a write wakes every member', async () => {
   await using cluster = await quietCluster();
   for (const { node } of cluster.seats.values()) await cluster.while(node.readBarrier(signal));
-  assert.is(quietOnes(cluster), 3);
+  assert.is(quietCount(cluster), 3);
 
   await cluster.append('second');
-  assert.is(quietOnes(cluster), 0);
+  assert.is(quietCount(cluster), 0);
   for (const list of await cluster.lists()) assert.equal(list, ['first', 'second']);
 });
 
-/** One tick, during which the leader has a read that no follower has confirmed yet. */
+/** Advances one tick while the leader has a read that no follower has confirmed yet. */
 async function tickDuringRead(cluster: RaftCluster): Promise<void> {
   const { node } = await cluster.leader();
   const held: (() => void)[] = [];
@@ -69,37 +69,37 @@ async function tickDuringRead(cluster: RaftCluster): Promise<void> {
   await settle();
 }
 
-test('followers enter quiet mode with a leader that is confirming a read, and start no election', async () => {
+test('followers enter quiet mode while the leader is confirming a read, and do not start an election', async () => {
   await using cluster = await RaftCluster.start({ names, mayBeQuiet: () => true });
   await cluster.append('first');
   const leader = await cluster.leader();
   const { term } = leader.node.status();
   for (let tick = 0; tick < periodTicks && !leader.node.isQuiet; tick += 1) await tickDuringRead(cluster);
-  assert.is(quietOnes(cluster), 3);
+  assert.is(quietCount(cluster), 3);
 
   await cluster.tick(2 * periodTicks);
   assert.equal([leader.node.isLeader(), leader.node.status().term], [true, term]);
 });
 
-test('reads that overlap the periodic heartbeat do not end quiet mode', async () => {
+test('reads that overlap the periodic heartbeat do not wake the group', async () => {
   await using cluster = await quietCluster();
   for (let tick = 0; tick < 3 * periodTicks; tick += 1) {
     await tickDuringRead(cluster);
-    assert.is(quietOnes(cluster), 3, `after ${tick} ticks`);
+    assert.is(quietCount(cluster), 3, `after ${tick} ticks`);
   }
 });
 
 for (const [what, wake] of [
-  ['a client asks a follower who leads', (node) => node.endQuiet()],
+  ['a client queries a follower for the leader', (node) => node.endQuiet()],
   ['a read waits at a follower', (node) => void node.readBarrier(signal).catch(() => undefined)],
 ] as const satisfies readonly (readonly [string, (node: ReturnType<RaftCluster['seat']>['node']) => void])[]) {
-  test(`a silent leader is replaced within the usual time once ${what}`, async () => {
+  test(`an unreachable leader is replaced within the normal election time once ${what}`, async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       await using cluster = await quietCluster(seed);
       const [old, follower] = [await cluster.leader(), await cluster.follower()];
       cluster.network.silence(old.url);
       await cluster.tick(2 * electionTicks);
-      assert.is(quietOnes(cluster), 3);
+      assert.is(quietCount(cluster), 3);
 
       wake(follower.node);
       await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another one leads', 4 * electionTicks);
@@ -107,7 +107,7 @@ for (const [what, wake] of [
   });
 }
 
-test('without any request, followers notice an overdue heartbeat, and the leader that nobody answers steps down', async () => {
+test('without any request, followers detect an overdue heartbeat and the isolated leader steps down', async () => {
   await using cluster = await quietCluster();
   const old = await cluster.leader();
   await cluster.tick(1);
@@ -121,7 +121,7 @@ test('without any request, followers notice an overdue heartbeat, and the leader
   await cluster.until(() => !old.node.isLeader(), 'it steps down', periodTicks + 3 * electionTicks);
 });
 
-test('a killed leader is replaced without waiting for the period', async () => {
+test('a killed leader is replaced without waiting for the quiet period', async () => {
   await using cluster = await quietCluster();
   const old = await cluster.leader();
   await cluster.kill(old.name);
@@ -129,7 +129,7 @@ test('a killed leader is replaced without waiting for the period', async () => {
   await cluster.until(() => cluster.leaders().some((seat) => seat !== old), 'another one leads', 4 * electionTicks);
 });
 
-test('the group stays awake while a follower does not answer, and is quiet again when it is back', async () => {
+test('the group stays awake while a follower is unreachable, and returns to quiet mode when it reconnects', async () => {
   await using cluster = await quietCluster();
   const leader = await cluster.leader();
   cluster.network.silence((await cluster.follower()).url);
@@ -137,11 +137,11 @@ test('the group stays awake while a follower does not answer, and is quiet again
   assert.not(leader.node.isQuiet);
 
   cluster.network.heal();
-  await cluster.until(() => quietOnes(cluster) === 3, 'all are quiet');
+  await cluster.until(() => quietCount(cluster) === 3, 'all are quiet');
   assert.ok(leader.node.isLeader());
 });
 
-test('a quiet leader that stops hands over', async () => {
+test('a quiet leader transfers leadership when it shuts down', async () => {
   await using cluster = await quietCluster();
   const old = await cluster.leader();
   await cluster.while(old.node.stop());

@@ -1,4 +1,5 @@
-// A cluster of real processes whose trackers are behind gates (`test/chaos`), so that a mount can be cut off from all of them while everybody else goes on.
+// A live cluster whose trackers are behind the fault-injecting proxies of `test/chaos`, so that one mount can be
+// partitioned from all trackers without affecting other clients.
 
 import { GiB } from '../../src/base/limits.ts';
 import { nodeClock } from '../../src/platform/node-clock.ts';
@@ -12,9 +13,9 @@ import { type ProcessClient, processClient } from '../support/process-client.ts'
 
 const trackers = 3;
 const seeders = ['seeder-1', 'seeder-2', 'seeder-3'] as const;
-/** Small ones write small segments. */
+/** Seeders with a small capacity write small segments. */
 const capacityBytes = 8 * GiB;
-const wholeMsMax = 120_000;
+const readyMsMax = 120_000;
 
 export interface GatedClusterDeps {
   readonly dir: string;
@@ -38,7 +39,7 @@ export class GatedCluster implements AsyncDisposable {
     const cluster = new GatedCluster({ dir, gated, ports, closeSend: () => send.close() });
     try {
       for (const name of seeders) cluster.#startSeeder(name);
-      await cluster.untilWhole();
+      await cluster.untilReady();
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
@@ -59,7 +60,7 @@ export class GatedCluster implements AsyncDisposable {
     this.client = processClient(this.urls);
   }
 
-  /** Of the trackers. */
+  /** The URLs of the trackers. */
   get urls(): readonly string[] {
     return this.#trackers.trackers.map(({ url }) => url);
   }
@@ -69,31 +70,31 @@ export class GatedCluster implements AsyncDisposable {
   }
 
   async leader(): Promise<string> {
-    const leader = await this.#trackers.leader(wholeMsMax);
+    const leader = await this.#trackers.leader(readyMsMax);
     if (leader === undefined) throw new Error('no tracker leads');
     return leader.name;
   }
 
-  /** With SIGKILL. */
+  /** Kills a node with SIGKILL. */
   async kill(node: string): Promise<void> {
     const tracker = this.#trackers.trackers.find(({ name }) => name === node);
     await (tracker === undefined ? this.#seeders.get(node)?.end() : tracker.end('SIGKILL'));
   }
 
-  /** Answers when the cluster is whole again. */
+  /** Restarts a node, and resolves when all nodes are ready. */
   async start(node: string): Promise<void> {
     const tracker = this.#trackers.trackers.find(({ name }) => name === node);
     if (tracker === undefined) this.#startSeeder(node);
     else tracker.start();
-    await this.untilWhole();
+    await this.untilReady();
   }
 
-  /** A client that can be cut off. */
-  async introduce(name: string, pid: number): Promise<void> {
+  /** Registers a client process with the proxies, so that it can be partitioned. */
+  async registerClient(name: string, pid: number): Promise<void> {
     await this.#trackers.network.ask({ kind: 'open', name, pid });
   }
 
-  /** What it sends to the trackers, and they to it, waits until `heal`. */
+  /** Holds back all traffic between the client and the trackers until `heal` is called. */
   async cut(name: string): Promise<void> {
     const link = { kind: 'cut' } as const;
     const links = this.#trackers.trackers.flatMap((tracker) => [
@@ -107,21 +108,21 @@ export class GatedCluster implements AsyncDisposable {
     await this.#trackers.network.ask({ kind: 'shape', links: [] });
   }
 
-  async untilWhole(): Promise<void> {
-    const patience = new Patience(wholeMsMax);
+  async untilReady(): Promise<void> {
+    const patience = new Patience(readyMsMax);
     let missing: readonly string[] = [];
     while (!patience.isOver) {
       missing = [...(await this.#trackers.unready()), ...(await this.#missingSeeders())];
       if (missing.length === 0) return;
       await pause(100);
     }
-    throw new Error(`the cluster is not whole after ${wholeMsMax / 1000} s: ${missing.join(', ')}`);
+    throw new Error(`the cluster is not whole after ${readyMsMax / 1000} s: ${missing.join(', ')}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([...this.#seeders.values()].map((seeder) => seeder.end()));
     await this.#trackers[Symbol.asyncDispose]();
-    // Nobody answers it any more.
+    // Not awaited, because no tracker is left to respond.
     void this.client.close().catch(() => undefined);
     this.#closeSend();
   }
@@ -145,7 +146,7 @@ export class GatedCluster implements AsyncDisposable {
     try {
       const status = await this.client.files.status(AbortSignal.timeout(5000));
       const up = status.seeders.filter(({ state }) => state === 'up').map(({ name }) => String(name));
-      // The trackers call a killed seeder up for a few seconds more.
+      // Probe each seeder too, because the trackers report a killed seeder as up for a few more seconds.
       for (const [name, port] of this.#ports) {
         const answer = await fetch(`http://127.0.0.1:${port}/readyz`, { signal: AbortSignal.timeout(5000) });
         await answer.text();

@@ -1,88 +1,89 @@
-// All mounts work at once, each in a directory of its own, and harm comes to one of them. What it synced must be there, and what it did not may be missing from the
-// end only. Once another client was let in, nothing more comes from before. The other mounts lose nothing, and no step of theirs fails.
+// Injects a fault into one mount while all mounts work concurrently in separate directories. The victim's synced
+// changes must survive, along with a prefix of its unsynced changes. Once another client has accessed its directory,
+// none of its stale changes may appear. The other mounts must see no errors and lose no data.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { randomInt, type Rng, seededRng } from '../../src/base/rng.ts';
-import { type Facts, factsFor } from '../mount-steps/facts.ts';
-import { type FileTree, inDirectory, joined, judge } from '../mount-steps/file-tree.ts';
+import { type TreeListing, listRemoteTree } from '../mount-steps/facts.ts';
+import { type FileTree, inDirectory, joined, predict } from '../mount-steps/file-tree.ts';
 import { RandomSteps } from '../mount-steps/random-steps.ts';
-import { isLook, isSync, type Step } from '../mount-steps/step.ts';
-import { Trail } from '../mount-steps/trail.ts';
-import type { Player } from './player.ts';
-import type { Seat, SharedMounts } from './shared-mounts.ts';
+import { isReadOnly, isSync, type Step } from '../mount-steps/step.ts';
+import { CrashStates } from '../mount-steps/trail.ts';
+import type { MountWorker } from './player.ts';
+import type { MountSlot, SharedMounts } from './shared-mounts.ts';
 
-export const harms = ['killed', 'cut off', 'cut off and replaced', 'asleep'] as const;
-export type Harm = (typeof harms)[number];
+export const mountFaults = ['killed', 'cut off', 'cut off and replaced', 'asleep'] as const;
+export type MountFault = (typeof mountFaults)[number];
 
-/** Below the time after which programs get errors. */
-const aloneMsMax = 15_000;
-const looksAgainMs = 3000;
-/** What a program is told that relies on changes which were lost. */
-const toldLoss = /^(?:close|fsync)-EIO$/;
+/** Shorter than the timeout after which system calls fail. */
+const partitionMsMax = 15_000;
+const recheckDelayMs = 3000;
+/** The errors by which a mount reports lost changes to an application. */
+const lostWriteErrors = /^(?:close|fsync)-EIO$/;
 
 interface Work {
-  readonly seat: Seat;
-  readonly player: Player;
+  readonly slot: MountSlot;
+  readonly worker: MountWorker;
   readonly steps: RandomSteps;
-  readonly trail: Trail;
+  readonly crashStates: CrashStates;
   readonly top: string;
-  /** All that ever were there. */
+  /** Every path that has ever existed. */
   readonly paths: Set<string>;
-  /** Only a harmed one may fail. */
+  /** Steps may fail only once this is `harmed`. */
   standing: 'well' | 'harmed';
   wanted: 'work' | 'rest';
-  /** The step that was on its way when it ended, and what came of it. */
+  /** The most recent step and its result. It may have been in flight during the fault. */
   last: { readonly step: Step; readonly result: string } | undefined;
 }
 
-export interface HarmWish {
-  readonly harm: Harm;
+export interface FaultOptions {
+  readonly fault: MountFault;
   readonly mounts: SharedMounts;
   readonly rng: Rng;
-  /** Of the cluster; fresh. */
+  /** A new, empty directory in the cluster. */
   readonly top: string;
   readonly tag: string;
-  readonly story: string[];
+  readonly trace: string[];
 }
 
-/** Answers what is there in the end. */
-export async function doHarm(wish: HarmWish): Promise<FileTree> {
-  const { harm, mounts, rng, story } = wish;
+/** Returns the final tree. */
+export async function runWithFault(options: FaultOptions): Promise<FileTree> {
+  const { fault, mounts, rng, trace } = options;
   const works: Work[] = [];
-  for (const seat of mounts.seats) works.push(await workOf(seat, wish));
+  for (const slot of mounts.slots) works.push(await workOf(slot, options));
   const victim = works[randomInt(rng, 0, works.length - 1)] as Work;
   const working = new Map(works.map((each) => [each, work(each)] as const));
-  const strike = async (): Promise<FileTree | undefined> => {
+  const inject = async (): Promise<FileTree | undefined> => {
     await wait(randomInt(rng, 1, 3000));
-    story.push(`${victim.seat.name} is ${harm}`);
-    if (harm === 'killed') return kill(victim, { mounts, working });
-    if (harm === 'cut off') return leaveAlone(victim, { mounts, ms: randomInt(rng, 500, aloneMsMax) });
-    return replace(victim, { mounts, working, harm, story });
+    trace.push(`${victim.slot.name} is ${fault}`);
+    if (fault === 'killed') return kill(victim, { mounts, working });
+    if (fault === 'cut off') return partitionBriefly(victim, { mounts, ms: randomInt(rng, 500, partitionMsMax) });
+    return replace(victim, { mounts, working, fault, trace });
   };
-  // A mistake of any of them ends all.
+  // A failure in any workload fails the whole run.
   const [after] = await Promise.all([
-    strike().finally(() => {
+    inject().finally(() => {
       for (const each of works) each.wanted = 'rest';
     }),
     ...working.values(),
   ]);
   const trees: FileTree[] = [];
   for (const each of works) {
-    const tree = (each === victim ? after : undefined) ?? each.trail.now;
-    mustBe(tree, await factsFor(mounts.files, each.top), `${each.seat.name} left another tree`);
-    trees.push(inDirectory(each.seat.name, tree));
-    await mounts.leave(each.player);
+    const tree = (each === victim ? after : undefined) ?? each.crashStates.now;
+    mustBe(tree, await listRemoteTree(mounts.files, each.top), `${each.slot.name} left another tree`);
+    trees.push(inDirectory(each.slot.name, tree));
+    await mounts.leave(each.worker);
   }
   return joined(trees);
 }
 
-async function workOf(seat: Seat, { mounts, rng, top, tag, story }: HarmWish): Promise<Work> {
-  const own = `${top}/${seat.name}`;
+async function workOf(slot: MountSlot, { mounts, rng, top, tag, trace }: FaultOptions): Promise<Work> {
+  const own = `${top}/${slot.name}`;
   await mounts.makeDirectory(own);
-  const steps = new RandomSteps({ rng: seededRng(randomInt(rng, 0, 2 ** 31)), tag: `${tag}.${seat.name}` });
-  const player = mounts.player(seat, own, story);
+  const steps = new RandomSteps({ rng: seededRng(randomInt(rng, 0, 2 ** 31)), tag: `${tag}.${slot.name}` });
+  const worker = mounts.worker(slot, own, trace);
   const begin = { paths: new Set<string>(), standing: 'well', wanted: 'work', last: undefined } as const;
-  return { seat, player, steps, trail: new Trail(), top: own, ...begin };
+  return { slot, worker, steps, crashStates: new CrashStates(), top: own, ...begin };
 }
 
 interface Deps {
@@ -91,109 +92,109 @@ interface Deps {
 }
 
 async function work(own: Work): Promise<void> {
-  const { player, steps, trail } = own;
+  const { worker, steps, crashStates } = own;
   while (own.wanted === 'work') {
-    const step = steps.next(trail.now);
-    const expected = judge(trail.now, step);
-    const { result, seen } = await player.run(step);
+    const step = steps.next(crashStates.now);
+    const expected = predict(crashStates.now, step);
+    const { result, seen } = await worker.run(step);
     own.last = { step, result };
-    trail.take(expected.states);
-    for (const path of trail.now.places.keys()) own.paths.add(path);
+    crashStates.take(expected.states);
+    for (const path of crashStates.now.places.keys()) own.paths.add(path);
     const isRight = result === expected.result && (expected.seen === undefined || seen.equals(expected.seen));
-    if (isRight && isSync(step) && result === 'ok') trail.synced();
+    if (isRight && isSync(step) && result === 'ok') crashStates.synced();
     if (isRight) continue;
-    if (own.standing === 'well') throw new Error(`${own.seat.name}: the answer is not ${expected.result}`);
+    if (own.standing === 'well') throw new Error(`${own.slot.name}: the answer is not ${expected.result}`);
     return;
   }
 }
 
 async function kill(victim: Work, { mounts, working }: Deps): Promise<FileTree> {
   victim.standing = 'harmed';
-  await mounts.kill(victim.seat);
+  await mounts.kill(victim.slot);
   await working.get(victim);
-  const tree = mustFind(victim, await factsFor(mounts.files, victim.top));
-  await mounts.mount(victim.seat);
+  const tree = mustFind(victim, await listRemoteTree(mounts.files, victim.top));
+  await mounts.mount(victim.slot);
   return tree;
 }
 
-/** Nobody else wants its directory: it goes on as if nothing had been. */
-async function leaveAlone(
-  { seat }: Work,
+/** Partitions the mount while no other client accesses its directory. It must resume without errors. */
+async function partitionBriefly(
+  { slot }: Work,
   { mounts, ms }: { readonly mounts: SharedMounts; readonly ms: number },
 ): Promise<undefined> {
-  await mounts.cluster.cut(seat.name);
+  await mounts.cluster.cut(slot.name);
   await wait(ms);
   await mounts.cluster.heal();
   await wait(1000);
 }
 
-/** Another client is let in, and changes something. */
+/** Suspends or partitions the mount until its lease expires and another client has modified its directory. */
 async function replace(
   victim: Work,
-  { mounts, working, harm, story }: Deps & { readonly harm: Harm; readonly story: string[] },
+  { mounts, working, fault, trace }: Deps & { readonly fault: MountFault; readonly trace: string[] },
 ): Promise<FileTree> {
   victim.standing = 'harmed';
-  if (harm === 'asleep') victim.seat.process.sleep();
-  else await mounts.cluster.cut(victim.seat.name);
-  const found = mustFind(victim, await factsFor(mounts.files, victim.top));
-  const other = mounts.seats.find((seat) => seat !== victim.seat) as Seat;
-  const guest = mounts.player(other, victim.top, story);
+  if (fault === 'asleep') victim.slot.process.sleep();
+  else await mounts.cluster.cut(victim.slot.name);
+  const found = mustFind(victim, await listRemoteTree(mounts.files, victim.top));
+  const other = mounts.slots.find((slot) => slot !== victim.slot) as MountSlot;
+  const guest = mounts.worker(other, victim.top, trace);
   const tree = await guest.must({ does: 'mkdir', path: 'let-in' }, found);
   await mounts.leave(guest);
   victim.wanted = 'rest';
-  if (harm === 'asleep') victim.seat.process.wake();
+  if (fault === 'asleep') victim.slot.process.wake();
   else await mounts.cluster.heal();
   await working.get(victim);
-  story.push(`${victim.seat.name} is back`);
-  return goOn(victim, tree, mounts);
+  trace.push(`${victim.slot.name} is back`);
+  return verifyResumed(victim, tree, mounts);
 }
 
-/** The program finds what the others made of its directory, and works there again. */
-async function goOn(
-  { player, steps, top, last, paths }: Work,
+/** Checks that the victim sees the other client's changes, and can work in its directory again. */
+async function verifyResumed(
+  { worker, steps, top, last, paths }: Work,
   before: FileTree,
   mounts: SharedMounts,
 ): Promise<FileTree> {
-  const look = (): Promise<Facts> => factsFor(mounts.files, top);
-  const isChange = last !== undefined && !isLook(last.step);
-  // Whatever the step on its way was told when it failed: it was about a tree that is lost.
+  const look = (): Promise<TreeListing> => listRemoteTree(mounts.files, top);
+  const isChange = last !== undefined && !isReadOnly(last.step);
+  // The in-flight step may fail with any errno, because it applied to a state that was lost.
   let tree = isChange ? afterStep(last, { before, found: await look(), excused: /^\S*E[A-Z]+$/ }) : before;
-  await wait(looksAgainMs);
+  await wait(recheckDelayMs);
   mustBe(tree, await look(), 'something came late');
-  await player.hear(tree, [...paths, ...tree.places.keys()]);
-  await player.mustSee(tree);
+  await worker.waitUntilVisible(tree, [...paths, ...tree.places.keys()]);
+  await worker.mustSee(tree);
   for (let left = 20; left > 0; left -= 1) {
     const step = steps.next(tree);
-    const { result, seen } = await player.run(step);
-    const { seen: sight = seen } = judge(tree, step);
-    if (result === 'ok' && !seen.equals(sight)) throw new Error(`after a loss, ${player.name} sees ${seen}`);
-    tree = afterStep({ step, result }, { before: tree, found: await look(), excused: toldLoss });
+    const { result, seen } = await worker.run(step);
+    const { seen: expectedOutput = seen } = predict(tree, step);
+    if (result === 'ok' && !seen.equals(expectedOutput)) throw new Error(`after a loss, ${worker.name} sees ${seen}`);
+    tree = afterStep({ step, result }, { before: tree, found: await look(), excused: lostWriteErrors });
   }
   return tree;
 }
 
-/** A step that failed because of what was lost may have happened all the same, or in part. */
+/** Returns the tree after a step. A step that failed with an `excused` error may be fully or partly applied. */
 function afterStep(
   { step, result }: NonNullable<Work['last']>,
-  { before, found, excused }: { readonly before: FileTree; readonly found: Facts; readonly excused: RegExp },
+  { before, found, excused }: { readonly before: FileTree; readonly found: TreeListing; readonly excused: RegExp },
 ): FileTree {
-  const expected = judge(before, step);
-  const trail = new Trail(before);
-  trail.take(expected.states);
-  if (result === expected.result) trail.synced();
+  const expected = predict(before, step);
+  const crashStates = new CrashStates(before);
+  crashStates.take(expected.states);
+  if (result === expected.result) crashStates.synced();
   else if (!excused.test(result)) throw new Error(`after a loss, the answer is not ${expected.result}: ${result}`);
-  const tree = trail.find(found);
-  if (tree === undefined) throw new Error(`after a loss, ${trail.nearest(found)}`);
+  const tree = crashStates.find(found);
+  if (tree === undefined) throw new Error(`after a loss, ${crashStates.nearest(found)}`);
   return tree;
 }
 
-function mustFind({ trail, seat }: Work, found: Facts): FileTree {
-  const tree = trail.find(found);
-  if (tree === undefined) throw new Error(`${seat.name} left what was never there: ${trail.nearest(found)}`);
+function mustFind({ crashStates, slot }: Work, found: TreeListing): FileTree {
+  const tree = crashStates.find(found);
+  if (tree === undefined) throw new Error(`${slot.name} left what was never there: ${crashStates.nearest(found)}`);
   return tree;
 }
 
-function mustBe(tree: FileTree, found: Facts, what: string): void {
-  const trail = new Trail(tree);
-  if (trail.find(found) === undefined) throw new Error(`${what}: ${trail.nearest(found)}`);
+function mustBe(tree: FileTree, found: TreeListing, what: string): void {
+  const crashStates = new CrashStates(tree);
+  if (crashStates.find(found) === undefined) throw new Error(`${what}: ${crashStates.nearest(found)}`);
 }

@@ -1,5 +1,7 @@
-// `npm run prove -- shared-mounts`: several mounts of one cluster work in one directory, with random steps, and each must see what the others did. Exit 0: it does; 1: it
-// does not, and the cluster's disks and logs are kept; 2: wrong use, or no mount here.
+// `npm run prove -- shared-mounts` tests cache coherence: several mounts run random steps in one directory, and each
+// must see the changes of the others.
+// Exit codes: 0 if all checks pass, 1 if one fails (disks and logs are kept), 2 on a usage error or if this machine
+// cannot mount.
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,15 +14,15 @@ import { GatedCluster } from './gated-cluster.ts';
 import { playSeed } from './play-seed.ts';
 
 const name = 'shared-mounts';
-const about = 'Works on several mounts in one directory, and compares what each of them sees.';
+const about = 'Runs random operations on several mounts in one directory, and checks that all see the same tree.';
 const { seeds, seed, ...options } = toldOptions(
   { name, about },
   {
-    mounts: whole(2, 'mounts', 2, 5),
-    seeds: whole(4, 'how many seeds'),
+    mounts: whole(2, 'number of mounts', 2, 5),
+    seeds: whole(4, 'number of seeds'),
     seed: whole(1, 'the first seed'),
-    seconds: whole(20, 'how long each seed works'),
-    faults: flag('kill mounts, trackers and seeders meanwhile, hold mounts and cut them off'),
+    seconds: whole(20, 'duration of each seed, in seconds'),
+    faults: flag('also kill mounts, trackers and seeders, and suspend and partition mounts'),
   },
 );
 const why = whyNoMount();
@@ -30,10 +32,10 @@ const wrong: string[] = [];
 let passed = 0;
 const folder = await mkdtemp(join(tmpdir(), 'offshore-shared-mounts-'));
 const mounts = new Mounts();
-const coming = GatedCluster.up({ dir: folder, wrong: (what) => void wrong.push(what) });
+const starting = GatedCluster.up({ dir: folder, wrong: (what) => void wrong.push(what) });
 
 async function playAll(over: AbortSignal): Promise<void> {
-  const cluster = await coming;
+  const cluster = await starting;
   for (let played = seed; played < seed + seeds && wrong.length === 0 && !over.aborted; played += 1) {
     const { steps, files, nodesKilled, harmed } = await playSeed(
       { ...options, seed: played },
@@ -50,7 +52,7 @@ await unlessTold(
     playAll(over).catch((error: unknown) => void wrong.push(error instanceof Error ? error.message : String(error))),
   async () => {
     await mounts[Symbol.asyncDispose]();
-    await coming.then(
+    await starting.then(
       (cluster) => cluster[Symbol.asyncDispose](),
       () => undefined,
     );

@@ -1,3 +1,3 @@
-// The process that carries every byte to and from the trackers, as in a chaos run.
+// The entry point of the proxy process that carries all tracker traffic, as in a chaos run.
 
 import '../chaos/network-process.ts';

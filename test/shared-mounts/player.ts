@@ -1,52 +1,56 @@
-// A program on one of the mounts, in a directory that it shares with others. What it does is written down, and how long each of its calls takes is limited.
+// A workload process on one mount, in a directory shared with other mounts. It records its steps in a trace, and
+// enforces a time limit on each system call.
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { messageOf } from '../../src/base/errors.ts';
 import { limits } from '../../src/base/limits.ts';
-import { differences, type Facts } from '../mount-steps/facts.ts';
-import { factsOfTree, type FileTree, judge } from '../mount-steps/file-tree.ts';
-import { type Step, wordsOf } from '../mount-steps/step.ts';
-import type { Answer, StepProgram } from '../mount-steps/step-program.ts';
+import { differences, type TreeListing } from '../mount-steps/facts.ts';
+import { listModelTree, type FileTree, predict } from '../mount-steps/file-tree.ts';
+import { type Step, formatStep } from '../mount-steps/step.ts';
+import type { StepResult, StepProgram } from '../mount-steps/step-program.ts';
 
-/** `at-once`: the kernel believes nothing (`-o cache=0`). `soon`: it believes names and attributes until the mount hears that others changed them. */
-export type Sight = 'at-once' | 'soon';
+/**
+ * When changes by other clients become visible. `at-once`: kernel caching is disabled (`-o cache=0`). `soon`: names and
+ * attributes are cached until the mount invalidates them.
+ */
+export type Visibility = 'at-once' | 'soon';
 
-/** Programs get an error after 30 s; a busy machine needs a little longer to say so. */
+/** System calls time out after 30 s. The margin allows for a busy machine. */
 const callSecondsMax = limits.requestTimeoutMs / 1000 + 10;
-/** "Within moments", on a busy machine. A mount that works alone tells what it did after a second. */
-const hearMsMax = 10_000;
+/** The time allowed for a change to become visible on a busy machine. A lease holder flushes after one second. */
+const visibleMsMax = 10_000;
 
-export interface PlayerOptions {
+export interface WorkerOptions {
   readonly name: string;
-  readonly sight: Sight;
+  readonly visibility: Visibility;
   readonly program: StepProgram;
-  /** Of all players, in the order in which their steps ended. */
-  readonly story: string[];
+  /** Shared by all workers. Steps are appended in order of completion. */
+  readonly trace: string[];
 }
 
-export class Player {
+export class MountWorker {
   readonly name: string;
   readonly program: StepProgram;
-  readonly #sight: Sight;
-  readonly #story: string[];
+  readonly #visibility: Visibility;
+  readonly #trace: string[];
 
-  constructor({ name, sight, program, story }: PlayerOptions) {
+  constructor({ name, visibility, program, trace }: WorkerOptions) {
     this.name = name;
     this.program = program;
-    this.#sight = sight;
-    this.#story = story;
+    this.#visibility = visibility;
+    this.#trace = trace;
   }
 
-  async run(step: Step): Promise<Answer> {
+  async run(step: Step): Promise<StepResult> {
     const answer = await this.program.run(step);
-    this.#story.push(`${this.name} ${wordsOf(step)}: ${answer.result}`);
+    this.#trace.push(`${this.name} ${formatStep(step)}: ${answer.result}`);
     if (answer.longestSeconds > callSecondsMax) throw new Error(`a call took ${answer.longestSeconds} s`);
     return answer;
   }
 
-  /** Does a step whose answer is known. Answers the tree as it is then. */
+  /** Runs a step, checks its result against the model, and returns the resulting tree. */
   async must(step: Step, tree: FileTree): Promise<FileTree> {
-    const expected = judge(tree, step);
+    const expected = predict(tree, step);
     const { result, seen } = await this.run(step);
     if (result !== expected.result) throw new Error(`the answer is not ${expected.result}`);
     if (expected.seen !== undefined && !seen.equals(expected.seen)) {
@@ -55,42 +59,42 @@ export class Player {
     return expected.states.at(-1) ?? tree;
   }
 
-  /** Until it knows what others did. `paths`: all that ever were there. */
-  async hear(tree: FileTree, paths: Iterable<string>): Promise<void> {
-    if (this.#sight === 'at-once') return;
-    const endMs = performance.now() + hearMsMax;
+  /** Waits until `stat` agrees with `tree` for all `paths`, which must include removed paths. */
+  async waitUntilVisible(tree: FileTree, paths: Iterable<string>): Promise<void> {
+    if (this.#visibility === 'at-once') return;
+    const endMs = performance.now() + visibleMsMax;
     for (const path of paths) {
       const look = { does: 'stat', path } as const;
-      const { result: expected, seen: facts = Buffer.alloc(0) } = judge(tree, look);
+      const { result: expected, seen: facts = Buffer.alloc(0) } = predict(tree, look);
       for (;;) {
         const { result, seen } = await this.program.run(look);
         if (result === expected && seen.equals(facts)) break;
-        if (performance.now() > endMs) throw new Error(`${this.name} does not hear of ${path}: ${result} ${seen}`);
+        if (performance.now() > endMs) throw new Error(`${this.name} has a stale view of ${path}: ${result} ${seen}`);
         await wait(20);
       }
     }
   }
 
-  /** Of a file whose length is known. */
+  /** Reads a file. If caching is enabled, retries until it has the expected length or the time limit passes. */
   async read(path: string, bytes: number): Promise<Buffer> {
-    const endMs = performance.now() + hearMsMax;
+    const endMs = performance.now() + visibleMsMax;
     for (;;) {
       const { seen } = await this.run({ does: 'read', path });
-      if (seen.length === bytes || this.#sight === 'at-once' || performance.now() > endMs) return seen;
+      if (seen.length === bytes || this.#visibility === 'at-once' || performance.now() > endMs) return seen;
       await wait(20);
     }
   }
 
   async mustSee(tree: FileTree): Promise<void> {
-    const expected = factsOfTree(tree);
-    const endMs = performance.now() + hearMsMax;
+    const expected = listModelTree(tree);
+    const endMs = performance.now() + visibleMsMax;
     for (;;) {
-      const found: Facts = await this.program.tree().catch((error: unknown) => {
+      const found: TreeListing = await this.program.tree().catch((error: unknown) => {
         throw new Error(`${this.name}: ${messageOf(error)}`);
       });
       const lines = differences(found, expected);
       if (lines.length === 0) return;
-      if (this.#sight === 'at-once' || performance.now() > endMs)
+      if (this.#visibility === 'at-once' || performance.now() > endMs)
         throw new Error(`${this.name} sees another tree: ${lines.slice(0, 20).join('\n')}`);
       await wait(50);
     }

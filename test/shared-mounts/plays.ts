@@ -1,59 +1,60 @@
-// What mounts do in one directory: steps one after the other, steps at once under names of their own, and steps at once for the same name.
+// The workloads for a shared directory: sequential steps, concurrent steps on disjoint names, and races for one name.
 
 import { randomInt, seededRng } from '../../src/base/rng.ts';
 import { bodyAt, emptyTree, type FileTree, joined, withBody } from '../mount-steps/file-tree.ts';
 import { RandomSteps } from '../mount-steps/random-steps.ts';
 import { bytesOf, type Step } from '../mount-steps/step.ts';
-import type { Player } from './player.ts';
-import type { Scene } from './scene.ts';
+import type { MountWorker } from './player.ts';
+import type { SharedDirectory } from './scene.ts';
 
-export type Play = (scene: Scene, number: number) => Promise<void>;
+export type Workload = (shared: SharedDirectory, number: number) => Promise<void>;
 
-/** Each step must have the answer, and every look must see, what follows from all steps before it. */
-const takeTurns: Play = async (scene, number) => {
-  const steps = new RandomSteps({ rng: scene.rng, tag: `${scene.tag}.${number}`, looksOneOf: 3 });
+/** The mounts take turns. The result of every step must reflect all earlier steps. */
+const takeTurns: Workload = async (shared, number) => {
+  const steps = new RandomSteps({ rng: shared.rng, tag: `${shared.tag}.${number}`, readsOneOf: 3 });
   for (let turn = 0; turn < 12; turn += 1) {
-    const player = scene.pick(scene.players);
-    for (let left = randomInt(scene.rng, 1, 10); left > 0; left -= 1) await scene.turn(player, steps.next(scene.tree));
+    const worker = shared.pick(shared.workers);
+    for (let left = randomInt(shared.rng, 1, 10); left > 0; left -= 1)
+      await shared.turn(worker, steps.next(shared.tree));
   }
-  await holdOpen(scene, `held-${number}`, steps);
+  await holdOpen(shared, `held-${number}`, steps);
 };
 
-/** Others see what was synced, and the rest once the file is closed. */
-async function holdOpen(scene: Scene, path: string, steps: RandomSteps): Promise<void> {
-  const writer = scene.pick(scene.players);
-  const reader = scene.pick(scene.players.filter((player) => player !== writer));
-  await scene.turn(writer, { does: 'hold', path, text: steps.text() });
-  await scene.turn(reader, { does: 'read', path });
+/** Other mounts see the synced content of an open file, and later writes only once it is closed. */
+async function holdOpen(shared: SharedDirectory, path: string, steps: RandomSteps): Promise<void> {
+  const writer = shared.pick(shared.workers);
+  const reader = shared.pick(shared.workers.filter((worker) => worker !== writer));
+  await shared.turn(writer, { does: 'hold', path, text: steps.text() });
+  await shared.turn(reader, { does: 'read', path });
   const text = steps.text();
-  await scene.turn(writer, { does: 'write-on', path, text });
-  await scene.turn(reader, { does: 'read', path });
-  await scene.turn(writer, { does: 'let-go', path, text });
-  await scene.turn(reader, { does: 'read', path });
+  await shared.turn(writer, { does: 'write-on', path, text });
+  await shared.turn(reader, { does: 'read', path });
+  await shared.turn(writer, { does: 'let-go', path, text });
+  await shared.turn(reader, { does: 'read', path });
 }
 
-const workAtOnce: Play = async (scene, number) => {
+const workConcurrently: Workload = async (shared, number) => {
   const own = await Promise.all(
-    scene.players.map(async (player) => {
-      const tops = ['x', 'y', 'z'].map((name) => `${player.name}-${number}${name}`);
-      const tag = `${scene.tag}.${number}.${player.name}`;
-      // Of its own: which of them is faster must not decide what they do.
-      const rng = seededRng(randomInt(scene.rng, 0, 2 ** 31));
+    shared.workers.map(async (worker) => {
+      const tops = ['x', 'y', 'z'].map((name) => `${worker.name}-${number}${name}`);
+      const tag = `${shared.tag}.${number}.${worker.name}`;
+      // A separate generator per mount keeps the steps independent of timing.
+      const rng = seededRng(randomInt(shared.rng, 0, 2 ** 31));
       const steps = new RandomSteps({ rng, tag, tops });
       let tree: FileTree = emptyTree;
-      for (let left = 80; left > 0; left -= 1) tree = await player.must(steps.next(tree), tree);
+      for (let left = 80; left > 0; left -= 1) tree = await worker.must(steps.next(tree), tree);
       return tree;
     }),
   );
-  scene.tree = joined([scene.tree, ...own]);
+  shared.tree = joined([shared.tree, ...own]);
 };
 
 interface Contest {
   readonly lost: string;
-  step(player: Player, name: string, tag: string): Step;
+  step(worker: MountWorker, name: string, tag: string): Step;
 }
 
-/** `NAME` is a file, `NAME-d` an empty directory, and `NAME-new` is free. */
+/** Initially `NAME` is a file, `NAME-d` is an empty directory, and `NAME-new` does not exist. */
 const contests: readonly Contest[] = [
   { lost: 'EEXIST', step: (_, name) => ({ does: 'mkdir', path: `${name}-new` }) },
   {
@@ -64,48 +65,48 @@ const contests: readonly Contest[] = [
     },
   },
   { lost: 'EEXIST', step: (_, name) => ({ does: 'link', from: name, to: `${name}-new` }) },
-  { lost: 'ENOENT', step: (player, name) => ({ does: 'rename', from: name, to: `${name}-${player.name}` }) },
-  { lost: 'ENOENT', step: (player, name) => ({ does: 'rename', from: `${name}-d`, to: `${name}-${player.name}` }) },
+  { lost: 'ENOENT', step: (worker, name) => ({ does: 'rename', from: name, to: `${name}-${worker.name}` }) },
+  { lost: 'ENOENT', step: (worker, name) => ({ does: 'rename', from: `${name}-d`, to: `${name}-${worker.name}` }) },
   { lost: 'ENOENT', step: (_, name) => ({ does: 'remove', path: name }) },
   { lost: 'ENOENT', step: (_, name) => ({ does: 'rmdir', path: `${name}-d` }) },
 ];
 
-/** Exactly one wins. */
-const compete: Play = async (scene, number) => {
+/** All mounts race to make conflicting changes, and exactly one must succeed. */
+const compete: Workload = async (shared, number) => {
   for (const [i, { lost, step }] of contests.entries()) {
     const name = `contest-${number}-${i}`;
-    const first = scene.pick(scene.players);
-    const tag = `${scene.tag}.${name}`;
-    await scene.turn(first, { does: 'create', path: name, text: { tag, bytes: 50 }, ends: 'closed' });
-    await scene.turn(first, { does: 'mkdir', path: `${name}-d` });
-    const results = await scene.together((player) => step(player, name, tag));
-    const winner = scene.players[results.indexOf('ok')];
+    const first = shared.pick(shared.workers);
+    const tag = `${shared.tag}.${name}`;
+    await shared.turn(first, { does: 'create', path: name, text: { tag, bytes: 50 }, ends: 'closed' });
+    await shared.turn(first, { does: 'mkdir', path: `${name}-d` });
+    const results = await shared.together((worker) => step(worker, name, tag));
+    const winner = shared.workers[results.indexOf('ok')];
     const others = results.filter((result) => result === lost).length;
     if (winner === undefined || others !== results.length - 1)
       throw new Error(`not exactly one won ${name}: ${results.join(', ')}`);
-    scene.take(step(winner, name, tag));
+    shared.take(step(winner, name, tag));
   }
-  await appendAtOnce(scene, `appended-${number}`);
+  await appendConcurrently(shared, `appended-${number}`);
 };
 
-/** Everything is there once, in any order. */
-async function appendAtOnce(scene: Scene, path: string): Promise<void> {
-  const tag = `${scene.tag}.${path}`;
-  await scene.turn(scene.pick(scene.players), { does: 'create', path, text: { tag, bytes: 50 }, ends: 'closed' });
-  const textOf = (player: Player) => ({ tag: `${tag}.${player.name}`, bytes: 200 });
-  const results = await scene.together((player) => ({ does: 'append', path, text: textOf(player), ends: 'closed' }));
+/** Each concurrent append must appear exactly once, in any order. */
+async function appendConcurrently(shared: SharedDirectory, path: string): Promise<void> {
+  const tag = `${shared.tag}.${path}`;
+  await shared.turn(shared.pick(shared.workers), { does: 'create', path, text: { tag, bytes: 50 }, ends: 'closed' });
+  const textOf = (worker: MountWorker) => ({ tag: `${tag}.${worker.name}`, bytes: 200 });
+  const results = await shared.together((worker) => ({ does: 'append', path, text: textOf(worker), ends: 'closed' }));
   if (results.some((result) => result !== 'ok')) throw new Error(`not everybody could append: ${results.join(', ')}`);
-  const texts = new Set(scene.players.map((player) => bytesOf(textOf(player))));
-  let body = bodyAt(scene.tree, path);
+  const texts = new Set(shared.workers.map((worker) => bytesOf(textOf(worker))));
+  let body = bodyAt(shared.tree, path);
   const length = [...texts].reduce((sum, text) => sum + text.length, body.length);
-  const seen = await scene.pick(scene.players).read(path, length);
+  const seen = await shared.pick(shared.workers).read(path, length);
   while (texts.size > 0) {
     const next = [...texts].find((text) => text.equals(seen.subarray(body.length, body.length + text.length)));
     if (next === undefined) throw new Error(`what was appended at once is not all there: ${seen}`);
     texts.delete(next);
     body = Buffer.concat([body, next]);
   }
-  scene.tree = withBody(scene.tree, path, body);
+  shared.tree = withBody(shared.tree, path, body);
 }
 
-export const plays: readonly Play[] = [takeTurns, workAtOnce, compete];
+export const workloads: readonly Workload[] = [takeTurns, workConcurrently, compete];

@@ -1,28 +1,28 @@
-// One directory in which all mounts work, and what must be there.
+// A directory that all mounts share, and the model of its expected contents.
 
 import { randomInt, type Rng } from '../../src/base/rng.ts';
-import { emptyTree, type FileTree, judge } from '../mount-steps/file-tree.ts';
+import { emptyTree, type FileTree, predict } from '../mount-steps/file-tree.ts';
 import type { Step } from '../mount-steps/step.ts';
-import type { Player } from './player.ts';
+import type { MountWorker } from './player.ts';
 
-export interface SceneOptions {
-  readonly players: readonly Player[];
+export interface SharedDirectoryOptions {
+  readonly workers: readonly MountWorker[];
   readonly rng: Rng;
-  /** Begins everything that is written here. */
+  /** The prefix of all data written in this directory. */
   readonly tag: string;
 }
 
-export class Scene {
-  readonly players: readonly Player[];
+export class SharedDirectory {
+  readonly workers: readonly MountWorker[];
   readonly rng: Rng;
   readonly tag: string;
   #tree: FileTree = emptyTree;
-  /** Every path that ever was there. */
+  /** Every path that has ever existed. */
   readonly #paths = new Set<string>();
-  #last: Player | undefined;
+  #last: MountWorker | undefined;
 
-  constructor({ players, rng, tag }: SceneOptions) {
-    this.players = players;
+  constructor({ workers, rng, tag }: SharedDirectoryOptions) {
+    this.workers = workers;
     this.rng = rng;
     this.tag = tag;
   }
@@ -40,30 +40,30 @@ export class Scene {
     return choices[randomInt(this.rng, 0, choices.length - 1)] as T;
   }
 
-  /** One step after the other, whoever does it: each begins with what the one before it left. */
-  async turn(player: Player, step: Step): Promise<void> {
-    // The program has a file open that is ahead of what others see.
+  /** Runs one step, after the worker's mount has caught up with all earlier steps. */
+  async turn(worker: MountWorker, step: Step): Promise<void> {
+    // Do not wait for a writer to match the model: its open file has writes that others cannot see yet.
     const isAhead = step.does === 'write-on' || step.does === 'let-go';
-    if (player !== this.#last && !isAhead) await player.hear(this.#tree, this.#paths);
-    this.#last = player;
-    this.tree = await player.must(step, this.#tree);
+    if (worker !== this.#last && !isAhead) await worker.waitUntilVisible(this.#tree, this.#paths);
+    this.#last = worker;
+    this.tree = await worker.must(step, this.#tree);
   }
 
-  /** All at once. Answers what each was told, in the order of the players. */
-  async together(stepOf: (player: Player) => Step): Promise<readonly string[]> {
-    for (const player of this.players) await player.hear(this.#tree, this.#paths);
+  /** Runs one step on every worker concurrently. Returns the results in worker order. */
+  async together(stepOf: (worker: MountWorker) => Step): Promise<readonly string[]> {
+    for (const worker of this.workers) await worker.waitUntilVisible(this.#tree, this.#paths);
     this.#last = undefined;
-    const answers = await Promise.all(this.players.map((player) => player.run(stepOf(player))));
+    const answers = await Promise.all(this.workers.map((worker) => worker.run(stepOf(worker))));
     return answers.map(({ result }) => result);
   }
 
-  /** As if only this step had been done. */
+  /** Applies a step to the model only, for the winner of a race. */
   take(step: Step): void {
-    this.tree = judge(this.#tree, step).states.at(-1) ?? this.#tree;
+    this.tree = predict(this.#tree, step).states.at(-1) ?? this.#tree;
   }
 
   async mustBeSeen(): Promise<void> {
-    for (const player of this.players) await player.mustSee(this.#tree);
+    for (const worker of this.workers) await worker.mustSee(this.#tree);
     this.#last = undefined;
   }
 }

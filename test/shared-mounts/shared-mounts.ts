@@ -1,14 +1,14 @@
-// The mounts of a run, each at its seat: whoever sits there may be killed, and another one takes the seat.
+// The mounts of a run. Each has a fixed name and mount point, which a new process reuses after a kill.
 
 import { join } from 'node:path';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
-import type { Facts } from '../mount-steps/facts.ts';
+import type { TreeListing } from '../mount-steps/facts.ts';
 import type { MountProcess } from '../mount-steps/mount-process.ts';
 import type { Mounts } from '../mount-steps/mounts.ts';
 import type { GatedCluster } from './gated-cluster.ts';
-import { Player, type Sight } from './player.ts';
+import { MountWorker, type Visibility } from './player.ts';
 
-export interface Seat {
+export interface MountSlot {
   readonly name: string;
   readonly directory: string;
   process: MountProcess;
@@ -16,42 +16,42 @@ export interface Seat {
 
 export interface SharedMountsOptions {
   readonly count: number;
-  readonly sight: Sight;
-  /** For their directories. */
+  readonly visibility: Visibility;
+  /** The directory in which to create the mount points. */
   readonly folder: string;
 }
 
 export class SharedMounts {
   readonly cluster: GatedCluster;
-  readonly seats: readonly Seat[];
+  readonly slots: readonly MountSlot[];
   readonly #mounts: Mounts;
-  readonly #sight: Sight;
+  readonly #visibility: Visibility;
 
   static async start(
-    { count, sight, folder }: SharedMountsOptions,
+    { count, visibility, folder }: SharedMountsOptions,
     deps: { readonly cluster: GatedCluster; readonly mounts: Mounts },
   ): Promise<SharedMounts> {
-    const seats: Seat[] = [];
+    const slots: MountSlot[] = [];
     for (let number = 1; number <= count; number += 1) {
       const name = `m${number}`;
       const directory = join(folder, name);
-      seats.push({ name, directory, process: await startAt({ name, directory }, sight, deps) });
+      slots.push({ name, directory, process: await startAt({ name, directory }, visibility, deps) });
     }
-    return new SharedMounts(seats, sight, deps);
+    return new SharedMounts(slots, visibility, deps);
   }
 
   private constructor(
-    seats: readonly Seat[],
-    sight: Sight,
+    slots: readonly MountSlot[],
+    visibility: Visibility,
     { cluster, mounts }: { readonly cluster: GatedCluster; readonly mounts: Mounts },
   ) {
-    this.seats = seats;
-    this.#sight = sight;
+    this.slots = slots;
+    this.#visibility = visibility;
     this.cluster = cluster;
     this.#mounts = mounts;
   }
 
-  /** A client that uses no mount. */
+  /** A client that accesses the cluster directly. */
   get files(): RemoteFiles {
     return this.cluster.client.files;
   }
@@ -64,44 +64,49 @@ export class SharedMounts {
     if (outcome?.ok !== true) throw new Error(`${path} cannot be made: ${outcome?.code}`);
   }
 
-  /** A program in a directory of the cluster. */
-  player({ name, directory }: Seat, path: string, story: string[]): Player {
-    return new Player({ name, sight: this.#sight, program: this.#mounts.program(join(directory, path)), story });
+  /** Starts a worker in the cluster directory `path` on the given mount. */
+  worker({ name, directory }: MountSlot, path: string, trace: string[]): MountWorker {
+    return new MountWorker({
+      name,
+      visibility: this.#visibility,
+      program: this.#mounts.program(join(directory, path)),
+      trace,
+    });
   }
 
-  async leave({ program }: Player): Promise<void> {
+  async leave({ program }: MountWorker): Promise<void> {
     await this.#mounts.endProgram(program);
   }
 
-  /** What there is in a directory of this machine. */
-  async factsIn(folder: string): Promise<Facts> {
+  /** Describes the tree in a local directory. */
+  async factsIn(folder: string): Promise<TreeListing> {
     const program = this.#mounts.program(folder);
     const facts = await program.tree();
     await this.#mounts.endProgram(program);
     return facts;
   }
 
-  async kill(seat: Seat): Promise<void> {
-    await this.#mounts.kill(seat.process);
+  async kill(slot: MountSlot): Promise<void> {
+    await this.#mounts.kill(slot.process);
   }
 
-  /** At a seat whose mount was killed. */
-  async mount(seat: Seat): Promise<void> {
-    seat.process = await startAt(seat, this.#sight, { cluster: this.cluster, mounts: this.#mounts });
+  /** Restarts a mount that was killed. */
+  async mount(slot: MountSlot): Promise<void> {
+    slot.process = await startAt(slot, this.#visibility, { cluster: this.cluster, mounts: this.#mounts });
   }
 
   async end(): Promise<void> {
-    await Promise.all(this.seats.map((seat) => this.#mounts.end(seat.process)));
+    await Promise.all(this.slots.map((slot) => this.#mounts.end(slot.process)));
   }
 }
 
 async function startAt(
-  { name, directory }: Pick<Seat, 'name' | 'directory'>,
-  sight: Sight,
+  { name, directory }: Pick<MountSlot, 'name' | 'directory'>,
+  visibility: Visibility,
   { cluster, mounts }: { readonly cluster: GatedCluster; readonly mounts: Mounts },
 ): Promise<MountProcess> {
-  const options = sight === 'at-once' ? ['cache=0'] : [];
+  const options = visibility === 'at-once' ? ['cache=0'] : [];
   const mount = await mounts.start({ trackers: cluster.urls, directory, options });
-  await cluster.introduce(name, mount.pid);
+  await cluster.registerClient(name, mount.pid);
   return mount;
 }

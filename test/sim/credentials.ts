@@ -1,5 +1,6 @@
-// What makes a simulated cluster closed: its secret, the keys of its nodes, and root's key for its clients. Trackers run their real gate, list of nodes and
-// judgement. There is no TLS here: a request arrives with the certificate that a handshake would have proved. Seeders ask for no tickets.
+// The credentials of a closed simulated cluster: its secret, the node keys, and the root key for clients. Trackers run
+// their production authentication and authorization code. TLS is not simulated: each request carries the certificate
+// that a handshake would have verified. Seeders do not require tickets.
 
 import { createECDH, createHash, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -27,26 +28,26 @@ export class Credentials implements Disposable {
   readonly #seed: number;
   readonly #secret: ClusterSecret;
   readonly #bearer: string;
-  /** Trackers keep their keys in real files, which no fault strikes. */
+  /** Trackers store their keys in real files, which are exempt from fault injection. */
   readonly #folder = mkdtempSync(join(tmpdir(), 'offshore-sim-'));
-  /** By the names of nodes. */
+  /** Keyed by node name. */
   readonly #certificates = new Map<string, PeerCertificate>();
   readonly #joined = new Set<string>();
 
   constructor(seed: number) {
     this.#seed = seed;
-    this.#secret = new ClusterSecret(1, this.#drawn('secret').toString('hex'));
+    this.#secret = new ClusterSecret(1, this.#derive('secret').toString('hex'));
     this.#bearer = toBearer(this.#secret.firstKey());
   }
 
-  /** What a request of this process shows. Each process that is no node is a client of root. */
+  /** The credentials that a process presents. Any process that is not a node authenticates as root. */
   shownBy(name: string): { readonly connection: Connection; readonly headers: Record<string, string> } {
     const certificate = this.#certificates.get(name);
     const connection = { protocol: 'tls', certificate, address: name, prove: () => undefined } as const;
     return { connection, headers: certificate === undefined ? { [headerNames.key]: this.#bearer } : {} };
   }
 
-  /** At each start of a founding tracker. */
+  /** Called each time one of the initial trackers starts. */
   trackerIdentity(name: string, log: Logger): TrackerIdentity {
     const data = join(this.#folder, name);
     if (!this.#certificates.has(name)) {
@@ -62,7 +63,7 @@ export class Credentials implements Disposable {
     return identity;
   }
 
-  /** At each start of a seeder; a new disk has a new key. Resolves when that key is on the list of nodes. */
+  /** Called each time a seeder starts. A new disk gets a new key. Resolves once the key is registered. */
   async join(node: Omit<JoinRequest, 'role'>, process: SimProcess, trackers: () => TrackerClient): Promise<void> {
     const disk = `${node.name} ${node.incarnation}`;
     this.#certificates.set(node.name, { point: pointOf(createPublicKey(this.#privateKey(disk))), chain: [] });
@@ -86,13 +87,13 @@ export class Credentials implements Disposable {
     rmSync(this.#folder, { recursive: true });
   }
 
-  /** From the seed, so that a run can be played again. */
-  #drawn(purpose: string): Buffer {
+  /** Derives key material from the seed, so that runs are reproducible. */
+  #derive(purpose: string): Buffer {
     return createHash('sha256').update(`${this.#seed} ${purpose}`).digest();
   }
 
   #privateKey(purpose: string) {
-    const [pair, d] = [createECDH(curve), this.#drawn(purpose)];
+    const [pair, d] = [createECDH(curve), this.#derive(purpose)];
     pair.setPrivateKey(d);
     const point = pair.getPublicKey();
     const [x, y] = [point.toString('base64url', 1, 33), point.toString('base64url', 33)];

@@ -1,5 +1,6 @@
-// A client that gives directories new names in turn with others. Mostly it takes a lease, does several steps in its own memory, and tells the trackers afterwards, as
-// a mount does, with the same part of the client library. It may die in between, sleep, or go on although its lease is recalled.
+// A simulated client that competes with others to replace the single entry of a directory. Like a mount, and through
+// the same client code, it usually takes a lease, buffers several steps, and then flushes them. It may crash, be
+// suspended, or ignore a recall.
 
 import { onAbort } from '../../src/async/abort.ts';
 import { assert, mustExist } from '../../src/base/assert.ts';
@@ -10,25 +11,25 @@ import { randomInt } from '../../src/base/rng.ts';
 import type { HeldTree } from '../../src/client/held-tree.ts';
 import type { GroupedOperation, Operation, Outcome } from '../../src/model/operation.ts';
 import { type DoneBefore, leasedInos } from '../../src/model/tree-lease.ts';
-import type { Holding, LeaseBook, Step } from './checkers/lease-book.ts';
+import type { HeldLease, LeaseBook, Step } from './checkers/lease-book.ts';
 import { openClient } from './client.ts';
 import { isUnsure, SimUser, type UserOptions } from './sim-user.ts';
 import type { World } from './world.ts';
 
 const paths = ['/leased/1', '/leased/2'] as const;
-/** No client has a lease here. */
+/** A directory that is never leased. */
 const beside = '/beside';
-/** Nobody waits for longer than the client library. */
+/** Never aborted: only the timeouts of the client library apply. */
 const { signal: never } = new AbortController();
 
-/** `deaf`: it goes on after a recall, as long as it may. */
+/** A `deaf` client ignores recalls and keeps working for as long as its lease allows. */
 type Manner = 'well-behaved' | 'deaf';
 
 export class LeaseUser extends SimUser {
   readonly #book: LeaseBook;
-  /** What it saw last. */
+  /** The last step that this client observed in each directory. */
   readonly #seen = new Map<string, Step>();
-  /** Others want the same directories. */
+  /** Gives other clients time to use the same directories. */
   protected override readonly thinkMsMax = 500;
 
   constructor(options: UserOptions, world: World, book: LeaseBook) {
@@ -40,22 +41,22 @@ export class LeaseUser extends SimUser {
     const path = paths[randomInt(this.rng, 0, paths.length - 1)] as string;
     const dice = this.rng();
     this.operations += 1;
-    // Who does not look first comes while another client holds the tree.
+    // Sometimes skip the read, which would recall the lease, so that a write arrives while another client holds it.
     const seen = this.#seen.get(path);
     if (seen !== undefined && dice < 0.15) return this.#follow(path, seen);
-    const present = await this.#look(path);
+    const present = await this.#read(path);
     if (present === 'absent') await this.#begin(path);
     else if (present !== 'unanswered' && dice < 0.3) await this.#follow(path, present);
     else if (dice > 0.5) await this.#hold(path);
   }
 
   protected async lookBack(): Promise<void> {
-    for (const path of paths) assert((await this.#look(path)) !== 'unanswered', `${path} can be read when all is well`);
-    await this.#mustGiveWay();
+    for (const path of paths) assert((await this.#read(path)) !== 'unanswered', `${path} can be read when all is well`);
+    await this.#checkRecall();
   }
 
-  /** The step that the directory is at. */
-  async #look(
+  /** Reads the directory and returns its current step. */
+  async #read(
     path: string,
     as = { who: this.name, files: this.client.files },
   ): Promise<Step | 'absent' | 'unanswered'> {
@@ -78,13 +79,13 @@ export class LeaseUser extends SimUser {
     return step;
   }
 
-  /** The directory and its first name come together, so that it has one whatever others do. */
+  /** Creates the directory and its first entry in one transaction, so that it is never seen empty. */
   async #begin(path: string): Promise<void> {
     for (const each of ['/leased', beside]) await this.#run([makeDirectory(each, 'make')]);
     await this.#do(this.#book.next(path, undefined, this.name), [makeDirectory(path, 'must-exist')]);
   }
 
-  /** Without a lease. */
+  /** Performs the next step without a lease. */
   async #follow(path: string, present: Step): Promise<void> {
     const step = this.#book.next(path, present, this.name);
     const mark = makeDirectory(`${beside}/${step.name}`, 'must-exist');
@@ -92,7 +93,10 @@ export class LeaseUser extends SimUser {
     assert(marked === undefined || marked.ok || marked.code !== 'exists', `a batch that waited ran once: ${step.name}`);
   }
 
-  /** `first`: within the group of the step. `before`: in the same batch, and each for itself. Answers the outcomes of these. */
+  /**
+   * Commits a step. `first` runs inside its transaction. `before` runs earlier in the same batch, as independent
+   * operations, and their outcomes are returned.
+   */
   async #do(
     step: Step,
     first: readonly GroupedOperation[],
@@ -103,7 +107,7 @@ export class LeaseUser extends SimUser {
     const outcome = outcomes?.at(-1);
     if (outcome?.ok === true) {
       this.#book.done(step);
-      this.#book.told(step);
+      this.#book.committed(step);
     } else if (outcome !== undefined) {
       this.#book.refused([step]);
     }
@@ -111,7 +115,8 @@ export class LeaseUser extends SimUser {
   }
 
   async #hold(path: string): Promise<void> {
-    // A change that this client gave up must not come late, into its own tree: the session refuses it once a later one was answered.
+    // Fence off this client's timed-out requests, which could otherwise arrive during its lease. The session rejects
+    // them once a later request has completed.
     if ((await this.#run([makeDirectory('/leased', 'make')])) === undefined) return;
     const askedMs = this.world.nowMs;
     const tree = await this.client.files.trees.take(path, never).catch((error: unknown) => {
@@ -122,38 +127,38 @@ export class LeaseUser extends SimUser {
     if (tree === undefined) return;
     const holding = { who: this.name, path, tree };
     this.#book.took(holding, askedMs);
-    const present = await this.#look(path);
-    if (typeof present === 'string' || (await this.#work(holding, present)) !== 'dead') await this.#giveBack(holding);
+    const present = await this.#read(path);
+    if (typeof present === 'string' || (await this.#work(holding, present)) !== 'dead') await this.#release(holding);
   }
 
-  async #giveBack(holding: Holding): Promise<void> {
+  async #release(holding: HeldLease): Promise<void> {
     this.#book.ended(holding);
     await holding.tree.release();
     this.note('give back', holding.path, holding.tree.lost.aborted ? 'it was lost' : 'done');
   }
 
-  async #work(holding: Holding, start: Step): Promise<'alive' | 'dead'> {
+  async #work(holding: HeldLease, start: Step): Promise<'alive' | 'dead'> {
     const { path, tree } = holding;
     const manner: Manner = this.rng() < 0.15 ? 'deaf' : 'well-behaved';
-    const isMortal = this.rng() < 0.1;
+    const mayCrash = this.rng() < 0.1;
     let last = start;
     for (let rounds = randomInt(this.rng, 1, 12); rounds > 0; rounds -= 1) {
       if (tree.lost.aborted || (manner === 'well-behaved' && tree.recalled.aborted)) break;
-      // A program that makes files for a moment uses up numbers that no tracker hears of.
-      if (this.rng() < 0.005) await this.#useUp(tree);
-      const group = await this.#workAlone(holding, last);
-      const isLast = isMortal && this.rng() < 0.3;
+      // Simulates short-lived files, which consume inode numbers without ever being flushed.
+      if (this.rng() < 0.005) await this.#exhaustInodes(tree);
+      const group = await this.#bufferSteps(holding, last);
+      const isLast = mayCrash && this.rng() < 0.3;
       if (isLast) return this.#dieWith(holding, group);
       if (this.rng() < 0.05) await this.#sleep();
-      if (group.steps.length > 0 && !(await this.#tell(tree, group))) break;
+      if (group.steps.length > 0 && !(await this.#flush(tree, group))) break;
       last = group.steps.at(-1) ?? last;
     }
     this.note('end', path, last.name);
     return 'alive';
   }
 
-  /** Steps that only this client knows. It stops when it may not change anything, and gives back what is recalled. */
-  async #workAlone({ path, tree }: Holding, start: Step): Promise<Group> {
+  /** Buffers a few steps locally. Stops early if a recall or a lost lease prevents allocating an inode number. */
+  async #bufferSteps({ path, tree }: HeldLease, start: Step): Promise<Group> {
     const group: Group = { steps: [], operations: [], done: [] };
     let last = start;
     for (let more = randomInt(this.rng, 1, 4); more > 0; more -= 1) {
@@ -172,13 +177,13 @@ export class LeaseUser extends SimUser {
     return group;
   }
 
-  /** False when nothing can follow on it. */
-  async #tell(tree: HeldTree, { steps, operations, done }: Group): Promise<boolean> {
+  /** Flushes the steps. Returns false if that fails, in which case no further step can build on them. */
+  async #flush(tree: HeldTree, { steps, operations, done }: Group): Promise<boolean> {
     const last = mustExist(steps.at(-1), 'a group has steps');
     try {
       await tree.tell(operations, done, never);
       this.note('tell', last.path, last.name);
-      this.#book.told(last);
+      this.#book.committed(last);
       return true;
     } catch (error) {
       if (!isOffshoreError(error)) throw error;
@@ -193,10 +198,13 @@ export class LeaseUser extends SimUser {
     }
   }
 
-  /** Its process ends, sometimes while a group is on its way: that one may still happen, as long as no other client was let in. */
-  async #dieWith(holding: Holding, { steps, operations, done }: Group): Promise<'dead'> {
-    const isTelling = steps.length > 0 && this.rng() < 0.6;
-    if (isTelling) {
+  /**
+   * Crashes the client, sometimes with a flush in flight. That flush may still commit, unless another client has
+   * accessed the tree first.
+   */
+  async #dieWith(holding: HeldLease, { steps, operations, done }: Group): Promise<'dead'> {
+    const isFlushing = steps.length > 0 && this.rng() < 0.6;
+    if (isFlushing) {
       holding.tree.tell(operations, done, never).catch(() => undefined);
       await this.client.process.wait('dies', this.rng() * 20);
     } else {
@@ -207,7 +215,7 @@ export class LeaseUser extends SimUser {
     return 'dead';
   }
 
-  /** Nothing of this client runs for a while, longer than its lease now and then; the clock on the wall goes on. */
+  /** Suspends or pauses the client, sometimes for longer than its lease, while wall-clock time advances. */
   async #sleep(): Promise<void> {
     const { process } = this.client;
     const ms = this.rng() * 2 * limits.treeLeaseMs;
@@ -216,23 +224,23 @@ export class LeaseUser extends SimUser {
     await process.wait('wakes up', 0);
   }
 
-  async #useUp(tree: HeldTree): Promise<void> {
+  async #exhaustInodes(tree: HeldTree): Promise<void> {
     for (let left = leasedInos; left > 0 && (await nextIno(tree)) !== undefined; ) left -= 1;
   }
 
-  /** All is well: a holder that has no other reason to end hears that another client waits, and that client then sees everything. */
-  async #mustGiveWay(): Promise<void> {
+  /** A liveness check without faults: a read by another client must recall the lease, and then see all changes. */
+  async #checkRecall(): Promise<void> {
     const path = `/leased/${this.name}`;
     await this.#begin(path);
     const askedMs = this.world.nowMs;
     const tree = mustExist(await this.client.files.trees.take(path, never), 'a directory of its own can be leased');
     const holding = { who: this.name, path, tree };
     this.#book.took(holding, askedMs);
-    const first = await this.#look(path);
+    const first = await this.#read(path);
     assert(typeof first !== 'string', `${path} can be read when all is well`);
-    const group = await this.#workAlone(holding, first);
+    const group = await this.#bufferSteps(holding, first);
     const guest = openClient(`${this.name}-guest`, { timeoutMs: 10_000 }, this.world);
-    const looking = this.#look(path, { who: `${this.name}-guest`, files: guest.files });
+    const looking = this.#read(path, { who: `${this.name}-guest`, files: guest.files });
     // Awaited below.
     looking.catch(() => undefined);
     const recalled = new Promise<void>((resolve) => {
@@ -240,12 +248,12 @@ export class LeaseUser extends SimUser {
     });
     await Promise.race([recalled, this.client.process.wait('waits for a recall', limits.treeLeaseMs)]);
     assert(tree.recalled.aborted, `a holder hears that another client waits: ${path}`);
-    assert(await this.#tell(tree, group), `a holder can tell what it did when all is well: ${path}`);
-    await this.#giveBack(holding);
+    assert(await this.#flush(tree, group), `a holder can tell what it did when all is well: ${path}`);
+    await this.#release(holding);
     assert((await looking) === group.steps.at(-1), `another client sees all that was told: ${path}`);
   }
 
-  /** Undefined when nobody said what became of them. */
+  /** Returns undefined if the request failed, leaving the outcomes unknown. */
   async #run(operations: readonly Operation[]): Promise<readonly Outcome[] | undefined> {
     const what = operations.map(({ kind }) => kind).join(', ');
     const outcomes = await this.client.files.run(operations, { signal: never }).catch((error: unknown) => {
@@ -265,7 +273,7 @@ interface Group {
   readonly done: DoneBefore[];
 }
 
-/** At a moment at which the tree may be changed; undefined when it has to be given back, or is lost. */
+/** Allocates an inode number while the lease is known to be valid. Undefined if a recall or loss prevents that. */
 async function nextIno(tree: HeldTree): Promise<Ino | undefined> {
   try {
     for (;;) {
@@ -278,7 +286,7 @@ async function nextIno(tree: HeldTree): Promise<Ino | undefined> {
   }
 }
 
-/** Out of order, or a second time, they are refused. */
+/** These operations fail if they are applied out of order or twice. */
 function operationsOf({ path, name, before }: Step): readonly GroupedOperation[] {
   const next = makeDirectory(`${path}/${name}`, 'must-exist');
   return before === undefined
@@ -293,7 +301,7 @@ function makeDirectory(
   return { kind: 'make-directory', path, mode: 0o755, parents };
 }
 
-/** Said to a client that is wrong about its own tree. */
+/** Whether the error shows that the holder's view of its own tree is wrong. */
 function isRefusal(code: string): boolean {
   return ['not-found', 'exists', 'not-empty', 'not-a-directory', 'bad-request'].includes(code);
 }

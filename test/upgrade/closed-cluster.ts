@@ -1,5 +1,6 @@
-// The upgrade of a closed cluster from format level 4. Old and new trackers apply the random steps of several users through all interfaces, and must
-// reach equal states. Keys, links and buckets of the older release work throughout, and the rules of level 5 protect them once the level is raised.
+// A rolling upgrade of a closed cluster from format level 4. Old and new trackers apply random operations from several
+// users and all interfaces, and must reach identical states. Existing keys, links and buckets must work throughout, and
+// the protections of level 5 must apply to them once the level is raised.
 
 import { strict as assert } from 'node:assert';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import { Refused } from '../interfaces/clients/client.ts';
 import { LinkClient } from '../interfaces/clients/link.ts';
 import { Denied } from '../interfaces/model/access.ts';
 import { planStep } from '../interfaces/play.ts';
-import { setScene } from '../interfaces/scene.ts';
+import { createScenario } from '../interfaces/scene.ts';
 import { type Stage, withStage } from '../interfaces/stage.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 
@@ -94,14 +95,14 @@ async function storeAtLevel4(
   return { mustWork, mustBeProtected };
 }
 
-/** The model describes level 5, so it only proposes the steps: their outcomes are not checked. */
+/** The model describes level 5, so it is used only to generate steps. Their outcomes are not checked. */
 async function takeSteps(stage: Stage, seeds: readonly number[]): Promise<string> {
   let done = 0;
   for (const seed of seeds) {
-    const scene = await setScene(stage, seed);
+    const scenario = await createScenario(stage, seed);
     for (let at = 1; at <= 100; at += 1) {
-      scene.past.push({ index: await stage.files.history.indexOf({ kind: 'now' }, signal), state: scene.state });
-      const { step, outcome } = planStep(scene, at);
+      scenario.past.push({ index: await stage.files.history.indexOf({ kind: 'now' }, signal), state: scenario.state });
+      const { step, outcome } = planStep(scenario, at);
       try {
         await step.run();
       } catch (error) {
@@ -109,9 +110,9 @@ async function takeSteps(stage: Stage, seeds: readonly number[]): Promise<string
         throw new Error(step.text, { cause: error });
       }
       done += 1;
-      if (!(outcome instanceof Denied)) scene.state = outcome.state;
+      if (!(outcome instanceof Denied)) scenario.state = outcome.state;
     }
-    await Promise.all(scene.keys.map((key) => key.close()));
+    await Promise.all(scenario.keys.map((key) => key.close()));
   }
   // Trackers compare their states every ten seconds.
   for (await pause(12_000); ; await pause(1000)) {

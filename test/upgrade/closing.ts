@@ -1,4 +1,5 @@
-// An open cluster is closed while it is in use, node by node as docs/security.md says, and opened again. No command of its client may fail meanwhile.
+// Converts an open cluster to a closed one under load, node by node as described in docs/security.md, and then reopens
+// it. No command of the background workload may fail.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,10 +7,10 @@ import * as assert from 'uvu/assert';
 import { ConstantWork, type Offshore } from './constant-work.ts';
 
 export interface ClosingDeps {
-  /** The folder of the cluster's disks. */
+  /** The data directory of the cluster. */
   readonly dir: string;
   readonly offshore: Offshore;
-  /** A client on another machine, which never gets a key. */
+  /** A client on another machine that never receives a key. */
   readonly keyless: Offshore;
   readonly say: (line: string) => void;
 }
@@ -37,7 +38,7 @@ export async function closeAndOpen({ dir, offshore, keyless, say }: ClosingDeps)
       ['seeder', 'seeder-3'],
       ['gateway', 'gateway-1'],
     ] as const;
-    // The older program's `cluster up` had no gateway.
+    // In the older release, `cluster up` did not start a gateway.
     await offshore(['cluster', 'up', '--detach', '--s3', '0', '--dir', dir]);
     let link = '';
     while (!link.startsWith('http')) link = (await outcome(offshore(['share', '/work-closing']))).trim();

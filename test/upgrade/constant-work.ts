@@ -1,8 +1,9 @@
-// Clients that are at work while nodes come and go: each makes files, renames and removes them, and remembers what the cluster acknowledged.
+// A background workload for rolling restarts. It creates, renames and removes files, and records every acknowledged
+// change.
 
 export type Offshore = (args: readonly string[], stdin?: string) => Promise<string>;
 
-/** A command that found nobody to answer has done nothing, or all of it. */
+/** Retrying is safe, because a command that gets no response has been applied either completely or not at all. */
 const triesMax = 5;
 
 export class ConstantWork {
@@ -23,7 +24,7 @@ export class ConstantWork {
 
   begin(): void {
     this.#done = this.#work();
-    // Told by `end`.
+    // `end` rethrows the error.
     this.#done.catch(() => undefined);
   }
 
@@ -32,7 +33,7 @@ export class ConstantWork {
     await this.#done;
   }
 
-  /** Everything that was acknowledged, read by any program. */
+  /** Verifies all acknowledged changes, using the given release of the client. */
   async check(offshore: Offshore): Promise<string> {
     const listed = (await offshore(['ls', `/work-${this.#name}`]))
       .split('\n')
@@ -64,7 +65,7 @@ export class ConstantWork {
     }
   }
 
-  /** `may be done`: an earlier try whose answer was lost has taken the source away. */
+  /** With `may be done`, a retry accepts a missing source, because an attempt whose response was lost removed it. */
   async #must(args: readonly string[], stdin = '', again: 'the same' | 'may be done' = 'the same'): Promise<void> {
     for (let tries = 1; ; tries += 1) {
       try {

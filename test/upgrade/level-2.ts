@@ -1,4 +1,5 @@
-// What format level 2 brings, asked of a cluster through the client library: refused before the level rises, and done after it.
+// Tests the features of format level 2 through the client library. They must be rejected before the level is raised,
+// and work afterwards.
 
 import * as assert from 'uvu/assert';
 import type { RemoteFiles } from '../../src/client/remote-files.ts';
@@ -35,7 +36,7 @@ export async function prepare(files: RemoteFiles): Promise<void> {
   assert.ok((await files.run(operations, { signal })).every(({ ok }) => ok));
 }
 
-/** Nothing of it may reach the log: trackers of the older program would stop at it. */
+/** No level 2 operation may reach the log, because trackers of the older release would stop on it. */
 export async function mustBeRefused(files: RemoteFiles): Promise<void> {
   assert.is(await files.formatLevel(signal), 1);
   const asked = [

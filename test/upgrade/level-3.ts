@@ -1,5 +1,5 @@
-// Leases on trees, which format level 3 brings: while trackers of an older program may be among the others a client does without, and nothing of it reaches the log.
-// After the level has risen it holds a tree, and clients of both programs see what it did there.
+// Tests tree leases, which require format level 3. Below that level, clients must work without leases, and no lease
+// operation may reach the log. Once it is raised, clients of both releases must see the changes of a lease holder.
 
 import * as assert from 'uvu/assert';
 import { onAbort } from '../../src/async/abort.ts';
@@ -25,7 +25,10 @@ function makeDirectory(path: string): GroupedOperation & { readonly kind: 'make-
   return { kind: 'make-directory', path, mode: 0o755, parents: 'make' };
 }
 
-/** The client library asks for the level first. A client that does not is refused, and one that names itself as a holder works as any other. */
+/**
+ * The client library checks the level before requesting a lease. A raw lease request must be rejected, and an ordinary
+ * request that carries a holder id must succeed.
+ */
 export async function mustDoWithoutLeases(files: RemoteFiles, urls: readonly string[]): Promise<void> {
   assert.is(await files.trees.take('/', signal), undefined);
   const rng = nodeRng();
@@ -35,26 +38,26 @@ export async function mustDoWithoutLeases(files: RemoteFiles, urls: readonly str
     { identity: new ClusterIdentity(), send, clock: nodeClock, rng },
   );
   trackers.holdAs(randomId(rng));
-  const ask = async (operation: Exclude<Operation, { kind: 'publish' | 'together' }>): Promise<string> => {
+  const submit = async (operation: Exclude<Operation, { kind: 'publish' | 'together' }>): Promise<string> => {
     const request = { operationId: randomId(rng) as OperationId, operations: [operation] };
     const { value } = await trackers.mutate('batch', request, batchAnswer, signal);
     const [outcome] = value.outcomes;
     return outcome?.ok === true ? 'done' : (outcome?.code ?? 'nothing');
   };
   try {
-    const said = await ask({ kind: 'take-lease', path: '/' }).catch((error: unknown) => {
+    const result = await submit({ kind: 'take-lease', path: '/' }).catch((error: unknown) => {
       if (!isOffshoreError(error)) throw error;
       return error.code;
     });
-    // A leader of the older program does not know the word.
-    assert.ok(['version-unsupported', 'bad-request'].includes(said), said);
-    assert.is(await ask(makeDirectory('/held')), 'done');
+    // A leader of the older release does not know the operation, and returns `bad-request`.
+    assert.ok(['version-unsupported', 'bad-request'].includes(result), result);
+    assert.is(await submit(makeDirectory('/held')), 'done');
   } finally {
     send.close();
   }
 }
 
-/** `restart` ends a tracker and starts it again, while the lease lasts. */
+/** `restart` restarts a tracker while the lease is held. */
 export async function mustHoldTrees(
   files: RemoteFiles,
   programs: readonly Offshore[],
@@ -64,21 +67,21 @@ export async function mustHoldTrees(
     const path = `/held/${at}`;
     await files.run([makeDirectory(path)], { signal });
     const tree = mustExist(await files.trees.take(path, signal), 'the level is high enough for a lease');
-    await tell(tree, `${path}/before`);
+    await flushMkdir(tree, `${path}/before`);
     if (at === 0) await restart();
-    await tell(tree, `${path}/between`);
+    await flushMkdir(tree, `${path}/between`);
     const listing = offshore(['ls', path]);
     await new Promise<void>((resolve) => {
       onAbort(tree.recalled, resolve);
     });
-    await tell(tree, `${path}/last`);
+    await flushMkdir(tree, `${path}/last`);
     await tree.release();
     assert.is(await listing, 'before\nbetween\nlast\n');
     assert.is(tree.lost.aborted, false);
   }
 }
 
-async function tell(tree: HeldTree, path: string): Promise<void> {
+async function flushMkdir(tree: HeldTree, path: string): Promise<void> {
   const ino = await tree.nextIno(signal);
   await tree.tell([makeDirectory(path)], [{ wallMs: nodeClock.wallMs() as WallMillis, ino }], signal);
 }

@@ -1,4 +1,5 @@
-// Small files that an older program stored, each in a chunk of its own: read alike by both programs before, while and after the leader joins them.
+// The older release stores each small file in its own chunk. Clients of both releases must read these files correctly
+// before, during and after the leader packs them into bundles.
 
 import { randomBytes } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -26,7 +27,7 @@ export class SmallFiles {
     }
   }
 
-  /** Until they share chunks; read all the while. */
+  /** Reads the files repeatedly until they share chunks. Returns the number of rounds. */
   async join(files: RemoteFiles, programs: readonly Offshore[]): Promise<number> {
     for (let reads = 1; ; reads += 1) {
       await this.check(programs, 'while');

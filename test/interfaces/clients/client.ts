@@ -1,5 +1,5 @@
-// One account's client of one interface, as the model drives it. Paths are absolute paths of the cluster.
-// A method that the interface refuses throws `Refused`. Any other error, such as a 5xx or EIO, fails the run.
+// The API through which the model test uses one interface as one account. Paths are absolute cluster paths. A rejected
+// request throws `Refused`. Any other error, such as a 5xx status or EIO, fails the run.
 
 export type InterfaceName = 'shell' | 'mount' | 's3' | 'dav' | 'console';
 
@@ -7,13 +7,13 @@ export class Refused extends Error {}
 
 export interface Upload {
   readonly content: string;
-  /** Only the shell, the mount and S3 (as an ACL) can send one. */
+  /** Supported only by the shell, mounts and S3 (as an ACL). */
   readonly mode: number | undefined;
-  /** S3 and links cannot send one. */
+  /** Not supported by S3 or links. */
   readonly mtimeMs: number | undefined;
 }
 
-/** An interface has only the methods that its protocol offers. */
+/** A client omits the optional methods that its protocol does not support. */
 export interface Client {
   readonly name: InterfaceName;
   read(path: string): Promise<string>;
@@ -32,7 +32,7 @@ export interface Client {
   share?(path: string, kind: 'read' | 'add'): Promise<string>;
 }
 
-/** Returns a response with a 2xx status. 507 is a refusal by a quota. */
+/** Returns a 2xx response. Throws `Refused` for 4xx and for 507 (quota exceeded), and an `Error` otherwise. */
 export function mustSucceed<Response extends { readonly status: number; readonly text: string }>(
   response: Response,
 ): Response {

@@ -1,4 +1,4 @@
-// The console as a client: the calls that its page makes, with a browser's cookie.
+// The console client. It makes the same API calls as the web page, authenticated by a session cookie.
 
 import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
@@ -12,7 +12,7 @@ export class ConsoleClient implements Client {
   readonly #gateway: DavUser;
   readonly #headers: Readonly<Record<string, string>>;
 
-  /** `link`: what the command `console` prints. */
+  /** `link` is the login URL that the `console` command prints. */
   static async logIn(link: string): Promise<ConsoleClient> {
     const { origin, hash } = new URL(link);
     const gateway = new DavUser(origin);
@@ -51,7 +51,7 @@ export class ConsoleClient implements Client {
     await this.#call('makeFolder', { folder: dirname(path), name: basename(path) });
   }
 
-  /** The page renames within a folder, or moves under the same name. */
+  /** The console can rename within a directory or move to another one, but not both at once. */
   async rename(from: string, to: string): Promise<void> {
     const folder = dirname(from);
     if (folder === dirname(to)) await this.#call('rename', { folder, from: basename(from), name: basename(to) });

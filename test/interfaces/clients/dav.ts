@@ -1,4 +1,4 @@
-// WebDAV as a client.
+// The WebDAV client.
 
 import type { DavUser } from '../../dav/dav-user.ts';
 import { type Client, inUrl, mustSucceed, type Upload } from './client.ts';

@@ -1,4 +1,4 @@
-// A guest who has the URL of a link, and no key. `below` is a path relative to the shared folder, or empty.
+// A guest who has the URL of a link but no key. `below` is a path relative to the shared directory, or empty.
 
 import { DavUser } from '../../dav/dav-user.ts';
 import { inUrl, mustSucceed } from './client.ts';

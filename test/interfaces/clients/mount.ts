@@ -1,4 +1,4 @@
-// A mount as a client: system calls on a directory that the kernel has mounted with one account's key.
+// The mount client. It makes system calls on a FUSE mount that uses one account's key.
 
 import * as fs from 'node:fs/promises';
 import type { LiveCluster } from '../../cluster/live-cluster.ts';
@@ -11,7 +11,7 @@ export class MountClient implements Client {
   readonly #top: string;
   readonly #serving: ReturnType<LiveCluster['start']>;
 
-  /** The kernel caches nothing: the model checks each interface right after another one has made a change. */
+  /** Disables kernel caching, because the model reads through each interface immediately after a change. */
   static async mount(cluster: LiveCluster, name: string, env: Readonly<Record<string, string>>): Promise<MountClient> {
     const top = cluster.path(`mount-${name}`);
     await fs.mkdir(top, { recursive: true });
@@ -46,7 +46,7 @@ export class MountClient implements Client {
     );
   }
 
-  /** Like `rm -d`: a program removes a tree name by name. */
+  /** Not recursive, like `rm -d`, because no system call removes a whole tree. */
   async remove(path: string): Promise<void> {
     const isDirectory = (await call(fs.lstat(this.#top + path))).isDirectory();
     await call(isDirectory ? fs.rmdir(this.#top + path) : fs.unlink(this.#top + path));

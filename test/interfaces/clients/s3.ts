@@ -1,4 +1,4 @@
-// S3 as a client. It takes paths below `/s3` only.
+// The S3 client. It accepts only paths below `/s3`.
 
 import { type S3Response, type RequestOptions, encoded, type S3User, target, textsIn } from '../../s3/s3-user.ts';
 import { type Client, mustSucceed, type Upload } from './client.ts';
@@ -12,15 +12,15 @@ export class S3Client implements Client {
   }
 
   async request(method: string, path: string, query = '', options: RequestOptions = {}): Promise<S3Response> {
-    const answer = await this.#user.ask(method, targetOf(path) + query, options);
-    return mustSucceed({ ...answer, text: answer.bytes.toString() });
+    const response = await this.#user.ask(method, targetOf(path) + query, options);
+    return mustSucceed({ ...response, text: response.bytes.toString() });
   }
 
   async read(path: string, versionId?: string): Promise<string> {
     return (await this.request('GET', path, versionId === undefined ? '' : `?versionId=${versionId}`)).text;
   }
 
-  /** The names of keys and common prefixes. */
+  /** Returns the keys and common prefixes, relative to `path`. */
   async list(path: string): Promise<readonly string[]> {
     const [bucket, key] = split(path);
     const prefix = key === '' ? '' : `${key}/`;

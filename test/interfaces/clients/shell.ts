@@ -1,4 +1,4 @@
-// The shell as a client: one process that reads commands from a pipe, so that a command costs no start-up.
+// The shell client. One long-running process reads commands from a pipe, which avoids a startup per command.
 
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -31,7 +31,7 @@ export class ShellClient implements Client {
     });
   }
 
-  /** Returns what the command prints. */
+  /** Runs a command after all earlier ones have finished, and returns its standard output. */
   run(...words: readonly string[]): Promise<string> {
     const result = this.#last.then(() => this.#run(words.map(quoted).join(' ')));
     this.#last = result.catch(() => undefined);

@@ -1,4 +1,5 @@
-// Who may reach, read and list what, as docs/security.md and docs/s3.md say. A rule that refuses throws `Denied`.
+// Models the authorization of path resolution, reads and listings, as specified in docs/security.md and docs/s3.md. A
+// failed check throws `Denied`.
 
 import {
   type Account,
@@ -15,7 +16,7 @@ import {
 
 export class Denied extends Error {}
 
-/** The manual allows both outcomes, or the model does not describe the case. Such a step is not taken, and such a read is not checked. */
+/** The manual allows either outcome, or the model does not cover the case. The step or read is skipped. */
 export class Unspecified extends Error {}
 
 export function must(condition: unknown, reason: string): asserts condition {
@@ -45,7 +46,7 @@ export function owns(user: User, node: Node): boolean {
   return user.uid === 0 || node.uid === user.uid;
 }
 
-/** The tree as one account may use it. On a mount the kernel follows symbolic links, by its own rules. */
+/** One account's view of the tree. On a mount, the kernel resolves symbolic links and applies its own rules. */
 export class View {
   readonly state: State;
   readonly account: Account;
@@ -57,22 +58,22 @@ export class View {
     this.#follower = follower;
   }
 
-  /** `followed` receives the symbolic links on the way. The last name may be missing. */
+  /** Resolves a path, whose last component need not exist. Appends each traversed symbolic link to `followed`. */
   reach(path: string, last: 'follow' | 'keep', followed: Node[] = []): Place {
     const scope = this.state.scopes.get(this.account.label);
     must(scope?.isRevoked !== true, 'the key was revoked');
     const toScope = entriesOf(this.state).find(({ node }) => node.id === scope?.id);
-    const [way, names, left] = [[this.state.root], [] as string[], path.split('/').slice(1)];
+    const [ancestors, names, left] = [[this.state.root], [] as string[], path.split('/').slice(1)];
     for (let name = left.shift(); name !== undefined; name = left.shift()) {
       if (name === '..') {
-        assume(way.length > 1 && left.length > 0);
-        way.pop();
+        assume(ancestors.length > 1 && left.length > 0);
+        ancestors.pop();
         names.pop();
         continue;
       }
-      const parent = way.at(-1) as Node;
+      const parent = ancestors.at(-1) as Node;
       const node = parent.children.get(name);
-      const place = { path: `/${[...names, name].join('/')}`, name, way: [...way], parent, node };
+      const place = { path: `/${[...names, name].join('/')}`, name, ancestors: [...ancestors], parent, node };
       must(has(this.account, parent, 'x'), `no x on the parent of ${place.path}`);
       must(
         scope === undefined ||
@@ -90,7 +91,7 @@ export class View {
         return place;
       } else {
         must(node?.kind === 'directory', `${place.path} is not a directory`);
-        way.push(node);
+        ancestors.push(node);
         names.push(name);
       }
     }
@@ -103,7 +104,7 @@ export class View {
     return { ...place, node: place.node };
   }
 
-  /** Whether the key has the right on the last of these nodes. */
+  /** Whether the key's scope grants `right` on the last of `nodes`, which is a chain from the root. */
   grants(nodes: readonly Node[], right: Right): boolean {
     const { rights, label } = this.account;
     return (
@@ -112,8 +113,8 @@ export class View {
     );
   }
 
-  /** A Deny of a bucket policy binds every interface. Root is exempt outside S3. */
-  isDeniedByPolicy(place: Pick<Place, 'way' | 'path'>): boolean {
+  /** A Deny in a bucket policy applies to every interface. Root is exempt, except through S3. */
+  isDeniedByPolicy(place: Pick<Place, 'ancestors' | 'path'>): boolean {
     const bucket = bucketAt(place);
     const policy = bucket?.settings.policy;
     return policy?.deniedUser === this.account.name && bucket?.key.startsWith(`${policy.denied}/`) === true;
@@ -122,7 +123,7 @@ export class View {
   mustRead(entry: Entry): string {
     must(entry.node.kind === 'file', `${entry.path} is not a file`);
     must(has(this.account, entry.node, 'r'), `no r on ${entry.path}`);
-    must(this.grants(entry.way, 'read'), 'the key may not read there');
+    must(this.grants(entry.ancestors, 'read'), 'the key may not read there');
     must(!this.isDeniedByPolicy(entry), 'the bucket policy denies reading');
     return entry.node.content;
   }
@@ -134,28 +135,31 @@ export class View {
   }
 
   list(path: string): Node {
-    const { node, way } = this.entry(path, 'follow');
+    const { node, ancestors } = this.entry(path, 'follow');
     assume(node.kind === 'directory');
     must(has(this.account, node, 'rx'), `no r and x on ${path}`);
-    must(this.grants([...way, node], 'list'), 'the key may not list there');
+    must(this.grants([...ancestors, node], 'list'), 'the key may not list there');
     return node;
   }
 }
 
-/** The past must be readable then and now. It is not certain where the file or a folder above it has moved since. */
+/**
+ * Reading history requires permission both then and now. `isCertain` is false if the cluster may still deny the read,
+ * for example because the file or an ancestor has since been moved or removed.
+ */
 export function readPast(
   then: State,
   now: State,
   account: Account,
   path: string,
 ): { readonly content: string; readonly isCertain: boolean } {
-  // A key covers what its folder is now.
+  // Scoped keys are not modelled here, because a scope refers to the current tree.
   assume(account.rights === undefined);
   const old = new View(then, account).entry(path, 'follow');
   assume(old.node.kind === 'file');
   const content = new View(then, account).mustRead(old);
   const present = entriesOf(now).find(({ node }) => node.id === old.node.id);
   if (present !== undefined) new View(now, account).read(present.path);
-  const ids = ({ way }: Entry): string => way.map(({ id }) => id).join();
+  const ids = ({ ancestors }: Entry): string => ancestors.map(({ id }) => id).join();
   return { content, isCertain: old.path === path && present !== undefined && ids(present) === ids(old) };
 }

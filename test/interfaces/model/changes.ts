@@ -1,5 +1,5 @@
-// What the shell, mounts, WebDAV, the console and upload links may change, and what the tree is afterwards.
-// Each function changes the state of its view, or throws `Denied`.
+// Models the authorization and effect of changes made through the shell, mounts, WebDAV, the console and upload links.
+// Each operation mutates the state of its view or throws `Denied`.
 
 import { assume, has, must, owns, readPast, View } from './access.ts';
 import {
@@ -20,10 +20,13 @@ const [setGid, sticky] = [0o2000, 0o1000];
 
 export interface Write {
   readonly content: string;
-  /** Absent: the folder decides. */
+  /** If undefined, the default mode depends on the parent directory. */
   readonly mode: number | undefined;
   readonly mtimeMs: number | undefined;
-  /** `open`: as open(2), which needs w on an existing file and leaves its mode. `put` can replace the file instead. */
+  /**
+   * `open` behaves like open(2): it requires write permission on an existing file and keeps its mode. `put` can replace
+   * the file instead.
+   */
   readonly how: 'open' | 'put';
 }
 
@@ -33,34 +36,40 @@ export function write(view: View, path: string, { content, mode, mtimeMs, how }:
   const old = place.node;
   must(old?.kind !== 'directory', 'it is a directory');
   must(!old?.isLocked, 'the file is locked');
-  const isWritable = old !== undefined && has(account, old, 'w') && view.grants(place.way, 'write');
+  const isWritable = old !== undefined && has(account, old, 'w') && view.grants(place.ancestors, 'write');
   if (old !== undefined && !isWritable) {
     must(how === 'put', 'no w on the file');
     mustUnlink(view, { ...place, node: old }, 'write');
   }
   const isInPlace = old !== undefined && (owns(account, old) || has(account, old, 'w'));
   if (old === undefined) mustCreate(view, place);
-  const node = isInPlace ? old : create(view, place, { kind: 'file', mode: mode ?? 0o644 | teamBits(place, 0o060) });
+  const node = isInPlace
+    ? old
+    : create(view, place, { kind: 'file', mode: mode ?? 0o644 | inheritedGroupBits(place, 0o060) });
   const before = old?.mode;
-  // A file that replaces another user's file is no more open than that was.
+  // Replacing another user's file must not widen its permissions by default, or through a key that cannot read.
   if (old !== undefined && !isInPlace) {
     if (mode === undefined)
       Object.assign(node, { mode: old.mode & 0o777, gid: account.groups.includes(old.gid) ? old.gid : node.gid });
-    else if (!view.grants(place.way, 'read')) node.mode &= old.mode | 0o700;
+    else if (!view.grants(place.ancestors, 'read')) node.mode &= old.mode | 0o700;
   }
   if (isInPlace && how === 'put' && mode !== undefined && owns(account, old))
-    node.mode = view.grants(place.way, 'read') ? mode : mode & (old.mode | 0o700);
+    node.mode = view.grants(place.ancestors, 'read') ? mode : mode & (old.mode | 0o700);
   Object.assign(node, { content, mtimeMs, versionId: undefined });
-  arrive(place, node, { from: 'outside', replacedMode: before });
+  applyBucketRules(place, node, { from: 'outside', replacedMode: before });
 }
 
 export function makeDirectory(view: View, path: string, mode: number | undefined): void {
   const place = view.reach(path, 'keep');
   must(place.node === undefined, 'the name is taken');
   mustCreate(view, place);
-  arrive(place, create(view, place, { kind: 'directory', mode: mode ?? 0o755 | teamBits(place, 0o070) }), {
-    from: 'outside',
-  });
+  applyBucketRules(
+    place,
+    create(view, place, { kind: 'directory', mode: mode ?? 0o755 | inheritedGroupBits(place, 0o070) }),
+    {
+      from: 'outside',
+    },
+  );
 }
 
 export function makeSymlink(view: View, target: string, path: string): void {
@@ -76,12 +85,12 @@ export function remove(view: View, path: string, what: 'tree' | 'one name'): voi
   must(what === 'tree' || !isTree, 'the directory is not empty');
   mustUnlink(view, entry, 'remove');
   must(!isTree || has(view.account, entry.node, 'w'), 'no w on the directory');
-  mustLeave(view, entry);
+  mustBeRemovable(view, entry);
   assume(entry.node.bucket === undefined);
   entry.parent.children.delete(entry.name);
 }
 
-/** `keeps mode`: a WebDAV MOVE over a file is an editor's save. */
+/** `keeps mode` models WebDAV, which treats a MOVE onto an existing file as an editor's save. */
 export function rename(view: View, from: string, to: string, over: 'never' | 'replaces' | 'keeps mode'): void {
   const { account, state } = view;
   const [source, target] = [view.entry(from, 'keep'), view.reach(to, 'keep')];
@@ -96,9 +105,12 @@ export function rename(view: View, from: string, to: string, over: 'never' | 're
     node.kind !== 'directory' || source.parent === target.parent || has(account, node, 'w'),
     'no w on the directory',
   );
-  mustLeave(view, source);
-  // An empty folder in which a key would be denied can move only to some places.
-  assume(node.kind !== 'directory' || !view.isDeniedByPolicy({ way: [...source.way, node], path: `${source.path}/` }));
+  mustBeRemovable(view, source);
+  // Not modelled: an empty directory under a denied prefix can be moved only to some destinations.
+  assume(
+    node.kind !== 'directory' ||
+      !view.isDeniedByPolicy({ ancestors: [...source.ancestors, node], path: `${source.path}/` }),
+  );
   if (target.node === undefined) mustCreate(view, target);
   else mustUnlink(view, { ...target, node: target.node }, 'write');
   must(!target.node?.isLocked, 'the replaced file is locked');
@@ -106,9 +118,9 @@ export function rename(view: View, from: string, to: string, over: 'never' | 're
     node.kind !== 'file' || !view.isDeniedByPolicy(source) || view.isDeniedByPolicy(target),
     'the move would escape the bucket policy',
   );
-  assume(node.bucket === undefined && (view.grants(source.way, 'read') || source.parent === target.parent));
+  assume(node.bucket === undefined && (view.grants(source.ancestors, 'read') || source.parent === target.parent));
   if (target.node !== undefined && over === 'keeps mode' && node.uid === account.uid) {
-    assume(account.uid !== 0 && account.groups.includes(target.node.gid) && view.grants(target.way, 'read'));
+    assume(account.uid !== 0 && account.groups.includes(target.node.gid) && view.grants(target.ancestors, 'read'));
     Object.assign(node, { mode: target.node.mode & 0o777, gid: target.node.gid });
   }
   assume(target.node === undefined || over !== 'keeps mode' || account.uid !== 0);
@@ -116,13 +128,16 @@ export function rename(view: View, from: string, to: string, over: 'never' | 're
   source.parent.children.delete(source.name);
   target.parent.children.set(target.name, node);
   node.movedUnreadAt = owns(account, node) || has(account, node, 'r') ? undefined : state.step;
-  arrive(target, node, {
+  applyBucketRules(target, node, {
     from: bucketAt(source)?.top === bucketAt(target)?.top ? 'inside' : 'outside',
     replacedMode: target.node?.mode,
   });
 }
 
-/** Of a file to a new name. `group`: a copy by WebDAV or the console keeps the source's group if the user is a member. */
+/**
+ * Copies a file to a new path. `kept` models WebDAV and the console, which preserve the source's group if the user is a
+ * member.
+ */
 export function copy(view: View, from: string, to: string, group: 'of the folder' | 'kept'): void {
   const { account } = view;
   const [source, target] = [view.entry(from, 'keep'), view.reach(to, 'keep')];
@@ -131,14 +146,14 @@ export function copy(view: View, from: string, to: string, group: 'of the folder
   mustCreate(view, target);
   const node = create(view, target, { kind: 'file', mode: source.node.mode, content });
   if (group === 'kept') node.gid = account.groups.includes(source.node.gid) ? source.node.gid : account.uid;
-  arrive(target, node, { from: 'outside' });
+  applyBucketRules(target, node, { from: 'outside' });
 }
 
 export function chmod(view: View, path: string, mode: number): void {
   const { account } = view;
   const entry = view.entry(path, 'follow');
-  const { node, way } = entry;
-  const nodes = [...way, node];
+  const { node, ancestors } = entry;
+  const nodes = [...ancestors, node];
   assume(mode !== node.mode);
   must(owns(account, node) && view.grants(nodes, 'write'), 'only the owner changes a mode');
   const given = account.uid === 0 || account.groups.includes(node.gid) ? mode : mode & ~setGid;
@@ -147,20 +162,23 @@ export function chmod(view: View, path: string, mode: number): void {
     !widens || (view.grants(nodes, 'read') && (node.kind === 'file' || view.grants(nodes, 'list'))),
     'a key that cannot read must not open it to others',
   );
-  assume(!widens || !view.isDeniedByPolicy({ way: nodes, path: `${entry.path}/` }));
+  assume(!widens || !view.isDeniedByPolicy({ ancestors: nodes, path: `${entry.path}/` }));
   const needed = node.isLocked ? 0o400 : holdsLocks(entry) ? 0o500 : 0;
   must((given & needed) === needed, 'locked versions must stay readable');
   node.mode = given;
 }
 
 export function touch(view: View, path: string, mtimeMs: number): void {
-  const { node, way } = view.entry(path, 'follow');
+  const { node, ancestors } = view.entry(path, 'follow');
   assume(node.kind === 'file');
-  must(owns(view.account, node) && view.grants(way, 'write'), 'only the owner sets a time');
+  must(owns(view.account, node) && view.grants(ancestors, 'write'), 'only the owner sets a time');
   node.mtimeMs = mtimeMs;
 }
 
-/** The path becomes a copy of what it was in `then`. Returns false where parts of the past have moved, so that the cluster may also refuse. */
+/**
+ * Restores `path` from the state `then`. Returns false if the cluster may also reject the restore, for example because
+ * some of the nodes have since moved.
+ */
 export function restore(view: View, path: string, then: State): boolean {
   const { account, state } = view;
   const [old, target] = [entryAt(then, path), view.reach(path, 'keep')];
@@ -174,14 +192,15 @@ export function restore(view: View, path: string, then: State): boolean {
     if (entry.node.kind === 'directory') new View(then, account).list(entry.path);
     if (entry.node.kind === 'directory' && now !== undefined) view.list(now.path);
     isCertain &&=
-      now?.path === entry.path && !view.isDeniedByPolicy({ way: [...entry.way, entry.node], path: `${entry.path}/` });
+      now?.path === entry.path &&
+      !view.isDeniedByPolicy({ ancestors: [...entry.ancestors, entry.node], path: `${entry.path}/` });
   }
   mustCreate(view, target);
   if (target.node !== undefined) {
     mustUnlink(view, { ...target, node: target.node }, 'remove');
     must(target.node.kind !== 'directory' || has(account, target.node, 'w'), 'no w on the directory');
     assume(target.node.quota === undefined);
-    mustLeave(view, { ...target, node: target.node });
+    mustBeRemovable(view, { ...target, node: target.node });
   }
   const top = structuredClone(old.node);
   for (const node of nodesIn(top)) {
@@ -192,12 +211,12 @@ export function restore(view: View, path: string, then: State): boolean {
       Object.assign(node, { uid: account.uid, gid: account.groups.includes(node.gid) ? node.gid : account.uid });
   }
   target.parent.children.set(target.name, top);
-  arrive(target, top, { from: 'outside', replacedMode: target.node?.mode });
+  applyBucketRules(target, top, { from: 'outside', replacedMode: target.node?.mode });
   rebindScopes(state, path);
   return isCertain || account.uid === 0;
 }
 
-/** A step may not leave more bytes below a folder than its quota, unless there were as many before. */
+/** A step must not increase the size of a directory beyond its quota. */
 export function mustKeepQuotas(before: State, after: State): void {
   const earlier = nodesIn(before.root);
   for (const node of nodesIn(after.root)) {
@@ -207,11 +226,11 @@ export function mustKeepQuotas(before: State, after: State): void {
   }
 }
 
-export function mustUnlink(view: View, { parent, node, way }: Entry, right: 'remove' | 'write'): void {
+export function mustUnlink(view: View, { parent, node, ancestors }: Entry, right: 'remove' | 'write'): void {
   const { account } = view;
   must(has(account, parent, 'wx'), 'no w on the parent');
   must((parent.mode & sticky) === 0 || owns(account, parent) || owns(account, node), 'the parent is sticky');
-  must(view.grants(way, right), `the key may not ${right} there`);
+  must(view.grants(ancestors, right), `the key may not ${right} there`);
 }
 
 export function create(
@@ -228,35 +247,35 @@ export function create(
 
 function mustCreate(view: View, place: Place): void {
   must(has(view.account, place.parent, 'wx'), 'no w on the parent');
-  must(view.grants(place.way, 'write'), 'the key may not write there');
+  must(view.grants(place.ancestors, 'write'), 'the key may not write there');
   must(bucketAt(place) === undefined || !place.name.startsWith('.s3~'), 'the name is reserved for S3');
   assume(!place.name.startsWith('.s3~'));
 }
 
-function mustLeave(view: View, entry: Entry): void {
+function mustBeRemovable(view: View, entry: Entry): void {
   const { node } = entry;
   must(!node.isLocked && !holdsLocks(entry), 'object lock');
   must(node.quota === undefined || view.account.uid === 0, 'only root removes or moves a folder with a quota');
   const hidesDenied =
-    node.children.size > 0 && view.isDeniedByPolicy({ way: [...entry.way, node], path: `${entry.path}/` });
+    node.children.size > 0 && view.isDeniedByPolicy({ ancestors: [...entry.ancestors, node], path: `${entry.path}/` });
   must(!hidesDenied, 'the bucket policy denies reading below it');
 }
 
 function holdsLocks(entry: Entry): boolean {
   const settings = entry.node.bucket ?? bucketAt(entry)?.settings;
   const isEmpty = entry.node.children.size === 0;
-  // The hidden folders of a bucket count too, and the model does not have them.
+  // The hidden directories of a bucket also count, but the model does not track them.
   assume(entry.node.bucket === undefined || !isEmpty);
   return settings !== undefined && settings.lock !== 'none' && !isEmpty;
 }
 
-/** In a group-writable set-gid folder, a node without a mode gives the group what the folder gives it. */
-function teamBits({ parent }: Place, bits: number): number {
+/** The group permissions that a node created without a mode inherits from a group-writable setgid directory. */
+function inheritedGroupBits({ parent }: Place, bits: number): number {
   return (parent.mode & 0o2020) === 0o2020 ? parent.mode & bits : 0;
 }
 
-/** What a bucket does to a node that another interface than S3 puts there. */
-function arrive(
+/** Applies a bucket's default retention and permission rules to a node added through an interface other than S3. */
+function applyBucketRules(
   place: Place,
   node: Node,
   { from, replacedMode = 0 }: { readonly from: 'inside' | 'outside'; readonly replacedMode?: number | undefined },
@@ -271,29 +290,32 @@ function arrive(
   if (node.kind === 'file' && settings.lock === 'by default' && node.content !== '') node.isLocked = true;
   if (from === 'inside' || (top.mode & 4) !== 0) return;
   const [others, former] = [node.mode & 7, replacedMode & 7];
-  // Others may pass through a new folder, but not into a tree that brings its modes along.
+  // Others keep search permission on an empty directory, but not on a tree, whose contents keep their own modes.
   const kept = node.children.size > 0 ? (former < 4 ? 0 : former) : former | (node.kind === 'directory' ? 1 : 0);
   if ((others & ~kept) === 0) return;
   const inherited = node.kind === 'directory' ? top.mode & setGid : 0;
   node.mode = (node.mode & (~7 | kept)) | inherited;
 
   if (node.gid === top.gid || (node.gid === place.parent.gid && (place.parent.mode & setGid) !== 0)) return;
-  // The members of the bucket were among the others, and keep what they had.
+  // Members of the bucket's group had access as "others", so those permissions become the group permissions.
   node.gid = top.gid;
   node.mode = (node.mode & ~0o2070) | (others << 3) | inherited;
 }
 
-/** A key whose folder is gone covers the restored folder with the same identity, at the path that it had last or first. */
+/**
+ * If the directory of a scoped key was removed, rebinds the key to a restored directory that has the same identity and
+ * is at the scope's original or most recent path.
+ */
 function rebindScopes(state: State, restored: string): void {
   const entries = entriesOf(state);
   for (const scope of state.scopes.values()) {
     if (entries.some(({ node }) => node.id === scope.id)) continue;
-    const heir = entries.find(
+    const successor = entries.find(
       ({ path, node }) =>
         isAtOrBelow(path, restored) &&
         node.identity === scope.identity &&
         [scope.lastPath, scope.firstPath].includes(path),
     );
-    if (heir !== undefined) scope.id = heir.node.id;
+    if (successor !== undefined) scope.id = successor.node.id;
   }
 }

@@ -1,4 +1,4 @@
-// What a link serves: the folder that it was made for, at the path where it was made, with its maker's present rights.
+// Models links. A link serves only its original directory at its original path, with its creator's current permissions.
 
 import { assume, must, View } from './access.ts';
 import { write } from './changes.ts';
@@ -6,13 +6,13 @@ import { type Account, type Entry, entryAt, type Node, type State } from './tree
 
 export interface Link {
   readonly kind: 'file' | 'folder' | 'upload';
-  readonly maker: Account;
-  /** As the maker typed it, and without symbolic links. */
+  readonly creator: Account;
+  /** `typedPath` is the path as the creator entered it. `path` has its symbolic links resolved. */
   readonly typedPath: string;
   readonly path: string;
-  /** Of the folder; for a file, of its parent. */
+  /** The identity of the shared directory, or of the parent of a shared file. */
   readonly identity: number;
-  readonly madeAt: number;
+  readonly createdAt: number;
 }
 
 export function makeLink(view: View, typedPath: string, use: 'read' | 'add'): Link {
@@ -27,26 +27,26 @@ export function makeLink(view: View, typedPath: string, use: 'read' | 'add'): Li
   const kind = node.kind === 'file' ? 'file' : use === 'read' ? 'folder' : 'upload';
   return {
     kind,
-    maker: account,
+    creator: account,
     typedPath,
     path,
     identity: (kind === 'file' ? parent : node).identity,
-    madeAt: state.step,
+    createdAt: state.step,
   };
 }
 
-/** `below`: relative to the shared folder; empty for a link to a file. */
+/** `below` is relative to the shared directory, and is empty for a link to a file. */
 export function readByLink(state: State, link: Link, below: string): string {
   must(link.kind !== 'upload', 'an upload link serves nothing');
   const entry = reachByLink(state, link, below);
   assume(entry.node.kind !== 'directory' || link.kind === 'file');
-  must((entry.node.movedUnreadAt ?? -1) < link.madeAt, 'a user who could not read the file moved it there');
-  return new View(state, link.maker).mustRead(entry);
+  must((entry.node.movedUnreadAt ?? -1) < link.createdAt, 'a user who could not read the file moved it there');
+  return new View(state, link.creator).mustRead(entry);
 }
 
 export function listByLink(state: State, link: Link): readonly string[] {
   must(link.kind === 'folder', 'the link is not for reading a folder');
-  const { children } = new View(state, link.maker).list(reachByLink(state, link, '').path);
+  const { children } = new View(state, link.creator).list(reachByLink(state, link, '').path);
   return [...children].filter(([, { kind }]) => kind !== 'symlink').map(([name]) => name);
 }
 
@@ -54,11 +54,11 @@ export function addByLink(state: State, link: Link, name: string, content: strin
   must(link.kind === 'upload', 'the link is not for uploads');
   const { node, path } = reachByLink(state, link, '');
   must(!node.children.has(name), 'an upload link replaces nothing');
-  write(new View(state, link.maker), `${path}/${name}`, { content, mode: undefined, mtimeMs: undefined, how: 'put' });
+  write(new View(state, link.creator), `${path}/${name}`, { content, mode: undefined, mtimeMs: undefined, how: 'put' });
 }
 
 function reachByLink(state: State, link: Link, below: string): Entry {
-  const view = new View(state, link.maker);
+  const view = new View(state, link.creator);
   const top = view.entry(link.typedPath, 'follow');
   must(
     top.path === link.path && (link.kind === 'file' ? top.parent : top.node).identity === link.identity,

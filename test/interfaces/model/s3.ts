@@ -1,4 +1,4 @@
-// The tree through S3, which follows no symbolic link, makes the folders of a key, and keeps older versions.
+// Models S3, which does not follow symbolic links, creates missing parent directories, and keeps noncurrent versions.
 
 import { assume, has, must, type View } from './access.ts';
 import { create, mustUnlink } from './changes.ts';
@@ -22,7 +22,7 @@ export interface Put {
   readonly asksForLock: boolean;
 }
 
-/** `owner`: of the bucket. A request that a policy allows acts as that user. */
+/** A request that a policy allows runs with the permissions of the bucket's `owner`. */
 export function getObject(view: View, path: string, owner: Account): string {
   mustCover(view, path, 'read');
   const entry = entryAt(view.state, path);
@@ -30,14 +30,16 @@ export function getObject(view: View, path: string, owner: Account): string {
   must(!view.isDeniedByPolicy(entry), 'the bucket policy denies reading');
   const bucket = bucketAt(entry);
   const canRead = (account: Account): boolean =>
-    entry.way.every((each) => has(account, each, 'x')) && has(account, entry.node, 'r');
+    entry.ancestors.every((each) => has(account, each, 'x')) && has(account, entry.node, 'r');
   const byModes = view.account.name !== 'nobody' && canRead(view.account);
   const byPolicy = bucket?.settings.policy !== undefined && bucket.key.startsWith(`${bucket.settings.policy.allowed}/`);
   must(byModes || (byPolicy && canRead(owner)), 'neither the modes nor the policy allow it');
   return entry.node.content;
 }
 
-/** The names that a listing must have, and those that it may have: S3 leaves out some empty folders. */
+/**
+ * Returns the names that a listing must contain (`least`) and may contain (`most`). S3 omits some empty directories.
+ */
 export function listObjects(
   view: View,
   path: string,
@@ -46,7 +48,7 @@ export function listObjects(
   const entry = entryAt(view.state, path);
   must(entry?.node.kind === 'directory', 'there is no such prefix');
   const children = [...view.list(path).children].filter(([, { kind }]) => kind !== 'symlink');
-  const isListed = entry.way.slice(2).every((each) => has(view.account, each, 'r'));
+  const isListed = entry.ancestors.slice(2).every((each) => has(view.account, each, 'r'));
   const files = children.filter(([, { kind }]) => kind === 'file' && isListed);
   return { least: files.map(([name]) => name), most: children.map(([name]) => name) };
 }
@@ -72,23 +74,23 @@ export function deleteObject(view: View, path: string): void {
   retire(view, placeOfKey(view, path, 'remove') as Entry);
 }
 
-/** The current version leaves its key. */
+/** Unlinks the current version, and keeps it as a noncurrent version if the bucket is versioned. */
 function retire(view: View, entry: Entry): void {
   const { settings, key } = bucketOf(entry);
-  mustUnlink(view, entry, view.grants(entry.way, 'remove') ? 'remove' : 'write');
+  mustUnlink(view, entry, view.grants(entry.ancestors, 'remove') ? 'remove' : 'write');
   entry.parent.children.delete(entry.name);
   if (settings.versions) settings.older.push({ key, node: entry.node });
 }
 
-/** Makes the folders that the key needs. They have the owner and mode of the folder above. */
+/** Resolves an object key and creates its missing directories, which inherit their parent's owner and mode. */
 function placeOfKey(view: View, path: string, right: Right): Place {
   const { state, account } = view;
   mustCover(view, path, right);
   const names = path.split('/').slice(1);
   const name = names.pop() as string;
-  const way = [state.root];
+  const ancestors = [state.root];
   for (const each of names) {
-    const parent = way.at(-1) as Node;
+    const parent = ancestors.at(-1) as Node;
     must(has(account, parent, parent.children.has(each) ? 'x' : 'wx'), 'a folder on the way is closed');
     const node =
       parent.children.get(each) ??
@@ -96,23 +98,23 @@ function placeOfKey(view: View, path: string, right: Right): Place {
     must(node.kind !== 'symlink', 'a symbolic link is in the way');
     assume(node.kind === 'directory');
     parent.children.set(each, node);
-    way.push(node);
+    ancestors.push(node);
   }
-  const parent = way.at(-1) as Node;
+  const parent = ancestors.at(-1) as Node;
   const node = parent.children.get(name);
   assume(node?.kind !== 'directory');
   must(
     has(account, parent, 'wx') && node?.kind !== 'symlink',
     'the folder is closed, or a symbolic link is in the way',
   );
-  return { path, name, way, parent, node };
+  return { path, name, ancestors, parent, node };
 }
 
 function mustCover(view: View, path: string, right: Right): void {
   must(view.state.scopes.get(view.account.label)?.isRevoked !== true, 'the key was revoked');
   const names = path.split('/').slice(0, -1);
-  const way = names.flatMap((_, at) => entryAt(view.state, names.slice(0, at + 1).join('/'))?.node ?? []);
-  must(view.grants(way, right), `the key may not ${right} there`);
+  const ancestors = names.flatMap((_, at) => entryAt(view.state, names.slice(0, at + 1).join('/'))?.node ?? []);
+  must(view.grants(ancestors, right), `the key may not ${right} there`);
 }
 
 function bucketOf(place: Place): { readonly top: Node; readonly settings: Bucket; readonly key: string } {
@@ -121,14 +123,14 @@ function bucketOf(place: Place): { readonly top: Node; readonly settings: Bucket
   return bucket;
 }
 
-/** Current and older ones. */
+/** Includes both current and noncurrent versions. */
 export function lockedVersions(state: State): { readonly bucket: string; readonly key: string; readonly node: Node }[] {
   const entries = entriesOf(state);
   return entries
     .flatMap(({ path: bucket, node: top }) => [
       ...(top.bucket?.older ?? []).map((older) => ({ bucket, ...older })),
       ...entries
-        .filter(({ way }) => top.bucket && way[2] === top)
+        .filter(({ ancestors }) => top.bucket && ancestors[2] === top)
         .map(({ path, node }) => ({ bucket, key: path.slice(bucket.length + 1), node })),
     ])
     .filter(({ node }) => node.isLocked);

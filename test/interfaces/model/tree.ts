@@ -1,5 +1,5 @@
-// The model's state: a tree of plain objects. It shares no code with the program, so that a mistake is not made on both sides.
-// A step works on a copy of the state, and earlier states are the model's past.
+// The state of the model: a tree of plain objects. It shares no code with the product, so that a bug cannot affect
+// both. Each step modifies a copy, and the earlier states serve as the model's history.
 
 export type Right = 'read' | 'list' | 'write' | 'remove';
 
@@ -12,16 +12,16 @@ export interface User {
 /** A user with one key. */
 export interface Account extends User {
   readonly label: string;
-  /** Of a key that is limited to a folder; `State.scopes` has the folder. */
+  /** Set only for a scoped key. Its directory is in `State.scopes`. */
   readonly rights?: readonly Right[];
 }
 
 export interface Bucket {
   readonly versions: boolean;
   readonly lock: 'none' | 'on request' | 'by default';
-  /** A policy's statements about GetObject: everybody is allowed below one folder, and one user is denied below another. */
+  /** The GetObject statements of the policy: one prefix is public, and another is denied to one user. */
   readonly policy?: { readonly allowed: string; readonly denied: string; readonly deniedUser: string };
-  /** Versions that are not current, oldest first. Delete markers are left out. */
+  /** Noncurrent versions, oldest first, excluding delete markers. */
   readonly older: { readonly key: string; readonly node: Node }[];
 }
 
@@ -36,15 +36,15 @@ export interface Node {
   /** The bytes of a file, or the target of a symbolic link. */
   content: string;
   readonly children: Map<string, Node>;
-  /** Only where a step chose it. */
+  /** Defined only if a step set it explicitly. */
   mtimeMs?: number | undefined;
   quota?: number;
   bucket?: Bucket;
   versionId?: string | undefined;
   isLocked?: boolean;
-  /** The step at which a user who could not read the file gave it its name. */
+  /** The step at which the file was last moved, if the user who moved it could not read it. */
   movedUnreadAt?: number | undefined;
-  /** `/`, `/s3` and the like also hold the files of other seeds. */
+  /** Marks fixture directories, such as `/` and `/s3`, that steps must not use. They can contain other seeds' files. */
   isShared?: boolean;
 }
 
@@ -58,17 +58,17 @@ export interface Scope {
 
 export interface State {
   readonly root: Node;
-  /** By the label of the account. */
+  /** Keyed by account label. */
   readonly scopes: Map<string, Scope>;
   nextId: number;
   step: number;
 }
 
-/** A name in a directory. `way` holds the directories from the root down to the parent. */
+/** A directory entry, which need not exist. `ancestors` lists the directories from the root to the parent. */
 export interface Place {
   readonly path: string;
   readonly name: string;
-  readonly way: readonly Node[];
+  readonly ancestors: readonly Node[];
   readonly parent: Node;
   readonly node: Node | undefined;
 }
@@ -83,17 +83,17 @@ export function newNode(
   return { id: state.nextId, identity: state.nextId, content: '', children: new Map(), ...fields };
 }
 
-/** Everything below the root, parents first. */
+/** Returns all entries below the root, in preorder. */
 export function entriesOf({ root }: State): Entry[] {
-  const below = (way: readonly Node[], parent: Node, path: string): Entry[] =>
+  const below = (ancestors: readonly Node[], parent: Node, path: string): Entry[] =>
     [...parent.children].flatMap(([name, node]) => [
-      { path: `${path}/${name}`, name, way, parent, node },
-      ...below([...way, node], node, `${path}/${name}`),
+      { path: `${path}/${name}`, name, ancestors, parent, node },
+      ...below([...ancestors, node], node, `${path}/${name}`),
     ]);
   return below([root], root, '');
 }
 
-/** Follows no symbolic link. */
+/** Does not follow symbolic links. */
 export function entryAt(state: State, path: string): Entry | undefined {
   return entriesOf(state).find((entry) => entry.path === path);
 }
@@ -102,19 +102,21 @@ export function nodesIn(node: Node): Node[] {
   return [node, ...[...node.children.values()].flatMap(nodesIn)];
 }
 
-/** Older versions count for a quota. */
+/** Includes noncurrent versions, because they count towards quotas. */
 export function bytesIn(top: Node): number {
   return nodesIn(top)
     .flatMap((node) => [node, ...(node.bucket?.older.map((older) => older.node) ?? [])])
     .reduce((sum, { kind, content }) => sum + (kind === 'file' ? Buffer.byteLength(content) : 0), 0);
 }
 
-/** The bucket that a place is inside of. */
+/** Returns the bucket that contains the path, if any. */
 export function bucketAt({
-  way,
+  ancestors,
   path,
-}: Pick<Place, 'way' | 'path'>): { readonly top: Node; readonly settings: Bucket; readonly key: string } | undefined {
-  const top = way[2];
+}: Pick<Place, 'ancestors' | 'path'>):
+  | { readonly top: Node; readonly settings: Bucket; readonly key: string }
+  | undefined {
+  const top = ancestors[2];
   return top?.bucket && { top, settings: top.bucket, key: path.split('/').slice(3).join('/') };
 }
 

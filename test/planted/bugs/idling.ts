@@ -1,4 +1,4 @@
-// Planted bugs in what lets idle nodes rest (docs/decisions/0165-causes-wake-duties.md).
+// Planted bugs in the mechanisms that reduce the work of idle nodes (docs/decisions/0165-causes-wake-duties.md).
 
 import type { PlantedBug } from '../planted-bug.ts';
 

@@ -1,4 +1,4 @@
-// Planted bugs in access control, S3, WebDAV and links. Only the model of the interfaces is asked to notice them.
+// Planted bugs in access control, S3, WebDAV and links. Their only detector is the model test in `test/interfaces`.
 
 import type { PlantedBug } from '../planted-bug.ts';
 

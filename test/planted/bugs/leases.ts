@@ -1,4 +1,4 @@
-// Planted bugs in leases on trees: who may change a directory alone, what others see of it, and when it ends.
+// Planted bugs in tree leases: exclusive access, visibility to other clients, recall and expiry.
 
 import type { PlantedBug } from '../planted-bug.ts';
 

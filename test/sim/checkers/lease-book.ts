@@ -1,33 +1,34 @@
-// Names that clients give a directory one after the other, some of them under a lease: then the trackers hear of a step later than the client's programs. The book knows
-// what each client was told, and judges what others see: everything that was done before they looked, or nothing of it for ever, because another client was let in.
+// The consistency checker for tree leases. Clients repeatedly replace the single entry of a directory, which acts as a
+// counter. Under a lease, a step is acknowledged to the application before it is committed. A read must see every step
+// acknowledged before the read began, unless that step was lost with its lease, in which case it must never appear.
 
 import { assert } from '../../../src/base/assert.ts';
 import type { HeldTree } from '../../../src/client/held-tree.ts';
 import type { World } from '../world.ts';
 
-/** A directory got its next name. Each step takes the name of the one before away, so that only one client can follow on it. */
+/** One increment of the counter. It removes the previous entry, so each step can have only one successor. */
 export interface Step {
   readonly path: string;
-  /** Never used twice. */
+  /** Unique across the run. */
   readonly name: string;
-  /** Undefined for the first name of a directory, which nobody counts. */
+  /** Undefined for the initial entry of a directory, whose value is 0. */
   readonly before: Step | undefined;
   readonly value: number;
   readonly who: string;
-  /** When its program was told that it is done. */
+  /** When the step was acknowledged to the application. */
   doneMs: number;
-  /** `open`: it may still happen, or have happened. */
+  /** `open` means that the outcome is unknown: the step may have committed, or may commit later. */
   fate: 'open' | 'happened' | 'refused';
 }
 
-/** A client that changes a directory alone. */
-export interface Holding {
+/** A client's lease on a directory. */
+export interface HeldLease {
   readonly who: string;
   readonly path: string;
   readonly tree: HeldTree;
 }
 
-interface Look {
+interface Observation {
   readonly path: string;
   readonly askedMs: number;
   readonly answeredMs: number;
@@ -37,15 +38,15 @@ interface Look {
 export class LeaseBook {
   readonly #world: World;
   readonly #steps: Step[] = [];
-  readonly #looks: Look[] = [];
-  /** When each began. */
-  readonly #holdings = new Map<Holding, number>();
+  readonly #observations: Observation[] = [];
+  /** The time at which each lease was granted. */
+  readonly #holdings = new Map<HeldLease, number>();
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  /** What comes after the step, or as the first name. Nobody was told that it is done. */
+  /** Creates the successor of `before`, or an initial step. It is not yet acknowledged. */
   next(path: string, before: Step | undefined, who: string): Step {
     const value = before === undefined ? 0 : before.value + 1;
     const step: Step = {
@@ -61,18 +62,18 @@ export class LeaseBook {
     return step;
   }
 
-  /** Its program was told so, whether or not the trackers have heard of it. */
+  /** Records that the step was acknowledged to the application, whether or not it is committed. */
   done(step: Step): void {
     step.doneMs = this.#world.nowMs;
   }
 
-  /** The trackers have it for good. */
-  told(step: Step): void {
+  /** Records that the step, and therefore all its predecessors, committed. */
+  committed(step: Step): void {
     for (let each: Step | undefined = step; each !== undefined && each.fate !== 'happened'; each = each.before)
       this.#happened(each);
   }
 
-  /** The trackers refused them, or never heard of them. */
+  /** Records that the steps were rejected or never sent. */
   refused(steps: readonly Step[]): void {
     for (const step of steps) {
       assert(step.fate !== 'happened', `a group that is refused did not happen: ${describe(step)}`);
@@ -80,34 +81,36 @@ export class LeaseBook {
     }
   }
 
-  /** `askedMs`: before the lease was asked for. */
-  took(holding: Holding, askedMs: number): void {
-    this.#letIn(holding.who, holding.path, askedMs);
+  /** Records a new lease. `askedMs` is the time just before it was requested. */
+  took(holding: HeldLease, askedMs: number): void {
+    this.#checkExclusion(holding.who, holding.path, askedMs);
     this.#holdings.set(holding, this.#world.nowMs);
   }
 
-  /** Its client gives the lease back, or died. */
-  ended(holding: Holding): void {
+  /** Records that the holder is releasing the lease, or has crashed. */
+  ended(holding: HeldLease): void {
     this.#holdings.delete(holding);
   }
 
-  /** Answers the step that a client saw; undefined where the directory is not there yet. */
+  /** Validates a read. Returns the step that it observed, or undefined if the directory does not exist yet. */
   saw(
-    look: Pick<Look, 'path' | 'askedMs'> & { readonly who: string; readonly name: string | undefined },
+    look: Pick<Observation, 'path' | 'askedMs'> & { readonly who: string; readonly name: string | undefined },
   ): Step | undefined {
     const { who, path, askedMs, name } = look;
     const step = this.#steps.find((each) => each.path === path && each.name === name);
     assert(name === undefined || step !== undefined, `${who} sees ${name} in ${path}, which no client made`);
-    this.#letIn(who, path, askedMs);
-    if (step !== undefined) this.told(step);
+    this.#checkExclusion(who, path, askedMs);
+    if (step !== undefined) this.committed(step);
     const value = step?.value ?? -1;
     const missed = this.#steps.find(
       (each) => each.path === path && each.fate === 'happened' && each.doneMs < askedMs && each.value > value,
     );
     assert(missed === undefined, `a client sees what was done before it looks: ${who} misses ${describe(missed)}`);
-    const newer = this.#looks.find((other) => other.path === path && other.answeredMs < askedMs && other.value > value);
+    const newer = this.#observations.find(
+      (other) => other.path === path && other.answeredMs < askedMs && other.value > value,
+    );
     assert(newer === undefined, `what was seen stays: ${who} sees ${value} in ${path}, which was at ${newer?.value}`);
-    this.#looks.push({ path, askedMs, answeredMs: this.#world.nowMs, value });
+    this.#observations.push({ path, askedMs, answeredMs: this.#world.nowMs, value });
     return step;
   }
 
@@ -116,7 +119,7 @@ export class LeaseBook {
     assert(step.fate !== 'refused', `a group that was refused never happens: ${describe(step)}`);
     const rival = this.#steps.find((each) => each.path === path && each.value === value && each.fate === 'happened');
     assert(rival === undefined, `one client at a time changes a directory: ${describe(step)} and ${describe(rival)}`);
-    const late = this.#looks.find((look) => look.path === path && look.askedMs > doneMs && look.value < value);
+    const late = this.#observations.find((look) => look.path === path && look.askedMs > doneMs && look.value < value);
     assert(
       late === undefined,
       `what others did not see does not happen later: ${describe(step)}, and a client that asked later saw ${late?.value}`,
@@ -124,8 +127,11 @@ export class LeaseBook {
     step.fate = 'happened';
   }
 
-  /** A client that asked since a lease began was answered: then its holder gave it back, or knows that it may have lost it. */
-  #letIn(who: string, path: string, askedMs: number): void {
+  /**
+   * Checks mutual exclusion. If another client's request began during a lease and succeeded, the holder must have
+   * released the lease or know that it may have lost it.
+   */
+  #checkExclusion(who: string, path: string, askedMs: number): void {
     for (const [holding, sinceMs] of this.#holdings) {
       const { tree } = holding;
       if (holding.path !== path || holding.who === who || sinceMs >= askedMs) continue;

@@ -1,4 +1,4 @@
-// The production calls of a mount, without a kernel: a program's system calls on the files of one directory.
+// Drives the production mount code without a kernel, simulating system calls on the files of one directory.
 
 import { mustExist } from '../../../src/base/assert.ts';
 import type { Clock } from '../../../src/base/clock.ts';
@@ -27,7 +27,7 @@ export interface SimFile {
   read(start: number, end: number): Promise<Buffer>;
   write(offset: number, data: Uint8Array): Promise<void>;
   truncate(bytes: number): Promise<void>;
-  /** Closes a duplicate of the descriptor. */
+  /** Equivalent to closing a duplicate of the file descriptor. */
   flush(): Promise<void>;
   fsync(): Promise<void>;
   close(): Promise<void>;
@@ -39,7 +39,7 @@ export class SimMount {
   readonly #names: NameCalls;
   #parent: KernelNode;
 
-  /** `directory`: a name in the root. */
+  /** `directory` is the name of a top-level directory. */
   static async enter(directory: string, { files, process }: { files: RemoteFiles; process: Clock }, seed = 1) {
     const table = new NodeTable(await files.stat('/', 'never', signal));
     const deps = { remote: files, device, clock: process, rng: seededRng(seed), machineOf: () => '0123456789' };

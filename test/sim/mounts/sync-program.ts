@@ -1,4 +1,4 @@
-// A program that writes, renames and syncs files on a mount, and remembers every state that a crash may leave.
+// A workload that writes, renames and syncs files on a mount, and tracks every state that is valid after a crash.
 
 import { assert, mustExist } from '../../../src/base/assert.ts';
 import { equalBytes } from '../../../src/base/bytes.ts';
@@ -8,7 +8,7 @@ import type { SimFile, SimMount } from './sim-mount.ts';
 interface TrackedFile {
   handle: SimFile;
   readonly writes: 'placed' | 'appended';
-  /** The synced content first, the present one last. */
+  /** Every version from the last synced content to the current content. */
   versions: Uint8Array[];
 }
 
@@ -18,13 +18,13 @@ export interface FoundFile {
   readonly bytes: Uint8Array;
 }
 
-/** Three times as long as the files that a simulated mount keeps in memory. */
+/** About three times the size of the largest file that a simulated mount buffers in memory. */
 const fileBytesMax = 6000;
 
 export class SyncProgram {
   readonly #mount: SimMount;
   readonly #rng: Rng;
-  /** The synced names first, the present ones last. A name without a file is being created. */
+  /** Every state of the directory since the last sync. A name maps to undefined while its file is being created. */
   #names: Map<string, TrackedFile | undefined>[] = [new Map()];
   #created = 0;
 
@@ -67,9 +67,9 @@ export class SyncProgram {
     await this.#sync(file);
   }
 
-  /** Call before the directory is read. The function checks what was read. */
+  /** Call this before reading the directory, then pass the contents to the returned function to validate them. */
   expect(): (found: readonly FoundFile[]) => void {
-    // A sync replaces these lists, and later changes are added to them.
+    // Capture the lists now: later changes append to them, but a later sync replaces them.
     const names = this.#names;
     const versions = new Map(names.flatMap((each) => [...each.values()]).map((file) => [file, file?.versions]));
     return (found) => {
@@ -126,7 +126,7 @@ export class SyncProgram {
   async #sync(file: TrackedFile): Promise<void> {
     await file.handle.fsync();
     file.versions = file.versions.slice(-1);
-    // The names may have been lost with a lease, which only the directory reports.
+    // Only an fsync of the directory reports namespace changes that were lost with a lease.
     await this.#mount.fsyncDirectory();
     this.#names = this.#names.slice(-1);
   }

@@ -1,5 +1,5 @@
-// Runs a program on one mount after the other. Each mount dies, is recalled, or is cut off until another client has been
-// let in. That client must then find everything that the program has synced.
+// Runs a workload on a series of mounts. Each mount crashes, has its lease recalled, or is partitioned until another
+// client takes over. That client must then see everything that the workload synced.
 
 import { isOffshoreError, messageOf } from '../../../src/base/errors.ts';
 import { limits } from '../../../src/base/limits.ts';
@@ -45,7 +45,7 @@ export class SyncUser extends SimUser {
     await machine.process.wait('dies', this.rng() * (dice < 0.8 ? 10 : 1500));
   }
 
-  /** The record of an `fsync` arrives after the end of the lease. */
+  /** Delays the journal record of an `fsync` until after the lease has expired. */
   async #cutOff(directory: string, program: SyncProgram, { process }: SimClient): Promise<void> {
     await program.syncAll();
     const cut = this.world.requests.holdBack((from) => from === process.name);
@@ -63,7 +63,7 @@ export class SyncUser extends SimUser {
     for await (const { name, node } of files.list(`/${directory}`, signal)) {
       const path = `/${directory}/${name}`;
       const bytes = await readWhole(files, path);
-      // The last call of a mount without a lease may still arrive.
+      // Skip the check if the directory changed: the last request of a mount without a lease can arrive late.
       if (bytes === undefined || (await files.stat(path, 'never', signal)).ino !== node.ino) return;
       found.push({ name, ino: node.ino, bytes });
     }
