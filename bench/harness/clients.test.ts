@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Clients } from './clients.ts';
 
-test('a command that is told to stop takes along what it started', async () => {
+test('aborting a command also kills its child processes', async () => {
   const stop = new AbortController();
   const startMs = performance.now();
   const running = new Clients(stop.signal).run({ program: 'sh', args: ['-c', 'sleep 60 & wait'] });

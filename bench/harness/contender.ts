@@ -1,5 +1,5 @@
-// One side of a race: takes its turns, and keeps what each came to and cost. Only the work itself is timed; before it disks and memory settle,
-// after it the result is checked.
+// One side of a comparison: runs its turns and records their results and resource usage. Only `work` is timed. Disks
+// and memory settle before it, and its result is verified afterwards.
 
 import type { Bench } from './bench.ts';
 import { cpuSecondsHere, cpuSecondsOf, forgetPeaks, type Groups, peaksOf } from './process-usage.ts';
@@ -7,20 +7,20 @@ import type { Side } from './result.ts';
 import { summarize } from './statistics.ts';
 
 export interface Turn {
-  /** Asked after `prepare`, which may start others. */
+  /** The process groups to measure. Called after `prepare`, which may start new processes. */
   readonly groups: () => Groups;
   readonly prepare?: () => Promise<void>;
-  /** Answers the figure where that is not amount by time. */
+  /** May return the measurement. The default is the amount divided by the elapsed time. */
   readonly work: (() => Promise<number>) | (() => Promise<void>);
-  /** Instead of that of the race, for a contender so much slower that it gets less to do. */
+  /** Overrides the task's amount, to give a much slower contender less work. */
   readonly amount?: number;
   readonly check?: () => Promise<void>;
 }
 
 export interface Task {
-  /** How much of the unit one turn does, without the time. */
+  /** The work done in one turn, such as megabytes if the unit is MB/s. */
   readonly amount: number;
-  /** Bytes that users move in a turn: processor time is told for each GB of them. */
+  /** Payload bytes per turn, used to report CPU time per GB. */
   readonly bytes?: number;
 }
 
@@ -49,7 +49,7 @@ export class Contender {
     const [before, beforeHere, startMs] = [cpuSecondsOf(groups), cpuSecondsHere(), performance.now()];
     const figure = await work();
     const seconds = (performance.now() - startMs) / 1000;
-    // As if it had done all of it.
+    // Scale the CPU time to the task's full amount.
     this.#cpuSeconds.push(
       ((cpuSecondsOf(groups) - before + cpuSecondsHere() - beforeHere) * this.#task.amount) / amount,
     );
@@ -59,7 +59,7 @@ export class Contender {
     await check?.();
   }
 
-  /** At least one turn was taken. */
+  /** Requires at least one completed turn. */
   side(): Side {
     const gigabytes = (this.#task.bytes ?? 0) / 1e9;
     return {

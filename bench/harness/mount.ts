@@ -1,4 +1,4 @@
-// A directory that the client program of a file system serves.
+// A mount point and the client process that serves it.
 
 import { spawnSync } from 'node:child_process';
 import { mkdir, readFile, rm } from 'node:fs/promises';
@@ -6,12 +6,12 @@ import { Service, type ServiceOptions } from './service.ts';
 
 export interface MountOptions extends Omit<ServiceOptions, 'log' | 'isReady'> {
   readonly point: string;
-  /** By what the program printed, where being mounted is not enough. */
+  /** An additional readiness check on the client's log, for clients that mount before they are ready. */
   readonly isReady?: (log: string) => boolean;
 }
 
-/** A client may have much to store when the directory is gone already. */
-const storedMsMax = 600_000;
+/** A client may still have a lot of data to flush after it is unmounted. */
+const flushMsMax = 600_000;
 
 export class Mount implements AsyncDisposable {
   readonly point: string;
@@ -20,14 +20,14 @@ export class Mount implements AsyncDisposable {
   static async start({ point, isReady = () => true, ...program }: MountOptions): Promise<Mount> {
     const log = `${point}.log`;
     await mkdir(point, { recursive: true });
-    // What an earlier client printed there says nothing about this one.
+    // The log of an earlier client must not satisfy the readiness check.
     await rm(log, { force: true });
     const isServed = async (): Promise<boolean> =>
       (await readFile('/proc/mounts', 'utf8')).includes(` ${point} `) && isReady(await readFile(log, 'utf8'));
     try {
       return new Mount(point, await Service.start({ ...program, log, isReady: isServed }));
     } catch (error) {
-      leave(point);
+      unmountLazily(point);
       throw error;
     }
   }
@@ -37,20 +37,20 @@ export class Mount implements AsyncDisposable {
     this.service = service;
   }
 
-  /** Comes back when everything is stored. Refused while a program uses the directory. */
+  /** Resolves once the client has flushed its data and exited. Throws if the mount is busy. */
   async unmount(): Promise<void> {
     const { status, stderr } = spawnSync('umount', [this.point], { encoding: 'utf8' });
     if (status !== 0) throw new Error(`umount ${this.point}: ${stderr.trim()}`);
-    await this.service.untilEnded(storedMsMax);
+    await this.service.untilEnded(flushMsMax);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    leave(this.point);
+    unmountLazily(this.point);
     await this.service.stop();
   }
 }
 
-/** Whatever uses it: a mount that stayed would keep its folder from being removed. */
-function leave(point: string): void {
+/** Detaches the mount even if it is busy, because a leftover mount would prevent the removal of its directory. */
+function unmountLazily(point: string): void {
   spawnSync('umount', ['-l', point], { stdio: 'ignore' });
 }

@@ -1,10 +1,10 @@
-// Why there are no figures.
+// The reason why a benchmark produced no result.
 
 import { messageOf } from '../../src/base/errors.ts';
 import { Unavailable } from './unavailable.ts';
 
 export interface Problem {
-  /** Nothing to compare with can be had here, or something went wrong. */
+  /** `unavailable` means that this machine lacks a prerequisite; any other error is `failed`. */
   readonly kind: 'unavailable' | 'failed';
   readonly text: string;
 }

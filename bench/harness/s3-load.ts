@@ -1,4 +1,5 @@
-// A light S3 client for many small requests. Every object is new random bytes, and every download is compared.
+// A lightweight S3 load generator for small requests. Every object is unique, and every download is verified by its
+// checksum.
 
 import { hash, randomFillSync } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -34,7 +35,7 @@ export class S3Load implements Disposable {
   readonly #signal: AbortSignal;
   readonly #send = httpSend({}, { clock: nodeClock });
   readonly #signingKeys = new Map<string, string>();
-  /** Of the last upload: its number, and the checksums of its objects. */
+  /** The number of the latest `PUT` run, and the checksums of its objects. */
   #set = 0;
   readonly #sums: number[] = [];
 
@@ -56,7 +57,10 @@ export class S3Load implements Disposable {
     }
   }
 
-  /** Other verbs work on the objects of the last `PUT`. Returns how many milliseconds each request took. */
+  /**
+   * Returns the latency of each request in milliseconds. Verbs other than `PUT` use the objects of the latest `PUT`
+   * run.
+   */
   async run(verb: Verb, { objects, bytes, clients }: Load): Promise<readonly number[]> {
     if (verb === 'PUT') this.#set += 1;
     const times: number[] = [];
@@ -110,8 +114,9 @@ export class S3Load implements Disposable {
       'x-amz-content-sha256': 'UNSIGNED-PAYLOAD',
       authorization: `AWS4-HMAC-SHA256 Credential=${id}/${scope}, SignedHeaders=${signedHeaders}, Signature=${signature}`,
     };
-    const answer = await this.#send({ to: url, method, path, headers, body }, this.#signal);
-    if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${Buffer.concat(answer.body)}`);
-    return answer.body;
+    const response = await this.#send({ to: url, method, path, headers, body }, this.#signal);
+    if (response.status >= 300)
+      throw new Error(`${method} ${path}: ${response.status} ${Buffer.concat(response.body)}`);
+    return response.body;
   }
 }

@@ -30,7 +30,7 @@ function failing(name: string, error: Error): Entrant {
   return { name, play: () => Promise.reject(error) };
 }
 
-test('one that cannot take part drops out and says why, and the others go on in turns', () =>
+test('an unavailable entrant drops out with a reason, and the rest keep alternating', () =>
   withBench(async (bench) => {
     const played: string[] = [];
     const others = [
@@ -49,7 +49,7 @@ test('one that cannot take part drops out and says why, and the others go on in 
     assert.is(peer && meetsAim(peer), undefined);
   }));
 
-test('a row fails with ours', () =>
+test('a round fails if our own entrant fails', () =>
   withBench(async (bench) => {
     const ours = failing('ours', new Error('broken'));
     const tournament = new Tournament(task, { ours, others: [{ ...entrant('disk', 1), aim: 3 }] }, bench);

@@ -1,5 +1,5 @@
-// Our work beside that of several others, in turns. Each of them is compared with ours by itself. One that cannot take part, or fails, drops out, and
-// its result says why.
+// Runs one task on OFFSHORE and several other systems in rotation, and compares each of them with OFFSHORE. A system
+// that is unavailable or fails drops out, and its result gives the reason.
 
 import type { Bench } from './bench.ts';
 import { Contender } from './contender.ts';
@@ -10,12 +10,12 @@ import { quotients, summarize } from './statistics.ts';
 
 export interface Entrant {
   readonly name: string;
-  /** Sets up what it needs, takes a turn there, and clears it away. */
+  /** Sets up the system, runs one turn, and cleans up. */
   play(contender: Contender): Promise<void>;
 }
 
 export interface Opponent extends Entrant {
-  /** Of the ratio ours / its: at least, or at most where less is better. */
+  /** The target ratio of our result to the opponent's: a minimum, or a maximum if less is better. */
   readonly aim?: number | undefined;
 }
 
@@ -26,8 +26,8 @@ export interface Entrants {
 
 type TournamentTask = Pick<RaceOptions, 'name' | 'unit' | 'better' | 'amount'>;
 
-interface Place<Who extends Entrant> {
-  readonly entrant: Who;
+interface Participant<Kind extends Entrant> {
+  readonly entrant: Kind;
   readonly contender: Contender;
   /** Why it dropped out. */
   problem?: Problem;
@@ -36,31 +36,31 @@ interface Place<Who extends Entrant> {
 export class Tournament {
   readonly #task: TournamentTask;
   readonly #bench: Bench;
-  readonly #ours: Place<Entrant>;
-  readonly #others: readonly Place<Opponent>[];
+  readonly #ours: Participant<Entrant>;
+  readonly #others: readonly Participant<Opponent>[];
   #rounds = 0;
 
   constructor(task: TournamentTask, { ours, others }: Entrants, bench: Bench) {
     this.#task = task;
     this.#bench = bench;
-    const placeOf = <Who extends Entrant>(entrant: Who): Place<Who> => ({
+    const toParticipant = <Kind extends Entrant>(entrant: Kind): Participant<Kind> => ({
       entrant,
       contender: new Contender(entrant.name, task, bench),
     });
-    this.#ours = placeOf(ours);
-    this.#others = others.map(placeOf);
+    this.#ours = toParticipant(ours);
+    this.#others = others.map(toParticipant);
   }
 
-  /** Who begins changes with every round. Throws when ours fails. */
+  /** Rotates the starting entrant with every round. Throws if our own entrant fails. */
   async round(): Promise<void> {
     const all = [this.#ours, ...this.#others];
     const first = this.#rounds % all.length;
     this.#rounds += 1;
-    for (const place of [...all.slice(first), ...all.slice(0, first)])
-      if (place.problem === undefined) await this.#play(place);
+    for (const participant of [...all.slice(first), ...all.slice(0, first)])
+      if (participant.problem === undefined) await this.#play(participant);
   }
 
-  /** One for each of the others, after the last round. */
+  /** Returns one result per opponent. Call it after the last round. */
   results(): readonly Result[] {
     const { name, unit, better = 'more' } = this.#task;
     const ours = this.#ours.contender;
@@ -77,17 +77,17 @@ export class Tournament {
     });
   }
 
-  async #play(place: Place<Entrant>): Promise<void> {
-    const { entrant, contender } = place;
+  async #play(participant: Participant<Entrant>): Promise<void> {
+    const { entrant, contender } = participant;
     const say = (line: string): void =>
       this.#bench.say(`${this.#task.name}, round ${this.#rounds}, ${entrant.name}: ${line}`);
     try {
       await entrant.play(contender);
       say(`${(contender.figures.at(-1) ?? 0).toPrecision(3)} ${this.#task.unit}`);
     } catch (error) {
-      if (place === this.#ours || this.#bench.signal.aborted) throw error;
-      place.problem = problemOf(error);
-      say(`drops out: ${place.problem.text}`);
+      if (participant === this.#ours || this.#bench.signal.aborted) throw error;
+      participant.problem = problemOf(error);
+      say(`drops out: ${participant.problem.text}`);
     }
   }
 }

@@ -1,4 +1,4 @@
-# A large directory is listed with all attributes, and once more.
+# Runs ls -l twice on a large directory.
 place() { mkdir files && cd files && seq "$COUNT" | xargs touch; }
 
 work() { ls -l files > "$KIT/first" && ls -l files > "$KIT/second"; }

@@ -1,4 +1,4 @@
-# A program of many C files is built by four compilers at once.
+# Builds a program of many C files with four parallel jobs.
 . "$PROJECT/test/programs/make.sh"
 
 place() { cp -r "$KIT/c" .; }

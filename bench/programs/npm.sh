@@ -1,9 +1,9 @@
-# The packages of this project are installed from npm's cache.
+# Installs this project's packages from npm's cache.
 install() { npm ci --cache "$KIT/cache" --ignore-scripts --no-audit --no-fund --loglevel=error "$@"; }
 
 prepare() {
   cp "$PROJECT/package.json" "$PROJECT/package-lock.json" .
-  # Only now is the registry asked.
+  # Fills the cache. This is the only step that contacts the registry.
   install
 }
 

@@ -1,4 +1,4 @@
-# A program reads blocks of 4 KiB here and there in a large file.
+# Reads random 4 KiB blocks of a large file.
 prepare() { head -c "${MIB}M" /dev/urandom > large; }
 
 place() { cp "$KIT/large" .; }

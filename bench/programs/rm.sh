@@ -1,4 +1,4 @@
-# Many small files are removed.
+# Removes many small files.
 prepare() { tar cf tree.tar tree; }
 
 place() { tar xf "$KIT/tree.tar"; }

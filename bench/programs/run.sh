@@ -1,9 +1,9 @@
 #!/bin/bash
-# run.sh PROGRAM PART: one part of what a program does in the benchmark, in the current folder.
-#   prepare  makes what all turns need, in $KIT on the local disk
-#   place    puts into a mounted directory what the program finds there
-#   work     is timed, in the same directory, mounted anew
-#   check    fails unless the work was done
+# run.sh PROGRAM PART: runs one phase of a program benchmark in the current directory.
+#   prepare  creates the input for all turns, in $KIT on the local disk
+#   place    copies the program's input into the mounted directory
+#   work     is the timed phase, run in the same directory after a remount
+#   check    verifies the result
 set -euo pipefail
 prepare() { :; }
 place() { :; }

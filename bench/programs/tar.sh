@@ -1,4 +1,4 @@
-# An archive of many small files is unpacked.
+# Extracts an archive of many small files.
 prepare() { tar cf tree.tar tree; }
 
 work() { tar xf "$KIT/tree.tar"; }

@@ -1,4 +1,4 @@
-// bindfs passes each request of the kernel on to a local directory, in C. It shows what FUSE itself costs.
+// bindfs is a FUSE passthrough to a local directory, written in C. It measures the overhead of FUSE itself.
 
 import { mkdir } from 'node:fs/promises';
 import type { Bench } from '../harness/bench.ts';
@@ -17,7 +17,7 @@ export class Bindfs extends MountedReference {
   }
 
   protected async clientAt(point: string): Promise<MountOptions> {
-    // It lets the kernel keep names and attributes for as long as our mount does.
+    // Use the same entry and attribute cache timeouts as our mount.
     const args = ['-f', '-o', 'attr_timeout=30,entry_timeout=30', this.#source, point];
     return { name: 'bindfs', point, program: 'bindfs', args };
   }

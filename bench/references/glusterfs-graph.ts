@@ -1,4 +1,4 @@
-// The text in which GlusterFS is told what a process of it is made of: translators, each over the ones that it calls.
+// Generates GlusterFS volfiles, which describe a process as a graph of translators.
 
 export type GlusterOptions = Readonly<Record<string, string | number>>;
 
@@ -8,7 +8,7 @@ export interface Translator {
   readonly options?: GlusterOptions;
 }
 
-/** Each translator calls the one before it, the first one those of `below`. */
+/** Each translator has the previous translator as its subvolume. The subvolumes of the first are `below`. */
 export function stackOf(translators: readonly Translator[], below: readonly string[] = []): string {
   return translators.map((each, at) => textOf(each, at === 0 ? below : [translators[at - 1]?.name ?? ''])).join('');
 }

@@ -1,5 +1,5 @@
-// GlusterFS 10 on this machine: three bricks that hold the same files. Its management daemon is left out: it has one folder and one port for
-// the whole machine.
+// A local GlusterFS 10 volume, replicated over three bricks. It runs without glusterd, whose directory and port are
+// shared by the whole machine.
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
@@ -21,7 +21,7 @@ export class Glusterfs extends MountedReference {
     return new Glusterfs(bench, options).started();
   }
 
-  /** It has no option to sync a file when it is closed. All bricks are on one disk. */
+  /** GlusterFS has no option to sync on close. One `sync -f` is enough, because all bricks are on one disk. */
   async sync(): Promise<void> {
     await this.bench.clients.run({ name: 'sync', program: 'sync', args: ['-f', this.options.folder] });
   }
@@ -62,11 +62,11 @@ export class Glusterfs extends MountedReference {
       program: 'glusterfsd',
       args: await this.#argsWith({ name, graph }),
       log: `${this.options.folder}/${name}.log`,
-      isReady: () => listens(this.#portOf(number)),
+      isReady: () => isListening(this.#portOf(number)),
     });
   }
 
-  /** With the translators that a replicated volume has unless it is told otherwise. */
+  /** Uses the default translators of a replicated volume. */
   protected async clientAt(point: string): Promise<MountOptions> {
     const clients = bricks.map((number) => ({
       name: `client-${number}`,
@@ -94,7 +94,7 @@ export class Glusterfs extends MountedReference {
       point,
       program: 'glusterfs',
       args: [...(await this.#argsWith({ name: basename(point), graph })), point],
-      // A brick that it does not know yet would miss what is written.
+      // A brick that is not connected yet would miss writes.
       isReady: (log) => log.split('attached to remote volume').length > bricks.length,
     };
   }
@@ -106,7 +106,7 @@ export class Glusterfs extends MountedReference {
   }
 }
 
-function listens(port: number): Promise<boolean> {
+function isListening(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const attempt = connect({ host, port });
     const end = (answer: boolean) => () => {

@@ -1,4 +1,4 @@
-// What the references that are mounted have in common: daemons on this machine, and directories where a client of theirs is mounted.
+// The base class for mounted reference systems. It owns their local daemons and their client mounts.
 
 import type { Bench } from '../harness/bench.ts';
 import { Mount, type MountOptions } from '../harness/mount.ts';
@@ -6,9 +6,9 @@ import type { Groups } from '../harness/process-usage.ts';
 import { Service, type ServiceOptions } from '../harness/service.ts';
 
 export interface ReferenceOptions {
-  /** Not there yet. */
+  /** Must not exist yet. */
   readonly folder: string;
-  /** When a program has closed a file: its bytes are on the disks, or on their way there, as they are unless the system is told otherwise. */
+  /** Whether `close` waits until the data is stored, or leaves it to write-back, which is the systems' default. */
   readonly closedFiles: 'stored' | 'under way';
 }
 
@@ -30,7 +30,7 @@ export abstract class MountedReference implements AsyncDisposable {
     return new Map(services.map(({ name, group }) => [name, group]));
   }
 
-  /** By a fresh client, which has nothing in memory. Answers where. */
+  /** Starts a new client, whose cache is empty, and returns its mount point. */
   async mount(name = 'mounted'): Promise<string> {
     const client = await this.clientAt(`${this.options.folder}/${name}`);
     const mount = await Mount.start({ ...client, name: `${client.name}-${this.#mounts.size + 1}` });
@@ -48,7 +48,7 @@ export abstract class MountedReference implements AsyncDisposable {
     for (const daemon of this.#daemons.splice(0).reverse()) await daemon.stop();
   }
 
-  /** Answers itself once its daemons run. Otherwise nothing of it stays. */
+  /** Returns `this` once the daemons are running. On failure, stops any that have started. */
   protected async started(): Promise<this> {
     try {
       await this.startDaemons();

@@ -1,4 +1,5 @@
-// Garage, MinIO and SeaweedFS from the PATH, each as durable as it can be on one machine (docs/decisions/0093).
+// Runs Garage, MinIO and SeaweedFS from the PATH, each with its most durable settings for one machine
+// (docs/decisions/0093).
 
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -13,16 +14,16 @@ import { portsOfReferences } from './ports.ts';
 
 export interface ObjectStore {
   readonly name: string;
-  /** On empty disks. Throws `Unavailable` when it is not installed. */
+  /** Runs the store with empty data directories. Throws `Unavailable` if it is not installed. */
   serve(bench: Bench, use: (endpoint: S3Endpoint, groups: () => Groups) => Promise<void>): Promise<void>;
 }
 
 interface Setup {
   readonly folder: string;
   readonly port: number;
-  /** Starts the store's program, and waits until that port answers HTTP. */
+  /** Starts the store's program and waits until it responds to HTTP requests on `port`. */
   start(name: string, port: number, args: readonly string[], env?: Readonly<Record<string, string>>): Promise<void>;
-  /** Runs it to its end, and returns what it printed. */
+  /** Runs the store's program to completion and returns its output. */
   run(args: readonly string[], input?: string): string;
 }
 
@@ -36,7 +37,7 @@ export const otherStores: readonly ObjectStore[] = [
   storeOf('SeaweedFS', 'weed', startSeaweedfs),
 ];
 
-/** `startNodes` returns the port of S3. */
+/** `startNodes` returns the port of the S3 endpoint. */
 function storeOf(name: string, program: string, startNodes: (setup: Setup) => Promise<number>): ObjectStore {
   const run: Setup['run'] = (args, input = '') => {
     const { status, stdout, stderr } = spawnSync(program, args, { input, encoding: 'utf8', timeout: 60_000 });
@@ -106,7 +107,7 @@ async function startMinio({ folder, port, start }: Setup): Promise<number> {
     {
       MINIO_ROOT_USER: credentials.id,
       MINIO_ROOT_PASSWORD: credentials.secret,
-      // Allows four folders on the system's disk.
+      // Lets MinIO use four directories on the root disk as drives.
       MINIO_CI_CD: '1',
       MINIO_BROWSER: 'off',
       MINIO_UPDATE: 'off',

@@ -1,5 +1,5 @@
-// What a cluster costs while nobody uses it, after it was used: deleted chunks wait in quarantine, files have old versions, and two mounts listen.
-// A fresh cluster would hide most of it.
+// Measures an idle cluster that has been used: it has quarantined chunks, old file versions and two connected mounts. A
+// new cluster would hide most of the idle cost.
 
 import { mkdir } from 'node:fs/promises';
 import { pause } from '../../test/cluster/live-cluster.ts';
@@ -18,7 +18,7 @@ const versionsAtOnce = 100;
 /** Smaller files share chunks. */
 const ownChunkBytes = 65 * 1024;
 const watchedSeconds = 30;
-/** What the nodes do at once after the last use, such as writing their tables anew, is no part of idling. */
+/** Excludes the background work that directly follows the last use, such as compaction. */
 const restSeconds = 20;
 
 export const idleUsed: Row = {
@@ -56,7 +56,7 @@ export const idleUsed: Row = {
   },
 };
 
-/** Leaves as many deleted chunks as a tree has files, and half as many old versions. */
+/** Leaves `files` deleted chunks and half as many old versions. */
 async function use(cluster: OwnCluster, { sizes: { files }, folder, signal }: Bench): Promise<void> {
   await writeRandomTree(`${folder}/tree`, { files, bytes: ownChunkBytes });
   await cluster.command('put', '-q', '-r', `${folder}/tree`, '/');
@@ -74,7 +74,7 @@ async function use(cluster: OwnCluster, { sizes: { files }, folder, signal }: Be
   await client.close();
 }
 
-/** Seeders delete what no file needs in their own time. */
+/** Seeders delete unreferenced chunks asynchronously. */
 async function untilDeleted(cluster: OwnCluster, files: number): Promise<void> {
   const copies = 3;
   for (let quarantined = 0; quarantined < copies * files; await pause(1000)) {

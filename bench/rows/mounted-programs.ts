@@ -1,11 +1,11 @@
-// Everyday programs on a mounted cluster: how much longer they take than on the local disk, and whether they are quicker than on others' mounts.
+// Times everyday programs on a mounted cluster, compared with the local disk and with other mounted file systems.
 
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { programs as tried } from '../../test/programs/programs.ts';
 import { whyNoMount } from '../../test/support/mounted-cluster.ts';
 import type { Bench, Sizes } from '../harness/bench.ts';
-import { coldFilesPackages, forgetFiles } from '../harness/cold-files.ts';
+import { coldFilesPackages, evictFiles } from '../harness/cold-files.ts';
 import type { Turn } from '../harness/contender.ts';
 import { writeRandomTree } from '../harness/random-tree.ts';
 import type { Result } from '../harness/result.ts';
@@ -16,18 +16,18 @@ import type { Row } from './row.ts';
 
 interface Task {
   readonly name: string;
-  /** Of 4 KiB, in a tree that `prepare` finds. */
+  /** The number of 4 KiB files in the tree that is generated for `prepare`. */
   readonly files?: number;
-  /** What the script does so many times. */
+  /** The number of repetitions, passed to the script as COUNT. */
   readonly count?: number;
 }
 
 interface Program {
-  /** Of its script in bench/programs. */
+  /** The name of the script in bench/programs. */
   readonly script: string;
   readonly about: string;
   readonly packages: readonly string[];
-  /** `each step`: it waits for the disks again and again. */
+  /** How often the program calls fsync. */
   readonly syncs: 'each step' | 'hardly';
   readonly task: (sizes: Sizes) => Task;
 }
@@ -136,7 +136,7 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
     (host: (use: (disk: Disk) => Promise<void>) => Promise<void>): Entrant['play'] =>
     (contender) =>
       host((disk) => contender.take(turnOn(disk, run, bench)));
-  // What a program syncs is then on the disks of all.
+  // For a fair comparison, every system must store the data that a program syncs.
   const closedFiles = syncs === 'each step' ? 'stored' : 'under way';
   const tournament = new Tournament(
     { name, unit: 's', better: 'less', amount: 1 },
@@ -163,7 +163,7 @@ async function raceProgram(bench: Bench, { script, syncs, task }: Program): Prom
 
 type RunPart = (part: 'prepare' | 'place' | 'work' | 'check', cwd: string) => Promise<void>;
 
-/** What the program finds is stored, and then in no memory: neither in that of the kernel nor in that of a client. */
+/** Stores the program's input, then evicts the page cache and remounts, so that the timed run starts cold. */
 function turnOn(disk: Disk, run: RunPart, bench: Bench): Turn {
   let folder = '';
   return {
@@ -173,7 +173,7 @@ function turnOn(disk: Disk, run: RunPart, bench: Bench): Turn {
       await mkdir(folder);
       await run('place', folder);
       await disk.unmount();
-      await forgetFiles(bench);
+      await evictFiles(bench);
       await disk.mount();
     },
     work: async () => {

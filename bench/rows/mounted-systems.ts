@@ -1,4 +1,5 @@
-// A large file and trees of small ones, up and down, each through the client of its own system: our command, and cp on a mounted MooseFS or GlusterFS.
+// Uploads and downloads a large file and trees of small files with each system's own client: the `offshore` command, or
+// cp on a MooseFS or GlusterFS mount.
 
 import { rm } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
@@ -14,8 +15,11 @@ import type { MountedReference, ReferenceOptions } from '../references/mounted-r
 import type { Row } from './row.ts';
 import { smallKiB } from './small-trees.ts';
 
-/** What both sides store of a round: three copies each, and MooseFS takes 64 KiB for the smallest file. */
-const storedTimes = 10;
+/**
+ * Disk usage per round, as a multiple of the large file's size. Both systems store three copies, and MooseFS uses at
+ * least 64 KiB per file.
+ */
+const diskUsageFactor = 10;
 
 interface DataSet {
   readonly put: Race;
@@ -23,20 +27,22 @@ interface DataSet {
   write(folder: string): Promise<unknown>;
 }
 
-/** Mounted twice: files are read through another mount than they were written through, because the kernel would answer from memory otherwise. */
-interface Theirs {
+/**
+ * Files are written through one mount and read through another, so that the client's page cache cannot serve the reads.
+ */
+interface ReferenceMounts {
   readonly system: System;
   readonly writing: string;
   readonly reading: string;
 }
 
-/** `sync`: where a file that is closed may still be in memory only. */
+/** `sync` exists for systems that do not make a file durable on close. */
 type System = MountedReference & { sync?(): Promise<void> };
 
-interface Other {
-  /** As the results call it. */
+interface ReferenceSystem {
+  /** The name shown in the results. */
   readonly reference: string;
-  /** How many times as quick the upload of the smallest files should be; as quick, where nothing is said. */
+  /** The target speedup for uploading the smallest files. Defaults to 1. */
   readonly smallestPutAim?: number;
   start(bench: Bench, options: ReferenceOptions): Promise<System>;
 }
@@ -58,14 +64,17 @@ export const glusterfs: Row = {
     raceSystem(bench, { reference: 'GlusterFS, cp, sync -f', start: (...how) => Glusterfs.start(...how) }),
 };
 
-async function raceSystem(bench: Bench, { reference, smallestPutAim = aim, start }: Other): Promise<readonly Result[]> {
+async function raceSystem(
+  bench: Bench,
+  { reference, smallestPutAim = aim, start }: ReferenceSystem,
+): Promise<readonly Result[]> {
   const { mib, files } = bench.sizes;
   const sets = [
     largeFile(bench, { reference, bytes: mib * 1024 * 1024 }),
     ...smallKiB.map((kib, at) => smallTree(bench, { reference, files, kib, putAim: at === 0 ? smallestPutAim : aim })),
   ];
   let round = 0;
-  for (const rounds of bench.stints((storedTimes * mib) / 1024)) {
+  for (const rounds of bench.stints((diskUsageFactor * mib) / 1024)) {
     await using system = await start(bench, { folder: `${bench.folder}/reference-${round}`, closedFiles: 'stored' });
     const theirs = { system, writing: await system.mount('writing'), reading: await system.mount('reading') };
     await withOwnCluster(bench, {}, async (cluster) => {
@@ -82,7 +91,7 @@ interface Contest {
   readonly set: DataSet;
   readonly name: string;
   readonly cluster: OwnCluster;
-  readonly theirs: Theirs;
+  readonly theirs: ReferenceMounts;
 }
 
 async function raceSet(bench: Bench, { set, name, cluster, theirs }: Contest): Promise<void> {

@@ -1,4 +1,4 @@
-// S3 requests as programs send them, beside other object stores, and while a seeder is frozen.
+// Measures typical S3 requests: throughput compared with other object stores, and latency while a seeder is frozen.
 
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -14,14 +14,14 @@ import { quotients, summarize } from '../harness/statistics.ts';
 import { type ObjectStore, otherStores } from '../references/object-stores.ts';
 import type { Row } from './row.ts';
 
-interface Work extends Load {
+interface Workload extends Load {
   readonly name: string;
   readonly verb: Verb;
 }
 
 interface Entrant {
   readonly store: ObjectStore;
-  readonly contenders: ReadonlyMap<Work, Contender>;
+  readonly contenders: ReadonlyMap<Workload, Contender>;
   /** Why it dropped out. */
   problem?: Problem;
 }
@@ -39,11 +39,11 @@ export const objectStores: Row = {
   about: 'small and medium S3 requests; references: Garage, MinIO and SeaweedFS, where they are on the PATH',
   packages: [],
   async run(bench) {
-    const works = worksOf(bench);
+    const workloads = workloadsOf(bench);
     const enter = (store: ObjectStore): Entrant => ({
       store,
       contenders: new Map(
-        works.map((work) => [
+        workloads.map((work) => [
           work,
           new Contender(store.name, { amount: work.verb === 'list' ? listings : work.objects }, bench),
         ]),
@@ -61,7 +61,7 @@ export const objectStores: Row = {
         });
       }
     }
-    return works.flatMap((work) => others.flatMap((other) => compare(work, { ours, other })));
+    return workloads.flatMap((work) => others.flatMap((other) => compare(work, { ours, other })));
   },
 };
 
@@ -102,8 +102,8 @@ export const frozenSeeder: Row = {
   },
 };
 
-function worksOf({ sizes: { files } }: Bench): readonly Work[] {
-  const works = (about: string, load: Load, verbs: readonly Verb[]): readonly Work[] =>
+function workloadsOf({ sizes: { files } }: Bench): readonly Workload[] {
+  const workloads = (about: string, load: Load, verbs: readonly Verb[]): readonly Workload[] =>
     verbs.map((verb) => ({
       ...load,
       verb,
@@ -111,9 +111,9 @@ function worksOf({ sizes: { files } }: Bench): readonly Work[] {
     }));
   const share = (part: number): number => Math.ceil(files / part);
   return [
-    ...works('4 KiB', { objects: share(4), bytes: 4 * KiB, clients: 32 }, ['PUT', 'GET', 'HEAD', 'list', 'DELETE']),
-    ...works('4 KiB', { objects: share(40), bytes: 4 * KiB, clients: 1 }, ['PUT', 'GET']),
-    ...works('1 MiB', { objects: share(40), bytes: MiB, clients: 8 }, ['PUT', 'GET']),
+    ...workloads('4 KiB', { objects: share(4), bytes: 4 * KiB, clients: 32 }, ['PUT', 'GET', 'HEAD', 'list', 'DELETE']),
+    ...workloads('4 KiB', { objects: share(40), bytes: 4 * KiB, clients: 1 }, ['PUT', 'GET']),
+    ...workloads('1 MiB', { objects: share(40), bytes: MiB, clients: 8 }, ['PUT', 'GET']),
   ];
 }
 
@@ -131,12 +131,15 @@ async function play({ store, contenders }: Entrant, bench: Bench): Promise<void>
   await serving.finally(() => rm(`${bench.folder}/store`, { recursive: true, force: true }));
 }
 
-/** An S3 role serves small objects that it has just stored from its memory, and these rows measure reads from seeders. */
+/** The S3 role caches small objects that it has just stored, but these rows must measure reads from seeders. */
 function untilEvicted({ signal }: Bench): Promise<void> {
   return pause(limits.recentBodiesMs, undefined, { signal });
 }
 
-function compare(work: Work, { ours, other }: { readonly ours: Entrant; readonly other: Entrant }): readonly Result[] {
+function compare(
+  work: Workload,
+  { ours, other }: { readonly ours: Entrant; readonly other: Entrant },
+): readonly Result[] {
   const [mine, its] = [ours.contenders.get(work), other.contenders.get(work)];
   if (mine === undefined || its === undefined) return [];
   const about = {

@@ -1,5 +1,5 @@
-// Where programs work that the benchmark compares: on a mounted cluster, on the local disk, and on a mounted bindfs, MooseFS or GlusterFS. Only one of them runs
-// at a time, and nothing of it stays.
+// The file systems on which programs are benchmarked: a mounted cluster, the local disk, bindfs, MooseFS and GlusterFS.
+// Only one runs at a time, and its data is removed afterwards.
 
 import { mkdir, rm } from 'node:fs/promises';
 import type { ClusterOptions } from '../../test/cluster/live-cluster.ts';
@@ -13,9 +13,9 @@ import type { MountedReference, ReferenceOptions } from '../references/mounted-r
 
 export interface Disk {
   readonly groups: Groups;
-  /** By a fresh client, which has nothing in memory. Answers where. */
+  /** Starts a new client, whose cache is empty, and returns its mount point. */
   mount(): Promise<string>;
-  /** Comes back when everything is stored. */
+  /** Resolves once all data is flushed. */
   unmount(): Promise<void>;
 }
 
@@ -23,7 +23,7 @@ type Use = (disk: Disk) => Promise<void>;
 
 export interface Peer {
   readonly name: string;
-  /** Of its time, at most. */
+  /** The target: the maximum ratio of our time to this peer's time. */
   readonly aim: number;
   readonly packages: readonly string[];
   start(bench: Bench, options: ReferenceOptions): Promise<MountedReference>;

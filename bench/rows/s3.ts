@@ -1,4 +1,5 @@
-// Objects up and down by S3, with curl as the client of both sides: ours in three copies, and nginx with three servers for writes and one for reads.
+// Measures S3 uploads and downloads against nginx, with curl as the client of both. OFFSHORE stores three copies; nginx
+// writes to three servers and reads from one.
 
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
@@ -13,7 +14,7 @@ import { NginxTrio } from '../references/nginx-trio.ts';
 import type { Row } from './row.ts';
 
 const smallBytes = 4096;
-const atOnce = 32;
+const concurrency = 32;
 
 export const s3: Row = {
   name: 's3',
@@ -51,12 +52,12 @@ export const s3: Row = {
       for (const words of ['add md5', 'add fast', 'etag fast fast']) await cluster.command('s3', ...words.split(' '));
       await cluster.warmUp();
       let lists = 0;
-      /** Every file of the source, to or from below a URL. */
-      const transfer = async (way: 'up' | 'down', url: string, options = ''): Promise<void> => {
+      /** Uploads or downloads every file of the source directory, with `url` as the prefix. */
+      const transfer = async (direction: 'up' | 'down', url: string, options = ''): Promise<void> => {
         const names = (await readdir(source, { recursive: true })).filter((name) => name.includes('file'));
         const lines = names.map(
           (name) =>
-            `url = "${url}/${name}"\n${way === 'up' ? `upload-file = "${source}` : `output = "${target}`}/${name}"\n`,
+            `url = "${url}/${name}"\n${direction === 'up' ? `upload-file = "${source}` : `output = "${target}`}/${name}"\n`,
         );
         lists += 1;
         const list = `${bench.folder}/list-${lists}`;
@@ -71,7 +72,7 @@ export const s3: Row = {
             '-Z',
             '--parallel-immediate',
             '--parallel-max',
-            String(atOnce),
+            String(concurrency),
             '-K',
             list,
           ],
@@ -79,9 +80,9 @@ export const s3: Row = {
       };
       const check = (): Promise<void> =>
         mustBeEqual(bench, { source, copy: target }).then(() => rm(target, { recursive: true }));
-      const ours = (way: 'up' | 'down', path: string): Turn => ({
+      const ours = (direction: 'up' | 'down', path: string): Turn => ({
         groups: () => cluster.groups,
-        work: () => transfer(way, `${cluster.live.url('s3-1')}/${path}`, signing),
+        work: () => transfer(direction, `${cluster.live.url('s3-1')}/${path}`, signing),
       });
       const upAndDown = async (up: Race, down: Race, name: string): Promise<void> => {
         const toAll = async (): Promise<void> => {
@@ -101,7 +102,7 @@ export const s3: Row = {
         for (const name of await readdir(source)) await rm(`${source}/${name}`, { recursive: true });
         await writeRandomFile(`${source}/file`, bytes);
         await upAndDown(races.put, races.get, `large-${round}`);
-        // Equal bytes would not travel again.
+        // Generate new content, because the same bytes would be deduplicated.
         for (const path of [`${source}/file`, target]) await writeRandomFile(path, bytes);
         const put = async (): Promise<void> => void (await cluster.command('put', '-q', target, `/large-${round}`));
         await races.fast.round({

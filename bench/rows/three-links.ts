@@ -1,4 +1,4 @@
-// One download from three seeders, each behind a slow link of its own: it should use all three.
+// Downloads one file from three seeders, each behind its own slow link. The download should use all three links.
 
 import { resolve } from 'node:path';
 import { MiB } from '../../src/base/limits.ts';

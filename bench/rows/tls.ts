@@ -1,4 +1,5 @@
-// What TLS costs: the same transfers on one closed cluster, with chunks over TLS and without it in turns.
+// Measures the cost of TLS by alternating the same transfers between two closed clusters, one of which sends chunks
+// over TLS.
 
 import { rm } from 'node:fs/promises';
 import { writeRandomFile } from '../../test/cluster/live-cluster.ts';
