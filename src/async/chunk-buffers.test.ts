@@ -8,7 +8,7 @@ import { ChunkBuffers } from './chunk-buffers.ts';
 
 const take = (pool: ChunkBuffers, length: number) => mustExist(pool.take(length), 'this length is pooled');
 
-test('a returned buffer is lent again, but only once however often it was returned', () => {
+test('a buffer that is returned twice is reused only once', () => {
   const pool = new ChunkBuffers();
   const first = take(pool, MiB);
   pool.giveBack(first);
@@ -18,7 +18,7 @@ test('a returned buffer is lent again, but only once however often it was return
   assert.is(second.length, MiB - 1);
 });
 
-test('foreign memory never enters the pool', () => {
+test('a buffer that the pool did not allocate never enters it', () => {
   const pool = new ChunkBuffers();
   const foreign = new Uint8Array(MiB);
   pool.giveBack(foreign);
@@ -26,7 +26,7 @@ test('foreign memory never enters the pool', () => {
   assert.ok(take(pool, MiB).buffer !== foreign.buffer);
 });
 
-test('a write returns only the array that was handed over, and no part of it', () => {
+test('a completed write frees a buffer only if the whole array was handed over and sent', () => {
   const pool = new ChunkBuffers();
   const [kept, given] = [take(pool, MiB), pool.handOver(take(pool, MiB))];
   pool.sent(kept);
@@ -36,7 +36,7 @@ test('a write returns only the array that was handed over, and no part of it', (
   assert.ok(take(pool, MiB).buffer === given.buffer);
 });
 
-test('buffers beyond the bound are lent again until they are collected', async () => {
+test('buffers beyond the pool limit are reused until they are garbage-collected', async () => {
   const pool = new ChunkBuffers();
   const count = (2 * limits.pooledFreeBytesMax) / MiB;
   /** Returns how many buffers had been used before. */

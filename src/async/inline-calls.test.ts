@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../base/limits.ts';
 import { InlineCalls } from './inline-calls.ts';
 
-/** Where each call ran: `i` inline, `t` on a thread. */
+/** Returns one letter per call: `i` if it ran inline, `t` if it ran on a thread. */
 async function placesOf(count: number, msOf: (at: number) => number) {
   let nowMs = 0;
   const calls = new InlineCalls({ monotonicMs: () => nowMs });
@@ -18,11 +18,11 @@ async function placesOf(count: number, msOf: (at: number) => number) {
   return places;
 }
 
-test('quick calls run inline, but let the event loop run now and then', async () => {
+test('fast calls run inline, but periodically yield to the event loop', async () => {
   assert.is(await placesOf(limits.inlineCallsMax + 1, () => 0), `${'i'.repeat(limits.inlineCallsMax - 1)}ti`);
 });
 
-test('calls go to threads after a slow one, and come back', async () => {
+test('after a slow call, calls run on threads for a while and then inline again', async () => {
   const threaded = 't'.repeat(limits.threadedCallsAfterSlow);
   assert.is(await placesOf(threaded.length + 4, (at) => (at === 1 ? 10 : 0)), `ii${threaded}ii`);
   assert.is(await placesOf(2 * threaded.length + 2, () => 10), `i${threaded}i${threaded}`);

@@ -8,7 +8,7 @@ import { SharedCalls } from './shared-calls.ts';
 const never = new Canceller().signal;
 const codeOf = (error: { code: string }) => error.code;
 
-/** Each call stays in flight until the test ends it. */
+/** Each call stays in flight until the test completes it. */
 function setUp(options = {}) {
   const clock = new ManualClock();
   const calls: { items: readonly string[]; signal: AbortSignal; fail(error: unknown): void; end(): void }[] = [];
@@ -24,7 +24,7 @@ function setUp(options = {}) {
   return { clock, calls, groups, run: (item: string, signal = never) => shared.run(item, signal) };
 }
 
-test('a lone request never waits for company', async () => {
+test('a single request is sent without a batching delay', async () => {
   const { clock, calls, groups, run } = setUp();
   for (const item of ['a', 'b', 'c']) {
     const result = run(item);
@@ -35,7 +35,7 @@ test('a lone request never waits for company', async () => {
   assert.equal([groups(), clock.monotonicMs(), clock.pending], [['a', 'b', 'c'], 0, 0]);
 });
 
-test('no request joins a call in flight, and each gets its own result from the next', async () => {
+test('requests that arrive during a call are batched into the next call, and each gets its own result', async () => {
   const { clock, calls, groups, run } = setUp();
   const results = [run('a')];
   await clock.advance(0);
@@ -49,7 +49,7 @@ test('no request joins a call in flight, and each gets its own result from the n
   assert.equal(await Promise.all(results), ['A', 'B', 'C']);
 });
 
-test('a call begins as soon as the callers of the last one are back', async () => {
+test('a call starts as soon as it has as many requests as the previous call', async () => {
   const { clock, calls, groups, run } = setUp();
   const first = Promise.all([run('a'), run('b')]);
   await clock.advance(0);
@@ -62,7 +62,7 @@ test('a call begins as soon as the callers of the last one are back', async () =
   assert.equal(groups(), ['a b', 'c d']);
 });
 
-test('after a lone request the next one leaves without waiting for the event loop', async () => {
+test('after a single request, the next is sent without waiting for the event loop', async () => {
   const { clock, calls, groups, run } = setUp();
   run('a');
   await clock.advance(0);
@@ -75,7 +75,7 @@ test('after a lone request the next one leaves without waiting for the event loo
   assert.equal(groups(), ['a', 'b', 'c d']);
 });
 
-test('a call waits while callers keep returning, but not after a gap and not beyond its bound', async () => {
+test('a batch stays open while requests keep arriving, until there is a gap or its time limit is reached', async () => {
   const stepMs = limits.sharedLingerMs - 1;
   const sentAfter = async (returning: number, thenMs: number) => {
     const { clock, calls, run } = setUp();
@@ -103,14 +103,14 @@ test('a stalled call does not hold up the next one', async () => {
   assert.equal(groups(), ['a', 'b']);
 });
 
-test('a call is bounded in items and bytes, and a larger item goes alone', async () => {
+test('a call is limited in items and bytes, and an oversized item is sent alone', async () => {
   const { clock, groups, run } = setUp({ itemsMax: 3, bytesMax: 4 });
   for (const item of ['a', 'b', 'c', 'd', 'eeeeee', 'f']) run(item);
   await clock.advance(0);
   assert.equal(groups(), ['a b c', 'd', 'eeeeee', 'f']);
 });
 
-test('a cancelled request is not sent, and a call is aborted when its last requester has left', async () => {
+test('a cancelled request is not sent, and a call is aborted once all its requests are cancelled', async () => {
   const { clock, calls, groups, run } = setUp();
   const controllers = ['a', 'b', 'c'].map(() => new AbortController());
   const results = ['a', 'b', 'c'].map((item, at) => run(item, controllers[at]?.signal).catch(codeOf));
@@ -133,7 +133,7 @@ test('a failed call fails only its own requests', async () => {
   assert.equal([await first, await second], ['unreachable', 'B']);
 });
 
-test('too many waiting requests are refused', async () => {
+test('a request is rejected when too many are waiting', async () => {
   const { run } = setUp();
   for (let count = 0; count < limits.sharedWaitersMax; count += 1) run('a');
   assert.is(await run('b').catch(codeOf), 'overloaded');

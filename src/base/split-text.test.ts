@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { splitText } from './split-text.ts';
 
-test('it splits as String.prototype.split does, empty parts included', () => {
+test('splitText matches String.prototype.split, including empty parts', () => {
   const text = fc.array(fc.constantFrom('/', 'a', '😀')).map((signs) => signs.join(''));
   fc.assert(fc.property(text, (each) => assert.equal(splitText(each, '/'), each.split('/'))));
 });

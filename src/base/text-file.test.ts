@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { savedForms } from '../../test/support/saved-forms.ts';
 import { decodeTextFile } from './text-file.ts';
 
-test('every saved form decodes to the clean text', () => {
+test('text decodes the same from every encoding and line ending', () => {
   for (const text of ['ab\n', 'Müller 😀\n\n写真 2024.jpg\n']) {
     for (const [form, save] of Object.entries(savedForms)) {
       assert.is(decodeTextFile(save(text))?.replace(/[ \t]+$/gm, ''), text, form);

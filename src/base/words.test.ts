@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { durationText, listText, sizeText } from './words.ts';
 
-test('sizes round into the next unit, and never say 1000', () => {
+test('a size that rounds to 1000 is shown in the next unit', () => {
   assert.equal([0, 1, 999, 1000, 9949, 9951, 999_600, 4.1e6].map(sizeText), [
     '0 bytes',
     '1 byte',
@@ -15,7 +15,7 @@ test('sizes round into the next unit, and never say 1000', () => {
   ]);
 });
 
-test('times and lists are said as people say them', () => {
+test('durations and lists are formatted readably', () => {
   assert.equal([0, 89_000, 90_000, 7_200_000, 7 * 86_400_000].map(durationText), [
     '1 s',
     '89 s',

@@ -10,7 +10,7 @@ interface Unpacked {
   readonly extra: Map<number, Buffer>;
 }
 
-/** Reads from the front, as Java's ZipInputStream does: it never sees the central directory. */
+/** Reads the entries sequentially, as Java's ZipInputStream does, then checks the central directory against them. */
 function unpack(zip: Buffer): readonly Unpacked[] {
   const all: Unpacked[] = [];
   let at = 0;
@@ -50,7 +50,7 @@ function unpack(zip: Buffer): readonly Unpacked[] {
   return all;
 }
 
-test('a streaming reader gets files of every size around a block, and the length is as announced', async () => {
+test('a streaming reader unpacks files with sizes around a block boundary, and the declared length is exact', async () => {
   const files = [0, 1, 65_534, 65_535, 65_536, 131_070, 300_000].map((size) => ({
     name: `f${size}`,
     bytes: randomBytes(size),
@@ -61,7 +61,7 @@ test('a streaming reader gets files of every size around a block, and the length
   assert.is(unpack(zip).length, files.length);
 });
 
-test('the local header has the time in UTC, also before 1970 and after 2038', async () => {
+test('the local header holds the time in UTC, even before 1970 and after 2038', async () => {
   const seconds = [1_700_000_000, -86_400, 4_000_000_000];
   const { zip } = await zipOfFlatFolder(seconds.map((each) => ({ name: String(each), mtimeMs: 1000 * each })));
   const [usual, ...odd] = unpack(zip).map(({ extra }) => extra);
@@ -72,7 +72,7 @@ test('the local header has the time in UTC, also before 1970 and after 2038', as
   );
 });
 
-test('a name with a backslash never takes the name of another entry', async () => {
+test('replacing a backslash in a name never causes a collision with another entry', async () => {
   const names = ['a\\b.txt', 'a_b.txt', 'c\\_d', 'c_\\d'];
   const { zip } = await zipOfFlatFolder(names.map((name) => ({ name, bytes: Buffer.from(name) })));
   assert.equal(

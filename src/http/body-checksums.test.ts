@@ -6,7 +6,7 @@ import { checkedBody } from './body-checksums.ts';
 const sum = (algorithm: string, form: 'hex' | 'base64'): string =>
   createHash(algorithm).update('Wikipedia').digest(form);
 
-/** The message of the refusal, or the body. */
+/** Returns the body, or the error message if the body is rejected. */
 async function send(name: string, value: string, text: string): Promise<string> {
   async function* parts(): AsyncGenerator<Uint8Array, void, undefined> {
     yield Buffer.from(text.slice(0, 4));
@@ -22,7 +22,7 @@ async function send(name: string, value: string, text: string): Promise<string> 
   return read;
 }
 
-test('each checksum header accepts its body and refuses another', async () => {
+test('each checksum header accepts a matching body and rejects a different body', async () => {
   for (const [name, value] of [
     ['Content-MD5', sum('md5', 'base64')],
     ['OC-Checksum', `SHA1:${sum('sha1', 'hex')}`],
@@ -38,7 +38,7 @@ test('each checksum header accepts its body and refuses another', async () => {
   }
 });
 
-test('a checksum that cannot be verified is refused by name', async () => {
+test('an unsupported or malformed checksum is rejected with an error that names the header', async () => {
   assert.match(await send('OC-Checksum', 'WHIRLPOOL:00', ''), 'OC-Checksum must use MD5');
   assert.match(await send('Content-MD5', 'abc', ''), 'Content-MD5 does not contain a valid MD5 checksum');
 });

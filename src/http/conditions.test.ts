@@ -1,4 +1,4 @@
-// Conditions, dates and ranges of requests, as RFC 9110 says in sections 5.6.7, 13 and 14.
+// Conditional requests, dates and ranges (RFC 9110, sections 5.6.7, 13 and 14).
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,7 +9,7 @@ import { selectParts } from './core/ranges.ts';
 import { mustSendFile } from './sent-body.ts';
 
 const nowMs = Date.UTC(2026, 11, 22, 12);
-/** Half a second behind a whole one: the header cannot say it. */
+/** Includes half a second, which an HTTP date cannot represent. */
 const modifiedMs = Date.UTC(1994, 10, 6, 8, 49, 37, 500);
 const file = { tag: '"a,b"', modifiedMs, changedMs: Date.UTC(2026, 11, 1) };
 const date = 'Sun, 06 Nov 1994 08:49:37 GMT';
@@ -20,23 +20,23 @@ const has =
     headers[name];
 const read = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'read', file, nowMs);
 const write = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'write', file, nowMs);
-/** Where there is nothing yet. */
+/** Evaluates a write to a file that does not exist. */
 const writeNew = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'write', undefined, nowMs);
 
-test('If-Match lets only the version named through, and compares strongly', () => {
+test('If-Match accepts only a listed version, and uses strong comparison', () => {
   for (const list of ['"a,b"', '"x", "a,b"', ' * ']) assert.is(read({ 'if-match': list }), 'go-on', list);
   for (const list of ['"x"', 'W/"a,b"', '"a"', '']) assert.is(read({ 'if-match': list }), 'failed', list);
   assert.equal([write({ 'if-match': '*' }), writeNew({ 'if-match': '*' })], ['go-on', 'failed']);
 });
 
-test('who has the bytes already gets none, and who wants to write only what is not there does not', () => {
+test('a matching If-None-Match reports a read as unchanged and fails a write', () => {
   for (const list of ['"a,b"', 'W/"a,b"', '"x", "a,b"', '*']) {
     assert.equal([read({ 'if-none-match': list }), write({ 'if-none-match': list })], ['unchanged', 'failed'], list);
   }
   assert.equal([read({ 'if-none-match': '"b"' }), writeNew({ 'if-none-match': '*' })], ['go-on', 'go-on']);
 });
 
-test('dates count where no tag is named', () => {
+test('date conditions apply only if there is no ETag condition', () => {
   const [before, after] = ['Sun, 06 Nov 1994 08:49:36 GMT', 'Tue, 22 Dec 2026 00:00:00 GMT'];
   assert.equal(
     [date, before, after, 'yesterday'].map((since) => read({ 'if-modified-since': since })),
@@ -48,17 +48,17 @@ test('dates count where no tag is named', () => {
   );
   assert.is(read({ 'if-modified-since': date, 'if-none-match': '"b"' }), 'go-on');
   assert.is(read({ 'if-unmodified-since': before, 'if-match': '"a,b"' }), 'go-on');
-  // An old photo that was put here today: its date is old, and a copy of yesterday is not of this file.
+  // The file has an old mtime but was uploaded recently, so a copy cached before the upload is stale.
   assert.is(read({ 'if-modified-since': 'Sun, 01 Nov 2026 00:00:00 GMT' }), 'go-on');
 });
 
-test('Last-Modified is never later than the answer', () => {
+test('Last-Modified is never later than the time of the response', () => {
   assert.is(lastModified(file, nowMs), date);
   assert.is(lastModified({ modifiedMs: nowMs + 1e9 }, nowMs), 'Tue, 22 Dec 2026 12:00:00 GMT');
   assert.is(lastModified({}, nowMs), undefined);
 });
 
-test('the three forms of a date are read alike, and nothing else is', () => {
+test('the three HTTP date formats parse to the same time, and other formats are rejected', () => {
   for (const text of [date, 'Sunday, 06-Nov-94 08:49:37 GMT', 'Sun Nov  6 08:49:37 1994']) {
     assert.is(parseHttpDate(text, nowMs), Date.UTC(1994, 10, 6, 8, 49, 37), text);
   }
@@ -71,14 +71,14 @@ test('the three forms of a date are read alike, and nothing else is', () => {
   assert.is(formatHttpDate(Date.UTC(12_000, 0)), undefined);
 });
 
-test('a range counts for the version it was asked of', () => {
+test('If-Range matches only the current strong ETag', () => {
   assert.equal(
     [undefined, '"a,b"', '"x"', 'W/"a,b"', date].map((ifRange) => isRangeOf(ifRange, file)),
     [true, true, false, false, false],
   );
 });
 
-test('one part, several, or all of a file', () => {
+test('a Range header selects one part, several parts or the whole file', () => {
   const parts = (range: string | undefined, bytes = 100): unknown => {
     const selection = selectParts(range, bytes, 3);
     return selection.kind === 'parts'
@@ -111,7 +111,7 @@ test('one part, several, or all of a file', () => {
     assert.is(parts(range, 0), 'whole', `${range} of an empty file`);
 });
 
-test('several parts say their length before they are read', () => {
+test('the length of a multipart response is known before its parts are read', () => {
   const { heads, end, length } = multipartOf(
     [
       { start: 0, end: 3 },
@@ -128,7 +128,7 @@ test('several parts say their length before they are read', () => {
   );
 });
 
-test('an upload is the whole file as it is', () => {
+test('partial and compressed uploads are rejected', () => {
   const verdict = (headers: Readonly<Record<string, string>>): string => {
     try {
       mustSendFile(has(headers));

@@ -1,4 +1,4 @@
-// Forms as browsers send them, in whatever pieces they arrive.
+// Parsing of multipart forms as browsers send them, split at arbitrary points.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ async function* inPieces(body: Buffer, bytes: number): AsyncGenerator<Uint8Array
   for (let at = 0; at < body.length; at += bytes) yield body.subarray(at, at + bytes);
 }
 
-test('every file arrives as it is, however its form is cut into pieces', async () => {
+test('every file is parsed intact wherever the body is split', async () => {
   const parts = [
     ['a', 'plain'],
     ['b%22c\\d%0Ae', '\r\n------WebKitFormBoundary7MA4YWx\r\n--\r\n'],
@@ -41,7 +41,7 @@ test('every file arrives as it is, however its form is cut into pieces', async (
   }
 });
 
-test('what nobody reads of a file is passed over', async () => {
+test('the unread remainder of a file is skipped', async () => {
   const file = (name: string): string =>
     `--b\r\ncontent-disposition: form-data; name=x; filename="${name}"\r\n\r\n${'x'.repeat(1000)}\r\n`;
   const names: (string | undefined)[] = [];

@@ -12,7 +12,7 @@ const invitation: Invitation = {
 const line = invitationString.format(invitation);
 const wrapped = (width: number, gap: string): string => line.replace(new RegExp(`.{${width}}`, 'g'), `$&${gap}`);
 
-test('an invitation is found in a sentence, and however a mail program wrapped or quoted it', () => {
+test('an invitation is found inside a sentence, and after a mail client has wrapped or quoted it', () => {
   const texts = [
     `Hi Anna, here it is: ${line}. See you`,
     `"${line}"`,
@@ -29,7 +29,7 @@ test('an invitation is found in a sentence, and however a mail program wrapped o
   for (const text of texts) assert.equal(invitationString.parse(text), invitation, text);
 });
 
-test('a truncated or lengthened string is refused, and so is a text with two different ones', () => {
+test('parsing rejects a truncated or extended string, and a text with two different invitations', () => {
   const other = invitationString.format({ ...invitation, name: 'ben' });
   for (const text of [line.slice(0, -4), `${line}AAAA`, `${line} ${other}`, secretString.format('00'.repeat(32)), '']) {
     assert.is(invitationString.parse(text), undefined, text);

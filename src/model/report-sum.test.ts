@@ -1,4 +1,4 @@
-// What a sum over reports must notice.
+// The checksum over inventory reports must detect any difference between two sets of reports.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -24,7 +24,7 @@ function sumOf(...reports: readonly InventoryReport[]): string {
   return sum.text;
 }
 
-test('the sum follows from the reports, in whatever order they came and went', () => {
+test('the checksum is independent of the order in which reports are added and removed', () => {
   const other = { ...report, partition: 8 };
   assert.is(sumOf(report, other), sumOf(other, report));
   assert.is(sumOf(report, other, report), sumOf(other));
@@ -32,7 +32,7 @@ test('the sum follows from the reports, in whatever order they came and went', (
   assert.match(sumOf(report), /^[0-9a-f]{16}$/);
 });
 
-test('every part of a report counts', () => {
+test('changing a field of a report changes the checksum', () => {
   const wanted = { chunks: 1, bytes: 10, sum: 'b'.repeat(32) };
   const changes: readonly Partial<InventoryReport>[] = [
     { partition: 8 },
@@ -49,7 +49,7 @@ test('every part of a report counts', () => {
   assert.is(sums.size, 1 + changes.length);
 });
 
-test('equal changes of two partitions do not cancel each other out', () => {
+test('identical changes in two partitions do not cancel out', () => {
   const partitions = Array.from({ length: 64 }, (_, partition) => ({ ...report, partition }));
   const sums = partitions.map((one) => sumOf(one, { ...one, index: 51 as LogIndex }));
   assert.is(new Set(sums).size, 64);

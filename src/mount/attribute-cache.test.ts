@@ -10,7 +10,7 @@ function newCache() {
   return { cache, notices, node: new NodeTable({ ino: 1 } as NodeInfo).root };
 }
 
-test('the kernel gets one invalidation for attributes that it has cached, and none for others', async () => {
+test('attributes are invalidated once if the kernel has cached them, and otherwise not at all', async () => {
   const { cache, notices, node } = newCache();
   await cache.invalidate(node);
   assert.is(notices.length, 0);

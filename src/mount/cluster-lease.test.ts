@@ -1,4 +1,4 @@
-// Mounts that share one lock of a fake cluster, under a clock that a test moves.
+// Two mounts contend for one lock in a fake cluster, with a manual clock.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,32 +9,32 @@ import type { LockMode } from '../model/lock.ts';
 import { ClusterLease } from './cluster-lease.ts';
 import { Refused } from './refused.ts';
 
-const calm = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
-/** One machine: what its programs hold, and what the lease told it. */
+/** One machine: the lock mode that its programs hold, and the callbacks that its lease has made. */
 class Machine {
-  readonly told: string[] = [];
+  readonly events: string[] = [];
   readonly lease: ClusterLease;
   needed: LockMode | undefined;
 
   constructor(remote: RemoteFiles, world: FakeWorld) {
-    const tell = (text: string) => async () => void this.told.push(text);
+    const record = (text: string) => async () => void this.events.push(text);
     this.lease = new ClusterLease(
       '/f',
       {
         needed: () => this.needed,
-        begin: tell('begin'),
-        publish: tell('publish'),
-        lose: () => this.told.push('lose'),
+        begin: record('begin'),
+        publish: record('publish'),
+        lose: () => this.events.push('lose'),
         ended: () => undefined,
       },
       { locks: remote.locks, clock: world.clock, warn: () => undefined },
     );
   }
 
-  /** As a program does it: waits, locks. */
+  /** Acquires the lock as a program would, after waiting for the lease. */
   async lock(mode: LockMode, conflict: 'refuse' | 'wait' = 'wait'): Promise<void> {
-    while (!this.lease.covers(mode)) await this.lease.gain(mode, conflict, calm);
+    while (!this.lease.covers(mode)) await this.lease.gain(mode, conflict, neverAborted);
     this.needed = mode;
   }
 
@@ -49,7 +49,7 @@ function twoMachines(): { readonly world: FakeWorld; readonly a: Machine; readon
   return { world, a: new Machine(world.files, world), b: new Machine(world.another(), world) };
 }
 
-test('a lock that nobody else wants is asked for once', async () => {
+test('an uncontended lock is requested only once', async () => {
   const { world, a } = twoMachines();
   await world.drive(a.lock('exclusive'));
   for (let times = 0; times < 10; times += 1) {
@@ -58,18 +58,18 @@ test('a lock that nobody else wants is asked for once', async () => {
     await world.drive(a.lock('shared'));
     await world.drive(world.clock.advance(1000));
   }
-  assert.equal(a.told, ['begin']);
+  assert.equal(a.events, ['begin']);
 });
 
-test('an unneeded lock goes to the machine that wants it, once everything written under it is published', async () => {
+test('an idle lock passes to another machine once the writes made under it are published', async () => {
   const { world, a, b } = twoMachines();
   await world.drive(a.lock('exclusive'));
   a.unlock();
   await world.drive(b.lock('exclusive', 'refuse'));
-  assert.equal([a.told, b.told, a.lease.covers('shared')], [['begin', 'publish'], ['begin'], false]);
+  assert.equal([a.events, b.events, a.lease.covers('shared')], [['begin', 'publish'], ['begin'], false]);
 });
 
-test('a lock that a program of another machine holds is refused after a while, or waited for', async () => {
+test('a lock held on another machine fails a non-blocking request with EAGAIN, and blocks a waiting request', async () => {
   const { world, a, b } = twoMachines();
   await world.drive(a.lock('exclusive'));
   const refused = await world.drive(
@@ -87,7 +87,7 @@ test('a lock that a program of another machine holds is refused after a while, o
   assert.is(b.needed, 'shared');
 });
 
-test('a program that tries again and again is refused sooner than at the first time', async () => {
+test('repeated attempts at a contended lock fail faster than the first', async () => {
   const { world, a, b } = twoMachines();
   await world.drive(a.lock('exclusive'));
   const took: number[] = [];
@@ -103,7 +103,7 @@ test('a program that tries again and again is refused sooner than at the first t
   assert.is(b.needed, undefined);
 });
 
-test('two machines that lock and unlock without a pause both get on', async () => {
+test('two machines that lock and unlock continuously both make progress', async () => {
   const { world, a, b } = twoMachines();
   const turns: string[] = [];
   const work = async (name: string, machine: Machine): Promise<void> => {
@@ -119,7 +119,7 @@ test('two machines that lock and unlock without a pause both get on', async () =
   assert.ok(changes >= 4 && changes <= 60, `the lock changed hands ${changes} times`);
 });
 
-test('of two machines that share a lock, and want it for themselves, the later one gives way', async () => {
+test('when two machines upgrade a shared lock, the later request fails immediately', async () => {
   const { world, a, b } = twoMachines();
   await world.drive(Promise.all([a.lock('shared'), b.lock('shared')]));
   const first = a.lock('exclusive');
@@ -132,12 +132,12 @@ test('of two machines that share a lock, and want it for themselves, the later o
   await world.drive(first);
 });
 
-test('a machine that cannot renew its lock is told before another one gets it', async () => {
+test('a machine that cannot renew its lock is notified of the loss when the lease expires', async () => {
   const { world, a } = twoMachines();
   await world.drive(a.lock('exclusive'));
   for (const name of ['tracker-1', 'tracker-2', 'tracker-3']) world.cluster.hang(name);
   for (let passed = 0; passed <= limits.lockLeaseMs; passed += 500) await world.drive(world.clock.advance(500));
-  assert.equal([a.told, a.lease.covers('shared')], [['begin', 'lose'], false]);
+  assert.equal([a.events, a.lease.covers('shared')], [['begin', 'lose'], false]);
 });
 
 test.run();

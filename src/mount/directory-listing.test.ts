@@ -12,7 +12,7 @@ const sources = {
 };
 
 for (const [name, source] of Object.entries(sources)) {
-  test(`a listing from ${name} continues, skips and goes back`, async () => {
+  test(`a listing from ${name} can continue, seek forward and rewind`, async () => {
     let starts = 0;
     const listing = new DirectoryListing(async () => {
       starts += 1;

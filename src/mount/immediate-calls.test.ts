@@ -46,7 +46,7 @@ async function mountedFile(mode = 0o644, cacheMs = 0) {
   const immediate = new ImmediateCalls({ context, files, names, locks: new LockCalls(context, files) });
   const folder = context.nodeOf((await names.lookup(table.root, 'w', signal)).node);
   const node = context.nodeOf((await names.makeFile(folder, { name: 'f', mode }, caller)).node);
-  const atOnce = (call: KernelCall, thread = 1) =>
+  const tryFastPath = (call: KernelCall, thread = 1) =>
     immediate.maybeAnswer({ ...caller, id: 1, node: ('name' in call ? folder : node).id, thread, call });
   return {
     remote,
@@ -56,7 +56,7 @@ async function mountedFile(mode = 0o644, cacheMs = 0) {
     names,
     folder,
     node,
-    atOnce,
+    tryFastPath,
     lease: mustExist(remote.trees.held.get('/w'), 'it has a lease'),
   };
 }
@@ -65,25 +65,25 @@ function writeOf(handle: number, offset: number, data: Uint8Array, privileges: W
   return { kind: 'write', handle, offset, data, origin: 'program', privileges };
 }
 
-/** Answers what the kernel saw, what the cluster has in the end, and which shortcuts were taken. */
-async function play(seed: number, withShortcuts: boolean) {
-  const { remote, clock, context, files, names, folder, node, atOnce } = await mountedFile();
+/** Runs random calls. Returns the replies to the kernel, the final content in the cluster, and the fast paths taken. */
+async function play(seed: number, withFastPaths: boolean) {
+  const { remote, clock, context, files, names, folder, node, tryFastPath } = await mountedFile();
   const rng = seededRng(seed);
   const pick = <T>(items: readonly T[]) => items[randomInt(rng, 0, Math.max(0, items.length - 1))] as T;
   const seen: string[] = [];
   const taken = new Set<string>();
   const handles: Handle[] = [];
-  const ask = async (call: KernelCall, usual: (thread: number) => Promise<unknown>) => {
+  const dispatch = async (call: KernelCall, slowPath: (thread: number) => Promise<unknown>) => {
     const thread = pick([1, 1, 2]);
-    const answer = withShortcuts ? atOnce(call, thread) : undefined;
-    if (answer === undefined) return (await usual(thread)) as Parts;
+    const answer = withFastPaths ? tryFastPath(call, thread) : undefined;
+    if (answer === undefined) return (await slowPath(thread)) as Parts;
     taken.add(call.kind);
     return answer as Parts;
   };
   const open = async () => {
     const wish = pick<OpenWish>([toWrite, { ...toWrite, writes: 'appended' }, { ...toWrite, access: 'read' }]);
     const call: KernelCall = { kind: 'open', open: wish, privileges: 'kept' };
-    const answer = await ask(call, async () => [openAnswer(await files.open(node, wish, signal))]);
+    const answer = await dispatch(call, async () => [openAnswer(await files.open(node, wish, signal))]);
     handles.push({ handle: Buffer.concat(answer).readUInt32LE(0), wish });
     seen.push(hex(answer));
   };
@@ -92,21 +92,21 @@ async function play(seed: number, withShortcuts: boolean) {
     const { bytes } = files.fileOf(handle).info;
     const data = new Uint8Array(randomInt(rng, 1, 20)).fill(randomInt(rng, 0, 255));
     const call = writeOf(handle, pick([bytes, randomInt(rng, 0, 60)]), data);
-    await ask(call, (thread) => files.write(handle, call, thread));
+    await dispatch(call, (thread) => files.write(handle, call, thread));
   };
   const read = async ({ handle }: Handle) => seen.push(hex(await files.read(handle, { start: 0, end: 4096 }, signal)));
   const flush = ({ handle }: Handle) =>
-    ask({ kind: 'flush', handle, owner: 1n }, (thread) => files.flush(handle, thread));
-  const sync = ({ handle }: Handle) => ask({ kind: 'sync', handle }, () => files.sync(handle));
-  const release = ({ handle }: Handle) => ask({ kind: 'release', handle }, () => files.release(handle));
+    dispatch({ kind: 'flush', handle, owner: 1n }, (thread) => files.flush(handle, thread));
+  const sync = ({ handle }: Handle) => dispatch({ kind: 'sync', handle }, () => files.sync(handle));
+  const release = ({ handle }: Handle) => dispatch({ kind: 'release', handle }, () => files.release(handle));
   const close = (each: Handle) => release(handles.splice(handles.indexOf(each), 1)[0] as Handle);
   const stat = async () => {
-    const usual = async () => [attributesAnswer(await names.attributes(node, signal))];
-    seen.push(hex(await ask({ kind: 'get-attributes' }, usual)));
+    const slowPath = async () => [attributesAnswer(await names.attributes(node, signal))];
+    seen.push(hex(await dispatch({ kind: 'get-attributes' }, slowPath)));
   };
   const lookup = async () => {
-    const usual = async () => [sightAnswer(await names.lookup(folder, 'f', signal))];
-    seen.push(hex(await ask({ kind: 'lookup', name: 'f' }, usual)));
+    const slowPath = async () => [sightAnswer(await names.lookup(folder, 'f', signal))];
+    seen.push(hex(await dispatch({ kind: 'lookup', name: 'f' }, slowPath)));
   };
   const wait = () => clock.advance(pick([1, 1500, 7000]));
   for (let step = 0; step < 80; step += 1) {
@@ -122,58 +122,58 @@ async function play(seed: number, withShortcuts: boolean) {
   return { seen, stored: hex([await readAll(remote, '/w/f')]), taken };
 }
 
-test('the kernel and the cluster see the same with shortcuts as without', async () => {
+test('the fast paths change neither the replies to the kernel nor the stored content', async () => {
   const taken = new Set();
   for (let seed = 1; seed <= 40; seed += 1) {
-    const [quick, usual] = [await play(seed, true), await play(seed, false)];
-    assert.equal([quick.seen, quick.stored], [usual.seen, usual.stored], `seed ${seed}`);
-    for (const kind of quick.taken) taken.add(kind);
+    const [fastPath, slowPath] = [await play(seed, true), await play(seed, false)];
+    assert.equal([fastPath.seen, fastPath.stored], [slowPath.seen, slowPath.stored], `seed ${seed}`);
+    for (const kind of fastPath.taken) taken.add(kind);
   }
   assert.equal([...taken].sort(), ['flush', 'get-attributes', 'lookup', 'open', 'release', 'sync', 'write']);
 });
 
-test('nothing is answered from a lease while the trackers are silent, or after it is lost', async () => {
-  const { atOnce, lease } = await mountedFile();
+test('no call is served from a lease while the trackers are unreachable, or after the lease is lost', async () => {
+  const { tryFastPath, lease } = await mountedFile();
   const calls: KernelCall[] = [{ kind: 'get-attributes' }, { kind: 'open', open: toWrite, privileges: 'kept' }];
-  const answered = () => calls.map((call) => atOnce(call) !== undefined);
+  const answered = () => calls.map((call) => tryFastPath(call) !== undefined);
   assert.equal(answered(), [true, true]);
-  const hear = lease.silence();
+  const reconnect = lease.silence();
   assert.equal(answered(), [false, false]);
-  hear();
+  reconnect();
   assert.equal(answered(), [true, true]);
   lease.lose();
   assert.equal(answered(), [false, false]);
 });
 
-test('the kernel may cache a missing name only while the lease is kept, and not with `cache=0`', async () => {
+test('the kernel may cache a negative lookup only while the lease is held, and never with `cache=0`', async () => {
   for (const cacheMs of [0, 1000]) {
-    const { context, names, folder, atOnce, lease } = await mountedFile(0o644, cacheMs);
+    const { context, names, folder, tryFastPath, lease } = await mountedFile(0o644, cacheMs);
     context.hearing = 'well';
     await names.lookup(folder, 'g', signal).catch(() => undefined);
-    const answer = atOnce({ kind: 'lookup', name: 'g' });
+    const answer = tryFastPath({ kind: 'lookup', name: 'g' });
     assert.equal(answer, cacheMs === 0 ? 'ENOENT' : [absentAnswer(limits.mountAbsentMs)]);
     assert.is(lease.keptMs, cacheMs === 0 ? 0 : 2 * limits.mountAbsentMs);
     lease.silence();
-    assert.is(atOnce({ kind: 'lookup', name: 'g' }), undefined);
+    assert.is(tryFastPath({ kind: 'lookup', name: 'g' }), undefined);
   }
 });
 
 const removeFile: KernelCall = { kind: 'remove', name: 'f', what: 'file' };
 
-test('a removal from memory reaches the cluster, and the node loses its path', async () => {
-  const { remote, context, node, atOnce } = await mountedFile();
+test('a fast-path removal reaches the cluster and clears the path of the node', async () => {
+  const { remote, context, node, tryFastPath } = await mountedFile();
   await context.held?.settle();
   assert.is(context.table.pathOf(node), '/w/f');
-  assert.equal(atOnce(removeFile), []);
+  assert.equal(tryFastPath(removeFile), []);
   assert.equal([context.table.pathOf(node), node.info.links], [undefined, 0]);
   await context.held?.end();
   assert.is(await remote.stat('/w/f', 'never', signal).catch((error) => error.code), 'not-found');
 });
 
-test('a removal from memory is refused as the cluster would refuse it', async () => {
-  const { context, node, atOnce } = await mountedFile();
+test('a fast-path removal fails with the same error as in the cluster', async () => {
+  const { context, node, tryFastPath } = await mountedFile();
   assert.throws(
-    () => atOnce({ ...removeFile, what: 'empty-directory' }),
+    () => tryFastPath({ ...removeFile, what: 'empty-directory' }),
     (error: { code: string }) => error.code === 'not-a-directory',
   );
   assert.is(context.table.pathOf(node), '/w/f');
@@ -187,27 +187,27 @@ const obstacles: Record<string, (mounted: Mounted) => unknown> = {
   'the lease is lost': ({ lease }) => lease.lose(),
 };
 for (const [name, arrange] of Object.entries(obstacles)) {
-  test(`a removal takes the usual way when ${name}`, async () => {
+  test(`a removal takes the slow path when ${name}`, async () => {
     const mounted = await mountedFile();
     await arrange(mounted);
-    assert.is(mounted.atOnce(removeFile), undefined);
+    assert.is(mounted.tryFastPath(removeFile), undefined);
   });
 }
 
-test('a write that must clear the set-id bits takes the usual way', async () => {
-  const { files, node, atOnce } = await mountedFile(0o4755);
+test('a write that must clear the set-id bits takes the slow path', async () => {
+  const { files, node, tryFastPath } = await mountedFile(0o4755);
   const { handle } = await files.open(node, toWrite, signal);
   const write = writeOf(handle, 0, Uint8Array.of(1), 'killed');
-  assert.is(atOnce(write), undefined);
+  assert.is(tryFastPath(write), undefined);
   await files.write(handle, write, 1);
   assert.is(files.fileOf(handle).info.mode, 0o755);
-  assert.ok(atOnce(write));
+  assert.ok(tryFastPath(write));
 });
 
-test('fsync takes the usual way until every change of the mount is durable', async () => {
-  const { files, names, folder, node, atOnce } = await mountedFile();
+test('fsync takes the slow path until every change on the mount is durable', async () => {
+  const { files, names, folder, node, tryFastPath } = await mountedFile();
   const { handle } = await files.open(node, toWrite, signal);
-  const isAnswered = () => atOnce({ kind: 'sync', handle }) !== undefined;
+  const isAnswered = () => tryFastPath({ kind: 'sync', handle }) !== undefined;
   const changes = [
     () => files.write(handle, writeOf(handle, 0, Uint8Array.of(1)), 1),
     () => names.makeFile(folder, { name: 'other', mode: 0o644 }, caller),
@@ -220,17 +220,17 @@ test('fsync takes the usual way until every change of the mount is durable', asy
   }
 });
 
-test('no shortcut overtakes a publish', async () => {
-  const { files, node, atOnce } = await mountedFile();
+test('no fast path overtakes a publish in progress', async () => {
+  const { files, node, tryFastPath } = await mountedFile();
   const { handle } = await files.open(node, toWrite, signal);
   const write = writeOf(handle, 0, Uint8Array.of(1));
-  assert.ok(atOnce(write));
+  assert.ok(tryFastPath(write));
   const flushing = files.flush(handle, 1);
-  assert.is(atOnce(write), undefined);
-  assert.is(atOnce({ kind: 'open', open: toWrite, privileges: 'kept' }), undefined);
-  assert.is(atOnce({ kind: 'release', handle }), undefined);
+  assert.is(tryFastPath(write), undefined);
+  assert.is(tryFastPath({ kind: 'open', open: toWrite, privileges: 'kept' }), undefined);
+  assert.is(tryFastPath({ kind: 'release', handle }), undefined);
   await flushing;
-  assert.ok(atOnce({ kind: 'release', handle }));
+  assert.ok(tryFastPath({ kind: 'release', handle }));
 });
 
 test.run();

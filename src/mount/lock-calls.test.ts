@@ -25,11 +25,11 @@ const info = (ino: number): NodeInfo => ({
   mtimeMs: time,
   ctimeMs: time,
 });
-const calm = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 const closedFiles = { all: [], of: () => undefined } as unknown as FileCalls;
 
-/** Two files; the calls need nothing of a mount but its nodes. */
+/** Sets up two files, with a stub of the mount context that has only what the lock calls need. */
 function newCalls(): {
   readonly calls: LockCalls;
   readonly remote: MemoryRemoteFiles;
@@ -65,46 +65,46 @@ async function mustFail(promise: Promise<void>, isRight: (error: unknown) => boo
   assert.ok(isRight(error), String(error));
 }
 
-test('of several programs that wait for a lock one gets it when it is given back', async () => {
+test('a released lock is granted to exactly one waiter', async () => {
   const { calls, a } = newCalls();
-  await calls.set(a, { lock: whole(1), conflict: 'refuse' }, calm);
-  await mustFail(calls.set(a, { lock: whole(2), conflict: 'refuse' }, calm), isErrno('EAGAIN'));
+  await calls.set(a, { lock: whole(1), conflict: 'refuse' }, neverAborted);
+  await mustFail(calls.set(a, { lock: whole(2), conflict: 'refuse' }, neverAborted), isErrno('EAGAIN'));
   const got: number[] = [];
   const waits = [2, 3].map((owner) =>
-    calls.set(a, { lock: whole(owner), conflict: 'wait' }, calm).then(() => got.push(owner)),
+    calls.set(a, { lock: whole(owner), conflict: 'wait' }, neverAborted).then(() => got.push(owner)),
   );
   calls.closed(a, 1n);
   await waits[0];
-  assert.equal([got, (await calls.test(a, whole(9), calm))?.owner], [[2], 2n]);
+  assert.equal([got, (await calls.test(a, whole(9), neverAborted))?.owner], [[2], 2n]);
   calls.unlock(a, whole(2));
   await waits[1];
   assert.equal(got, [2, 3]);
 });
 
-test('a signal ends the waiting for a lock, and nothing is locked by it', async () => {
+test('a signal interrupts the wait for a lock without acquiring it', async () => {
   const { calls, a } = newCalls();
-  await calls.set(a, { lock: whole(1), conflict: 'refuse' }, calm);
+  await calls.set(a, { lock: whole(1), conflict: 'refuse' }, neverAborted);
   const signal = new AbortController();
   const waiting = calls.set(a, { lock: whole(2), conflict: 'wait' }, signal.signal);
   signal.abort();
   await mustFail(waiting, (error) => isOffshoreError(error, 'aborted'));
   calls.released(a, 1);
-  assert.is(await calls.test(a, whole(9), calm), undefined);
+  assert.is(await calls.test(a, whole(9), neverAborted), undefined);
 });
 
-test('of two programs that would wait for each other the second is refused', async () => {
+test('a request that would deadlock fails with EDEADLK', async () => {
   const { calls, a, b } = newCalls();
-  await calls.set(a, { lock: whole(1), conflict: 'wait' }, calm);
-  await calls.set(b, { lock: whole(2), conflict: 'wait' }, calm);
-  const waiting = calls.set(b, { lock: whole(1), conflict: 'wait' }, calm);
-  await mustFail(calls.set(a, { lock: whole(2), conflict: 'wait' }, calm), isErrno('EDEADLK'));
+  await calls.set(a, { lock: whole(1), conflict: 'wait' }, neverAborted);
+  await calls.set(b, { lock: whole(2), conflict: 'wait' }, neverAborted);
+  const waiting = calls.set(b, { lock: whole(1), conflict: 'wait' }, neverAborted);
+  await mustFail(calls.set(a, { lock: whole(2), conflict: 'wait' }, neverAborted), isErrno('EDEADLK'));
   calls.closed(b, 2n);
   await waiting;
 });
 
-test('a program whose lock was lost cannot write on as if it had it, until it unlocks the file', async () => {
+test('a process that has lost its lock gets EIO until it unlocks the file', async () => {
   const { calls, remote, a } = newCalls();
-  await calls.set(a, { lock: whole(1), conflict: 'refuse' }, calm);
+  await calls.set(a, { lock: whole(1), conflict: 'refuse' }, neverAborted);
   const written = (process: number): void => {
     const call = { kind: 'sync', handle: 1 } as const;
     calls.mustNotBeLost({ node: a, thread: process, call });

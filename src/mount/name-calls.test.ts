@@ -44,7 +44,7 @@ async function mounted(remote: MemoryRemoteFiles): Promise<Mounted> {
   return { context, names: new NameCalls(context, files, attributes), attributes };
 }
 
-test('a cluster that cannot exchange names yet refuses it as a file system that cannot', async () => {
+test('RENAME_EXCHANGE fails with EINVAL if the cluster does not support it yet', async () => {
   const remote = new MemoryRemoteFiles();
   const { context, names } = await mounted(remote);
   remote.run = async () => {
@@ -59,7 +59,7 @@ test('a cluster that cannot exchange names yet refuses it as a file system that 
   }
 });
 
-test('a file whose last changes were lost with a lease shows what the cluster has', async () => {
+test('after a lease is lost with unflushed changes, a file reverts to its state in the cluster', async () => {
   const remote = new MemoryRemoteFiles();
   remote.level = 3;
   await remote.run([mkdir('/w'), publish('/w/f')], { signal });

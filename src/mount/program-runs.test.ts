@@ -6,7 +6,7 @@ import { seededRng } from '../base/rng.ts';
 import { isOfMachine } from '../model/operation-origin.ts';
 import { ProgramRuns } from './program-runs.ts';
 
-test('all threads of a program change things in one operation, until it pauses', async () => {
+test('all threads of a process share one operation id until the process pauses', async () => {
   const clock = new ManualClock({ wallMs: 1 });
   const device = { processOf: (thread: number) => Math.floor(thread / 10) };
   const machineOf = (uid: number): string => String(uid).padStart(10, '0');

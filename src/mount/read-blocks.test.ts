@@ -9,26 +9,30 @@ const { signal } = new AbortController();
 const { blockBytes, chunkBytesMax } = limits;
 const bytes = patternBytes(3 * chunkBytesMax + 12_345);
 
-/** An open file, with the ranges that were asked of it. */
-async function openFile(): Promise<{ readonly world: FakeWorld; readonly file: RemoteFile; readonly asked: string[] }> {
+/** Opens a file and records the block ranges that are requested from it. */
+async function openFile(): Promise<{
+  readonly world: FakeWorld;
+  readonly file: RemoteFile;
+  readonly requested: string[];
+}> {
   const world = fakeWorld({ chunkBytes: chunkBytesMax });
   await world.drive(world.files.upload(fileOf(bytes), '/f', { signal }));
   const opened = await world.drive(world.files.open('/f', signal));
-  const asked: string[] = [];
+  const requested: string[] = [];
   const file: RemoteFile = {
     node: opened.node,
     entries: (inner) => opened.entries(inner),
     complete: (...call) => opened.complete(...call),
     read: (range, options) => {
-      asked.push(`${range.start / blockBytes}-${Math.ceil(range.end / blockBytes)}`);
+      requested.push(`${range.start / blockBytes}-${Math.ceil(range.end / blockBytes)}`);
       return opened.read(range, options);
     },
   };
-  return { world, file, asked };
+  return { world, file, requested };
 }
 
-test('a program that reads here and there gets its blocks, one that reads on finds whole chunks here', async () => {
-  const { world, file, asked } = await openFile();
+test('random reads fetch only their blocks, and sequential reads prefetch whole chunks', async () => {
+  const { world, file, requested } = await openFile();
   const blocks = new ReadBlocks(signal);
   const read = async (start: number, end: number): Promise<void> => {
     const parts = await world.drive(blocks.read(file, { start, end }, signal));
@@ -36,20 +40,20 @@ test('a program that reads here and there gets its blocks, one that reads on fin
   };
   await read(40 * blockBytes + 5, 40 * blockBytes + 10);
   await read(9 * blockBytes, 9 * blockBytes + 4096);
-  assert.equal(asked.splice(0), ['40-41', '9-10']);
+  assert.equal(requested.splice(0), ['40-41', '9-10']);
 
   await read(0, 100);
   await read(blockBytes, 2 * blockBytes);
-  assert.equal(asked.splice(0), ['0-1', '1-9', '10-18']);
+  assert.equal(requested.splice(0), ['0-1', '1-9', '10-18']);
   await read(2 * blockBytes, 6 * blockBytes);
-  assert.equal(asked.splice(0), ['18-40', '41-64', '64-128', '128-192', '192-193']);
+  assert.equal(requested.splice(0), ['18-40', '41-64', '64-128', '128-192', '192-193']);
   await read(6 * blockBytes, bytes.length);
   await read(0, bytes.length + 10);
-  assert.equal(asked, [], 'nothing travels twice');
+  assert.equal(requested, [], 'nothing travels twice');
   assert.equal(await blocks.read(file, { start: bytes.length, end: bytes.length + 10 }, signal), []);
 });
 
-test('a read that failed is tried again by the next reader', async () => {
+test('a failed read is retried by the next reader', async () => {
   const { world, file } = await openFile();
   const blocks = new ReadBlocks(signal);
   const broken: RemoteFile = {
@@ -65,7 +69,7 @@ test('a read that failed is tried again by the next reader', async () => {
   assert.equal(Buffer.concat(parts), Buffer.from(bytes.slice(0, 10)));
 });
 
-test('what is fetched is looked for in the cache first, and kept there', async () => {
+test('blocks that miss the cache are fetched and added to it', async () => {
   const { drive, files } = fakeWorld();
   const kept: number[] = [];
   const cache = {

@@ -6,7 +6,7 @@ import { hasSameBeginning } from './same-beginning.ts';
 
 const { signal } = new AbortController();
 
-test('a file that only grew has the same beginning, also when it was cut finer meanwhile', async () => {
+test('a file that was only appended to has the same prefix, even after rechunking', async () => {
   const world = fakeWorld({ chunkBytes: 2048 });
   const { files } = world;
   await world.drive(

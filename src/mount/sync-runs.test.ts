@@ -29,7 +29,7 @@ async function newMount() {
   const runs = new SyncRuns({ files: () => files.all, isLocked: ({ node }) => table.pathOf(node) === '/locked' });
   const handles = new Map<string, number>();
   return {
-    /** Makes a file with `before`, and writes `new` to it. */
+    /** Creates a file that contains `before`, then opens it and writes `new`. */
     async write(name: string, { thread = 1, before = 'old', content = 'kept' as 'kept' | 'dropped' } = {}) {
       const path = `/${name}`;
       const old = { kind: 'inline', bytes: encodeUtf8(before) } as const;
@@ -51,7 +51,7 @@ async function newMount() {
   };
 }
 
-test('the second fsync in a row takes the other edits of its thread along, and nothing else', async () => {
+test('a second consecutive fsync also syncs the other in-place edits of its thread, and no other files', async () => {
   const { write, sync, texts } = await newMount();
   for (const name of ['a', 'b', 'c', 'locked']) await write(name);
   await write('foreign', { thread: 2 });
@@ -63,7 +63,7 @@ test('the second fsync in a row takes the other edits of its thread along, and n
   assert.equal(await texts('b', 'c', 'locked', 'foreign', 'replaced', 'made'), ['new', 'new', 'old', 'old', 'old', '']);
 });
 
-test('a thread that writes between two syncs gets only what it asks for', async () => {
+test('a write between two fsyncs limits each fsync to its own file', async () => {
   const { write, sync, texts } = await newMount();
   for (const name of ['a', 'c']) await write(name);
   await sync('a');

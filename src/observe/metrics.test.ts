@@ -6,7 +6,7 @@ import { TimerDelays } from './timer-delays.ts';
 
 const ownLines = (text: string): readonly string[] => text.split('\n').filter((line) => line.startsWith('offshore_'));
 
-test('a node exports what its roles measure: an alert on free space is about seeders, and none is full before it was looked at', async () => {
+test('a node exports only the metrics of its roles, and no free space before it has been measured', async () => {
   const metrics = await openMetrics();
   assert.equal(ownLines(await metrics.text()), []);
 
@@ -27,7 +27,7 @@ test('a node exports what its roles measure: an alert on free space is about see
   assert.not.ok(both.some((line) => line.startsWith('offshore_store_free_bytes')));
 });
 
-test('the delay of the event loop is exported under the names it always had', async () => {
+test('event loop lag is exported under the standard nodejs_eventloop_lag names', async () => {
   const clock = new ManualClock();
   const delays = new TimerDelays(clock);
   delays.clock.schedule(5, () => undefined);

@@ -4,8 +4,8 @@ import type { Clock } from '../base/clock.ts';
 import { limits } from '../base/limits.ts';
 import { TimerDelays } from './timer-delays.ts';
 
-/** `fire` runs a timer so many milliseconds late. */
-function deskOf(): { readonly delays: TimerDelays; fire(lateMs: number): void } {
+/** `fire` runs one timer `lateMs` milliseconds late. */
+function setUp(): { readonly delays: TimerDelays; fire(lateMs: number): void } {
   let nowMs = 0;
   let call: () => void = () => undefined;
   const clock: Clock = {
@@ -27,16 +27,16 @@ function deskOf(): { readonly delays: TimerDelays; fire(lateMs: number): void } 
   };
 }
 
-test('timers that fire late are told by how late they were', () => {
-  const { delays, fire } = deskOf();
+test('the summary reports how late timers fired', () => {
+  const { delays, fire } = setUp();
   assert.is(delays.summary().max, 0);
   for (const lateMs of [0, 10, 20, 30]) fire(lateMs);
   const { min, max, mean, p50 } = delays.summary();
   assert.equal([min, max, mean, p50], [0, 0.03, 0.015, 0.02]);
 });
 
-test('only the latest timers count', () => {
-  const { delays, fire } = deskOf();
+test('the summary covers only the most recent timers', () => {
+  const { delays, fire } = setUp();
   fire(50);
   for (let i = 1; i < limits.timerDelaysKept; i += 1) fire(0);
   assert.is(delays.summary().max, 0.05);

@@ -20,7 +20,7 @@ function fileIn(folder: string, number: number): string {
   return join(folder, 'offshore-blocks-1', idOf(number).slice(0, 2), idOf(number));
 }
 
-/** What is kept is written a moment later. */
+/** Polls for the bytes, because the cache writes asynchronously. */
 async function readsBack(cache: BlockCache, id: ChunkId, start: number, bytes: Uint8Array): Promise<void> {
   for (const endMs = performance.now() + 50_000; performance.now() < endMs; ) {
     const found = await cache.read(id, { start, end: start + bytes.length });
@@ -31,7 +31,7 @@ async function readsBack(cache: BlockCache, id: ChunkId, start: number, bytes: U
   assert.unreachable('it is not kept');
 }
 
-test('blocks are there again in the next process, and for another one that uses the folder', async () => {
+test('cached blocks are visible to another cache that opens the same directory', async () => {
   await withTempFolder(async (folder) => {
     const bytes = patternBytes(3 * blockBytes + 100);
     const first = await openDiskCache({ folder, bytesMax });
@@ -45,7 +45,7 @@ test('blocks are there again in the next process, and for another one that uses 
   });
 });
 
-test('zeros that a file has where no block was written are no block of zeros', async () => {
+test('a hole in a cache file is not mistaken for a block of zeros', async () => {
   await withTempFolder(async (folder) => {
     const cache = await openDiskCache({ folder, bytesMax });
     const zeros = new Uint8Array(blockBytes);
@@ -55,7 +55,7 @@ test('zeros that a file has where no block was written are no block of zeros', a
   });
 });
 
-test('a damaged block is none, and can be kept anew', async () => {
+test('a corrupt block is a cache miss, and can be cached again', async () => {
   await withTempFolder(async (folder) => {
     const bytes = patternBytes(2 * blockBytes);
     const cache = await openDiskCache({ folder, bytesMax });
@@ -71,7 +71,7 @@ test('a damaged block is none, and can be kept anew', async () => {
   });
 });
 
-test('what was unused longest goes, and two processes together keep to the size', async () => {
+test('two caches that share a directory stay within the size limit by LRU eviction', async () => {
   await withTempFolder(async (folder) => {
     const caches = [await openDiskCache({ folder, bytesMax }), await openDiskCache({ folder, bytesMax })];
     const chunk = patternBytes(4 * MiB);
@@ -80,7 +80,7 @@ test('what was unused longest goes, and two processes together keep to the size'
       const cache = caches[number % 2] as BlockCache;
       cache.keep(idOf(number), 0, chunk);
       await readsBack(cache, idOf(number), 0, chunk);
-      // As if a minute had passed between two of them; the first one is used all the time.
+      // Space the access times a minute apart, and keep the first chunk the most recently used.
       await utimes(fileIn(folder, number), number * 60, number * 60);
       await utimes(fileIn(folder, 0), 1e9, 1e9);
     }
@@ -93,7 +93,7 @@ test('what was unused longest goes, and two processes together keep to the size'
   });
 });
 
-test('a folder that is a file, or that others can write, is refused with the reason', async () => {
+test('an unusable or world-writable cache directory is rejected with the reason', async () => {
   await withTempFolder(async (folder) => {
     const refusal = async (path: string): Promise<string> =>
       openDiskCache({ folder: path, bytesMax }).then(

@@ -1,4 +1,4 @@
-// What the server of every role does with requests that offer, ask or break something before any app sees them.
+// How the HTTP server of every role handles upgrades, `Expect: 100-continue` and malformed requests.
 
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
@@ -32,22 +32,28 @@ async function withServer(handler: Handler, run: (server: HttpServer) => Promise
   }
 }
 
-/** Sends each text once the answers so far match its pattern, and resolves with all that came when the server has closed. */
-function talk({ port }: HttpServer, ...steps: readonly (readonly [after: RegExp, text: string])[]): Promise<string> {
+/**
+ * Sends each text once the data received so far matches its pattern. Resolves with all received data when the server
+ * closes the connection.
+ */
+function exchange(
+  { port }: HttpServer,
+  ...steps: readonly (readonly [after: RegExp, text: string])[]
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const left = [...steps];
-    let heard = '';
+    let received = '';
     const socket = connect(port, '127.0.0.1');
-    const speak = (): void => {
-      while (left[0]?.[0].test(heard) === true) socket.write(left.shift()?.[1] ?? '', 'latin1');
+    const sendNext = (): void => {
+      while (left[0]?.[0].test(received) === true) socket.write(left.shift()?.[1] ?? '', 'latin1');
     };
-    socket.setTimeout(20_000, () => socket.destroy(new Error(`the server is silent after: ${heard}`)));
-    socket.on('connect', speak).on('error', reject);
+    socket.setTimeout(20_000, () => socket.destroy(new Error(`the server is silent after: ${received}`)));
+    socket.on('connect', sendNext).on('error', reject);
     socket.on('data', (part) => {
-      heard += part.toString('latin1');
-      speak();
+      received += part.toString('latin1');
+      sendNext();
     });
-    socket.on('close', () => resolve(heard));
+    socket.on('close', () => resolve(received));
   });
 }
 
@@ -57,80 +63,80 @@ async function read(incoming: IncomingMessage): Promise<string> {
   return text;
 }
 
-const answerWithBody: Handler = async ({ incoming, outgoing }, path) => {
+const echoBody: Handler = async ({ incoming, outgoing }, path) => {
   outgoing.end(`<${incoming.method} ${path} ${await read(incoming)}>`);
 };
 
-const offer =
+const h2cUpgrade =
   'connection: Upgrade, HTTP2-Settings\r\nupgrade: h2c\r\nhttp2-settings: AAEAAEAAAAIAAAABAAMAAABkAAQBAAAAAAUAAEAA\r\n';
 
-test('a protocol that a client offers is passed over, and each request answered as HTTP/1.1, with its body (RFC 9110, 7.8)', () =>
-  withServer(answerWithBody, async (server) => {
-    const heard = await talk(
+test('an unsupported Upgrade is ignored, and the request is served as HTTP/1.1 with its body (RFC 9110, 7.8)', () =>
+  withServer(echoBody, async (server) => {
+    const received = await exchange(
       server,
-      [/^/, `GET /a HTTP/1.1\r\nhost: x\r\n${offer}\r\n`],
-      [/a >$/, `POST /b HTTP/1.1\r\nhost: x\r\n${offer}content-length: 4\r\n\r\nbody`],
+      [/^/, `GET /a HTTP/1.1\r\nhost: x\r\n${h2cUpgrade}\r\n`],
+      [/a >$/, `POST /b HTTP/1.1\r\nhost: x\r\n${h2cUpgrade}content-length: 4\r\n\r\nbody`],
       [
         /body>$/,
-        `POST /c HTTP/1.1\r\nhost: x\r\n${offer}transfer-encoding: chunked\r\n\r\n3\r\nin \r\n6\r\npieces\r\n0\r\n\r\n`,
+        `POST /c HTTP/1.1\r\nhost: x\r\n${h2cUpgrade}transfer-encoding: chunked\r\n\r\n3\r\nin \r\n6\r\npieces\r\n0\r\n\r\n`,
       ],
       [/pieces>$/, 'GET /raft/v1/stream HTTP/1.1\r\nhost: x\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n'],
       [/stream >$/, 'GET /d HTTP/1.1\r\nhost: x\r\nconnection: close, upgrade\r\nupgrade: offshore-raft/1\r\n\r\n'],
     );
-    assert.equal(heard.match(/<.*?>/g), [
+    assert.equal(received.match(/<.*?>/g), [
       '<GET /a >',
       '<POST /b body>',
       '<POST /c in pieces>',
       '<GET /raft/v1/stream >',
       '<GET /d >',
     ]);
-    assert.is(heard.match(/HTTP\/1\.1 200 OK/g)?.length, 5);
+    assert.is(received.match(/HTTP\/1\.1 200 OK/g)?.length, 5);
   }));
 
-test('a request for a stream between trackers takes its socket along', () =>
-  withServer(answerWithBody, async (server) => {
-    const heard = await talk(server, [
+test('an upgrade to a Raft stream takes over the socket', () =>
+  withServer(echoBody, async (server) => {
+    const received = await exchange(server, [
       /^/,
       'GET /raft/v1/stream HTTP/1.1\r\nhost: x\r\nconnection: Upgrade\r\nupgrade: offshore-raft/1\r\n\r\n',
     ]);
-    assert.match(heard, /^HTTP\/1\.1 101 /);
+    assert.match(received, /^HTTP\/1\.1 101 /);
   }));
 
-test('no error answer lands in the middle of one that is being sent: the connection is cut', () =>
+test('a parse error during a response closes the connection instead of corrupting the response', () =>
   withServer(
     ({ outgoing }) => {
       outgoing.writeHead(200, { 'content-length': '1000' });
       outgoing.write('the beginning of a file');
     },
     async (server) => {
-      const heard = await talk(
+      const received = await exchange(
         server,
         [/^/, 'GET /file HTTP/1.1\r\nhost: x\r\n\r\n'],
         [/of a file$/, '\0 nonsense\r\n\r\n'],
       );
-      assert.match(heard, /the beginning of a file$/);
+      assert.match(received, /the beginning of a file$/);
     },
   ));
 
-test('no error answer is taken for that to an earlier request', () =>
+test('a parse error gets no response while an earlier request is pending', () =>
   withServer(
     () => new Promise(() => undefined),
     async (server) => {
-      assert.is(await talk(server, [/^/, 'GET /slow HTTP/1.1\r\nhost: x\r\n\r\n\0 nonsense\r\n\r\n']), '');
+      assert.is(await exchange(server, [/^/, 'GET /slow HTTP/1.1\r\nhost: x\r\n\r\n\0 nonsense\r\n\r\n']), '');
     },
   ));
 
-test('a broken body, and nonsense after whole exchanges, are told so', () =>
-  withServer(answerWithBody, async (server) => {
+test('a malformed body, and garbage after a completed request, get a 400 response', () =>
+  withServer(echoBody, async (server) => {
     const broken = 'POST / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\nno length\r\n';
-    assert.match(await talk(server, [/^/, broken]), /^HTTP\/1\.1 400 .*"code":"bad-request"/s);
+    assert.match(await exchange(server, [/^/, broken]), /^HTTP\/1\.1 400 .*"code":"bad-request"/s);
     assert.match(
-      await talk(server, [/^/, 'GET / HTTP/1.1\r\nhost: x\r\n\r\n'], [/>/, '\0 nonsense\r\n\r\n']),
+      await exchange(server, [/^/, 'GET / HTTP/1.1\r\nhost: x\r\n\r\n'], [/>/, '\0 nonsense\r\n\r\n']),
       /<GET \/ >.*HTTP\/1\.1 400 /s,
     );
   }));
 
-test('a peer that asks first is told to send its body when somebody wants to read it, and only then', () =>
+test('100 Continue is sent only when the handler requests the body', () =>
   withServer(
     async ({ incoming, outgoing }, path) => {
       if (path === '/wanted') askForBody(outgoing);
@@ -141,10 +147,10 @@ test('a peer that asks first is told to send its body when somebody wants to rea
       const head = (path: string): string =>
         `PUT ${path} HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: 4\r\n\r\n`;
       assert.match(
-        await talk(server, [/^/, head('/wanted')], [/100 Continue/, 'body']),
+        await exchange(server, [/^/, head('/wanted')], [/100 Continue/, 'body']),
         /^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 .*body/s,
       );
-      assert.match(await talk(server, [/^/, head('/refused')]), /^HTTP\/1\.1 403 /);
+      assert.match(await exchange(server, [/^/, head('/refused')]), /^HTTP\/1\.1 403 /);
     },
   ));
 

@@ -4,12 +4,12 @@ import { hintOf } from '../base/errors.ts';
 import { withTempFolder } from '../../test/support/temp-folder.ts';
 import { mustBeMounted } from './mounted-disk.ts';
 
-test('a mounted disk is there, and so is the one of the system at /', () => {
+test('mount points are accepted, including the root', () => {
   mustBeMounted('/proc');
   mustBeMounted('/');
 });
 
-test('a folder of another disk is none, nor is one that is missing, and the message says what to do', async () => {
+test('a plain or missing directory is rejected with a hint', async () => {
   await withTempFolder(async (folder) => {
     for (const path of [folder, `${folder}/missing`]) {
       try {

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { randomInt, seededRng } from '../base/rng.ts';
 import { type Timer, TimerQueue } from './timer-queue.ts';
 
-test('the first timer is the earliest, whichever timers were removed, also twice', () => {
+test('the first timer is always the earliest, after any insertions and repeated removals', () => {
   const rng = seededRng(1);
   const queue = new TimerQueue();
   const pending: Timer[] = [];

@@ -3,9 +3,10 @@ import * as assert from 'uvu/assert';
 import * as api from './access-api.ts';
 import { fits } from './schema/fits.ts';
 
-// `fits` knows fewer kinds of bounds than valibot, and finds that out only with the first answer.
+// `fits` supports fewer constraints than valibot, and an unsupported constraint would only be noticed on the first
+// response.
 for (const [name, schema] of Object.entries(api).filter(([each]) => each.endsWith('Answer'))) {
-  test(`a client can check ${name}`, () => {
+  test(`a client can validate ${name}`, () => {
     assert.is(fits('text', schema), false);
   });
 }

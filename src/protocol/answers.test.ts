@@ -55,8 +55,8 @@ const entries = [
 ];
 const lists = { now: [1, 2], since: 3, before: [] };
 
-/** A message that a client takes, and what may not stand in its place: fields that make it another message. */
-const answers: Readonly<Record<string, readonly [schema: Schema, message: object, ...refused: object[]]>> = {
+/** For each schema: a valid response, followed by field overrides that make it invalid. */
+const responses: Readonly<Record<string, readonly [schema: Schema, message: object, ...invalid: object[]]>> = {
   empty: [empty, {}],
   session: [sessionAnswer, { session: 5, begin: 2 ** 51 }, { session: -1 }, { session: 1.5 }, { begin: null }],
   batch: [
@@ -270,18 +270,18 @@ const answers: Readonly<Record<string, readonly [schema: Schema, message: object
   ],
 };
 
-/** Of the fields above those that may be absent. */
+/** The fields above that are optional. */
 const optional = [
   ...['session begin', 'find next', 'log next', 'versions next', 'layout layout', 'heartbeat doubts'],
   ...['status leader', 'leader leader'],
 ];
 
-for (const [name, [schema, message, ...refused]] of Object.entries(answers)) {
-  test(`answers: ${name} with fields of newer nodes is taken as it is, and nothing that lacks or changes a field`, () => {
+for (const [name, [schema, message, ...invalid]] of Object.entries(responses)) {
+  test(`the ${name} response may have unknown fields, but no missing or invalid fields`, () => {
     assert.ok(fits(message, schema));
     assert.ok(fits({ ...message, fieldOfTomorrow: [] }, schema));
     for (const other of [null, undefined, 'text', 5, []]) assert.not(fits(other, schema), JSON.stringify(other));
-    for (const change of refused) assert.not(fits({ ...message, ...change }, schema), JSON.stringify(change));
+    for (const change of invalid) assert.not(fits({ ...message, ...change }, schema), JSON.stringify(change));
     for (const field of Object.keys(message)) {
       const { [field]: _, ...rest } = message as Readonly<Record<string, unknown>>;
       assert.is(fits(rest, schema), optional.includes(`${name} ${field}`), `without ${field}`);

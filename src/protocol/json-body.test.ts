@@ -4,7 +4,7 @@ import { patternBytes } from '../../test/support/fake-client.ts';
 import { fromBase64, toBase64 } from '../base/base64.ts';
 import { decodeJsonBytes, encodeJsonBytes } from './json-body.ts';
 
-test('bytes in JSON are base64, also from the middle of a buffer', () => {
+test('bytes round-trip through JSON as base64, even from the middle of a buffer', () => {
   for (const length of [0, 1, 2, 3, 100, 20_000]) {
     const bytes = patternBytes(length + 2).subarray(1, length + 1);
     assert.is(encodeJsonBytes(bytes), toBase64(bytes));
@@ -12,7 +12,7 @@ test('bytes in JSON are base64, also from the middle of a buffer', () => {
   }
 });
 
-test('a text that is not canonical base64 is refused', () => {
+test('non-canonical base64 is rejected', () => {
   for (const text of ['QQ', 'QQ=', 'QR==', 'QQ==QQ==', 'Q Q==', 'QUJD\n', '-_-_', '====', 'QUJä', 'QUJ\u0144']) {
     assert.equal([fromBase64(text), decodeJsonBytes(text)], [undefined, undefined], text);
   }

@@ -7,7 +7,7 @@ import { packMidstatesHeader, parsePackMidstates } from './midstates.ts';
 
 const filled = (byte: number) => new Uint8Array(limits.midstatesBytes).fill(byte);
 
-test('the midstates of a pack reach the chunks that they belong to, up to their bound', () => {
+test('the midstates header of a pack maps each midstate to its chunk, up to the limit', () => {
   const chunks = Array.from({ length: 100 }, (_, place) => ({ chunk: String(place) as ChunkId }));
   const midstatesOf = (chunk: string) => (Number(chunk) % 2 === 1 ? filled(Number(chunk)) : undefined);
   const parsed = parsePackMidstates(packMidstatesHeader(chunks, { midstatesOf })[headerNames.midstates]);
@@ -17,7 +17,7 @@ test('the midstates of a pack reach the chunks that they belong to, up to their 
   assert.equal(packMidstatesHeader(chunks, {}), {});
 });
 
-test('malformed midstates of a pack count as none', () => {
+test('a malformed midstates header is ignored', () => {
   for (const text of [undefined, '', '0', '0:', '0:AAAA', ':::,,,', 'x'.repeat(10_000)])
     assert.is(parsePackMidstates(text).get(0), undefined);
 });

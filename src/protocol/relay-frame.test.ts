@@ -1,4 +1,4 @@
-// Heads and answers of relay frames: whole ones are read as they were written, everything else is refused.
+// The encoding of relay frame headers and responses: valid input round-trips, and invalid input is rejected.
 
 import * as fc from 'fast-check';
 import { test } from 'uvu';
@@ -44,7 +44,7 @@ const heads: fc.Arbitrary<RelayHead> = fc
     ...(everywhere ? { reach: 'everywhere' as const } : {}),
   }));
 
-function readOrRefuse(bytes: Uint8Array): RelayHead | 'refused' {
+function tryDecode(bytes: Uint8Array): RelayHead | 'refused' {
   try {
     return decodeRelayHead(bytes);
   } catch (error) {
@@ -53,7 +53,7 @@ function readOrRefuse(bytes: Uint8Array): RelayHead | 'refused' {
   }
 }
 
-test('a head is read as it was written', () => {
+test('a header round-trips', () => {
   fc.assert(
     fc.property(heads, (head) => {
       const bytes = encodeRelayHead(head);
@@ -64,7 +64,7 @@ test('a head is read as it was written', () => {
   );
 });
 
-test('midstates follow the head, which says so in its first bytes', () => {
+test('midstates follow the header, and its first bytes give the total length', () => {
   const states = fc.uint8Array({ minLength: limits.midstatesBytes, maxLength: limits.midstatesBytes });
   fc.assert(
     fc.property(heads, states, (head, midstates) => {
@@ -76,19 +76,19 @@ test('midstates follow the head, which says so in its first bytes', () => {
   );
 });
 
-test('a head with any bit changed, or cut anywhere, is refused', () => {
+test('a header with a flipped bit or a missing tail is rejected', () => {
   fc.assert(
     fc.property(heads, fc.nat(relayHeadBytes - 1), fc.integer({ min: 0, max: 7 }), (head, at, bit) => {
       const bytes = encodeRelayHead(head);
-      assert.is(readOrRefuse(bytes.subarray(0, at)), 'refused');
+      assert.is(tryDecode(bytes.subarray(0, at)), 'refused');
       bytes[at] = (bytes[at] as number) ^ (1 << bit);
-      assert.is(readOrRefuse(bytes), 'refused');
+      assert.is(tryDecode(bytes), 'refused');
     }),
     runs(300),
   );
 });
 
-test('a sound head that names what there is not is refused', () => {
+test('a header with a valid checksum but an out-of-range field is rejected', () => {
   const [head] = fc.sample(heads, 1);
   assert.ok(head !== undefined);
   const wrong: readonly Partial<RelayHead>[] = [
@@ -99,23 +99,23 @@ test('a sound head that names what there is not is refused', () => {
     { key: { ...head.key, classCode: 0 as RelayHead['key']['classCode'] } },
     { key: { ...head.key, classCode: 0xffff as RelayHead['key']['classCode'] } },
   ];
-  for (const change of wrong) assert.is(readOrRefuse(encodeRelayHead({ ...head, ...change })), 'refused');
+  for (const change of wrong) assert.is(tryDecode(encodeRelayHead({ ...head, ...change })), 'refused');
 });
 
-test('answers are read one by one, and a part of one waits for the rest', () => {
-  const answers = [
+test('responses are decoded one at a time, and only when they are complete', () => {
+  const responses = [
     { request: 7, status: 201, body: new Uint8Array(0) },
     { request: 8, status: 409, body: Uint8Array.of(1, 2, 3) },
   ];
-  const bytes = concatBytes(answers.map(encodeRelayAnswer));
+  const bytes = concatBytes(responses.map(encodeRelayAnswer));
   const first = decodeRelayAnswer(bytes);
-  assert.equal(first?.answer, answers[0]);
+  assert.equal(first?.answer, responses[0]);
   const rest = bytes.subarray(first?.end);
-  assert.equal(decodeRelayAnswer(rest)?.answer, answers[1]);
+  assert.equal(decodeRelayAnswer(rest)?.answer, responses[1]);
   for (let cut = 0; cut < rest.length; cut += 1) assert.is(decodeRelayAnswer(rest.subarray(0, cut)), undefined);
 });
 
-test('an answer that claims to be endless is refused', () => {
+test('a response with an excessive length is rejected', () => {
   const bytes = encodeRelayAnswer({ request: 1, status: 400, body: new Uint8Array(8) });
   bytes.fill(255, 8, 12);
   assert.throws(

@@ -37,7 +37,7 @@ import { makeShareRequest, openShareRequest } from './share-api.ts';
 import { statusQuery } from './status-api.ts';
 import { watchQuery } from './watch-api.ts';
 
-const half = 'z\ud800';
+const loneSurrogate = 'z\ud800';
 const hash = 'ab'.repeat(32);
 const id = 'cd'.repeat(16);
 const seeder = { name: 's1', incarnation: id, url: 'http://s1:1', zone: 'z', host: 'h', capacityBytes: 1 };
@@ -45,8 +45,8 @@ const report = { classCode: 3, partition: 0, of: 1, index: 5, count: 0, digest: 
 const question = (test: object): string => JSON.stringify({ test, shownAs: '/' });
 const plan = { mode: 'plan', danger: 'refuse' };
 
-/** A request that a node takes, and what may not stand in its place: fields that make it another one. */
-const requests: Readonly<Record<string, readonly [schema: Schema, message: object, ...refused: object[]]>> = {
+/** For each schema: a valid request, followed by field overrides that make it invalid. */
+const requests: Readonly<Record<string, readonly [schema: Schema, message: object, ...invalid: object[]]>> = {
   closeSession: [closeSessionRequest, { session: 5 }, { session: -1 }],
   batch: [
     batchRequest,
@@ -108,7 +108,7 @@ const requests: Readonly<Record<string, readonly [schema: Schema, message: objec
   changeSetting: [
     settingChangeRequest,
     { name: 'history', value: '7d', mode: 'run' },
-    { value: half },
+    { value: loneSurrogate },
     { mode: 'try' },
   ],
   makeShare: [
@@ -136,7 +136,7 @@ const requests: Readonly<Record<string, readonly [schema: Schema, message: objec
   startJob: [
     startJobRequest,
     { spec: { kind: 'convert', path: '/a', storageClass: 'copies=2' } },
-    { spec: { kind: 'convert', path: `/${half}`, storageClass: 'copies=2' } },
+    { spec: { kind: 'convert', path: `/${loneSurrogate}`, storageClass: 'copies=2' } },
     { spec: { kind: 'drain' } },
   ],
   steerJob: [steerJobRequest, { job: 1, to: 'paused' }, { to: 'done' }],
@@ -164,7 +164,7 @@ const requests: Readonly<Record<string, readonly [schema: Schema, message: objec
     { path: '/a', at: '5', follow: 'never' },
     { follow: 'all' },
     { at: '-1' },
-    { path: half },
+    { path: loneSurrogate },
   ],
   'query of list': [listQuery, { path: '/a', limit: '9999', follow: 'none' }, { limit: 'many' }, { follow: 'never' }],
   'query of find': [
@@ -177,7 +177,7 @@ const requests: Readonly<Record<string, readonly [schema: Schema, message: objec
   'query of manifest': [manifestQuery, { path: '/a', version: '5', page: '0', pages: '1' }, { page: '1.5' }],
   'query of manifests': [manifestsQuery, { inos: '5,6', inline: 'too' }, { inos: '5,,6' }, { inline: 'no' }],
   'query of contents': [contentsQuery, { prefix: 'abcde' }, { prefix: 'AB' }, { prefix: `${hash}a` }],
-  'query of quotas': [maybePathQuery, { path: '/a' }, { path: half }],
+  'query of quotas': [maybePathQuery, { path: '/a' }, { path: loneSurrogate }],
   'query of usage': [usageQuery, { path: '/a' }, { path: '/'.repeat(4 * limits.pathBytesMax + 1) }],
   'query of moment': [momentQuery, { index: '5', time: '1', snapshot: 's' }, { time: '99999999999999999' }],
   'query of log': [
@@ -213,39 +213,42 @@ const requests: Readonly<Record<string, readonly [schema: Schema, message: objec
   'query of a backup': [backupPageQuery, { after: 'ab' }, { after: 'abc' }],
 };
 
-for (const [name, [schema, message, ...refused]] of Object.entries(requests)) {
-  test(`requests: ${name} is taken within its bounds, whatever else it has`, () => {
+for (const [name, [schema, message, ...invalid]] of Object.entries(requests)) {
+  test(`request validation (${name}) strips unknown fields and rejects invalid values`, () => {
     assert.ok(v.is(schema, message));
     assert.equal(
       v.parse(schema, { ...message, fieldOfTomorrow: 5 }),
       v.parse(schema, message),
       'other fields go no further',
     );
-    for (const change of refused)
+    for (const change of invalid)
       assert.not(v.is(schema, { ...message, ...change }), JSON.stringify(change).slice(0, 200));
   });
 }
 
-function takes(operation: object): boolean {
+function accepts(operation: object): boolean {
   return v.is(batchRequest, { operationId: '0f'.repeat(16), operations: [operation] });
 }
 
-test('a seeder that names anything with half a character is refused before it reaches the log', () => {
+test('a seeder registration with a lone surrogate is rejected before it reaches the log', () => {
   assert.ok(v.is(registerRequest, seeder));
   assert.ok(v.is(registerRequest, { ...seeder, zone: 'zóna 😀' }));
   for (const field of ['zone', 'host', 'url', 'name'])
-    assert.not(v.is(registerRequest, { ...seeder, [field]: field === 'url' ? `http://${half}` : half }), field);
+    assert.not(
+      v.is(registerRequest, { ...seeder, [field]: field === 'url' ? `http://${loneSurrogate}` : loneSurrogate }),
+      field,
+    );
 });
 
-test('paths, targets and classes with half a character are refused too', () => {
+test('paths, link targets and storage classes with a lone surrogate are rejected', () => {
   const directory = { kind: 'make-directory', path: '/d', mode: 0o755, parents: 'make' };
-  assert.ok(takes(directory));
-  assert.not(takes({ ...directory, path: `/${half}` }));
-  assert.not(takes({ kind: 'symlink', path: '/l', target: half }));
-  assert.not(takes({ kind: 'set-policy', path: '/d', storageClass: half }));
+  assert.ok(accepts(directory));
+  assert.not(accepts({ ...directory, path: `/${loneSurrogate}` }));
+  assert.not(accepts({ kind: 'symlink', path: '/l', target: loneSurrogate }));
+  assert.not(accepts({ kind: 'set-policy', path: '/d', storageClass: loneSurrogate }));
 });
 
-test('a hole is no longer than a chunk', () => {
+test('a hole cannot be longer than a chunk', () => {
   const stage = (bytes: number) => ({
     kind: 'stage',
     upload: 'ab'.repeat(16),
@@ -253,8 +256,8 @@ test('a hole is no longer than a chunk', () => {
     stamp: 0,
     entries: [{ kind: 'hole', bytes }],
   });
-  assert.ok(takes(stage(4096)));
-  assert.not(takes(stage(Number.MAX_SAFE_INTEGER)));
+  assert.ok(accepts(stage(4096)));
+  assert.not(accepts(stage(Number.MAX_SAFE_INTEGER)));
 });
 
 test.run();

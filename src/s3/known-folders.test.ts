@@ -4,7 +4,7 @@ import { ManualClock } from '../../test/support/manual-clock.ts';
 import { limits } from '../base/limits.ts';
 import { KnownFolders } from './known-folders.ts';
 
-test('a known folder expires for PUT, which needs its storage class, and not for DELETE', async () => {
+test('a cached directory expires for PUT, which needs its storage class, but not for DELETE', async () => {
   const clock = new ManualClock();
   const folders = new KnownFolders({ clock });
   const call = {

@@ -10,7 +10,7 @@ const seeders = ['s1', 's2', 's3'].map((name) => ({
   freeBytes: 600,
 })) as unknown as ClusterStatus['seeders'];
 
-test('files can take what the copies of their storage class leave', () => {
+test('usable space accounts for the redundancy of the storage class', () => {
   const usable = (name: string, of = seeders) => usableSpace({ seeders: of }, parseStorageClass(name) as StorageClass);
   assert.equal(usable('copies=3'), { totalBytes: 1000, freeBytes: 600 });
   assert.equal(usable('copies=2'), { totalBytes: 1500, freeBytes: 900 });
@@ -19,7 +19,7 @@ test('files can take what the copies of their storage class leave', () => {
   assert.equal(usable('copies=3', []), { totalBytes: 0, freeBytes: 0 });
 });
 
-test('history has what is stored and no present file accounts for', () => {
+test('the size of history is the stored bytes minus the bytes of current files', () => {
   const classes = [{ liveBytes: 300 }, { liveBytes: 200 }] as unknown as ClusterStatus['classes'];
   assert.is(historyBytes({ classes, bytes: 100 }), 400);
   assert.is(historyBytes({ classes, bytes: 900 }), 0);

@@ -5,7 +5,7 @@ import { chanceOfCutting, fineChunkBytes } from './chunk-size.ts';
 
 const chunkBytes = 4 * MiB;
 
-test('files that are changed in place have chunks of 64 to 256 KiB up to 64 GiB, and a manifest can name them however long they are', () => {
+test('files edited in place use chunks of 64 to 256 KiB up to 64 GiB, and fit in a manifest at any size', () => {
   const sizes = [100 * KiB, 1 * GiB, 2 * GiB, 64 * GiB, 65 * GiB, limits.fileBytesMax];
   assert.equal(
     sizes.map((bytes) => fineChunkBytes(bytes, chunkBytes) / KiB),
@@ -15,7 +15,7 @@ test('files that are changed in place have chunks of 64 to 256 KiB up to 64 GiB,
     assert.ok(bytes / fineChunkBytes(bytes, chunkBytes) <= limits.uploadPagesMax * limits.pageEntriesMax);
 });
 
-test('a small change cuts a small file at once, and a large one as likely as that pays', () => {
+test('a small edit always rechunks a small file, and a large file with a probability proportional to the waste', () => {
   const chance = (fileBytes: number, spans: readonly (readonly [number, number])[]): number =>
     chanceOfCutting(
       { spans: spans.map(([start, end]) => ({ start, end })), fileBytes, dataBytes: fileBytes, chunkBytes },
@@ -24,12 +24,12 @@ test('a small change cuts a small file at once, and a large one as likely as tha
   assert.is(chance(10 * MiB, [[5 * MiB, 5 * MiB + 100]]), 1);
   const once = chance(800 * MiB, [[5 * MiB, 5 * MiB + 100]]);
   assert.ok(Math.abs(once - 0.02) < 0.0001, `${once}`);
-  // Two changes of one chunk waste it once, those of two chunks both.
+  // Two edits in one chunk waste one chunk; edits in two chunks waste both.
   assert.ok(Math.abs(chance(800 * MiB, [[1, 2], [9, 10]]) - once) < 0.0001); // biome-ignore format: pairs
   assert.ok(Math.abs(chance(800 * MiB, [[1, 2], [9 * MiB, 9 * MiB + 1]]) - 2 * once) < 0.0001); // biome-ignore format: pairs
 });
 
-test('a file keeps its chunks when it is short, written whole, or too large to be stored again', () => {
+test('a file is not rechunked if it is tiny, fully overwritten, or too large to store again', () => {
   const chance = (fileBytes: number, start: number, end: number): number =>
     chanceOfCutting({ spans: [{ start, end }], fileBytes, dataBytes: fileBytes, chunkBytes }, chunkBytes);
   assert.is(chance(64 * KiB, 0, 1), 0);

@@ -4,7 +4,7 @@ import { ManualClock } from '../../../test/support/manual-clock.ts';
 import { limits } from '../../base/limits.ts';
 import { PageReader } from './page-reader.ts';
 
-test('a seeder that refuses page frames, as earlier releases do, is left alone for a while and not blamed', async () => {
+test('a seeder that rejects page frames, as earlier releases do, is retried later and not marked as failed', async () => {
   const clock = new ManualClock();
   const pages = new Uint8Array(limits.pageBytes);
   const lines = [undefined, { isOpen: true, read: async () => pages }];

@@ -9,7 +9,7 @@ import { RecentBodies } from './recent-bodies.ts';
 const id = (number: number) => String(number).padStart(64, '0') as ChunkId;
 const start = { offset: 0, bytes: 1 };
 
-test('neither the writer nor a reader can change what is kept', () => {
+test('neither the writer nor a reader can modify the cached bytes', () => {
   const recent = new RecentBodies({ clock: new ManualClock() });
   const written = Buffer.from([1, 2, 3, 4]);
   recent.keep(id(1), written);
@@ -19,7 +19,7 @@ test('neither the writer nor a reader can change what is kept', () => {
   assert.is(recent.read(id(2), start), undefined);
 });
 
-test('it keeps the newest chunks, and never more than its bound', () => {
+test('the cache keeps the newest chunks and stays within its size limit', () => {
   const recent = new RecentBodies({ clock: new ManualClock() });
   const bytes = new Uint8Array(64 * KiB);
   const fitting = limits.recentBodiesBytesMax / bytes.length;
@@ -42,7 +42,7 @@ test('a chunk expires, however often it is read', async () => {
   assert.equal(found, [true, true, true, false]);
 });
 
-test('a chunk expires on time also when it was last read late', async () => {
+test('a read just before expiry does not extend the lifetime of a chunk', async () => {
   const clock = new ManualClock();
   const recent = new RecentBodies({ clock });
   recent.keep(id(1), Uint8Array.of(7));
@@ -52,7 +52,7 @@ test('a chunk expires on time also when it was last read late', async () => {
   assert.is(recent.read(id(1), start), undefined);
 });
 
-test('an idle process drops all of them', async () => {
+test('an idle process empties the cache', async () => {
   const recent = new RecentBodies({ clock: new ManualClock() });
   recent.keep(id(1), Uint8Array.of(7));
   await releaseSpareMemory();

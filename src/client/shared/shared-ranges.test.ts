@@ -6,7 +6,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
 import { SharedRanges } from './shared-ranges.ts';
 
-test('a seeder is preferred from a quick response until several slow ones, a failure or a long silence', async () => {
+test('a fast response makes a seeder preferred until it is repeatedly slow, fails or goes unused', async () => {
   const timers = new ManualClock();
   let nowMs = 0;
   const clock = { monotonicMs: () => nowMs, schedule: timers.schedule.bind(timers) };

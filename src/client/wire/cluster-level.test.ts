@@ -1,4 +1,4 @@
-// A level that rose counts at once for an operation that needs it; otherwise the trackers are not asked again and again.
+// The client caches the format level, but refreshes it before it rejects an operation that needs a higher level.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -8,7 +8,7 @@ import { ClusterLevel } from './cluster-level.ts';
 
 const { signal } = new AbortController();
 
-test('an operation that needs a higher level works as soon as the owner has raised it', async () => {
+test('an operation that needs a higher format level succeeds as soon as the level is raised', async () => {
   const cluster = { level: 1, asked: 0 };
   const layouts = {
     level: 1,
@@ -29,7 +29,7 @@ test('an operation that needs a higher level works as soon as the owner has rais
   assert.is(await level.reaches(2, signal), true);
 });
 
-test('mkdir asks to inherit the rights of the group at every level', async () => {
+test('mkdir with group inheritance is allowed at level 1, but a transaction requires level 2', async () => {
   const layouts = { level: 1, refresh: async () => undefined };
   const level = new ClusterLevel({ layouts, clock: new ManualClock() } as never);
   const mkdir = { kind: 'make-directory', path: '/a', mode: 0o755, parents: 'must-exist', inherit: 'group' } as const;

@@ -10,7 +10,7 @@ import { PieceMemory } from './piece-memory.ts';
 const chunkBytes = limits.pooledBytesMin;
 const parts = [1, 2, 3].map((seed) => patternBytes(chunkBytes, seed));
 
-/** Releases the first piece each time that it has read one. */
+/** Releases the first piece again after every piece that it reads. */
 async function piecesOf(options: { memory?: PieceMemory }) {
   const stream = (async function* () {
     yield* parts;
@@ -29,7 +29,7 @@ test('a released piece of a stream is reused once, however often it is released'
   assert.equal(await piecesOf({ memory: new PieceMemory(chunkBytes) }), [1, 1, 2]);
 });
 
-test('pieces stay as they are for a caller that has not allowed their reuse', async () => {
+test('pieces are not overwritten unless the caller allows their reuse', async () => {
   assert.equal(await piecesOf({}), [0, 1, 2]);
 });
 

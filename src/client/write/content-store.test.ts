@@ -30,7 +30,7 @@ function filesOf(sizes: readonly number[], directory = '/t'): readonly SmallFile
   return sizes.map((size, i) => ({ path: `${directory}/f${i}`, bytes: patternBytes(size, i + 1) }));
 }
 
-test('files are durable before any name leads to them, and each is what was stored once it is published', async () => {
+test('content is stored before it is published, and reads back unchanged afterwards', async () => {
   const world = fakeWorld({ chunkBytes: 256 * KiB });
   const files = [
     ...filesOf([0, 10, 5000, 1024, 70_000, 1025, 64_000]),
@@ -50,7 +50,7 @@ test('files are durable before any name leads to them, and each is what was stor
   }
 });
 
-test('one file alone has a chunk of its own, and so have all while the cluster knows no bundles', async () => {
+test('a single file is not bundled, and no file is bundled at format level 1', async () => {
   const world = fakeWorld();
   assert.is((await store(world, filesOf([2000])))[0]?.kind, 'chunked');
   const older = fakeWorld();
@@ -61,7 +61,7 @@ test('one file alone has a chunk of its own, and so have all while the cluster k
   );
 });
 
-test('files of one class share chunks, in a class that their directories say or the nearest one that trackers know', async () => {
+test('files are bundled by storage class, which they inherit from the nearest existing directory', async () => {
   const world = fakeWorld();
   await world.drive(
     world.files.run(
@@ -90,7 +90,7 @@ test('files of one class share chunks, in a class that their directories say or 
   assert.is(world.cluster.count('GET /v1/node') - before, 5, 'nothing is asked below a name that is not known');
 });
 
-test('what the trackers want again is stored again with the same bytes, and hardly travels', async () => {
+test('storing files again after a `reupload` outcome resends no packs', async () => {
   const world = fakeWorld();
   const files = filesOf([1500, 1600, 1700]);
   const contents = await store(world, files);
@@ -105,7 +105,7 @@ test('what the trackers want again is stored again with the same bytes, and hard
   assert.is(world.cluster.count(pack), sent);
 });
 
-test('any number of files is stored, in groups that fit the memory of uploads', async () => {
+test('a long list of files is stored in groups that fit the upload memory limit', async () => {
   const world = fakeWorld();
   const files = filesOf(Array.from({ length: 2 * limits.treeGroupFilesMax + 1 }, () => 1100));
   const contents = await store(world, files);
@@ -118,7 +118,7 @@ test('any number of files is stored, in groups that fit the memory of uploads', 
   }
 });
 
-test('a file that is too long, and seeders that are too few, are refused', async () => {
+test('storing fails if a file is too large or too few seeders are up', async () => {
   const world = fakeWorld({ timeoutMs: 2000 });
   await world.drive(refused(world.files.contents.storeSmall(filesOf([2049]), world.signal), 'file-too-large'));
   world.cluster.kill('seeder-1');
@@ -128,7 +128,7 @@ test('a file that is too long, and seeders that are too few, are refused', async
   assert.is((await store(world, filesOf([10])))[0]?.kind, 'inline');
 });
 
-test('with shortcuts a small file costs one request, and a large one is still asked for first', async () => {
+test('with shortcuts, a small file takes one request, and a large file is still deduplicated first', async () => {
   const world = fakeWorld({ chunkBytes: 512 * KiB });
   const counts = () => ['GET /v1/layout', 'POST /v1/chunks/touch', pack].map((each) => world.cluster.count(each));
   const requestsFor = async (bytes: number) => {
@@ -142,7 +142,7 @@ test('with shortcuts a small file costs one request, and a large one is still as
   assert.equal(await requestsFor(limits.untouchedBytesMax + 1), [1, 3, 1]);
 });
 
-test('a few chunks go to one coordinator, and many are spread over all', async () => {
+test('a few chunks go to one coordinator, and many chunks are spread over all seeders', async () => {
   const world = fakeWorld({ chunkBytes: 512 * KiB });
   const packsFor = async (count: number, bytes: number) => {
     const before = world.cluster.count(pack);
@@ -153,7 +153,7 @@ test('a few chunks go to one coordinator, and many are spread over all', async (
   assert.is(await packsFor(24, 151 * KiB), 3);
 });
 
-test('the content id of bytes is the one that they get when they are published', async () => {
+test('a locally computed content id matches the id of the published file', async () => {
   const world = fakeWorld({ chunkBytes: 256 * KiB });
   const zeros = [100, 9000].map((bytes) => ({ path: `/t/zeros-${bytes}`, bytes: new Uint8Array(bytes) }));
   const files = [...filesOf([0, 10, 1024, 1025, 70_000]), ...zeros];

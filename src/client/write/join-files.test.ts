@@ -8,13 +8,13 @@ function fileOf(name: string, length: number): FileToJoin {
   return { chunk: name as ChunkId, bytes: new Uint8Array(length).fill(name.charCodeAt(0)) };
 }
 
-test('files lie in their order, equal ones in one place', () => {
+test('a bundle stores files in order, and identical files only once', () => {
   const [bundle, ...more] = joinFiles([fileOf('a', 2), fileOf('b', 1), fileOf('a', 2), fileOf('c', 1)]);
   assert.equal(new TextDecoder().decode(bundle?.bytes), 'aabc');
   assert.equal([bundle?.files.map(({ offset }) => offset), more.length], [[0, 2, 0, 3], 0]);
 });
 
-test('a bundle is no larger than a chunk, and no file is alone in one', () => {
+test('a bundle stays within its size and file limits, and never holds a single file', () => {
   const size = 64 * KiB;
   const files = Array.from({ length: limits.bundleBytesMax / size + 1 }, (_, i) => fileOf(`${i}`, size));
   assert.equal(

@@ -11,18 +11,21 @@ const file: Publish = {
   extended: [{ name: 'a', value: '' }, { name: 'gone' }, { name: 'b', value: '' }, { name: 'c', value: '' }],
 };
 
-/** What lands of the attributes, and what the publish answers, when another writer replaces the file before so many batches ran. */
-async function race(batches: number): Promise<readonly [landed: readonly string[], answer: string]> {
+/**
+ * Returns the attributes that were set and the result of the publish, when another writer replaces the file after
+ * `batches` batches.
+ */
+async function race(batches: number): Promise<readonly [applied: readonly string[], result: string]> {
   const ino = 7 as Ino;
   let version = 1 as LogIndex;
   let ran = 0;
-  const landed: string[] = [];
+  const applied: string[] = [];
   const fits = (expect: Expect | undefined): boolean => expect?.kind !== 'version' || expect.version === version;
   const runOne = (operation: Operation): Outcome => {
     if (operation.kind === 'set-extended') {
       if (!fits(operation.expect)) return { ok: false, code: 'precondition-failed', details: {} };
       if (operation.name === 'gone') return { ok: false, code: 'no-attribute', details: {} };
-      landed.push(operation.name);
+      applied.push(operation.name);
     }
     version = (version + 1) as LogIndex;
     return { ok: true, index: version, version, ino };
@@ -35,10 +38,10 @@ async function race(batches: number): Promise<readonly [landed: readonly string[
   const context = { session: { run }, level: { reaches: async () => false } } as unknown as UploadContext;
   const options = { operationId: '' as OperationId, signal: new AbortController().signal };
   const [outcome] = await publishFiles([file], options, context);
-  return [landed, outcome?.ok === false ? outcome.code : 'ok'];
+  return [applied, outcome?.ok === false ? outcome.code : 'ok'];
 }
 
-test('before format level 2 no attribute lands on a file that another writer put in the place of this one', async () => {
+test('below format level 2, no attribute is set on a file that another writer has replaced', async () => {
   assert.equal(await race(1), [[], 'precondition-failed']);
   assert.equal(await race(2), [['a'], 'precondition-failed']);
   assert.equal(await race(9), [['a', 'b', 'c'], 'ok']);

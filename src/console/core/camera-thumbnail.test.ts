@@ -6,7 +6,7 @@ import '../../../test/support/properties.ts';
 
 const small = 'ffd8ffdb0000ffd9';
 
-/** Big endian: a first directory with the orientation, a second with place and length of the small picture. */
+/** A JPEG with big-endian Exif data: IFD0 holds the orientation, and IFD1 the offset and length of the thumbnail. */
 function photo(orientation: number): Buffer {
   const first = `0001 0112 0003 00000001 000${orientation}0000 0000001a`;
   const second = '0002 0201 0004 00000001 00000038 0202 0004 00000001 00000008 00000000';
@@ -16,12 +16,12 @@ function photo(orientation: number): Buffer {
   );
 }
 
-test('it finds the picture of an upright photo, and passes over one that would have to be turned', () => {
+test('the thumbnail of an upright photo is extracted, and a thumbnail that needs rotation is skipped', () => {
   assert.is(Buffer.from(cameraThumbnail(photo(1)) ?? []).toString('hex'), small);
   assert.is(cameraThumbnail(photo(6)), undefined);
 });
 
-test('damaged or cut bytes give nothing, or bytes that begin like a JPEG', () => {
+test('corrupt or truncated input yields either no thumbnail or bytes with a JPEG signature', () => {
   fc.assert(
     fc.property(fc.nat(75), fc.nat(255), fc.nat(76), (at, byte, length) => {
       const bytes = photo(1).fill(byte, at, at + 1);

@@ -8,7 +8,7 @@ import { factsAfter, factsOf, storedFacts, toFineTime, withFacts } from './posix
 const file = { kind: 'file', bytes: 0, mtimeMs: 1500 as WallMillis } as const;
 const none = { special: undefined, accessed: undefined, modified: undefined };
 
-test('facts come back as they were kept, beside the attributes of users', () => {
+test('POSIX metadata round-trips alongside user attributes', () => {
   const facts = {
     special: { kind: 'block-device', number: 0x801 },
     accessed: { ms: -5, ns: 7 },
@@ -20,12 +20,12 @@ test('facts come back as they were kept, beside the attributes of users', () => 
   assert.equal(withFacts(extended, {}), [{ name: 'user.a', value: 'eA==' }]);
 });
 
-test('a newer version voids the finer time, and bytes make it a file', () => {
+test('a changed mtime invalidates the stored nanoseconds, and content turns a special file into a regular file', () => {
   const extended = withFacts([], { special: { kind: 'pipe' }, modified: { ms: 1500, ns: 5 } });
   assert.equal(factsOf({ ...file, mtimeMs: 1501 as WallMillis, bytes: 1, extended }), none);
 });
 
-test('what is not understood is passed over', () => {
+test('unknown and malformed fields are ignored', () => {
   const of = (text: string): unknown =>
     factsOf({ ...file, extended: [{ name: 'offshore.posix', value: toBase64(encodeUtf8(text)) }] });
   for (const text of ['', 'x=1 p=', 'c', 'c=99999999999', 'a=1', 'a=1.5', 'm=x', 'toString', '\u0000']) {
@@ -34,14 +34,14 @@ test('what is not understood is passed over', () => {
   }
 });
 
-test('a time that is not set stays: that of access too, once that of change moves', () => {
-  const wish = { mtime: { ms: 20, ns: 0 } };
-  assert.equal(factsAfter(file, wish, 99), { ...none, accessed: { ms: 1500, ns: 0 } });
+test('a timestamp that is not set is preserved, including atime when mtime changes', () => {
+  const change = { mtime: { ms: 20, ns: 0 } };
+  assert.equal(factsAfter(file, change, 99), { ...none, accessed: { ms: 1500, ns: 0 } });
   assert.equal(factsAfter(file, { atime: 'now' }, 99), { ...none, accessed: { ms: 99, ns: 0 } });
   assert.is(storedFacts(withFacts([], factsAfter(file, { atime: 'now', mtime: 'now' }, 99))).value, undefined);
 });
 
-test('times beyond those of the state become the last that it has', () => {
+test('timestamps outside the supported range are clamped', () => {
   assert.equal(toFineTime(-2, 500_000_001), { ms: -1500, ns: 1 });
   assert.ok(toFineTime(2 ** 60, 0).ms <= 8.64e15);
 });

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isDeadlock, type LockRequest, RangeLocks } from './range-locks.ts';
 
-/** `1 2-5 x`: owner 1 wants bytes 2 to 5 for itself. */
+/** Parses a lock: `1 2-5 x` is an exclusive lock of owner 1 on bytes 2 to 5. */
 function lock(text: string, more: Partial<LockRequest> = {}): LockRequest {
   const [owner = '', range = '', mode] = text.split(' ');
   const [start = '', last = ''] = range.split('-');
@@ -24,14 +24,14 @@ function locksOf(...texts: readonly string[]): RangeLocks {
   return locks;
 }
 
-/** What an exclusive lock of a stranger meets. */
+/** Lists the locks that conflict with an exclusive lock of an unrelated owner. */
 function shown(locks: RangeLocks): readonly string[] {
   return locks
     .conflicts(lock('99 0-1000 x'))
     .map(({ owner, start, last, mode }) => `${owner} ${start}-${last} ${mode === 'exclusive' ? 'x' : 's'}`);
 }
 
-test('an exclusive lock excludes others, a shared one only exclusive ones, and both only where they overlap', () => {
+test('locks of different owners conflict only if they overlap and one is exclusive', () => {
   const locks = locksOf('1 10-19 x', '2 30-39 s');
   assert.is(locks.conflicts(lock('3 0-9 x')).length, 0);
   assert.is(locks.conflicts(lock('3 19-25 s')).length, 1);
@@ -40,11 +40,11 @@ test('an exclusive lock excludes others, a shared one only exclusive ones, and b
   assert.is(locks.conflicts(lock('1 0-25 x')).length, 0);
 });
 
-test('locks of fcntl and of flock do not see each other', () => {
+test('fcntl locks and flock locks do not conflict', () => {
   assert.is(locksOf('1 0-9 x').conflicts(lock('2 0-9 x', { family: 'flock' })).length, 0);
 });
 
-test('a lock is changed, and given back, in its middle too', () => {
+test('converting or unlocking the middle of a range splits the lock', () => {
   const locks = locksOf('1 0-99 x', '1 40-49 s');
   assert.equal(shown(locks), ['1 0-39 x', '1 40-49 s', '1 50-99 x']);
   locks.clear(lock('1 45-54'));
@@ -53,18 +53,18 @@ test('a lock is changed, and given back, in its middle too', () => {
   assert.equal(shown(locks), ['1 0-99 x']);
 });
 
-test('neighbours with one owner and mode become one lock', () => {
+test('adjacent locks with the same owner and mode are merged', () => {
   assert.equal(shown(locksOf('1 0-4 s', '1 10-14 s', '1 5-9 s', '2 15-19 s')), ['1 0-14 s', '2 15-19 s']);
 });
 
-test('the file as a whole is locked as strictly as its strictest range', () => {
+test('the lock mode of a file is the strongest mode of its ranges', () => {
   assert.equal(
     [locksOf().mode, locksOf('1 0-1 s').mode, locksOf('1 0-1 s', '2 5-6 x').mode],
     [undefined, 'shared', 'exclusive'],
   );
 });
 
-test('closing a descriptor ends the record locks of its process; the end of an open file all that it was asked through', () => {
+test('closing a descriptor releases the record locks of its process, and releasing a handle releases its locks', () => {
   const locks = locksOf('1 0-4 s', '2 0-4 s');
   locks.set(lock('1 0-9 s', { family: 'flock', handle: 7 }));
   locks.clearRecords(1n);
@@ -76,7 +76,7 @@ test('closing a descriptor ends the record locks of its process; the end of an o
   assert.is(locks.mode, undefined);
 });
 
-test('a circle of owners that wait for each other is a deadlock; a chain is none', () => {
+test('a cycle of waiting owners is a deadlock, but a chain is not', () => {
   const waits = new Map([
     [2n, [3n]],
     [3n, [1n, 4n]],

@@ -1,4 +1,4 @@
-// What work under a lease asks of the cluster, counted in requests and bytes.
+// Counts the requests and bytes that work under a lease sends to the cluster.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -52,7 +52,7 @@ function openedBy({ remote }: World): string[] {
 }
 
 for (const how of ['stays open', 'is opened each time']) {
-  test(`a log that ${how} is stored whole a few times only, however often it is synced`, async () => {
+  test(`a log that ${how} is uploaded in full only a few times, however often it is synced`, async () => {
     const world = await newWorld();
     const stored = storedBy(world);
     const parts = [patternBytes(1024 * KiB), ...Array.from({ length: 20 }, (_, at) => patternBytes(100, at))];
@@ -71,7 +71,7 @@ for (const how of ['stays open', 'is opened each time']) {
   });
 }
 
-test('a new file is one operation, also if its directory was looked at before the next file was made', async () => {
+test('a new file takes one operation, even with a stat of its directory before the next file is created', async () => {
   const { files, remote, clock } = await newWorld();
   const timeIn = async (where: Pick<typeof files, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
   const counts: number[] = [];
@@ -98,7 +98,7 @@ test('a new file is one operation, also if its directory was looked at before th
   assert.equal([await timeIn(files), await timeIn(remote)], [seen, seen]);
 });
 
-test('a file is opened again without a question, until another client has changed it', async () => {
+test('reopening a file sends no request until another client has changed it', async () => {
   const world = await newWorld();
   const { files, remote } = world;
   await remote.run([publish('/w/old', 'first')], { signal });
@@ -118,7 +118,7 @@ test('a file is opened again without a question, until another client has change
   assert.equal(await texts(), ['later', 'ours']);
 });
 
-test('small files that are opened in the order of their names are read together, others one by one', async () => {
+test('small files are prefetched in batches only when they are opened in name order from the start', async () => {
   const world = await newWorld();
   const names = Array.from({ length: 3 * limits.mountSiblingsMax }, (_, at) => `/w/${1000 + at}`);
   for (const name of names) await world.remote.run([publish(name, `text of ${name}`)], { signal });
@@ -163,7 +163,7 @@ test('a large file is edited without waiting for other changes, unless its quota
   assert.is(draft.bytes, 200 * KiB + 4);
 });
 
-test('new files get the class of the held directory, unless a directory between has its own', async () => {
+test('new files inherit the storage class of the leased directory, unless a subdirectory overrides it', async () => {
   const world = await newWorld();
   const { files, remote } = world;
   await remote.run([mkdir('/w/cold'), { kind: 'set-policy', path: '/w/cold', storageClass: 'copies=2' }], { signal });
@@ -177,7 +177,7 @@ test('new files get the class of the held directory, unless a directory between 
   );
 });
 
-test('a name is known to be absent only while the lease holds', async () => {
+test('a name is known to be absent only while the lease is held', async () => {
   const { files } = await newWorld();
   await must(files, mkdir('/w/d'));
   await must(files, publish('/w/d/f'));
@@ -189,7 +189,7 @@ test('a name is known to be absent only while the lease holds', async () => {
   assert.is(files.isKnownAbsent('/w/d/g'), false);
 });
 
-test('the next directories are listed ahead once a program has listed two in a row', async () => {
+test('sibling directories are prefetched once a program has listed two in a row', async () => {
   const { remote, files } = await newWorld();
   await remote.run(
     ['a', 'b', 'c', 'd'].map((name) => mkdir(`/w/${name}`)),
@@ -207,7 +207,7 @@ test('the next directories are listed ahead once a program has listed two in a r
   assert.is(await listedAfter('/w/c'), 'list /w/a, list /w/c, list /w/d, list /w/b');
 });
 
-test('a missing name that is asked for again and again is soon answered under a lease', async () => {
+test('repeated lookups of a missing name acquire a lease and are then served locally', async () => {
   const world = await newWorld();
   for (let i = 0; i < 100; i += 1) await miss(world, '/w/x');
   assert.is(world.remote.asked.filter((each) => each === 'stat /w/x').length, limits.mountMissesForLease);

@@ -12,7 +12,7 @@ import type { HeldFiles } from './held-files.ts';
 
 const { signal } = new AbortController();
 
-test('a file that is made, written and closed is told as one change, and what is removed again was never there', async () => {
+test('create, write and close are flushed as one change, and entries removed before the flush are never sent', async () => {
   const world = await newWorld();
   const { files, remote, clock } = world;
   await must(files, mkdir('/w/d'));
@@ -37,7 +37,7 @@ test('a file that is made, written and closed is told as one change, and what is
   assert.is(Buffer.from(await readAll(remote, '/w/d/f')).toString(), 'text');
 });
 
-test('times are what the trackers have, also of a directory whose file was written later than made', async () => {
+test('cached mtimes match the trackers, even for a directory whose file was written some time after its creation', async () => {
   const { files, remote, clock, paths } = await newWorld();
   await must(files, mkdir('/w/d'));
   const { ino } = await must(files, publish('/w/d/f'));
@@ -58,15 +58,15 @@ test('times are what the trackers have, also of a directory whose file was writt
   }
 });
 
-test('the time of a directory that a program saw stays until its names change again', async () => {
+test('a directory mtime that a program has read stays the same until the entries change again', async () => {
   const { files, remote, clock } = await newWorld();
   const timeIn = async (where: Pick<HeldFiles, 'stat'>) => (await where.stat('/w', 'never', signal)).mtimeMs;
-  for (const looksAt of [0, 1]) {
-    const path = `/w/f${looksAt}`;
+  for (const statAt of [0, 1]) {
+    const path = `/w/f${statAt}`;
     await must(files, publish(path));
     let seen = 0;
     for (const uid of [0, 1]) {
-      if (uid === looksAt) seen = await timeIn(files);
+      if (uid === statAt) seen = await timeIn(files);
       await clock.advance(100);
       await must(files, { kind: 'set-attributes', path, change: { uid }, follow: 'never' });
     }
@@ -81,7 +81,7 @@ test('the time of a directory that a program saw stays until its names change ag
   assert.equal([await timeIn(files), await timeIn(remote)], [seen + 100, seen + 100]);
 });
 
-test('what a command removes is told by itself, under its name', async () => {
+test('the removals of a command are flushed separately, under its operation id', async () => {
   const world = await newWorld();
   const { files, remote } = world;
   await must(files, publish('/w/a'), publish('/w/b'), publish('/w/c'));
@@ -98,7 +98,7 @@ test('what a command removes is told by itself, under its name', async () => {
   );
 });
 
-test('a directory that was made or listed here is known: nothing more is asked about it', async () => {
+test('a directory that the mount has created or listed is served from the cache without requests', async () => {
   const world = await newWorld();
   const { files, remote } = world;
   await remote.run([mkdir('/w/old'), ...['a', 'b', 'c'].map((each) => publish(`/w/old/${each}`))], { signal });
@@ -117,7 +117,7 @@ test('a directory that was made or listed here is known: nothing more is asked a
   assert.equal(remote.asked, []);
 });
 
-test('a file that is moved from elsewhere into a directory that was made here is there', async () => {
+test('a file that is moved from outside into a newly created directory is visible there', async () => {
   const { files, remote } = await newWorld();
   await remote.run([mkdir('/w/here'), mkdir('/w/elsewhere'), publish('/w/elsewhere/f', 'text')], { signal });
   await must(files, mkdir('/w/here/new'));
@@ -129,11 +129,11 @@ test('a file that is moved from elsewhere into a directory that was made here is
   );
 });
 
-test('a list shows what became of a file under a name outside of the tree', async () => {
+test('a listing reflects a write through a hard link outside the leased tree', async () => {
   const { files, remote } = await newWorld();
   await remote.run([mkdir('/w/here'), mkdir('/w/elsewhere')], { signal });
   const take = remote.trees.take.bind(remote.trees);
-  // Others work there.
+  // Deny the lease on /w, as if other clients were working there.
   remote.trees.take = async (path, ...rest) => (path === '/w' ? undefined : take(path, ...rest));
   await must(files, publish('/w/here/f', 'old'));
   await must(files, { kind: 'link', from: '/w/here/f', to: '/w/elsewhere/f', replace: 'never' });
@@ -142,7 +142,7 @@ test('a list shows what became of a file under a name outside of the tree', asyn
   assert.match((await dump(files, '/w/here')).join(), / 6$/);
 });
 
-test('a file with a name outside of the tree loses one inside: its others show how many are left', async () => {
+test('replacing a hard link inside the leased tree updates the link count both inside and outside it', async () => {
   const { files, remote } = await newWorld();
   await remote.run([mkdir('/w/here'), mkdir('/w/elsewhere')], { signal });
   const take = remote.trees.take.bind(remote.trees);
@@ -152,7 +152,7 @@ test('a file with a name outside of the tree loses one inside: its others show h
   await must(files, link('/w/here/f', '/w/elsewhere/f'), link('/w/elsewhere/f', '/w/here/g'));
   await must(files, publish('/w/here/new'));
   const { version } = await files.stat('/w/here/f', 'never', signal);
-  // As a mount does it: the file that loses a name counts as changed.
+  // As a mount does, mark the file that loses a link as changed.
   const change = { kind: 'set-attributes', path: '/w/here/f', change: {}, follow: 'never' } as const;
   await must(
     files,
@@ -163,7 +163,7 @@ test('a file with a name outside of the tree loses one inside: its others show h
     assert.is((await files.stat(each, 'never', signal)).links, 2, each);
 });
 
-test('versions rise with every change, and stay below the one that the trackers give', async () => {
+test('local versions increase with every change, and stay below the version that the trackers assign', async () => {
   const { files } = await newWorld();
   const versions: number[] = [];
   for (const each of ['a', 'b', 'c']) versions.push((await must(files, publish(`/w/${each}`))).version ?? 0);
@@ -176,7 +176,7 @@ test('versions rise with every change, and stay below the one that the trackers 
   assert.is(new Set(versions).size, versions.length);
 });
 
-test('a file that changes while an earlier change is told is newer than that', async () => {
+test('a file that changes during a flush stays dirty until the next flush', async () => {
   const { files, remote } = await newWorld();
   const { ino, version } = await must(files, publish('/w/f'));
   const lease = remote.trees.held.get('/w');
@@ -200,7 +200,7 @@ test('a file that changes while an earlier change is told is newer than that', a
   assert.equal(told, []);
   await files.settle();
   assert.equal(told, [ino], 'only the second change is the last');
-  // Who remembers the version from before it was told means the same file.
+  // The local version from before the flush still matches the file.
   await must(files, {
     kind: 'set-attributes',
     path: '/w/f',
@@ -210,7 +210,7 @@ test('a file that changes while an earlier change is told is newer than that', a
   });
 });
 
-test('bytes that the trackers want again are stored again, and one change that they refuse does not hold up the others', async () => {
+test('a flush uploads content again after `reupload`, and one rejected change does not block the others', async () => {
   const world = await newWorld();
   const { files, remote, warnings, lost } = world;
   await must(files, publish('/w/a', 'a'), publish('/w/b', 'b'), publish('/w/c', 'c'));
@@ -230,7 +230,7 @@ test('bytes that the trackers want again are stored again, and one change that t
   assert.match(warnings.join(), /^a change of \/w\/b could not be stored: Permission denied$/);
 });
 
-test('a draft grows from memory into one at the cluster, with all that was written', async () => {
+test('a draft that outgrows memory spills to the cluster without losing data', async () => {
   const { files, remote, paths } = await newWorld();
   const { ino } = await must(files, publish('/w/f'));
   paths.set(ino as Ino, '/w/f');
@@ -250,7 +250,7 @@ test('a draft grows from memory into one at the cluster, with all that was writt
   assert.equal(new Set(await readAll(remote, '/w/f')), new Set([7]));
 });
 
-test('a small file is changed in memory, over what it had; what another client wrote meanwhile stays', async () => {
+test('a small file is edited in memory, and is merged with a concurrent write by another client', async () => {
   const world = await newWorld();
   const { files, remote, clock } = world;
   await remote.run([publish('/w/f', 'one\n')], { signal });
@@ -270,25 +270,25 @@ test('a small file is changed in memory, over what it had; what another client w
   assert.is(draft.merges, 1);
 });
 
-test('own changes are not heard of, others are', async () => {
+test('a watch reports changes by other clients, but not changes by the mount itself', async () => {
   const { files, remote } = await newWorld();
-  const heard: string[] = [];
+  const reported: string[] = [];
   const ending = new AbortController();
   const watching = (async () => {
     for await (const { changes } of files.watch('/', { scope: 'below', signal: ending.signal }))
-      heard.push(...changes.flatMap(({ paths }) => paths));
+      reported.push(...changes.flatMap(({ paths }) => paths));
   })().catch(() => undefined);
   await settle();
   await must(files, publish('/w/own'));
   await files.settle();
   await remote.run([publish('/theirs')], { signal });
-  while (!heard.includes('/theirs')) await new Promise((resolve) => setTimeout(resolve, 5));
+  while (!reported.includes('/theirs')) await new Promise((resolve) => setTimeout(resolve, 5));
   ending.abort();
   await watching;
-  assert.is(heard.includes('/w/own'), false);
+  assert.is(reported.includes('/w/own'), false);
 });
 
-test('a change that leads out of the tree is one of the trackers, after everything before it', async () => {
+test('a rename out of the leased tree runs on the trackers, after earlier changes are flushed', async () => {
   const world = await newWorld();
   const { files, remote } = world;
   await remote.run([mkdir('/other')], { signal });
@@ -300,7 +300,7 @@ test('a change that leads out of the tree is one of the trackers, after everythi
   assert.is((await files.stat('/w/f', 'never', signal)).bytes, 0);
 });
 
-test('programs wait once too much is not told, and hear why', async () => {
+test('writers block at the limit of unflushed changes, and receive the error of a failed flush', async () => {
   const { files, remote, clock } = await newWorld();
   await must(files, mkdir('/w/d'));
   remote.trees.held.get('/w')?.failures.push(new OffshoreError('no-leader'), new OffshoreError('no-leader'));
@@ -312,7 +312,7 @@ test('programs wait once too much is not told, and hear why', async () => {
       (error: unknown) => failed.push(error),
     );
   });
-  // The directory is one of them.
+  // Creating the directory counts as one change.
   while (done < limits.mountUntoldMax - 1) await settle();
   await settle();
   assert.is(done, limits.mountUntoldMax - 1);

@@ -9,7 +9,7 @@ import type { HeldFiles } from './held-files.ts';
 
 const { signal } = new AbortController();
 
-/** The same lines of the model. */
+/** Dumps the model in the same format as `dump`. */
 function modelDump(model: NamespaceModel): string[] {
   return model
     .dump()
@@ -73,7 +73,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.constantFrom('tell' as const, 'give back' as const, 'wait' as const),
 );
 
-test('whatever is done in a held tree has the outcome that the trackers would give, and they have the same tree afterwards', async () => {
+test('operations in a leased tree match the model, and the trackers have the same tree after the flush', async () => {
   await fc.assert(
     fc.asyncProperty(sequence(step, 40), async (steps) => {
       const world = await newWorld();
@@ -86,11 +86,11 @@ test('whatever is done in a held tree has the outcome that the trackers would gi
         else if (each === 'wait') await clock.advance(300);
         else {
           const [outcome] = await files.run([each], { signal });
-          const answer = outcome?.ok === true ? 'ok' : outcome?.code;
+          const actual = outcome?.ok === true ? 'ok' : outcome?.code;
           const expected = model.perform(each, i + 2);
-          // The double names these two in another order.
-          if (!(expected === 'exists' && answer === 'same-file'))
-            assert.is(answer, expected, `${i}: ${JSON.stringify(each)}`);
+          // The test double checks for these two errors in a different order.
+          if (!(expected === 'exists' && actual === 'same-file'))
+            assert.is(actual, expected, `${i}: ${JSON.stringify(each)}`);
         }
       }
       assert.equal((await dump(files, '/w')).sort(), modelDump(model));

@@ -8,7 +8,7 @@ import { limits } from '../../base/limits.ts';
 
 const { signal } = new AbortController();
 
-test('another client that looks gets everything: the lease is given back, and the mount does without for a while', async () => {
+test('a recall flushes all changes and releases the lease, and the mount backs off before it takes another', async () => {
   const world = await newWorld();
   const { files, remote, clock } = world;
   await must(files, publish('/w/f', 'text'));
@@ -25,7 +25,7 @@ test('another client that looks gets everything: the lease is given back, and th
   assert.is(remote.trees.held.size, 0, 'one that no program needs is given back');
 });
 
-test('what was not told when the lease is lost never happened, and who relies on it hears of that once', async () => {
+test('losing a lease discards unflushed changes, and fsync reports the loss once', async () => {
   const { files, remote, warnings, lost } = await newWorld();
   const { ino } = await must(files, publish('/w/kept', 'kept'));
   await files.sync(ino as Ino);
@@ -52,17 +52,17 @@ test('what was not told when the lease is lost never happened, and who relies on
   );
 });
 
-test('while the trackers are silent nothing is answered or changed, and nothing is lost', async () => {
+test('while the trackers are unreachable, reads and writes block and nothing is lost', async () => {
   const { files, remote, clock, warnings } = await newWorld();
   const { ino } = await must(files, publish('/w/before', 'one'));
-  const hear = remote.trees.held.get('/w')?.silence();
-  const over: string[] = [];
+  const reconnect = remote.trees.held.get('/w')?.silence();
+  const finished: string[] = [];
   const watch = async (what: string, work: Promise<unknown>): Promise<void> => {
     const end = await work.then(
       () => 'well',
       (error: unknown) => (error as OffshoreError).code,
     );
-    over.push(`${what} ${end}`);
+    finished.push(`${what} ${end}`);
   };
   const working = [
     watch('stat', files.stat('/w/before', 'never', signal)),
@@ -70,46 +70,46 @@ test('while the trackers are silent nothing is answered or changed, and nothing 
     watch('sync', files.sync(ino as Ino)),
   ];
   await clock.advance(limits.requestTimeoutMs / 2);
-  assert.equal(over, []);
-  hear?.();
+  assert.equal(finished, []);
+  reconnect?.();
   await clock.advance(limits.mountTellRestMs);
   await Promise.all(working);
-  assert.equal([...over].sort(), ['change well', 'stat well', 'sync well']);
+  assert.equal([...finished].sort(), ['change well', 'stat well', 'sync well']);
   await files.settle();
   assert.is((await remote.stat('/w/during', 'never', signal)).bytes, 3);
   assert.equal(warnings, []);
 });
 
-test('silent trackers are waited for as long as for any request, and told of everything once they are heard', async () => {
+test('calls time out while the trackers are unreachable, and changes are flushed once they are back', async () => {
   const { files, remote, clock } = await newWorld();
   const { ino } = await must(files, publish('/w/f', 'text'));
-  const hear = remote.trees.held.get('/w')?.silence();
+  const reconnect = remote.trees.held.get('/w')?.silence();
   const codes: string[] = [];
   for (const work of [files.sync(ino as Ino), files.stat('/w/f', 'never', signal), must(files, unlink('/w/f'))])
     void work.catch((error: unknown) => codes.push((error as OffshoreError).code));
   await clock.advance(limits.requestTimeoutMs + 2 * limits.mountTellRestMs);
   assert.equal(codes, ['timeout', 'timeout', 'timeout']);
-  hear?.();
+  reconnect?.();
   await files.settle();
   assert.is((await remote.stat('/w/f', 'never', signal)).bytes, 4);
 });
 
-test('a mount ends although the trackers are silent, and says what they never heard', async () => {
+test('a mount exits even if the trackers are unreachable, and warns about unflushed changes', async () => {
   const { files, remote, clock, warnings } = await newWorld();
   await must(files, publish('/w/f', 'text'));
   remote.trees.held.get('/w')?.silence();
-  let standing = 'ending';
+  let state = 'ending';
   void files.end().then(() => {
-    standing = 'over';
+    state = 'over';
   });
   await clock.advance(limits.requestTimeoutMs / 2);
-  assert.is(standing, 'ending');
+  assert.is(state, 'ending');
   await clock.advance(limits.requestTimeoutMs);
-  assert.is(standing, 'over');
+  assert.is(state, 'over');
   assert.match(warnings.join(), /^the last change below \/w could not be stored: /);
 });
 
-test('what may pass is tried again, and whoever waits for it hears why', async () => {
+test('a transient flush error is reported to the waiting fsync, and the flush is retried', async () => {
   const { files, remote, clock, warnings } = await newWorld();
   const { ino } = await must(files, publish('/w/f', 'text'));
   remote.trees.held.get('/w')?.failures.push(new OffshoreError('no-leader'));

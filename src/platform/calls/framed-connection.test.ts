@@ -1,4 +1,5 @@
-// Calls in frames, on real sockets: our client against our server, and a raw socket for what no client of ours sends.
+// Framed RPC over real sockets. The tests use the real client and server, and a raw socket for input that the client
+// never sends.
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -19,11 +20,11 @@ const never = new AbortController().signal;
 
 interface Setup {
   server: HttpServer;
-  ask(message?: Partial<Message>, signal?: AbortSignal): Promise<Answer>;
+  request(message?: Partial<Message>, signal?: AbortSignal): Promise<Answer>;
   warmUp(): Promise<void>;
 }
 
-/** Offers frames by HTTP; `handle` gets the requests that come as frames. */
+/** Runs a server that advertises frames in its HTTP responses. `handle` receives the framed requests. */
 async function withServer(
   handle: (framed: FramedRequest) => unknown,
   use: (setup: Setup) => Promise<void>,
@@ -37,13 +38,14 @@ async function withServer(
   const options = { host: '127.0.0.1', port: 0, app: { fetch }, ...(offers && { onUpgrade: () => {} }) };
   const server = await startHttpServer(options, { clock: nodeClock });
   const send = httpSend({}, { clock: nodeClock });
-  const ask = (message = {}, signal = never) =>
+  const request = (message = {}, signal = never) =>
     send({ to: server.url, method: 'POST', path: '/x', headers: {}, body: [], ...message }, signal);
   const warmUp = async () => {
-    for (let count = 0; count < limits.framesAfterRequests; count += 1) assert.is((await ask()).headers['way'], 'http');
+    for (let count = 0; count < limits.framesAfterRequests; count += 1)
+      assert.is((await request()).headers['way'], 'http');
   };
   try {
-    await use({ server, ask, warmUp });
+    await use({ server, request, warmUp });
   } finally {
     send.close();
     await server.close();
@@ -63,37 +65,37 @@ async function upgraded({ port }: HttpServer) {
 }
 
 test('a busy connection switches to frames, which carry bodies of any size', () =>
-  withServer(echo, async ({ ask, warmUp }) => {
+  withServer(echo, async ({ request, warmUp }) => {
     await warmUp();
     for (const length of [0, 1, 8192, 8193, 70_000, 1_500_000, 3]) {
       const sent = patternBytes(length, length);
-      const { headers, body } = await ask({ path: '/a?b=c', headers: { note: 'n' }, body: [sent] });
+      const { headers, body } = await request({ path: '/a?b=c', headers: { note: 'n' }, body: [sent] });
       assert.equal([headers['way'], headers['saw']], ['frame', 'POST /a?b=c n']);
       assert.ok(Buffer.concat(body).equals(sent), `${length} bytes`);
     }
   }));
 
-test('a node that refuses the switch is asked by HTTP from then on', () =>
+test('the client stays on HTTP after a node rejects the upgrade', () =>
   withServer(
     echo,
-    async ({ ask }) => {
+    async ({ request }) => {
       for (let count = 0; count < 3 * limits.framesAfterRequests; count += 1)
-        assert.is((await ask()).headers['way'], 'http');
+        assert.is((await request()).headers['way'], 'http');
     },
     { offers: false },
   ));
 
-test('a request that is refused before its body is read gets its response, and the next one works', () =>
+test('a request that is rejected before its body is read gets its response, and the next request succeeds', () =>
   withServer(
     (framed) => (framed.path === '/no' ? framed.respond({ status: 413, headers: {}, body: [] }) : echo(framed)),
-    async ({ ask, warmUp }) => {
+    async ({ request, warmUp }) => {
       await warmUp();
-      assert.is((await ask({ path: '/no', body: [new Uint8Array(4_000_000)] })).status, 413);
-      assert.is((await ask()).status, 200);
+      assert.is((await request({ path: '/no', body: [new Uint8Array(4_000_000)] })).status, 413);
+      assert.is((await request()).status, 200);
     },
   ));
 
-test('the connection stays open when the body of a refused request arrives after the response', () =>
+test('the connection stays open when the body of a rejected request arrives after the response', () =>
   withServer(
     (framed) => (framed.path === '/no' ? framed.respond({ status: 413, headers: {}, body: [] }) : echo(framed)),
     async ({ server }) => {
@@ -117,9 +119,9 @@ test('a cancelled request aborts its handler', async () => {
     controller.abort();
     return aborted;
   };
-  await withServer(handle, async ({ ask, warmUp }) => {
+  await withServer(handle, async ({ request, warmUp }) => {
     await warmUp();
-    assert.is(await ask({}, controller.signal).catch(({ code }) => code), 'aborted');
+    assert.is(await request({}, controller.signal).catch(({ code }) => code), 'aborted');
     await aborted;
   });
 });
@@ -134,11 +136,11 @@ test('a frame may arrive byte by byte', () =>
     socket.destroy();
   }));
 
-test('a large body ends where the next frame begins, also when both arrive at once', () => {
+test('back-to-back frames with large bodies are split at the correct boundaries', () => {
   const bodies = [3_000_001, 40_000, 70_000, 500_000].map((length) => Buffer.from(patternBytes(length, length)));
   const received: Uint8Array[] = [];
   const handle = async (framed: FramedRequest) => {
-    // Meanwhile the socket buffers what it can.
+    // Let the socket buffer fill up.
     await setTimeout(20);
     received.push(await framed.readBody());
     await framed.respond({ status: 200, headers: {}, body: [] });
@@ -155,7 +157,7 @@ test('a large body ends where the next frame begins, also when both arrive at on
   });
 });
 
-test('a peer that resets the connection within a large body aborts its handler', async () => {
+test('a connection reset in the middle of a large body aborts the handler', async () => {
   let read: Promise<unknown> | undefined;
   await withServer(
     (framed) => (read = framed.readBody().catch(({ code }) => code)),

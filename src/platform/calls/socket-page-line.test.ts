@@ -20,7 +20,7 @@ function newLine() {
   return { clock, line, receive, read: () => line.read(request).catch((error) => error.code) };
 }
 
-test('a response may arrive byte by byte, and an empty one means that the seeder has no pages', async () => {
+test('a response may arrive byte by byte, and an empty response means that the seeder has no pages', async () => {
   const { read, receive } = newLine();
   const first = read();
   for (const byte of encodePages(pages)) receive(Uint8Array.of(byte));
@@ -30,7 +30,7 @@ test('a response may arrive byte by byte, and an empty one means that the seeder
   assert.is(await second, undefined);
 });
 
-test('pages with a wrong checksum or length are refused, and close the connection', async () => {
+test('a response with a wrong checksum or length is rejected and closes the connection', async () => {
   for (const response of [encodePages(pages).fill(9, 10), encodePages(pages.subarray(1))]) {
     const { line, read, receive } = newLine();
     const reading = read();

@@ -1,4 +1,4 @@
-// Direct I/O takes effect wherever the file system has it, and gives up where it does not.
+// Direct I/O is used wherever the file system supports it. Elsewhere, the caller falls back to buffered I/O.
 
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -10,7 +10,7 @@ import { withTempFolder } from '../../../test/support/temp-folder.ts';
 import { MiB } from '../../base/limits.ts';
 import { DirectFile } from './direct-file.ts';
 
-test('pages are written and read directly where dd can, also after the file was renamed', () =>
+test('direct reads and writes work wherever they work for dd, even after the file is renamed', () =>
   withTempFolder(async (folder) => {
     const dd = spawnSync('dd', ['if=/dev/zero', `of=${folder}/probe`, 'bs=4096', 'count=1', 'oflag=direct']);
     const file = await open(`${folder}/file`, 'w+');
@@ -29,7 +29,7 @@ test('pages are written and read directly where dd can, also after the file was 
     assert.ok(dd.status === 0 ? read !== undefined && bytes.subarray(5, -4).equals(read) : read === undefined);
   }));
 
-test('a file that has no direct I/O is left to the caller', async () => {
+test('a file without direct I/O support transfers nothing, so that the caller can fall back', async () => {
   const file = await open('/dev/zero', 'r+');
   const direct = new DirectFile(file, constants.O_RDWR);
   assert.equal([await direct.write(0, 4096, [new Uint8Array(4096)]), await direct.read(0, 4096)], [0, undefined]);

@@ -1,4 +1,4 @@
-// The CRC-32 of blocks, against zlib's.
+// Compares the block CRC-32 with zlib's implementation.
 
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
@@ -25,7 +25,7 @@ test('blocks of any length and alignment have the CRC-32 that zlib computes, and
   assert.ok(Buffer.from(bytes).equals(patternBytes(bytes.length, 7)));
 });
 
-test('a single set bit counts wherever it is', () => {
+test('a single set bit gives the correct CRC at every position', () => {
   const block = new Uint8Array(12_345);
   for (let at = 0; at < block.length; at += 1) {
     block[at] = 1 << (at % 8);

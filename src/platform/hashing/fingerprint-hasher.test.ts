@@ -7,7 +7,7 @@ import { hashInline, hashPool } from '../hash-pool.ts';
 import { fingerprintHasher } from './fingerprint-hasher.ts';
 import { RecentChunks } from './recent-chunks.ts';
 
-/** `read` gives the name of the bytes, and whether they were hashed for it. */
+/** `read` returns the chunk id of the bytes, and whether they had to be hashed. */
 function open() {
   const pool = hashPool({ threads: 1 });
   const nameOwned = pool.nameOwned.bind(pool);
@@ -35,7 +35,7 @@ test('a chunk is hashed once, when it is written or first read', async () => {
   await hasher.close();
 });
 
-test('other bytes never get the name that was expected, however often they come', async () => {
+test('different bytes never get the expected chunk id, however often they are read', async () => {
   const { hasher, read } = open();
   const [bytes, known] = [randomBytes(300_001), randomBytes(300_001)];
   const chunk = await hasher.name(bytes);
@@ -48,7 +48,7 @@ test('other bytes never get the name that was expected, however often they come'
   await hasher.close();
 });
 
-test('the chunks that were set first are evicted', () => {
+test('the oldest chunks are evicted first', () => {
   const recent = new RecentChunks<number>(4);
   const ids = [...'abcdef'] as ChunkId[];
   for (const [at, id] of ids.entries()) recent.set(id, at);

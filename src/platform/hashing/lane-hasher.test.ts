@@ -1,4 +1,4 @@
-// Hashing in lanes gives the SHA-256 of the bytes, whatever midstates come with them.
+// Multi-lane hashing must never return a wrong SHA-256, whatever midstates are supplied with the bytes.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { createRequire } from 'node:module';
@@ -25,7 +25,7 @@ function flipped(bytes: Uint8Array, at: number): Uint8Array {
   return copy;
 }
 
-testLanes('all three ways give the SHA-256, at any length and alignment', async () => {
+testLanes('hash, name and hashFrom return the SHA-256 at any length and alignment', async () => {
   const lanes = open();
   for (const length of [512, 513, 567, 568, 576, 1023, 1024, 300_001, limits.chunkBytesMax - 1, limits.chunkBytesMax]) {
     const bytes = randomBytes(length + 3).subarray(3);
@@ -36,7 +36,7 @@ testLanes('all three ways give the SHA-256, at any length and alignment', async 
   }
 });
 
-testLanes('a changed byte in any segment, or in any midstate, never gives the name of the chunk', async () => {
+testLanes('a changed byte in any segment or midstate never yields the original chunk id', async () => {
   const lanes = open();
   const bytes = randomBytes(8 * 128 + 40);
   const { midstates } = await lanes.hash(bytes);
@@ -50,7 +50,7 @@ testLanes('a changed byte in any segment, or in any midstate, never gives the na
   assert.is(await lanes.hashFrom(bytes, midstates.subarray(1)), undefined);
 });
 
-testLanes('a receiver hashes sequentially only without the right midstates, and passes the right ones on', async () => {
+testLanes('a receiver hashes sequentially only if midstates are missing or wrong, and corrects them', async () => {
   const lanes = open();
   const hash = lanes.hash.bind(lanes);
   let sequential = 0;
@@ -75,7 +75,7 @@ testLanes('a receiver hashes sequentially only without the right midstates, and 
   }
 });
 
-testLanes('bodies of any number, length and alignment that come together get their own SHA-256', async () => {
+testLanes('concurrent bodies of any number, length and alignment each get the correct SHA-256', async () => {
   const lanes = open();
   const nameEach = lanes.nameEach.bind(lanes);
   let inLanes = 0;
@@ -102,7 +102,7 @@ testLanes('a mount hashes on its own thread, with the same midstates', async () 
 });
 
 testLanes('a body of any size is hashed without a worker thread', async () => {
-  // A closed pool refuses whatever needs a thread.
+  // A closed pool rejects any work that needs a thread.
   const pool = hashPool();
   await pool.close();
   const hasher = laneHasher(pool, open(), { threads: 1 });
@@ -114,7 +114,7 @@ testLanes('a body of any size is hashed without a worker thread', async () => {
   }
 });
 
-testLanes('hashes that wait fail as aborted when the hasher is closed', async () => {
+testLanes('queued hashes are aborted when the hasher is closed', async () => {
   const hasher = laneHasher(hashPool(), open(), { threads: 1 });
   const bytes = randomBytes(limits.largeHashBytesMin);
   const results = Promise.all([1, 2].map(() => hasher.name(bytes).catch(({ code }) => code)));

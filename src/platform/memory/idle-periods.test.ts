@@ -1,4 +1,4 @@
-// When an idle process cleans up, alone and beside busy ones.
+// When an idle process releases memory, on an idle machine and on a busy machine.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -8,7 +8,7 @@ const idle = { processMs: 100, machineBusyMs: 1000 };
 const besideBusy = { processMs: 100, machineBusyMs: 45_000 };
 const working = { processMs: 5000, machineBusyMs: 6000 };
 
-/** Index of the period after which it first cleans up, on two cores. */
+/** Returns the index of the period that triggers the first cleanup, on a machine with two cores. */
 function firstCleanUp(used: readonly (typeof idle)[]) {
   let times = { processMs: 0, machineBusyMs: 0, machineIdleMs: 0 };
   const periods = new IdlePeriods(times);
@@ -26,7 +26,7 @@ test('a process cleans up once both it and its machine are idle', () => {
   assert.is(firstCleanUp([working, besideBusy, idle]), 2);
 });
 
-test('on a machine that stays busy it cleans up after ten idle periods in a row', () => {
+test('on a busy machine, a process cleans up after ten consecutive idle periods', () => {
   assert.is(firstCleanUp([besideBusy, working, ...Array(20).fill(besideBusy)]), 11);
 });
 

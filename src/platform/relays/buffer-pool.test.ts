@@ -1,30 +1,30 @@
-// Who gets a buffer when, and that none is lent twice at once.
+// The limits and ordering of the relay buffer pool. A buffer must never have two borrowers at once.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../base/limits.ts';
 import { BufferPool, type Lease } from './buffer-pool.ts';
 
-function ask(buffers: BufferPool, borrower: string, count: number): Lease[] {
+function borrow(buffers: BufferPool, borrower: string, count: number): Lease[] {
   const leases: Lease[] = [];
   for (let i = 0; i < count; i += 1) buffers.ask(borrower, (lease) => leases.push(lease));
   return leases;
 }
 
-test('one borrower has no more than its share, and gets the next one when it gives one back', () => {
+test('a borrower is limited to its share, and gets another buffer when it returns one', () => {
   const buffers = new BufferPool();
-  const leases = ask(buffers, 'a', limits.relayBuffersPerSeederMax + 2);
+  const leases = borrow(buffers, 'a', limits.relayBuffersPerSeederMax + 2);
   assert.is(leases.length, limits.relayBuffersPerSeederMax);
   assert.is(new Set(leases.map((lease) => lease.bytes.buffer)).size, leases.length, 'each buffer is lent once');
-  assert.is(ask(buffers, 'b', 1).length, 1, 'others do not wait behind it');
+  assert.is(borrow(buffers, 'b', 1).length, 1, 'others do not wait behind it');
   leases[0]?.end();
   assert.is(leases.length, limits.relayBuffersPerSeederMax + 1);
 });
 
-test('there are so many buffers and no more; a borrower that waits is served in order, and may stop waiting', () => {
+test('when the pool is exhausted, borrowers wait in order and can cancel', () => {
   const buffers = new BufferPool();
   const all = Array.from({ length: limits.relayBuffersMax / limits.relayBuffersPerSeederMax }, (_, i) =>
-    ask(buffers, `borrower ${i}`, limits.relayBuffersPerSeederMax),
+    borrow(buffers, `borrower ${i}`, limits.relayBuffersPerSeederMax),
   );
   assert.is(all.flat().length, limits.relayBuffersMax);
   const served: string[] = [];
@@ -35,25 +35,25 @@ test('there are so many buffers and no more; a borrower that waits is served in 
   assert.equal(served, ['second']);
 });
 
-test('bytes that leave their buffer are kept, the buffer is free, and the borrower still has its share', () => {
+test('moving bytes out of a buffer preserves them, and still counts towards the share of the borrower', () => {
   const buffers = new BufferPool({ onFree: (bytes) => bytes.fill(0) });
-  const leases = ask(buffers, 'a', limits.relayBuffersPerSeederMax);
+  const leases = borrow(buffers, 'a', limits.relayBuffersPerSeederMax);
   const [first] = leases;
   assert.ok(first !== undefined);
   first.bytes.set([1, 2, 3]);
   first.moveOut(3, 5);
   assert.equal([...first.bytes], [1, 2, 3, 0, 0]);
-  assert.is(ask(buffers, 'a', 1).length, 0);
+  assert.is(borrow(buffers, 'a', 1).length, 0);
   first.end();
   assert.throws(() => first.end());
 });
 
-test('a buffer that was given back is used again', () => {
+test('a returned buffer is reused', () => {
   const buffers = new BufferPool();
-  const [lease] = ask(buffers, 'a', 1);
+  const [lease] = borrow(buffers, 'a', 1);
   const memory = lease?.bytes.buffer;
   lease?.end();
-  assert.is(ask(buffers, 'b', 1)[0]?.bytes.buffer, memory);
+  assert.is(borrow(buffers, 'b', 1)[0]?.bytes.buffer, memory);
 });
 
 test.run();

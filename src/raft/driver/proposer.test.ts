@@ -1,4 +1,4 @@
-// Proposals of one turn enter the log side by side, and each is placed, or refused, for itself.
+// Queued proposals are appended to the log as a batch, but each succeeds or fails independently.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { ProposalDropped } from '../core/errors.ts';
 import { Proposals, type ProposalKind } from './proposals.ts';
 import { Proposer, type ProposerDeps } from './proposer.ts';
 
-/** A core that takes up to `bytesMax` at once, and remembers which entries came together. */
+/** A proposer with a fake Raft core, which accepts up to `bytesMax` per call and records each batch. */
 class World {
   readonly groups: number[][] = [];
   readonly proposals = new Proposals<string>();
@@ -51,28 +51,28 @@ class World {
   }
 }
 
-test('proposals that wait together enter the log together, and each is answered by its own entry', async () => {
+test('queued proposals are appended as one batch, and each gets the result of its own entry', async () => {
   const world = new World();
-  const answers = [1, 2, 3].map((length) => world.add(length));
+  const results = [1, 2, 3].map((length) => world.add(length));
 
   world.proposer.proposeQueued();
   for (const index of [11, 12, 13]) world.apply(index);
 
   assert.equal(world.groups, [[1, 2, 3]]);
   assert.equal(
-    await Promise.all(answers),
+    await Promise.all(results),
     [11, 12, 13].map((index) => ({ index, term: 3, result: `entry ${index}` })),
   );
 });
 
-test('one that the core does not take is refused alone', async () => {
+test('a proposal that the core drops does not fail the others', async () => {
   const world = new World(10);
-  const answers = [4, 11, 5].map((length) => world.add(length));
+  const results = [4, 11, 5].map((length) => world.add(length));
 
   world.proposer.proposeQueued();
   for (const index of [11, 12]) world.apply(index);
 
-  const [before, refused, after] = await Promise.all(answers);
+  const [before, refused, after] = await Promise.all(results);
   assert.equal(
     [before, after],
     [11, 12].map((index) => ({ index, term: 3, result: `entry ${index}` })),
@@ -80,7 +80,7 @@ test('one that the core does not take is refused alone', async () => {
   assert.ok(isOffshoreError(refused, 'overloaded'));
 });
 
-test('what enters together fits one message, and a change of membership enters alone', () => {
+test('a batch fits in one message, and a membership change is appended alone', () => {
   const world = new World();
   const half = limits.messageBytesMax / 2;
   for (const length of [half, half, 1]) void world.add(length);

@@ -1,4 +1,4 @@
-// Certificates and keys in the forms that people have them in.
+// Reading certificates and keys in the formats that users commonly have.
 
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -33,19 +33,19 @@ test.before(async () => {
 });
 test.after(() => removeTempFolder(folder));
 
-test('PEM files give the same certificate however they were saved', () => {
+test('PEM files are read the same in every text encoding and with every line ending', () => {
   for (const [name, save] of Object.entries(savedForms))
     assert.equal(read(save(leaf + root), save(key)), { cert: leaf + root, key }, name);
   createSecureContext(read(leaf + root, key));
 });
 
-test('DER files, one file for both, and a chain in the wrong order work', () => {
+test('DER files, a combined certificate and key file, and a reversed chain are accepted', () => {
   for (const type of ['pkcs8', 'sec1'] as const)
     assert.equal(read(der, own.privateKey.export({ type, format: 'der' })), { cert: leaf, key }, type);
   assert.equal(read(key + root + leaf, key + root + leaf), { cert: leaf + root, key });
 });
 
-test('files that cannot be used are refused with the cause', () => {
+test('unusable files are rejected with the reason', () => {
   const locked = { cipher: 'aes-128-cbc', passphrase: 'secret' };
   assert.throws(
     () => read(leaf, own.privateKey.export({ type: 'pkcs8', format: 'pem', ...locked })),

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type PublicRoute, publicRouteOf } from './public-route.ts';
 
-interface Arrival {
+interface ConnectionOptions {
   readonly address?: string;
   readonly protocol?: 'tls' | 'http';
   readonly httpVersion?: string;
@@ -14,10 +14,10 @@ interface Arrival {
 function routeOf(
   url: string,
   headers: Readonly<Record<string, string>>,
-  { hasCertificate = false, ...peer }: Arrival = {},
+  { hasCertificate = false, ...peer }: ConnectionOptions = {},
 ): PublicRoute {
-  const usual = { address: '192.0.2.7', protocol: 'http', httpVersion: '1.1', localPort: 7200 } as const;
-  return publicRouteOf((name) => headers[name], { ...usual, ...peer }, { url, hasCertificate });
+  const defaults = { address: '192.0.2.7', protocol: 'http', httpVersion: '1.1', localPort: 7200 } as const;
+  return publicRouteOf((name) => headers[name], { ...defaults, ...peer }, { url, hasCertificate });
 }
 
 test("plain HTTP to the gateway's own https address is not encrypted", () => {
@@ -31,7 +31,7 @@ test("plain HTTP to the gateway's own https address is not encrypted", () => {
   assert.is(routeOf('https://nas:7200', { host: 'localhost:7200' }).way, 'local');
 });
 
-test('a proxy with TLS is recognized by Host or X-Forwarded-Proto, and one without TLS is not taken for it', () => {
+test('a TLS proxy is recognized by Host or X-Forwarded-Proto, and a plain HTTP proxy does not count as encrypted', () => {
   const url = 'https://files.example.org';
   assert.is(routeOf(url, { host: 'files.example.org' }).way, 'tls');
   assert.is(routeOf(url, { host: '127.0.0.1:7200', 'x-forwarded-proto': 'https' }).way, 'tls');
@@ -44,7 +44,7 @@ test('a proxy with TLS is recognized by Host or X-Forwarded-Proto, and one witho
   assert.is(routeOf(url, { host: '10.0.0.9:7200' }).way, 'plain');
 });
 
-test('the base path applies to requests through the proxy, and not to direct ones', () => {
+test('the base path applies to proxied requests only', () => {
   const url = 'https://example.org:8443/files';
   assert.is(routeOf(url, { host: 'Example.org:8443' }).base, '/files');
   assert.is(routeOf(url, { host: 'example.org' }).base, '/files', "nginx's $host has no port");

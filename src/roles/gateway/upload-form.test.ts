@@ -1,4 +1,5 @@
-// A link for uploads in a browser: the form, what it stores, and who may send it. The gateway runs on sockets over files in memory.
+// Upload links in a browser: the form, the files that it stores, and cross-site protection. The gateway uses real
+// sockets and an in-memory file system.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -14,11 +15,11 @@ function formOf(files: Readonly<Record<string, string>>): FormData {
   return form;
 }
 
-async function textOf(answer: Response): Promise<string> {
-  return (await answer.text()).replace(/<style>.*?<\/style>/g, '');
+async function textOf(response: Response): Promise<string> {
+  return (await response.text()).replace(/<style>.*?<\/style>/g, '');
 }
 
-test('a link for uploads shows a form that works without scripts, and tells other sites nothing', () =>
+test('an upload link serves a form that needs no scripts and sends no referrer to other sites', () =>
   withGateway(async ({ link }) => {
     const many = await fetch(await link({ kind: 'add', path: '/d' }), { headers: html });
     assert.is(many.status, 200);
@@ -33,7 +34,7 @@ test('a link for uploads shows a form that works without scripts, and tells othe
     assert.not.match(one, 'multiple');
   }));
 
-test('the form stores several files as they are, and says of each what became of it', () =>
+test('the form stores several files unchanged and reports the result for each', () =>
   withGateway(async ({ link, files }) => {
     const url = await link({ kind: 'add', path: '/d' });
     const names = ['a.txt', '<img src=x>', 'größe "1".txt', 'back\\slash', '-- x'];
@@ -66,16 +67,16 @@ test('the form stores several files as they are, and says of each what became of
     assert.is((await files.stat('/d/a.txt', 'never', signal)).bytes, 11, 'what was there stays');
   }));
 
-test('a link for one file takes one, once, under its own name; programs get JSON', () =>
+test('a single-file link accepts one file under its fixed name, and responds to programs with JSON', () =>
   withGateway(async ({ link, files }) => {
     const url = await link({ kind: 'write', path: '/d/report' }, 'report');
 
     const first = await fetch(url, { method: 'POST', body: formOf({ 'mine.pdf': 'one', 'other.pdf': 'two' }) });
-    const { files: told } = (await first.json()) as {
+    const { files: results } = (await first.json()) as {
       files: readonly { name: string; bytes?: number; error?: { code: string } }[];
     };
     assert.equal(
-      told.map(({ name, bytes, error }) => [name, bytes, error?.code]),
+      results.map(({ name, bytes, error }) => [name, bytes, error?.code]),
       [
         ['report', 3, undefined],
         ['other.pdf', undefined, 'link-over'],
@@ -83,14 +84,14 @@ test('a link for one file takes one, once, under its own name; programs get JSON
     );
     assert.is((await files.stat('/d/report', 'never', signal)).bytes, 3);
 
-    const over = await fetch(url, { headers: html });
-    assert.is(over.status, 410);
-    assert.match(await textOf(over), 'This link was used');
+    const usedUp = await fetch(url, { headers: html });
+    assert.is(usedUp.status, 410);
+    assert.match(await textOf(usedUp), 'This link was used');
     assert.is((await fetch(url, { method: 'POST', body: formOf({ again: 'x' }) })).status, 410);
     assert.is((await files.stat('/d/report', 'never', signal)).bytes, 3);
   }));
 
-test('pages of other sites cannot send the form, nor can a link for downloads take it', () =>
+test('cross-site form posts are rejected, as are posts to a download link', () =>
   withGateway(async ({ link, files, url: gateway }) => {
     const url = await link({ kind: 'add', path: '/d' });
     const statusWith = async (headers: Readonly<Record<string, string>>): Promise<number> =>
@@ -107,7 +108,7 @@ test('pages of other sites cannot send the form, nor can a link for downloads ta
     const present = [];
     for await (const { name } of files.list('/d', signal)) present.push(name);
     assert.equal(present.sort(), ['a b.png', 'out', 'sub'], 'nothing was stored');
-    // Behind a proxy with TLS the gateway hears another name of its own than the browser.
+    // Behind a TLS proxy, the browser's Origin differs from the Host that the gateway receives.
     for (const headers of [
       { origin: gateway },
       { 'sec-fetch-site': 'same-origin', origin: 'https://files.example.org' },
@@ -118,15 +119,15 @@ test('pages of other sites cannot send the form, nor can a link for downloads ta
     assert.is((await fetch(download, { method: 'POST', body: formOf({ a: 'x' }) })).status, 403);
   }));
 
-test('a form without files, with half of one, or of another kind stores nothing and says why', () =>
+test('an empty, truncated or non-multipart form stores nothing and reports why', () =>
   withGateway(async ({ link, files }) => {
     const url = await link({ kind: 'add', path: '/d' });
     const post = async (
       body: string | FormData,
       headers: Readonly<Record<string, string>> = {},
     ): Promise<readonly [number, string]> => {
-      const answer = await fetch(url, { method: 'POST', body, headers: { ...html, ...headers } });
-      return [answer.status, /<title>(.*)<\/title>/.exec(await answer.text())?.[1] ?? ''];
+      const response = await fetch(url, { method: 'POST', body, headers: { ...html, ...headers } });
+      return [response.status, /<title>(.*)<\/title>/.exec(await response.text())?.[1] ?? ''];
     };
     const multipart = { 'content-type': 'multipart/form-data; boundary=b' };
     const head = '--b\r\ncontent-disposition: form-data; name="file"; filename="half"\r\n\r\n';
@@ -144,14 +145,14 @@ test('a form without files, with half of one, or of another kind stores nothing 
     assert.equal(present.sort(), ['a b.png', 'out', 'sub']);
   }));
 
-test('other programs that ask for the page of an upload link hear how to send a file', () =>
+test('a GET of an upload link from a program fails with an explanation', () =>
   withGateway(async ({ link, files }) => {
-    const answer = await fetch(await link({ kind: 'add', path: '/d' }));
+    const response = await fetch(await link({ kind: 'add', path: '/d' }));
     assert.equal(
-      [answer.status, ((await answer.json()) as { error: { message: string } }).error.message],
+      [response.status, ((await response.json()) as { error: { message: string } }).error.message],
       [403, 'This link is for uploads'],
     );
-    // A link that replaces a file says so, and is over when somebody else was faster.
+    // The page of a link that replaces a file says so, and the link becomes invalid once the file has changed.
     const { version } = await files.stat('/secret', 'never', signal);
     const url = await link({ kind: 'write', path: '/secret', replaces: version }, 'secret');
     assert.match(await textOf(await fetch(url, { headers: html })), 'It replaces <bdi>secret</bdi>');

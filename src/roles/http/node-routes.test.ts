@@ -1,4 +1,4 @@
-// What probes hear of a node, and Prometheus.
+// A node's health probes and its readiness metric.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { nodeClock } from '../../platform/node-clock.ts';
 import { createApi } from './api.ts';
 import { mountNodeRoutes } from './node-routes.ts';
 
-test('a full disk makes a node unready; nothing is gained by restarting it, so the probe for that is content', async () => {
+test('a full disk fails the readiness probe but not the liveness probe, because a restart would not help', async () => {
   let disk: Health = healthy;
   const metrics = await openMetrics();
   const deps = { log: silentLog, clock: nodeClock, metrics };
@@ -26,12 +26,12 @@ test('a full disk makes a node unready; nothing is gained by restarting it, so t
   });
   const statuses = async (): Promise<readonly number[]> =>
     Promise.all(['/healthz', '/readyz'].map(async (path) => (await app.request(path)).status));
-  const told = async (): Promise<string | undefined> =>
+  const readyMetric = async (): Promise<string | undefined> =>
     /^offshore_ready.*$/m.exec(await (await app.request('/metrics')).text())?.[0];
 
-  assert.equal([await statuses(), await told()], [[200, 200], 'offshore_ready{role="tracker"} 1']);
+  assert.equal([await statuses(), await readyMetric()], [[200, 200], 'offshore_ready{role="tracker"} 1']);
   disk = unhealthy('no space for appends');
-  assert.equal([await statuses(), await told()], [[200, 503], 'offshore_ready{role="tracker"} 0']);
+  assert.equal([await statuses(), await readyMetric()], [[200, 503], 'offshore_ready{role="tracker"} 0']);
   assert.match(await (await app.request('/readyz')).text(), /no space for appends/);
 });
 

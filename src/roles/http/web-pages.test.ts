@@ -1,4 +1,5 @@
-// Which requests a node takes for those of a web page that has no business with it, header by header as browsers and programs send them.
+// A node's protection against cross-site requests and DNS rebinding, tested with the headers that browsers and other
+// clients send.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -8,7 +9,7 @@ import { refuseWebPages } from './web-pages.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** What Chrome, Firefox and Safari say over HTTP. */
+/** Headers that Chrome, Firefox and Safari send over plain HTTP. */
 const browser: Headers = { host: '127.0.0.1:7001', 'accept-encoding': 'gzip, deflate', 'accept-language': 'en' };
 
 function verdict(headers: Headers, { method = 'GET', path = '/v1/status' } = {}): string {
@@ -21,7 +22,7 @@ function verdict(headers: Headers, { method = 'GET', path = '/v1/status' } = {})
   }
 }
 
-test('a page of another site gets nothing from a node, whatever it sends', () => {
+test('requests from pages of other origins are rejected', () => {
   const refused = 'Nodes answer no web pages';
   assert.is(verdict({ ...browser, origin: 'https://evil.example' }), refused);
   assert.is(
@@ -37,24 +38,24 @@ test('a page of another site gets nothing from a node, whatever it sends', () =>
   );
 });
 
-test('a person who types the address or follows a link sees the answer', () => {
+test('typing the address or following a link is allowed', () => {
   assert.is(verdict(browser), 'answered');
   assert.is(verdict({ ...browser, 'sec-fetch-site': 'none', 'sec-fetch-dest': 'document' }), 'answered');
   assert.is(verdict({ ...browser, 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }), 'answered');
 });
 
-test('a page whose own name leads here is refused, and is told how that name would be allowed', () => {
+test('DNS rebinding is rejected with a message that explains how to allow the host name', () => {
   const rebound = { ...browser, host: 'evil.example:7001', 'offshore-protocol': '1' };
-  const told =
+  const expectedMessage =
     'Browsers may not ask this node as "evil.example". If that is its name, start it with --allowed-hosts=evil.example';
-  assert.is(verdict(rebound), told);
-  assert.is(verdict({ ...rebound, 'accept-encoding': 'identity', range: 'bytes=0-' }), told);
+  assert.is(verdict(rebound), expectedMessage);
+  assert.is(verdict({ ...rebound, 'accept-encoding': 'identity', range: 'bytes=0-' }), expectedMessage);
   learnHostNames(['http://Files.Example.org:7000', 'node.example.net']);
   for (const host of ['files.example.org', 'files.example.org:1', 'NODE.example.net.'])
     assert.is(verdict({ ...browser, host }), 'answered', host);
 });
 
-test('programs reach a node by any name that leads to it', () => {
+test('clients other than browsers may use any host name', () => {
   const host = 'tracker.example.com:7000';
   const programs: Readonly<Record<string, Headers>> = {
     'offshore of any version': { 'offshore-protocol': '1' },
@@ -65,7 +66,7 @@ test('programs reach a node by any name that leads to it', () => {
   for (const [name, headers] of Object.entries(programs)) assert.is(verdict({ host, ...headers }), 'answered', name);
 });
 
-test('links are for pages too, and monitors ask as they like', () => {
+test('shared links and health checks are exempt', () => {
   const elsewhere = { ...browser, host: 'files.example.com', origin: 'https://blog.example' };
   for (const path of ['/shared/token/film.mp4', '/healthz', '/readyz', '/version'])
     assert.is(verdict(elsewhere, { path }), 'answered', path);
@@ -73,7 +74,7 @@ test('links are for pages too, and monitors ask as they like', () => {
     assert.is.not(verdict(elsewhere, { path }), 'answered', path);
 });
 
-test('no stranger can own an address, a name without a dot, or one that only the local network gives out', () => {
+test('IP addresses, single-label names and local domains are allowed, because an outsider cannot register them', () => {
   const own = [
     '127.0.0.1:7001',
     '[::1]:7001',

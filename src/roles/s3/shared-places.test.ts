@@ -9,7 +9,7 @@ import { SharedPlaces } from './shared-places.ts';
 
 const { signal } = new AbortController();
 
-/** A tracker that labels each place with its key and state, and records the keys that it looks up. */
+/** A fake tracker that labels each result with its key and state tag, and records the keys that it looks up. */
 function setUp(cacheBytes = MiB) {
   const cache = new PlaceCache(cacheBytes);
   const tracker = { stateTag: 'one', lookedUp: [] as unknown[], beforeResponse: (): void => undefined };
@@ -35,14 +35,14 @@ function setUp(cacheBytes = MiB) {
   return { cache, tracker, newCaller, find: newCaller() };
 }
 
-test('cached and new lookups in one call each get their own place', async () => {
+test('cached and uncached lookups in one call each get the correct result', async () => {
   const { tracker, find } = setUp();
   await find('ac');
   assert.equal(await find('abcd'), ['a one', 'b one', 'c one', 'd one']);
   assert.is(tracker.lookedUp.join(''), 'acbd');
 });
 
-test('no lookup from an earlier state is used', async () => {
+test('cached lookups are not used after the state changes', async () => {
   const { tracker, find } = setUp();
   await find('ac');
   tracker.stateTag = 'two';
@@ -70,7 +70,7 @@ test('a full cache evicts its entries', async () => {
   assert.is(tracker.lookedUp.join(''), 'abcdefgha');
 });
 
-test('a cached lookup fails when the tracker cannot confirm it', async () => {
+test('a cached lookup fails when the tracker cannot revalidate it', async () => {
   const { tracker, find } = setUp();
   await find('a');
   tracker.beforeResponse = () => {

@@ -1,4 +1,4 @@
-// Parts of chunks come from wherever the chunks are; a new chunk of them is stored where its own name says.
+// A seeder reads chunk parts from any seeder that has them, and stores a new bundle in the partition of its chunk id.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -44,7 +44,7 @@ const wanted = [
   { chunk: other.chunk, bytes: other.bytes.length, parts: [{ offset: 6, bytes: 4 }] },
 ];
 
-test('parts are read here where there is a copy, and elsewhere where there is none', async () => {
+test('parts are read from a local copy if there is one, and otherwise from another seeder', async () => {
   const world = new SeederWorld(layoutOf({ version: 5, now: [1, 2, 3] }));
   const [first, second] = [world.seeder(1), world.seeder(2)];
   await first.store.put([toStore(one, 6)]);
@@ -59,7 +59,7 @@ test('parts are read here where there is a copy, and elsewhere where there is no
   );
 });
 
-test('files that leave a chunk one by one have it read once', async () => {
+test('a chunk is read only once when its files are moved out one at a time', async () => {
   const world = new SeederWorld(layoutOf({ version: 5, now: [1, 2, 3] }));
   const [first] = [1, 2, 3].map((id) => world.seeder(id)) as [WorldSeeder];
   await first.store.put([toStore(one, 6)]);
@@ -82,7 +82,7 @@ test('files that leave a chunk one by one have it read once', async () => {
   assert.is(reads, 1);
 });
 
-test('a chunk of which everything is needed is not stored again', async () => {
+test('a chunk that is needed in full is not stored again', async () => {
   const world = new SeederWorld(layoutOf({ version: 5, now: [1, 2, 3] }));
   const [first] = [1, 2, 3].map((id) => world.seeder(id)) as [WorldSeeder];
   await first.store.put([toStore(one, 6)]);
@@ -97,7 +97,7 @@ test('a chunk of which everything is needed is not stored again', async () => {
   assert.is(first.store.lookup(keyOf(one))?.stamp, 6);
 });
 
-test('a new chunk is stored everywhere in its own partition, also by a seeder that is not in it', async () => {
+test('a new chunk is stored on every seeder of its partition, even if a seeder outside it builds the chunk', async () => {
   const world = new SeederWorld(layoutOf({ version: 5, now: [2, 3, 4], partitions: 1 }));
   const [first, ...others] = [1, 2, 3, 4].map((id) => world.seeder(id)) as [WorldSeeder, ...WorldSeeder[]];
   await first.store.put([toStore(one, 6)]);

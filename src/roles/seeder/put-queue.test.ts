@@ -6,7 +6,7 @@ import { ManualClock } from '../../../test/support/manual-clock.ts';
 import { limits, MiB } from '../../base/limits.ts';
 import { PutQueue } from './put-queue.ts';
 
-test('puts of one user that would fill the queue of the store fail neither the put nor the touch of another', async () => {
+test('a burst of puts that would fill the store queue does not fail another put or touch', async () => {
   const disk = new StoreDisk();
   const store = await disk.open({ segmentBytes: 8 * MiB });
   const queue = new PutQueue({ clock: disk.clock });
@@ -17,7 +17,7 @@ test('puts of one user that would fill the queue of the store fail neither the p
   assert.equal(new Set(await Promise.all([...puts, ...others].map(codeOf))), new Set(['none']));
 });
 
-test('behind a disk that hangs puts are refused after a while, and at once when too many wait', async () => {
+test('when the disk hangs, puts are rejected after a timeout, or immediately if the queue is full', async () => {
   const clock = new ManualClock();
   const queue = new PutQueue({ clock });
   const hang = (): Promise<void> => new Promise(() => undefined);

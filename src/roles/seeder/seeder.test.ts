@@ -1,4 +1,4 @@
-// A whole seeder on a disk in memory, with trackers that answer as the test says.
+// A complete seeder on an in-memory disk, with scripted tracker responses.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -20,7 +20,7 @@ import { Seeder } from './seeder.ts';
 
 const drawIncarnation = (): Incarnation => 'a7'.repeat(16) as Incarnation;
 
-/** One that is started on what `files` has. */
+/** Opens a seeder whose data directory is in `files`. */
 function openSeeder(
   send: Send,
   {
@@ -56,13 +56,13 @@ function openSeeder(
   );
 }
 
-test('a seeder that was not let in says no goodbye: it has the identity of the one that runs', async () => {
+test('a seeder whose registration was rejected does not sign out, because a running seeder has the same identity', async () => {
   const files = new MemoryFileIo();
   const identity = await SeederIdentity.open({ folder: '/data', name: 's1' as NodeName }, { files, drawIncarnation });
   await identity.join('c1'.repeat(32) as never, 1 as never);
-  const asked: string[] = [];
+  const requests: string[] = [];
   const send: Send = async ({ path }) => {
-    asked.push(path);
+    requests.push(path);
     return toProblemAnswer(
       new OffshoreError('wiped-seeder', { name: 's1' }, { message: 's1 runs at http://s1 already' }),
     );
@@ -70,15 +70,15 @@ test('a seeder that was not let in says no goodbye: it has the identity of the o
   const copy = await openSeeder(send, { files });
   copy.begin().catch(() => undefined);
   for (let i = 0; i < 20; i += 1) await settle();
-  assert.equal(asked, ['/v1/seeders/register']);
+  assert.equal(requests, ['/v1/seeders/register']);
 
   await copy.signOut();
   await copy.close();
 
-  assert.equal(asked, ['/v1/seeders/register']);
+  assert.equal(requests, ['/v1/seeders/register']);
 });
 
-test('a seeder that has nothing to delete says within seconds how far it followed the log', async () => {
+test('a seeder with nothing to delete reports its collection progress within seconds', async () => {
   const clock = new ManualClock();
   const cluster = 'c1'.repeat(32);
   const orders = { quarantineMs: 1000, purgeThrough: 0, straysBefore: 0, scrubMs: 1e9, restFactor: 1 };
@@ -90,14 +90,14 @@ test('a seeder that has nothing to delete says within seconds how far it followe
     if (pathname === '/v1/seeders/heartbeat') {
       ({ collectedThrough } = JSON.parse(Buffer.concat(body).toString()).upkeep);
     }
-    const answers: Readonly<Record<string, unknown>> = {
+    const responses: Readonly<Record<string, unknown>> = {
       '/v1/seeders/register': { index, cluster, seeder: seederInfo(1) },
       '/v1/seeders/heartbeat': { index, layout: 1, resend: 'changes', orders, reportSum: '0'.repeat(16) },
       '/v1/layout': { index, cluster, version: 1, layout: { version: 1, seeders: [], classes: [] } },
       '/v1/feed': { after: Number(searchParams.get('after')), index, events: [], layout: 1 },
     };
     const headers = { 'content-type': 'application/json' };
-    return { status: 200, headers, body: [Buffer.from(JSON.stringify(answers[pathname]))] };
+    return { status: 200, headers, body: [Buffer.from(JSON.stringify(responses[pathname]))] };
   };
   const seeder = await openSeeder(send, { clock });
   const begun = seeder.begin();

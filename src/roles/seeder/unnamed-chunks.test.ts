@@ -13,7 +13,7 @@ const nameOf = (number: number): ChunkName => ({
   chunk: String(number) as ChunkId,
 });
 
-/** A disk that only counts. */
+/** A fake store that tracks only free space and chunk liveness. */
 class Disk {
   readonly unnamed = new UnnamedChunks({ store: this });
   readonly held = new Map<ChunkId, ChunkInfo['liveness']>();
@@ -34,7 +34,7 @@ class Disk {
     return { totalBytes: this.totalBytes, freeBytes: this.freeBytes, chunkBytes: 0, chunks: 0 };
   }
 
-  /** Sends new chunks until one is refused, and returns how many were stored. */
+  /** Sends up to `count` new chunks, stopping at the first rejection. Returns how many were stored. */
   async send(sender: Sender, count: number, bytes = 4 * MiB): Promise<number> {
     for (let sent = 0; sent < count; sent += 1) {
       const name = nameOf(this.held.size);
@@ -51,19 +51,19 @@ class Disk {
     return count;
   }
 
-  nameAll(): void {
+  publishAll(): void {
     for (const chunk of this.held.keys()) this.held.set(chunk, 'live');
   }
 }
 
-test('a file of 420 GiB and 107,520 chunks is stored on a disk of 600 GiB, and the next one after its publish', async () => {
+test('a file of 420 GiB in 107,520 chunks fits on a 600 GiB disk, and so does another file once it is published', async () => {
   const disk = new Disk(600 * GiB);
   assert.is(await disk.send('anna', 107_520), 107_520);
-  disk.nameAll();
+  disk.publishAll();
   assert.is(await disk.send('anna', 30_000), 30_000);
 });
 
-test('a user who never names chunks leaves a tenth of the free space, however many chunks there are', async () => {
+test('the unreferenced chunks of one user leave a tenth of the free space, however many there are', async () => {
   for (const bytes of [4 * MiB, 32 * 1024]) {
     const disk = new Disk(GiB);
     await disk.send('bob', 2 * limits.unnamedTrackedMax, bytes);
@@ -74,7 +74,7 @@ test('a user who never names chunks leaves a tenth of the free space, however ma
   }
 });
 
-test('only its one sender can give a chunk up, and not after another upload has used it or a file names it', async () => {
+test('only the sender of a chunk can abandon it, and only until another upload or a file uses it', async () => {
   const disk = new Disk(GiB);
   await disk.send('anna', 4);
   disk.unnamed.share(nameOf(1));

@@ -1,4 +1,4 @@
-// What a program of the first release is told when the bytes of a small file are not where they were.
+// The errors that a client of the first release gets when the tracker cannot read a bundled file for it.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { OffshoreError } from '../../base/errors.ts';
 import { toProblemAnswer } from '../../protocol/problem.ts';
 import { BundledBytes } from './bundled-bytes.ts';
 
-test('a file that was moved away is asked for again, and wrong bytes are damage', async () => {
+test('a missing bundle is reported as unreachable, and wrong bytes as corrupt', async () => {
   const world = await TrackerWorld.ready(1);
   await world.state.must(bundledFile('/f', bundled('b', 3, world.state.index)));
   const manifest = await world.state.machine.queries.manifest({ kind: 'path', path: '/f' }, { fromPage: 0, pages: 1 });

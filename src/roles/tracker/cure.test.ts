@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { hintOf, OffshoreError } from '../../base/errors.ts';
 import { withCure } from './cure.ts';
 
-test('an empty folder may be that of a second machine: then nothing is to be replaced', () => {
+test('the hint for an empty data directory first warns that the tracker may be running on another machine', () => {
   const own = { id: 'tracker-2', data: '/srv' } as never;
   const wiped = hintOf(withCure(new OffshoreError('wiped-member'), own));
   assert.match(

@@ -19,7 +19,7 @@ async function levelOf(world: TrackerWorld): Promise<number | undefined> {
   return (await world.state.machine.queries.facts())?.level;
 }
 
-test('the owner raises the level once every tracker supports it', async () => {
+test('the format level can be raised once every tracker supports it', async () => {
   const { world, deps } = await levelOne('new', 'new');
   const value = String(supportedLevel);
 
@@ -31,7 +31,7 @@ test('the owner raises the level once every tracker supports it', async () => {
   assert.is((await changeLevel({ value, mode: 'run' }, deps, never)).before.value, value);
 });
 
-test('trackers that do not support it are named, and the level stays', async () => {
+test('raising the level fails, naming the trackers that are too old or unreachable', async () => {
   const { world, deps } = await levelOne('old', 'silent');
   try {
     await changeLevel({ value: '2', mode: 'run' }, deps, never);
@@ -43,7 +43,7 @@ test('trackers that do not support it are named, and the level stays', async () 
   assert.is(await levelOf(world), firstLevel);
 });
 
-test('a level never falls, and none is raised beyond what this program applies', async () => {
+test('the level cannot be lowered, or raised beyond what this release supports', async () => {
   const { deps } = await levelOne('new', 'new');
   await changeLevel({ value: '2', mode: 'run' }, deps, never);
   for (const value of ['1', '0', String(supportedLevel + 1), 'two', '']) {

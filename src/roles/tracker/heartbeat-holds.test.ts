@@ -1,4 +1,4 @@
-// How a held heartbeat counts for a seeder's silence.
+// How long-poll heartbeats affect the detection of failed seeders.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -17,7 +17,7 @@ async function holding() {
   return { world, roster: world.roster, connection, held };
 }
 
-test('a seeder that hangs is silent from the end of the hold', async () => {
+test('the failure timeout of a hung seeder starts when its long poll ends', async () => {
   const { world, roster } = await holding();
   await world.clock.advance(limits.heartbeatHoldMs + limits.suspectMs - 1);
   assert.ok(roster.isAlive(seeder));
@@ -27,7 +27,7 @@ test('a seeder that hangs is silent from the end of the hold', async () => {
   assert.is(roster.sinceHeartbeatMs(seeder), limits.heartbeatHoldMs + limits.suspectMs);
 });
 
-test('a seeder that is killed is silent from the end of its connection', async () => {
+test('the failure timeout of a killed seeder starts when its connection closes', async () => {
   const { world, roster, connection, held } = await holding();
   await world.clock.advance(7000);
   connection.abort();
@@ -37,7 +37,7 @@ test('a seeder that is killed is silent from the end of its connection', async (
   assert.is(roster.silentMs(seeder), 1234);
 });
 
-test('a doubt about its sums ends the hold', async () => {
+test('a long poll ends when the leader doubts the inventory of the seeder', async () => {
   const { roster, held } = await holding();
   roster.doubt(seeder, { classCode: copies3, partition: 0 });
   await held;

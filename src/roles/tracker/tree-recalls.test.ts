@@ -1,4 +1,5 @@
-// A client that comes into a leased tree waits for its holder: how long, on which tracker, and what the leader proposes meanwhile.
+// Access to a leased tree recalls the lease and waits for its holder. These tests cover the length of the wait,
+// redirects to the leader, and the commands that the leader proposes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -24,22 +25,22 @@ async function leased() {
   await world.state.put('/t/f', 'old');
   const ann = await LeaseHolder.of(world.state, 'a');
   await ann.take('/t');
-  const look = (looking = inTree): Promise<NodeInfo> =>
+  const read = (looking = inTree): Promise<NodeInfo> =>
     world.recalls.read(looking, never, (queries) => queries.stat('/t/f', 'never')).then(({ value }) => value);
-  const giveBack = async (): Promise<void> => {
+  const release = async (): Promise<void> => {
     for (const { top } of world.state.machine.treeLeases()) await ann.must({ kind: 'drop-lease', top });
     world.wakeUps.look();
   };
   const proposed = (): readonly string[] => world.entries.flatMap(({ commands }) => commands.map(({ kind }) => kind));
-  return { world, ann, look, giveBack, proposed };
+  return { world, ann, read, release, proposed };
 }
 
-async function rest(): Promise<void> {
+async function settleAll(): Promise<void> {
   for (let turn = 0; turn < 20; turn += 1) await settle();
 }
 
-async function refusal(asked: Promise<unknown>): Promise<OffshoreError> {
-  const error: unknown = await asked.then(
+async function errorOf(request: Promise<unknown>): Promise<OffshoreError> {
+  const error: unknown = await request.then(
     () => undefined,
     (reason: unknown) => reason,
   );
@@ -47,52 +48,52 @@ async function refusal(asked: Promise<unknown>): Promise<OffshoreError> {
   return error;
 }
 
-test('a read waits until the lease is given back, and sees everything that was told before', async () => {
-  const { world, ann, look, giveBack, proposed } = await leased();
+test('a read waits until the lease is released, and sees every change flushed before the release', async () => {
+  const { world, ann, read, release, proposed } = await leased();
   let isAnswered = false;
-  const reading = look().finally(() => {
+  const reading = read().finally(() => {
     isAnswered = true;
   });
-  await rest();
+  await settleAll();
   assert.equal([proposed(), isAnswered], [['recall-leases'], false]);
   assert.type(world.state.machine.treeLeases()[0]?.recalled, 'number');
   await ann.must(told(world.state, [[inlineFile('/t/f', 'newest')]]));
   world.wakeUps.look();
-  await rest();
+  await settleAll();
   assert.is(isAnswered, false);
-  await giveBack();
+  await release();
   assert.is((await reading).bytes, 6);
   assert.is(world.clock.pending, 0);
 });
 
-test('the holder does not wait, nor does a client that looks elsewhere, or comes when there is no lease', async () => {
-  const { ann, look, giveBack, proposed } = await leased();
-  await look({ ...inTree, holder: ann.holder });
-  await look({ holder: undefined, reach: { looks: [{ path: '/', follow: 'never', extent: 'itself' }] } });
-  await giveBack();
-  await look();
-  await look({ holder: undefined, reach: 'everywhere' });
+test('a read does not wait if it comes from the holder, is outside the tree, or finds no lease', async () => {
+  const { ann, read, release, proposed } = await leased();
+  await read({ ...inTree, holder: ann.holder });
+  await read({ holder: undefined, reach: { looks: [{ path: '/', follow: 'never', extent: 'itself' }] } });
+  await release();
+  await read();
+  await read({ holder: undefined, reach: 'everywhere' });
   assert.equal(proposed(), []);
 });
 
-test('however many wait, the lease is recalled once', async () => {
-  const { look, giveBack, proposed } = await leased();
-  const reading = Array.from({ length: 50 }, () => look());
-  await rest();
+test('a lease is recalled once, however many reads are waiting', async () => {
+  const { read, release, proposed } = await leased();
+  const reading = Array.from({ length: 50 }, () => read());
+  await settleAll();
   assert.equal(proposed(), ['recall-leases']);
-  await giveBack();
+  await release();
   assert.ok((await Promise.all(reading)).every(({ bytes }) => bytes === 3));
 });
 
-test('a holder that is silent keeps nobody for longer than its lease', async () => {
-  const { world, look, proposed } = await leased();
+test('an unresponsive holder blocks readers only until its lease expires', async () => {
+  const { world, read, proposed } = await leased();
   let node: NodeInfo | undefined;
   let tries = 0;
   const startMs = world.clock.monotonicMs();
   const reading = (async () => {
     while (node === undefined) {
       tries += 1;
-      node = await look().catch((error: unknown) => {
+      node = await read().catch((error: unknown) => {
         if (!isOffshoreError(error, 'not-leader')) throw error;
         assert.is(error.details['leader'], 'http://t1', 'it is the one to ask again');
         return undefined;
@@ -100,7 +101,7 @@ test('a holder that is silent keeps nobody for longer than its lease', async () 
     }
   })();
   while (node === undefined && world.clock.monotonicMs() < startMs + 2 * limits.treeLeaseMs) {
-    await rest();
+    await settleAll();
     await world.clock.advance(100);
   }
   await reading;
@@ -110,63 +111,63 @@ test('a holder that is silent keeps nobody for longer than its lease', async () 
   assert.equal(proposed(), ['recall-leases', 'expire-leases']);
 });
 
-test('a follower points to the leader, for what is in a leased tree only', async () => {
-  const { world, look } = await leased();
+test('a follower redirects to the leader only for reads inside a leased tree', async () => {
+  const { world, read } = await leased();
   world.leadership = undefined;
   world.leader = { name: 't2', url: 'http://t2' };
-  const error = await refusal(look());
+  const error = await errorOf(read());
   assert.equal([error.code, error.details['leader']], ['not-leader', 'http://t2']);
-  await look({ holder: undefined, reach: { looks: [{ path: '/', follow: 'never', extent: 'itself' }] } });
+  await read({ holder: undefined, reach: { looks: [{ path: '/', follow: 'never', extent: 'itself' }] } });
 });
 
-test('the next leader knows that the lease was recalled, and since when', async () => {
-  const { world, look, giveBack, proposed } = await leased();
-  const reading = refusal(look());
-  await rest();
+test('a recall and its start time survive a change of leader', async () => {
+  const { world, read, release, proposed } = await leased();
+  const reading = errorOf(read());
+  await settleAll();
   const [before] = world.state.machine.treeLeases();
   world.leadership = undefined;
   world.wakeUps.look();
   assert.ok(['not-leader', 'no-leader'].includes((await reading).code));
   await world.clock.advance(500);
   world.lead(2);
-  const again = look();
-  await rest();
+  const again = read();
+  await settleAll();
   assert.equal(world.state.machine.treeLeases(), [before]);
   assert.equal(proposed(), ['recall-leases']);
-  await giveBack();
+  await release();
   await again;
 });
 
-test('a change waits too, and then happens once', async () => {
-  const { world, giveBack } = await leased();
+test('a write also waits for the lease, and is then applied exactly once', async () => {
+  const { world, release } = await leased();
   const bob = await LeaseHolder.of(world.state, 'b');
   const batch = bob.batch([inlineFile('/free', 'x'), { kind: 'rename', from: '/t/f', to: '/t/g', replace: 'never' }]);
   const changing = world.recalls.change(batch, never, 'ordinary');
-  await rest();
-  await refusal(world.state.machine.queries.stat('/free', 'never'));
-  await giveBack();
+  await settleAll();
+  await errorOf(world.state.machine.queries.stat('/free', 'never'));
+  await release();
   const { results } = await changing;
   assert.ok(results.kind === 'batch' && results.outcomes.every(({ ok }) => ok));
   assert.equal((await world.recalls.change(batch, never, 'ordinary')).results, results);
 });
 
-test('a wake-up that is lost costs time and nothing else', async () => {
-  const { world, ann, look } = await leased();
-  const reading = look();
-  await rest();
+test('a lost wake-up only delays a read', async () => {
+  const { world, ann, read } = await leased();
+  const reading = read();
+  await settleAll();
   await ann.must({ kind: 'drop-lease', top: (await world.state.machine.queries.stat('/t', 'never')).ino });
   await world.clock.advance(limits.leaseLookMs);
   assert.is((await reading).bytes, 3);
 });
 
-test('a lease on a directory with a quota somewhere below is given back before its client hears of it', async () => {
-  const { world, ann, giveBack } = await leased();
-  await giveBack();
+test('a lease on a tree that contains a quota is released before the client gets its response', async () => {
+  const { world, ann, release } = await leased();
+  await release();
   await world.state.mkdir('/t/q');
   await world.state.must({ kind: 'set-quota', path: '/t/q', quota: { bytes: 100 } });
   const operations: readonly Operation[] = [{ kind: 'take-lease', path: '/t' }];
   const batch = ann.batch(operations);
-  // The answer to the first try is lost.
+  // Simulate a retry after a lost response.
   for (let tries = 0; tries < 2; tries += 1) {
     const result = await world.state.command(batch);
     if (result.kind !== 'batch') throw new Error(result.kind);
@@ -183,7 +184,7 @@ test('a lease on a directory with a quota somewhere below is given back before i
   assert.equal(await refuseBounded(free, result.outcomes, world, never), result.outcomes);
 });
 
-test('a client that moves a directory with a quota into its tree has to give the lease back', async () => {
+test('moving a directory with a quota into a leased tree recalls the lease', async () => {
   const { world, ann } = await leased();
   for (const path of ['/free', '/bound/below']) await world.state.mkdir(path);
   await world.state.must({ kind: 'set-quota', path: '/bound/below', quota: { bytes: 100 } });
@@ -211,7 +212,7 @@ test('a shared read that ran during its barrier is repeated if the barrier found
   world.raft.readBarrier = () => new Promise((resolve) => (confirm = resolve));
   const reading = size();
   await world.clock.advance(1);
-  await rest();
+  await settleAll();
   await world.state.put('/f', 'newest');
   confirm(world.state.index);
   assert.is(await reading, 6);

@@ -22,7 +22,7 @@ test('the xxHash checksums have the seed and byte order of the reference impleme
   assert.equal(await Promise.all(checks), ['8cb841db40e6ae83', '72dcb18b67a17dff', '33119477ede5dcd5e9716427681d5860']);
 });
 
-test('a presigned URL keeps its checksum, unless it is the checksum of no bytes', async () => {
+test('a presigned URL keeps its checksum, unless it is the checksum of an empty body', async () => {
   for (const algorithm of checksumAlgorithms)
     for (const body of ['', 'x']) {
       const [name, value] = [checksumHeader(algorithm), await digestOf(algorithm, [Buffer.from(body)])];
@@ -35,7 +35,7 @@ test('a presigned URL keeps its checksum, unless it is the checksum of no bytes'
     }
 });
 
-test('the CRC of an object follows from those of its parts', async () => {
+test('the CRC of an object can be combined from the CRCs of its parts', async () => {
   const part = fc.oneof(
     fc.uint8Array({ maxLength: 40 }),
     fc.nat(200_000).map((bytes) => Buffer.alloc(bytes, String(bytes))),

@@ -7,15 +7,15 @@ import type { RequestContext } from '../../model/bucket-policy/conditions.ts';
 import { matches, matchesAllBelow, matchesSomeBelow } from '../../model/bucket-policy/wildcards.ts';
 import { evaluate, readPolicy, statementsOf, usersOf } from './policy.ts';
 
-const usual = { Effect: 'Allow', Principal: '*', Action: 's3:*', Resource: 'arn:aws:s3:::b*' };
+const defaults = { Effect: 'Allow', Principal: '*', Action: 's3:*', Resource: 'arn:aws:s3:::b*' };
 const policyOf = (...changes: readonly object[]): string =>
-  JSON.stringify({ Statement: changes.map((changed) => ({ ...usual, ...changed })) });
+  JSON.stringify({ Statement: changes.map((changed) => ({ ...defaults, ...changed })) });
 
 function effectOf(policy: string, action: Action, key = 'k', context: RequestContext = {}): string {
   return evaluate(readPolicy(policy, 'b', 5), { action, key, context }) ?? 'none';
 }
 
-test('a policy allows its users its actions on its keys', () => {
+test('a statement applies only if its principal, action and resource all match', () => {
   const policy = policyOf({
     Principal: { AWS: 'arn:aws:iam:::user/ann' },
     Action: 's3:Get*',
@@ -34,7 +34,7 @@ test('a policy allows its users its actions on its keys', () => {
     assert.is(effectOf(policy, action, key, context), 'none', `${action} ${key}`);
 });
 
-test('a Deny overrides an Allow in either order, also for versions', () => {
+test('a Deny overrides an Allow in either order, and also covers object versions', () => {
   const deny = { Effect: 'Deny', Action: ['s3:GetObject', 's3:DeleteObject'], Resource: 'arn:aws:s3:::b/private/*' };
   for (const policy of [policyOf({}, deny), policyOf(deny, {})]) {
     for (const action of ['GetObject', 'GetObjectVersion', 'GetObjectAttributes', 'DeleteObjectVersion'] as const)
@@ -44,12 +44,12 @@ test('a Deny overrides an Allow in either order, also for versions', () => {
   assert.equal(usersOf(readPolicy(policyOf(deny), 'b', 5)), { readers: [], writers: [] });
 });
 
-test('a wildcard never allows settings or the governance bypass, but denies them', () => {
+test('a wildcard action never allows bucket administration or the governance bypass, but can deny them', () => {
   for (const action of ['PutBucketPolicy', 'DeleteBucket', 'BypassGovernanceRetention'] as const)
     assert.equal([effectOf(policyOf({}), action), effectOf(policyOf({ Effect: 'Deny' }), action)], ['none', 'Deny']);
 });
 
-test('NotPrincipal, NotAction and NotResource name everything else', () => {
+test('NotPrincipal, NotAction and NotResource match everything that they do not list', () => {
   const deny = (changed: object): string => policyOf({ Effect: 'Deny', ...changed });
   const others = deny({ Principal: undefined, NotPrincipal: { AWS: 'ann' } });
   assert.equal(
@@ -73,7 +73,7 @@ test("a resource can contain the caller's name", () => {
   );
 });
 
-test('conditions hold as on AWS, also for a key that the request lacks', () => {
+test('conditions are evaluated as on AWS, including keys that are missing from the request', () => {
   const cases: readonly (readonly [
     string,
     keyof RequestContext,
@@ -109,7 +109,7 @@ test('conditions hold as on AWS, also for a key that the request lacks', () => {
   }
 });
 
-test('whatever is not understood is refused by name', () => {
+test('an invalid or unsupported element is rejected with an error that names it', () => {
   const refused: readonly (readonly [object, string])[] = [
     [{ Effect: 'deny' }, 'Effect'],
     [{ Comment: 'x' }, 'Comment'],
@@ -136,7 +136,7 @@ test('whatever is not understood is refused by name', () => {
     );
 });
 
-test('a Deny is refused below format level 5, where older programs would ignore it', () => {
+test('a Deny is rejected below format level 5, where older releases would ignore it', () => {
   assert.throws(() => readPolicy(policyOf({ Effect: 'Deny' }), 'b', 4), /format level 5/);
   assert.is(readPolicy(policyOf({ Condition: { StringLike: { 's3:prefix': 'a*' } } }), 'b', 4).length, 1);
 });
@@ -148,9 +148,9 @@ test('the policy of a renamed bucket allows nothing, and still denies', () => {
   );
 });
 
-test('wildcards match as a regular expression does, and the tests for a folder agree with those for its keys', () => {
-  const textOf = (...signs: string[]) =>
-    fc.array(fc.constantFrom(...signs), { maxLength: 5 }).map((each) => each.join(''));
+test('wildcards match like regular expressions, and prefix checks agree with the checks of individual keys', () => {
+  const textOf = (...characters: string[]) =>
+    fc.array(fc.constantFrom(...characters), { maxLength: 5 }).map((each) => each.join(''));
   const [pattern, text] = [
     textOf('a', '/', '😀', '*', '?').filter((each) => !/\*.*\?.*\*/.test(each)),
     textOf('a', '/', '😀'),

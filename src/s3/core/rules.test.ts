@@ -11,12 +11,12 @@ import { toS3Error } from './errors.ts';
 import { keyAllows } from './key-rights.ts';
 import { toDocument } from './xml.ts';
 
-test('the parts that clients send are cut into equal chunks', () => {
+test('common multipart part sizes are split into equal chunks', () => {
   const parts = [5 * MiB, 8 * MiB, 10 * MiB, 15 * MiB, 500 * MiB, 100e6, 5 * MiB + 1];
   assert.equal(parts.map(chunkBytesOfPart), [2.5 * MiB, 4 * MiB, 2.5 * MiB, 3.75 * MiB, 4 * MiB, 4e6, 4 * MiB]);
 });
 
-test('the folder of a key covers what is below it, and no name that begins alike', () => {
+test('the scope of a key covers the paths below its directory, but not siblings with the same prefix', () => {
   const scopes = [{ path: '/s3/b/in', rights: ['read'] as const }, { rights: ['read', 'write'] as const }];
   assert.equal(
     ['/s3/b/in/x', '/s3/b/in', '/s3/b/inner/x', '/s3/b/'].map((path) => keyAllows(scopes, 'read', path)),
@@ -28,7 +28,7 @@ test('the folder of a key covers what is below it, and no name that begins alike
   );
 });
 
-test('an error keeps its hint, and an internal error tells nothing', () => {
+test('an S3 error includes its hint, but an internal error reveals no details', () => {
   const messageOf = (...given: ConstructorParameters<typeof OffshoreError>): string =>
     toS3Error(new OffshoreError(...given)).message;
   assert.is(
@@ -40,7 +40,7 @@ test('an error keeps its hint, and an internal error tells nothing', () => {
   assert.not.match(messageOf('state-damaged', { hint: 'secret' }), 'secret');
 });
 
-test('a record with a newer checksum has no field that programs of level 4 would reject', () => {
+test('a record with a newer checksum algorithm has no field that level 4 releases would reject', () => {
   for (const [algorithm, field] of [
     ['SHA256', 'checksum'],
     ['XXHASH3', 'otherChecksum'],
@@ -52,7 +52,7 @@ test('a record with a newer checksum has no field that programs of level 4 would
   }
 });
 
-test('text stays text in XML', () => {
+test('special characters are escaped in XML', () => {
   assert.match(toDocument(['Error', [['Key', '<a>&"\r😀]]>']]]), '<Key>&lt;a&gt;&amp;&quot;&#xd;😀]]&gt;</Key>');
 });
 

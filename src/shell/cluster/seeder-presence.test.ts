@@ -7,7 +7,7 @@ import { missingSeeders } from './seeder-presence.ts';
 
 const { rows } = new MemorySeederAdmin(new MemoryJobAdmin());
 
-/** The first seeder is changed, the others were heard 400 ms ago. */
+/** Applies `change` to the first seeder. The last heartbeat of the other seeders was 400 ms ago. */
 function missingWith(change: Partial<SeederRow>, watchedMs = 10_000): string {
   return missingSeeders(
     rows.map((row, i) => (i === 0 ? { ...row, ...change } : row)),
@@ -15,20 +15,20 @@ function missingWith(change: Partial<SeederRow>, watchedMs = 10_000): string {
   ).join('; ');
 }
 
-test('a heartbeat from before the waiting began proves nothing', () => {
+test('a heartbeat from before the wait began is ignored', () => {
   assert.is(missingWith({}, 300), 'waiting for a sign of life from seeder-1, seeder-2, seeder-3');
   assert.is(missingWith({ silentMs: 2000 }, 2000), 'waiting for a sign of life from seeder-1');
   assert.is(missingWith({}, 500), '');
 });
 
-test('a seeder that is away is named, with what brings it back', () => {
+test('an absent seeder is reported by name, with a fix where one is needed', () => {
   assert.is(missingWith({ state: 'maintenance' }), 'seeder-1 was stopped and is not back yet');
   assert.is(missingWith({ state: 'suspect' }), 'seeder-1 does not answer');
   assert.match(missingWith({ state: 'down' }), /^seeder-1 is down: start it, or .*seeder remove seeder-1 --lost/);
   assert.match(missingWith({ state: 'wiped' }), /seeder replace seeder-1/);
 });
 
-test('a seeder that an administrator excused is waited for while it is silent', () => {
+test('a cordoned seeder counts as missing only while it sends no heartbeats', () => {
   assert.is(missingWith({ state: 'cordoned' }), '');
   assert.is(missingWith({ state: 'cordoned', silentMs: 7000 }), 'seeder-1 is away');
 });

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { fitTable } from './fit-table.ts';
 import { wrapRows, wrapText } from './wrap-text.ts';
 
-test('lines break between words, and a long word stays whole', () => {
+test('lines wrap between words, and a long word is not split', () => {
   assert.equal(wrapText('one two three\n  in http://127.0.0.1:7001', 9), [
     'one two',
     'three',
@@ -12,7 +12,7 @@ test('lines break between words, and a long word stays whole', () => {
   ]);
 });
 
-test('lines with two columns are a table, and go on under their second one', () => {
+test('two-column lines are aligned as a table, and wrap within the second column', () => {
   assert.equal(wrapText('a  first thing is this long\nlong  x\nend', 26), [
     'a     first thing is this',
     '      long',
@@ -21,7 +21,7 @@ test('lines with two columns are a table, and go on under their second one', () 
   ]);
 });
 
-test('a name too wide for its column stands alone', () => {
+test('a name that is too wide for its column gets its own line', () => {
   const name = `--${'x'.repeat(40)}`;
   assert.equal(
     wrapRows(
@@ -35,7 +35,7 @@ test('a name too wide for its column stands alone', () => {
   );
 });
 
-test('a table leaves out what is missed least until it fits', () => {
+test('a table drops its least important columns until it fits', () => {
   const rows = [
     ['tracker-1', 'term 2', 'lag 0'],
     ['tracker-2', 'term 2', 'lag 0'],

@@ -10,7 +10,7 @@ import { toBase64 } from '../../base/base64.ts';
 import { encodeUtf8 } from '../../base/utf8.ts';
 import { DiskLabels } from './disk-labels.ts';
 
-test('extended attributes come back as they were set: empty ones, bytes that are no text, odd names', () =>
+test('extended attributes round-trip, including empty values, binary values and unusual names', () =>
   withTempFolder(async (folder) => {
     const path = `${folder}/a b\nü'"$`;
     await writeFile(path, 'x');
@@ -38,20 +38,20 @@ test('extended attributes come back as they were set: empty ones, bytes that are
     assert.match(execFileSync('getfattr', ['-d', path], { cwd: folder, encoding: 'utf8' }), 'user.bytes=0sAP8KIA==');
   }));
 
-test('a file with a name among its attributes that is not UTF-8 travels without them, and that is told', async () => {
-  const told: string[] = [];
+test('the attributes of a file are skipped with a warning if one of their names is not UTF-8', async () => {
+  const warnings: string[] = [];
   const listAttributesSync = (path: string) => {
     throw new Error(path === '/odd' ? 'Invalid attribute: "user.\\xFF"' : 'No such file (os error 2)');
   };
   const addon = { ...(await diskAttributes()), listAttributesSync };
   const labels = new DiskLabels({ clock: new ManualClock(), diskAttributes: async () => addon }, (path, reason) =>
-    told.push(`${path}: ${reason}`),
+    warnings.push(`${path}: ${reason}`),
   );
   assert.equal(await labels.read(['/odd', '/gone']), [[], []]);
-  assert.equal(told, ['/odd: a name among them is not UTF-8']);
+  assert.equal(warnings, ['/odd: a name among them is not UTF-8']);
 });
 
-test('a program without the addon carries none, and says why', async () => {
+test('without the native addon, no attributes are read, and writing them fails with the reason', async () => {
   const labels = new DiskLabels({ clock: new ManualClock(), diskAttributes: async () => undefined });
   assert.equal(await labels.read(['/', '/tmp']), [[], []]);
   assert.match((await labels.write('/tmp', { name: 'user.x', value: '' })) ?? '', 'built without');

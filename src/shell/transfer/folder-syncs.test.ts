@@ -1,4 +1,4 @@
-// Files share an fsync of their folder, but never one that began before they had their names.
+// Files share an fsync of their directory, but only if it starts after their directory entries were created.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,7 +19,7 @@ function disk() {
   return { begun, ended, place };
 }
 
-test('files that come during a sync wait for the next one, and share it', async () => {
+test('files that arrive during a sync share the next sync', async () => {
   const { begun, ended, place } = disk();
   for (const name of ['a', 'b', 'c']) await place('/d', name);
   assert.is(begun.length, 1);
@@ -32,7 +32,7 @@ test('files that come during a sync wait for the next one, and share it', async 
   assert.is(begun.length, 2);
 });
 
-test('a sync that fails concerns neither another folder nor later files', async () => {
+test('a failed sync affects neither other directories nor later files', async () => {
   const { begun, ended, place } = disk();
   await place('/d', 'a');
   await place('/other', 'b');

@@ -7,7 +7,7 @@ import { dressPath } from './local-attributes.ts';
 const isRoot = process.geteuid?.() === 0;
 const nobody = 65534;
 
-test('who is not root keeps what is theirs, and a set-id bit never stands for somebody else', () =>
+test('without root, the owner is unchanged, and the set-uid bit is dropped if it was meant for another user', () =>
   withTempFolder(async (folder) => {
     await chmod(folder, 0o755);
     const mine = isRoot ? nobody : (process.geteuid?.() ?? 0);
@@ -31,7 +31,7 @@ test('who is not root keeps what is theirs, and a set-id bit never stands for so
     }
   }));
 
-test('a link has its own owner and time, and what it leads to keeps its own', () =>
+test('setting the owner and mtime of a symbolic link does not affect its target', () =>
   withTempFolder(async (folder) => {
     await writeFile(`${folder}/file`, '', { mode: 0o600 });
     await symlink('file', `${folder}/link`);

@@ -8,7 +8,7 @@ import { LocalTree } from './local-tree.ts';
 
 const store = (text: string) => (path: string) => writeFile(path, text);
 
-test('a directory that becomes a link while files come into it leads nothing elsewhere', () =>
+test('replacing a directory with a symbolic link during a transfer cannot redirect writes', () =>
   withTempFolder(async (folder) => {
     await mkdir(`${folder}/top/a/b`, { recursive: true });
     await mkdir(`${folder}/outside/b`, { recursive: true });
@@ -30,7 +30,7 @@ test('a directory that becomes a link while files come into it leads nothing els
     assert.equal(await readdir(`${folder}/outside/b`), []);
   }));
 
-test('the top may be a link where it was named, and errors name the path that people know', () =>
+test('a symbolic link as the top directory is followed only if the caller allows it', () =>
   withTempFolder(async (folder) => {
     await mkdir(`${folder}/real`);
     await symlink('real', `${folder}/link`);
@@ -44,7 +44,7 @@ test('the top may be a link where it was named, and errors name the path that pe
     await refusing.close();
   }));
 
-test('more directories than may stay open are opened again, also when many are used at once', () =>
+test('directories beyond the open limit are reopened, even under concurrent use, and no descriptor leaks', () =>
   withTempFolder(async (folder) => {
     const count = 3 * limits.localFoldersOpen;
     const names = Array.from({ length: count }, (_, i) => `d${i}`);

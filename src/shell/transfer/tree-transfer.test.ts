@@ -14,8 +14,8 @@ const nodeOf = (kind: TreeNode['kind']): TreeNode => ({
   ...{ kind, bytes: 1, mode: 0o644, uid: 0, gid: 0, mtimeMs: 0, links: 1, ino: 1 },
 });
 
-/** What became of a directory of so many files, while no tracker answers until `backMs`. */
-async function carryDuringOutage(files: number, backMs: number): Promise<TreeTally> {
+/** Transfers a directory of `files` files while the trackers are down until `backMs`, and returns the totals. */
+async function transferDuringOutage(files: number, backMs: number): Promise<TreeTally> {
   const clock = new ManualClock();
   const isDown = (): boolean => clock.monotonicMs() < backMs;
   const source: TreeSide = {
@@ -41,11 +41,11 @@ async function carryDuringOutage(files: number, backMs: number): Promise<TreeTal
       },
       carrier: {
         labels: 'carried',
-        carry: async (planned, tell) => {
+        carry: async (planned, onResult) => {
           for await (const file of planned) {
             if (isDown()) await sleep(limits.requestTimeoutMs, clock, signal);
-            if (isDown()) await tell({ kind: 'failed', file, error: new OffshoreError('no-leader') });
-            else await tell({ kind: 'done', file, bytes: 1, bytesShared: 0, to: '', record: {} });
+            if (isDown()) await onResult({ kind: 'failed', file, error: new OffshoreError('no-leader') });
+            else await onResult({ kind: 'done', file, bytes: 1, bytesShared: 0, to: '', record: {} });
           }
         },
       },
@@ -55,24 +55,24 @@ async function carryDuringOutage(files: number, backMs: number): Promise<TreeTal
       },
     },
   );
-  let isOver = false;
+  let isDone = false;
   const running = transfer.run().finally(() => {
-    isOver = true;
+    isDone = true;
   });
-  while (!isOver) await clock.advance(1000);
+  while (!isDone) await clock.advance(1000);
   await running;
   return transfer.tally;
 }
 
-test('a tree of any size outlasts an outage that a few files outlast', async () => {
+test('a transfer with more files than the backlog limit survives a short outage', async () => {
   const files = limits.transferBacklogMax + 100;
-  const { failed, files: done } = await carryDuringOutage(files, 1.5 * limits.requestTimeoutMs);
+  const { failed, files: done } = await transferDuringOutage(files, 1.5 * limits.requestTimeoutMs);
   assert.equal([failed, done], [0, files]);
 });
 
-test('a cluster that stays away is waited for, but not once for each file', async () => {
+test('a permanent outage fails every file without a separate timeout for each', async () => {
   const files = limits.transferBacklogMax + 100;
-  assert.is((await carryDuringOutage(files, Number.POSITIVE_INFINITY)).failed, files);
+  assert.is((await transferDuringOutage(files, Number.POSITIVE_INFINITY)).failed, files);
 });
 
 test.run();

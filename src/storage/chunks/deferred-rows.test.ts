@@ -9,7 +9,7 @@ const whole = { classCode: copies3, partition: 0, of: 1 } as const;
 const options = { segmentBytes: MiB };
 const chunksOf = (count: number) => Array.from({ length: count }, (_, i) => makeChunk(i + 1, 100));
 
-test('a killed store replays the chunks whose rows were deferred, and no more than the limit', async () => {
+test('after a crash, the store replays only the chunks whose index rows were still deferred', async () => {
   const disk = new StoreDisk();
   const chunks = chunksOf(limits.deferredIndexRowsMax + 11);
   const store = await disk.open(options);
@@ -22,7 +22,7 @@ test('a killed store replays the chunks whose rows were deferred, and no more th
   assert.equal(await again.held(whole, undefined, 1000), before);
 });
 
-test('pages hold written and deferred rows once each, in order, with the newest stamp', async () => {
+test('a paginated listing returns written and deferred rows once each, in order, with the newest stamp', async () => {
   const store = await new StoreDisk().open(options);
   const chunks = chunksOf(20);
   const written = chunks.slice(0, 10);

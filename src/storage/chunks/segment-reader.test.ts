@@ -6,7 +6,7 @@ import { limits } from '../../base/limits.ts';
 import type { FileIo } from '../file-io.ts';
 import { SegmentReader } from './segment-reader.ts';
 
-test('a long read is cached only when it is repeated soon, and a short one always', async () => {
+test('a large read bypasses the page cache unless it is repeated soon, and a small read never does', async () => {
   let caching = '';
   const read = async (_offset: number, _length: number, asked: string) => {
     caching = asked;

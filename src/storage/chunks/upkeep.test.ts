@@ -1,4 +1,4 @@
-// What the store's upkeep must achieve: space on a full disk, and verifications that last.
+// Background maintenance of the chunk store: reclaiming space on a full disk, and recording verifications.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -8,7 +8,7 @@ import { settle } from '../../../test/support/manual-clock.ts';
 import { KiB, MiB } from '../../base/limits.ts';
 import type { SegmentChunkStore } from './segment-chunk-store.ts';
 
-/** Puts one after another until one is refused; answers those that were stored. */
+/** Stores chunks until the disk is full, and returns them. */
 async function fill(store: SegmentChunkStore, seed = 1, bytes = 8000): Promise<TestChunk[]> {
   const stored: TestChunk[] = [];
   for (;;) {
@@ -24,21 +24,21 @@ async function idle(store: SegmentChunkStore): Promise<void> {
   while ((await store.maintain()) === 'worked');
 }
 
-test('space comes back also where only a twentieth of every segment was deleted', async () => {
+test('space is reclaimed even if only a twentieth of each segment was deleted', async () => {
   const store = await new StoreDisk({ capacityBytes: 8 * 6 * MiB }).open({ segmentBytes: 6 * MiB });
   const stored = await fill(store, 1, 100_000);
-  const going = stored.filter((_, i) => i % 20 === 0);
+  const deleted = stored.filter((_, i) => i % 20 === 0);
   await store.quarantine(
-    going.map(({ key }) => key),
+    deleted.map(({ key }) => key),
     at(9),
   );
   await idle(store);
 
-  assert.ok((await fill(store, 5000, 100_000)).length >= going.length - 3);
+  assert.ok((await fill(store, 5000, 100_000)).length >= deleted.length - 3);
   for (const [i, { key }] of stored.entries()) assert.is(await store.verify(key), i % 20 === 0 ? 'missing' : 'intact');
 });
 
-test('segments grow with the store, and all that they hold is there after a restart', async () => {
+test('the segment size grows with the store, and all chunks survive a restart', async () => {
   const disk = new StoreDisk({ capacityBytes: 4096 * MiB });
   const store = await disk.open({ segmentBytes: 64 * MiB });
   const { freeBytes } = await store.space();
@@ -58,7 +58,7 @@ test('segments grow with the store, and all that they hold is there after a rest
   assert.ok(freeBytes - (await again.space()).freeBytes <= 64 * MiB);
 });
 
-test('entries without events for this seeder are followed without a write, and not again after a clean stop', async () => {
+test('a feed page without events advances the cursor without a write, and a clean shutdown saves it', async () => {
   const disk = new StoreDisk({});
   const store = await disk.open();
   await idle(store);
@@ -73,7 +73,7 @@ test('entries without events for this seeder are followed without a write, and n
 
 test('a full store makes the unused ends of its segments available to smaller chunks', async () => {
   const store = await new StoreDisk({ capacityBytes: 8 * 6 * MiB }).open({ segmentBytes: 6 * MiB });
-  // Two fit a segment, and leave more than a MiB of it unused.
+  // Two chunks fit in a segment, leaving more than 1 MiB unused.
   const large = await fill(store, 1, 2400 * KiB);
   const small: TestChunk[] = [];
   for (let before = -1; small.length > before; await idle(store)) {
@@ -85,7 +85,7 @@ test('a full store makes the unused ends of its segments available to smaller ch
   for (const { key } of [...large, ...small]) assert.is(await store.verify(key), 'intact');
 });
 
-test('rewritten bundles never take the room that compaction needs to finish', async () => {
+test('rewritten bundles never use the space that compaction needs to finish', async () => {
   const store = await new StoreDisk({ capacityBytes: 12 * 64 * KiB }).open();
   const stored = await fill(store);
   let seed = 9000;
@@ -93,9 +93,9 @@ test('rewritten bundles never take the room that compaction needs to finish', as
     while ((await codeOf(store.put([toStore(makeChunk(seed, 8000), 5)], 'reserve-too'))) === 'none') seed += 1;
   };
   await rewrite();
-  const going = stored.filter((_, i) => i % 4 === 0);
+  const deleted = stored.filter((_, i) => i % 4 === 0);
   await store.quarantine(
-    going.map(({ key }) => key),
+    deleted.map(({ key }) => key),
     at(9),
   );
   for (let step = 0; step < 4; step += 1) {
@@ -108,7 +108,7 @@ test('rewritten bundles never take the room that compaction needs to finish', as
   await idle(store);
 });
 
-test('a copy that was verified for the first time stays verified, without waiting for upkeep', async () => {
+test('the first verification of a copy is recorded without waiting for maintenance', async () => {
   const disk = new StoreDisk();
   const old = await disk.open();
   const chunk = makeChunk(1);

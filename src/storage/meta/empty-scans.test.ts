@@ -1,4 +1,5 @@
-// A range that was empty counts as empty until its table changes, and never for a view that may know more or less.
+// The cache of empty ranges. An entry is valid until its table changes, and only for views at the indexes that it
+// covers.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -14,7 +15,7 @@ const heads = keyHeads(1);
 const at = (index: number): LogIndex => index as LogIndex;
 const keyOf = (table: { readonly number: number }): Key => `${heads[table.number]}row` as Key;
 
-test('a range stays empty while its table does not change', () => {
+test('a range is cached as empty until its table changes', () => {
   const scans = new EmptyScans(at(5));
   scans.add(feedTable.number, 'a', at(5));
   scans.note([keyOf(changeTable)], at(6));
@@ -29,21 +30,21 @@ test('a range stays empty while its table does not change', () => {
   assert.is(scans.has(feedTable.number, 'a', at(7)), true);
 });
 
-test('a view that is ahead of what was noted is scanned, and so is one from before the range was found empty', () => {
+test('the cache misses for a view that is newer than the cache or older than the scan', () => {
   const scans = new EmptyScans(at(5));
   scans.add(feedTable.number, 'a', at(5));
   assert.is(scans.has(feedTable.number, 'a', at(6)), false);
   assert.is(scans.has(feedTable.number, 'a', at(4)), false);
 });
 
-test('what an older view found says nothing once the table has changed', () => {
+test('a scan of an older view is ignored if the table has changed since', () => {
   const scans = new EmptyScans(at(5));
   scans.note([keyOf(feedTable)], at(6));
   scans.add(feedTable.number, 'a', at(5));
   assert.is(scans.has(feedTable.number, 'a', at(6)), false);
 });
 
-test('the oldest are forgotten', () => {
+test('the oldest ranges are evicted', () => {
   const scans = new EmptyScans(at(5));
   for (let range = 0; range <= limits.emptyScansMax; range += 1) scans.add(feedTable.number, String(range), at(5));
   assert.is(scans.has(feedTable.number, '0', at(5)), false);

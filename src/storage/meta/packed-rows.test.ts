@@ -5,7 +5,7 @@ import { PackedRows } from './packed-rows.ts';
 
 const keyOf = (table: number, name: string) => (keyHead(1, table) + name) as Key;
 
-test('a value stays as it was read, whatever happens to its source, its row and the array', () => {
+test('a value that was read is unaffected by changes to its source, an overwrite of its row, or buffer growth', () => {
   const rows = new PackedRows();
   const source = Uint8Array.of(1, 2, 3);
   rows.set(keyOf(7, 'a'), source);

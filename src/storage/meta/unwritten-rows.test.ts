@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { type Key, keyHead } from './core/records/key.ts';
 import { UnwrittenRows } from './unwritten-rows.ts';
 
-/** Steps: `+` creates the row, `-` removes it, and `w` writes. Returns what each write has. */
+/** Steps: `+` sets the row, `-` removes it, and `w` flushes. Returns the writes of each flush. */
 async function writesOf(steps: string, exists: boolean) {
   const rows = new UnwrittenRows();
   const key = `${keyHead(1, 7)}k` as Key;
@@ -21,12 +21,12 @@ async function writesOf(steps: string, exists: boolean) {
   return written;
 }
 
-test('a row that is created and removed between two writes is not written', async () => {
+test('a row that is created and removed between two flushes is never written', async () => {
   assert.equal(await writesOf('+-w', false), ['']);
   assert.equal(await writesOf('++-+w', false), ['put']);
 });
 
-test('a row that the store has, or is about to get, is removed there', async () => {
+test('removing a row that is in the store, or has been flushed to it, writes a delete', async () => {
   assert.equal(await writesOf('-+-w', true), ['delete']);
   assert.equal(await writesOf('+w-w', false), ['put', 'delete']);
 });

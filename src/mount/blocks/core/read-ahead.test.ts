@@ -7,7 +7,7 @@ import { afterRead, type BlockRange, fetchTo, missingRanges, type Run } from './
 const chunk = limits.chunkBytesMax / limits.blockBytes;
 const blocks = 1000 * chunk;
 
-/** Up to which block each read of one program has the file fetched. */
+/** Returns, for each read, the block up to which the file is fetched. */
 function fetched(reads: readonly BlockRange[]): readonly number[] {
   let runs: readonly Run[] = [];
   return reads.map((read) => {
@@ -17,29 +17,29 @@ function fetched(reads: readonly BlockRange[]): readonly number[] {
   });
 }
 
-test('the first read has its own blocks fetched, the second in a row a few more, the next ones whole chunks ahead', () => {
+test('read-ahead grows from nothing to a few blocks to whole chunks as sequential reads continue', () => {
   const reads = [10, 12, 14, 16].map((first) => ({ first, next: first + 2 }));
   const ahead = (1 + limits.mountBlocksAhead) * chunk;
   assert.equal(fetched(reads), [12, 14 + limits.mountBlocksAheadFirst, ahead, ahead]);
 });
 
-test('a program that begins to read a file through has more of it fetched at once, one that looks at its beginning has not', () => {
+test('a read of several blocks at the start of a file triggers read-ahead, but a read of one block does not', () => {
   assert.equal(fetched([{ first: 0, next: 2 }]), [2 + limits.mountBlocksAheadFirst]);
   assert.equal(fetched([{ first: 0, next: 1 }]), [1]);
 });
 
-test('reading within one block again and again is not reading on', () => {
+test('repeated reads of one block do not count as sequential', () => {
   assert.equal(fetched([7, 7, 7, 7].map((first) => ({ first, next: first + 1 }))), [8, 8, 8, 8]);
 });
 
-test('several programs read on in one file, each at its own place', () => {
+test('interleaved sequential readers of one file each get read-ahead', () => {
   const reads = [0, 500, 1, 501, 2, 502].map((first) => ({ first, next: first + 1 }));
   const ahead = limits.mountBlocksAhead * chunk;
   const few = limits.mountBlocksAheadFirst;
   assert.equal(fetched(reads), [1, 501, 2 + few, 502 + few, chunk + ahead, 8 * chunk + ahead]);
 });
 
-test('1,000 reads here and there in a file of 1 GB have little more fetched than they touch', () => {
+test('1,000 random reads in a 1 GB file fetch little more than the blocks that they touch', () => {
   const rng = seededRng(1);
   const fileBlocks = Math.ceil(1e9 / limits.blockBytes);
   let runs: readonly Run[] = [];
@@ -53,14 +53,14 @@ test('1,000 reads here and there in a file of 1 GB have little more fetched than
   assert.ok(sum * limits.blockBytes < 100 * MiB, `${sum} blocks`);
 });
 
-test('nothing is fetched behind the end of the file', () => {
+test('read-ahead stops at the end of the file', () => {
   assert.is(fetchTo({ next: 5, steps: 1 }, 7), 7);
   assert.is(fetchTo({ next: 5, steps: 9 }, 7), 7);
 });
 
-test('what is missing comes in pieces that end where chunks do and leave out what is here', () => {
-  const here = new Set([2, chunk + 1]);
-  const missing = missingRanges({ first: 0, next: chunk + 4 }, (block) => here.has(block));
+test('missing ranges are split at chunk boundaries and exclude cached blocks', () => {
+  const cached = new Set([2, chunk + 1]);
+  const missing = missingRanges({ first: 0, next: chunk + 4 }, (block) => cached.has(block));
   assert.equal(missing, [
     { first: 0, next: 2 },
     { first: 3, next: chunk },
@@ -68,7 +68,7 @@ test('what is missing comes in pieces that end where chunks do and leave out wha
     { first: chunk + 2, next: chunk + 4 },
   ]);
   assert.equal(
-    missingRanges({ first: 2, next: 3 }, (block) => here.has(block)),
+    missingRanges({ first: 2, next: 3 }, (block) => cached.has(block)),
     [],
   );
 });

@@ -20,18 +20,18 @@ const top: NodeInfo = {
   ctimeMs: time,
 };
 
-/** A tree that is known whole, and a way to change it: each change has the next number. */
-function newTree(): { readonly tree: KnownTree; readonly done: (operation: Operation) => string } {
+/** Returns a fully cached tree, and a function that applies operations to it with consecutive numbers. */
+function newTree(): { readonly tree: KnownTree; readonly apply: (operation: Operation) => string } {
   const tree = new KnownTree('/w', top);
   tree.top.standing = 'whole';
   let number = 0;
-  const done = (operation: Operation): string => {
+  const apply = (operation: Operation): string => {
     number += 1;
     const ino = (100 + number) as Ino;
     const performed = perform(tree, operation, { number, version: (1 + number / 100) as LogIndex, wallMs: time, ino });
     return 'ok' in performed ? performed.code : 'unknown' in performed ? performed.unknown : 'done';
   };
-  return { tree, done };
+  return { tree, apply };
 }
 
 const mkdir = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' });
@@ -41,24 +41,24 @@ function isKnown(tree: KnownTree, path: string): boolean {
   return !('unknown' in tree.find(path));
 }
 
-test('what the trackers know is forgotten when there is too much, and what they do not know stays', () => {
-  const { tree, done } = newTree();
-  for (const path of ['/w/a', '/w/a/b', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f']) assert.is(done(mkdir(path)), 'done');
-  assert.is(done(rmdir('/w/f')), 'done');
+test('eviction drops flushed entries and keeps unflushed entries', () => {
+  const { tree, apply } = newTree();
+  for (const path of ['/w/a', '/w/a/b', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f']) assert.is(apply(mkdir(path)), 'done');
+  assert.is(apply(rmdir('/w/f')), 'done');
   tree.forgetTold(4);
   assert.equal(
     ['/w/a', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f'].map((path) => isKnown(tree, path)),
     [false, true, true, true, true],
   );
-  assert.is(done(mkdir('/w/c/new')), 'name', 'whether that name is taken has to be asked');
+  assert.is(apply(mkdir('/w/c/new')), 'name', 'whether that name is taken has to be asked');
   tree.forgetTold(7);
   assert.is(tree.names, 0);
 });
 
-test('a name that the trackers may have taken is asked for again, also in a directory that was known whole', () => {
+test('an invalidated name is looked up again, even in a fully cached directory', () => {
   for (const what of ['name', 'node'] as const) {
-    const { tree, done } = newTree();
-    assert.is(done(mkdir('/w/d')), 'done');
+    const { tree, apply } = newTree();
+    assert.is(apply(mkdir('/w/d')), 'done');
     assert.ok(isKnown(tree, '/w/d/f'));
     tree.doubt('/w/d/f', what);
     assert.not(isKnown(tree, '/w/d/f'));
@@ -66,18 +66,18 @@ test('a name that the trackers may have taken is asked for again, also in a dire
   }
 });
 
-test('what is made in a directory with the set-gid bit gets its group, and directories the bit', () => {
-  const { tree, done } = newTree();
-  assert.is(done(mkdir('/w/a')), 'done');
-  assert.is(done({ kind: 'symlink', path: '/w/a/l', target: 'x' }), 'done');
+test('new entries in a set-gid directory inherit its group, and subdirectories also inherit the bit', () => {
+  const { tree, apply } = newTree();
+  assert.is(apply(mkdir('/w/a')), 'done');
+  assert.is(apply({ kind: 'symlink', path: '/w/a/l', target: 'x' }), 'done');
   const found = tree.find('/w/a/l');
   assert.ok('node' in found);
   assert.equal([found.directory.info.mode, found.directory.info.gid, found.node?.info.gid], [0o2755, 7, 7]);
 });
 
 test('a directory whose attributes the trackers have changed is looked up again', () => {
-  const { tree, done } = newTree();
-  assert.is(done(mkdir('/w/d')), 'done');
+  const { tree, apply } = newTree();
+  assert.is(apply(mkdir('/w/d')), 'done');
   tree.doubt('/w/d', 'node');
   assert.not(isKnown(tree, '/w/d'));
 });

@@ -4,7 +4,7 @@ import type { LogIndex } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { Versions } from './versions.ts';
 
-test('old versions are forgotten, except while a draft builds on one', () => {
+test('old versions are evicted unless a draft is based on them', () => {
   const versions = new Versions();
   const [base, other, draft] = [versions.next(), versions.next(), {}];
   const commitMany = () => {

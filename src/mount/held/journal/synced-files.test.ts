@@ -22,12 +22,12 @@ async function forfeitsAfter(code: ErrorCodeName, ms: number): Promise<boolean> 
   return files.isForfeited;
 }
 
-test('the records of a draft that has lost its chunks are left to the leader', async () => {
+test('a mount forfeits its lease when the chunks of a draft stay unreachable, so that the leader replays the journal', async () => {
   assert.not(await forfeitsAfter('chunk-unreachable', limits.requestTimeoutMs / 2));
   assert.ok(await forfeitsAfter('chunk-unreachable', 2 * limits.requestTimeoutMs));
 });
 
-test('a mount keeps its lease while the leader could not store the file either', async () => {
+test('a mount keeps its lease after an error that would also stop the leader from storing the file', async () => {
   assert.not(await forfeitsAfter('too-few-copies', 2 * limits.requestTimeoutMs));
 });
 

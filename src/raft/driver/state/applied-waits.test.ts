@@ -7,7 +7,7 @@ import { AppliedWaits } from './applied-waits.ts';
 const at = (index: number): LogIndex => index as LogIndex;
 const never = new AbortController().signal;
 
-test('a wait ends with the first entry behind its index, at once when there is one already', async () => {
+test('a wait resolves once an entry beyond its index has been applied', async () => {
   const waits = new AppliedWaits();
   const ended: string[] = [];
   await waits.beyond(at(4), at(5), never);
@@ -24,7 +24,7 @@ test('a wait ends with the first entry behind its index, at once when there is o
   assert.equal(ended, ['five', 'seven']);
 });
 
-test('a wait ends with its signal, and with the tracker', async () => {
+test('a wait is rejected when its signal aborts or the tracker stops', async () => {
   const waits = new AppliedWaits();
   const stop = new AbortController();
   const codes = [waits.beyond(at(5), at(5), stop.signal), waits.beyond(at(5), at(5), never)].map((wait) =>

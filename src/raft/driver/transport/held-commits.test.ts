@@ -6,7 +6,7 @@ import { makeMessage } from '../../core/message.ts';
 import type { Entry, Message } from '../../core/types.ts';
 import { HeldCommits } from './held-commits.ts';
 
-/** `sent` has everything that has left for the one follower, as text. */
+/** `sent` lists the messages sent to the only follower, as text. */
 function setUp() {
   const clock = new ManualClock();
   const sent: string[] = [];
@@ -20,7 +20,7 @@ function setUp() {
   return { clock, sent, pass, append };
 }
 
-test('a new commit index leaves with the next entry, or alone after a moment', async () => {
+test('a new commit index is piggybacked on the next entry, or sent alone after a short delay', async () => {
   const { clock, sent, append } = setUp();
   append(4, 5);
   append(5);
@@ -39,7 +39,7 @@ test("a follower's read does not wait for the commit index", () => {
   assert.equal(sent.slice(1), ['MsgApp 5', 'MsgReadIndexResp 0']);
 });
 
-test('the commit of a change of members is announced at once', () => {
+test('the commit of a membership change is sent immediately', () => {
   const { sent, append } = setUp();
   append(4, 5, 'conf-change');
   append(4, 6);

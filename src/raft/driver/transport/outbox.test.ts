@@ -9,7 +9,7 @@ const toBoth = (fields: object) => [2, 3].map((to) => ({ to, term: 1, entries: [
 const append = (index: number) => toBoth({ type: 'MsgApp', index, entries: [{ type: 'normal', data: [0] }] });
 const names = (messages: readonly Message[]) => messages.map(({ type, to }) => `${type}>${to}`);
 
-test('a late heartbeat of a read takes the entries that are held for its follower along', async () => {
+test('a delayed read heartbeat first flushes the entries deferred for its follower', async () => {
   const clock = new ManualClock();
   const late: Message[] = [];
   const confState = () => ({ voters: [1, 2, 3] }) as unknown as ConfState;

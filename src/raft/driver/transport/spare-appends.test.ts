@@ -19,7 +19,7 @@ const names = (messages: readonly Message[]) =>
     .map(({ to, index, entries }) => `${index + 1}${'+'.repeat(Math.max(0, entries.length - 1))}>${to}`)
     .join(' ');
 
-/** Tracker 1 leads, and tracker 4 is a learner. Entry 10 was sent to all. */
+/** Tracker 1 is the leader and tracker 4 a learner. Entry 10 has been sent to both followers. */
 function afterFirstEntry(...responders: number[]) {
   const clock = new ManualClock();
   const late: Message[] = [];
@@ -39,7 +39,7 @@ test('entries go to all followers until a majority has responded; learners and o
   assert.is(propose(11), '11>2 11>3');
 });
 
-test('the slower follower gets entries later and in order, and then takes over if it responds first', async () => {
+test('the slower follower gets entries later and in order, and becomes preferred if it responds first', async () => {
   const { clock, late, propose, respond } = afterFirstEntry(3, 2);
   assert.equal([propose(11), propose(12)], ['11>3', '12>3']);
   await clock.advance(limits.spareAppendMs);
@@ -50,7 +50,7 @@ test('the slower follower gets entries later and in order, and then takes over i
   assert.is(propose(14), '14>2');
 });
 
-test('any other message takes the held entries along, ahead of it', () => {
+test('any other message first flushes the deferred entries', () => {
   const { appends, propose } = afterFirstEntry(3);
   propose(11);
   const read = { type: 'MsgReadIndexResp', to: 2, index: 98, entries: [] } as unknown as Message;
@@ -59,7 +59,7 @@ test('any other message takes the held entries along, ahead of it', () => {
   assert.is(propose(13, 'conf-change-v2'), '12+>2 13>3');
 });
 
-test('a follower that catches up does not wait, and does not win by its old entries', async () => {
+test('catch-up entries are not deferred, and acknowledging them does not make a follower preferred', async () => {
   const { clock, appends, propose, respond } = afterFirstEntry(3);
   assert.is(names(appends.pass([append(2, 4)])), '4>2');
   await clock.advance(limits.spareAppendMs);
@@ -68,7 +68,7 @@ test('a follower that catches up does not wait, and does not win by its old entr
   assert.is(propose(11), '11>2 11>3');
 });
 
-test('held appends are joined only where they continue each other, and up to the size of a message', () => {
+test('deferred appends are merged only if they are contiguous and fit in one message', () => {
   const { appends } = afterFirstEntry(3);
   const half = limits.messageBytesMax / 2;
   const messages = [append(2, 4), append(2, 6), append(2, 7, 'normal', half), append(2, 8, 'normal', half)];

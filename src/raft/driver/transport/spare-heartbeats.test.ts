@@ -7,7 +7,7 @@ import { SpareHeartbeats } from './spare-heartbeats.ts';
 
 const round = [2, 3].map((to) => ({ type: 'MsgHeartbeat', from: 1, to }) as Message);
 
-/** After a first read, which follower 3 has confirmed. */
+/** The state after one read, which follower 3 has confirmed. */
 function afterFirstRead() {
   const clock = new ManualClock();
   const late: number[] = [];
@@ -22,7 +22,7 @@ function afterFirstRead() {
   return { clock, late, spare, begin, confirm };
 }
 
-test('a read that the quick follower confirms does not wake the other one', async () => {
+test('a read that the faster follower confirms sends no heartbeat to the slower follower', async () => {
   const { clock, late, begin, confirm } = afterFirstRead();
   assert.equal(begin(), [3]);
   confirm(3);
@@ -30,7 +30,7 @@ test('a read that the quick follower confirms does not wake the other one', asyn
   assert.equal(late, []);
 });
 
-test('when the quick follower is silent, the other one is asked and takes its place', async () => {
+test('if the preferred follower does not respond, the other gets the heartbeat and becomes preferred', async () => {
   const { clock, late, begin, confirm } = afterFirstRead();
   begin();
   await clock.advance(limits.spareHeartbeatMs);
@@ -39,7 +39,7 @@ test('when the quick follower is silent, the other one is asked and takes its pl
   assert.equal(begin(), [2]);
 });
 
-test('other messages are never held', () => {
+test('messages other than heartbeats are never deferred', () => {
   const append = { type: 'MsgApp', from: 1, to: 2 } as Message;
   assert.equal(afterFirstRead().spare.pass([append, ...round]), [append, round[1]]);
 });

@@ -35,15 +35,15 @@ test('a connection serves no pages once its ticket has expired', async () => {
     station: () => station,
     metrics: { count: () => undefined },
   };
-  const knock = { connection: { prove: () => undefined } } as Knock;
-  servePages(socket as unknown as Socket, knock, deps as unknown as PagesDeps);
-  const ask = async () => {
+  const credentials = { connection: { prove: () => undefined } } as Knock;
+  servePages(socket as unknown as Socket, credentials, deps as unknown as PagesDeps);
+  const requestPages = async () => {
     socket.push(encodePagesRequest({ classCode: 3, chunk: 'ab'.repeat(32), start: 0, end: 1 } as PagesRequest));
     return (await Promise.race([once(socket, 'sent'), once(socket, 'close')]))[0];
   };
-  assert.equal(await ask(), encodePages(pages));
+  assert.equal(await requestPages(), encodePages(pages));
   isExpired = true;
-  assert.is(await ask(), undefined);
+  assert.is(await requestPages(), undefined);
 });
 
 test.run();

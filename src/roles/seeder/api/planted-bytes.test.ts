@@ -1,4 +1,4 @@
-// Wrong bytes under the name of a chunk, as a program sends them that knows the name and speaks like a seeder that relays.
+// A client that knows a chunk id and imitates a relaying seeder must not be able to replace the chunk with wrong bytes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -28,18 +28,18 @@ const good = bodyOf('the bytes of the chunk');
 const wrong = bodyOf('what another program sends');
 const ec = classCode({ kind: 'ec', data: 2, parity: 1 });
 
-/** What a seeder answers when `bytes` are relayed to it, with checksums that fit the bytes. */
+/** Relays `bytes` to a seeder with valid block checksums. Returns `stored` or the error code. */
 async function relay(world: SeederWorld, path: string, bytes: Uint8Array, to = 'http://s1'): Promise<string> {
   const crcs = formatCrcs(nameBytes(bytes).blockCrcs);
   const headers = { [headerNames.layout]: '10', [headerNames.stamp]: '12', [headerNames.relay]: 'none' };
   const message = { to, method: 'PUT', path, headers: { ...headers, [headerNames.crcs]: crcs } } as const;
-  const answer = await world.network.send({ ...message, body: [bytes] }, never);
-  return answer.status === 201 ? 'stored' : fromProblemAnswer(answer, 's1').code;
+  const response = await world.network.send({ ...message, body: [bytes] }, never);
+  return response.status === 201 ? 'stored' : fromProblemAnswer(response, 's1').code;
 }
 
 const path = `/v1/chunks/copies%3D3/${good.chunk}`;
 
-test('checksums that fit the bytes do not make them the chunk', async () => {
+test('bytes with valid checksums are rejected if they do not match the chunk id', async () => {
   const world = new SeederWorld(layoutOf({ version: 10, now: [1] }));
   const { store } = world.seeder(1);
 
@@ -48,20 +48,20 @@ test('checksums that fit the bytes do not make them the chunk', async () => {
   assert.is(await relay(world, path, good.bytes), 'stored');
 });
 
-test('a copy that was not verified for long is not replaced by other bytes', async () => {
+test('a copy that is overdue for verification is not replaced by different bytes', async () => {
   const disk = new StoreDisk();
   const world = new SeederWorld(layoutOf({ version: 10, now: [1] }));
   const { store } = world.seeder(1, { store: await disk.open() });
   await store.put([toStore(good, 5)]);
   await disk.clock.advance(limits.chunkVerifyAgeMs + hour);
 
-  const answer = await relay(world, path, wrong.bytes);
+  const response = await relay(world, path, wrong.bytes);
 
   assert.equal(new Uint8Array(await store.read(keyOf(good))), good.bytes);
-  assert.is(answer, 'chunk-mismatch');
+  assert.is(response, 'chunk-mismatch');
 });
 
-test('a shard whose seal fits takes the place of another one only when that is damaged', async () => {
+test('a shard with a valid seal replaces a stored shard only if the stored shard is corrupt', async () => {
   const disk = new StoreDisk();
   const world = new SeederWorld(layoutOf({ version: 10, now: [1, 2, 3], classCode: ec }));
   const { store } = world.seeder(1, { store: await disk.open({ segmentBytes: 1024 * 1024 }) });
@@ -83,7 +83,7 @@ test('a shard whose seal fits takes the place of another one only when that is d
   assert.equal(new Uint8Array(await store.read(key)), own);
 });
 
-test('an upload of a chunk counts no planted shard, and puts the right ones in their place', async () => {
+test('an upload does not deduplicate against forged shards, and replaces them', async () => {
   const world = new SeederWorld(layoutOf({ version: 10, now: [1, 2, 3], classCode: ec }));
   const stores = [1, 2, 3].map((id) => world.seeder(id).store);
   const [chunk, other] = [1, 2].map((seed) => nameBytes(new Uint8Array(2 * limits.shardedBytesMin).fill(seed)));
@@ -93,10 +93,10 @@ test('an upload of a chunk counts no planted shard, and puts the right ones in t
     Promise.all(keys.map(async (key) => concatBytes((await bodyFor(key, whole, plainHasher)).parts)));
   const heldShards = (): Promise<Uint8Array[]> =>
     Promise.all(keys.map(async (key, i) => new Uint8Array((await stores[i]?.read(key)) ?? [])));
-  const ask = async (to: string, method: 'POST', path: string, bytes: Uint8Array): Promise<string> => {
+  const request = async (to: string, method: 'POST', path: string, bytes: Uint8Array): Promise<string> => {
     const headers = { [headerNames.layout]: '10', [headerNames.stamp]: '12' };
-    const answer = await world.network.send({ to, method, path, headers, body: [bytes] }, never);
-    return `${answer.status} ${decodeUtf8(concatBytes(answer.body))}`;
+    const response = await world.network.send({ to, method, path, headers, body: [bytes] }, never);
+    return `${response.status} ${decodeUtf8(concatBytes(response.body))}`;
   };
   for (const [i, shard] of (await shardsOf(other)).entries()) {
     const planted = `/v1/chunks/ec%3D2%2B1/${chunk.chunk}?shard=${i}`;
@@ -105,10 +105,10 @@ test('an upload of a chunk counts no planted shard, and puts the right ones in t
 
   const touch = encodeJson({ storageClass: 'ec=2+1', stamp: 12, chunks: [chunk.chunk], counts: 'proved' });
   for (const id of [1, 2, 3])
-    assert.is(await ask(`http://s${id}`, 'POST', '/v1/chunks/touch', touch), '200 {"held":[false]}');
-  // Beside another chunk, so that both go to each seeder in one request.
+    assert.is(await request(`http://s${id}`, 'POST', '/v1/chunks/touch', touch), '200 {"held":[false]}');
+  // Include a second chunk, so that each seeder receives a pack.
   const pack = concatBytes(encodePack([chunk, other]));
-  assert.match(await ask('http://s1', 'POST', '/v1/chunks/pack?class=ec%3D2%2B1', pack), /^200 /);
+  assert.match(await request('http://s1', 'POST', '/v1/chunks/pack?class=ec%3D2%2B1', pack), /^200 /);
   await world.settle();
 
   assert.equal(await heldShards(), await shardsOf(chunk));

@@ -6,7 +6,7 @@ import { FeedWorld } from '../../../../test/support/feed-world.ts';
 import { SeederSeat } from '../../../../test/support/seeder-seat.ts';
 import { never } from '../../../../test/support/seeder-world.ts';
 
-test('a layout that arrives after the feed has passed it is listed without a wait', async () => {
+test('a layout that arrives after the feed has passed its index triggers a listing immediately', async () => {
   const world = await FeedWorld.ready();
   const { follower, layout, store } = await SeederSeat.in(world);
   await follower.round(never);

@@ -4,7 +4,7 @@ import { ManualClock } from '../../../../test/support/manual-clock.ts';
 import { limits } from '../../../base/limits.ts';
 import { QuietBeats } from './quiet-beats.ts';
 
-/** A heartbeat that is held, so long after the last one with news. */
+/** Starts a long-poll heartbeat, `idleMs` after the last heartbeat that reported a change. */
 async function holdAfter(idleMs: number) {
   const clock = new ManualClock();
   const state = { news: 'none', isHeld: false };
@@ -31,7 +31,7 @@ for (const [idleMs, checkMs] of [
   [limits.idleSeederAfterMs - 1, limits.heartbeatMs],
   [limits.idleSeederAfterMs, limits.idleSeederCheckMs],
 ] as const) {
-  test(`after ${idleMs} ms without news, news ends a hold in ${checkMs} ms, and an interrupt in a second`, async () => {
+  test(`after ${idleMs} ms idle, a change ends the long poll in ${checkMs} ms, and an interrupt in a second`, async () => {
     const [changed, interrupted] = [await holdAfter(idleMs), await holdAfter(idleMs)];
     changed.state.news = 'a damaged copy';
     interrupted.beats.interrupt();

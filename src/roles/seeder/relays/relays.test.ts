@@ -1,5 +1,6 @@
-// Relays in frames, over real sockets: a coordinator, the seeder that dials it, and a wire between them that can cut, change and hold back what
-// the coordinator sends. Each buffer is overwritten as soon as it is free, so that a use which comes too late fails a checksum.
+// Framed relays over real sockets, between a coordinator and a seeder that connects to it through a proxy. The proxy
+// can cut, corrupt or stall the coordinator's stream. Freed buffers are overwritten, so that a use after free fails a
+// checksum.
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { test } from 'uvu';
@@ -33,17 +34,17 @@ import { RelayIntake } from './relay-intake.ts';
 const greetingBytes = 'HTTP/1.1 101 Switching Protocols\r\nconnection: Upgrade\r\nupgrade: offshore-relay/1\r\n\r\n'
   .length;
 
-/** What happens to what the coordinator sends, after so many bytes of frames. */
+/** A fault in the coordinator's stream. `after` is its offset from the start of the first frame. */
 interface Fault {
   readonly kind: 'cut' | 'flip' | 'hold';
   readonly after: number;
 }
 
-/** Between the seeder that dials and the coordinator. */
-class Wire {
+/** A fault-injecting TCP proxy between the connecting seeder and the coordinator. */
+class FaultProxy {
   fault: Fault | undefined;
   connections = 0;
-  /** The seeder that dials seems to be of an earlier release. */
+  /** Strips the midstates header, so that the connecting seeder looks like an earlier release. */
   hidesMidstates = false;
   #server: Server | undefined;
   readonly #sockets = new Set<Socket>();
@@ -88,44 +89,44 @@ class Wire {
   }
 }
 
-interface Stage {
+interface Fixture {
   readonly world: SeederWorld;
-  readonly wire: Wire;
+  readonly proxy: FaultProxy;
   readonly lines: RelayLines;
   readonly one: WorldSeeder;
   readonly two: WorldSeeder<ChunkStore>;
-  /** Stores through the coordinator; answers who has it. */
+  /** Stores a chunk through the coordinator and returns the seeders that hold it. */
   readonly store: (body: Body) => Promise<readonly string[]>;
-  /** How many relays went by HTTP so far. */
+  /** The number of relays sent over HTTP so far. */
   readonly byHttp: () => number;
   readonly freed: () => number;
-  /** After a connection broke: the wire is whole again, and the seeder is invited with the next relay. */
-  readonly dialAgain: () => Promise<void>;
+  /** Clears the fault and relays a chunk, which invites the seeder to reconnect. */
+  readonly reconnect: () => Promise<void>;
 }
 
-async function until(what: string, isSo: () => boolean): Promise<void> {
-  for (let waited = 0; !isSo(); waited += 5) {
+async function until(what: string, condition: () => boolean): Promise<void> {
+  for (let waited = 0; !condition(); waited += 5) {
     assert.ok(waited < 10_000, `waited in vain: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
 }
 
-/** Seeder 1 coordinates, and seeder 2 has a connection to it by then. */
-async function onStage(
-  play: (stage: Stage) => Promise<void>,
+/** Runs a test with seeder 1 as the coordinator and seeder 2 already connected to it. */
+async function withFixture(
+  use: (fixture: Fixture) => Promise<void>,
   code = keyOf(nameBytes(Uint8Array.of(1))).classCode,
   now = [1, 2],
 ): Promise<void> {
   const world = new SeederWorld(layoutOf({ version: 10, now, classCode: code }));
   const { clock } = world;
   const lines = new RelayLines({ clock });
-  const wire = new Wire();
+  const proxy = new FaultProxy();
   const app = { fetch: () => new Response(null, { status: 404 }) };
   const server = await startHttpServer(
     { host: '127.0.0.1', port: 0, app, onUpgrade: (request, socket, head) => lines.accept(request, socket, head) },
     { clock: nodeClock },
   );
-  const url = await wire.open(server.port);
+  const url = await proxy.open(server.port);
   world.layout = {
     ...world.layout,
     seeders: world.layout.seeders.map((each) => (each.id === 1 ? { ...each, url } : each)),
@@ -164,19 +165,19 @@ async function onStage(
   };
   const byHttp = (): number => world.seen.filter(({ to }) => to === 'http://s2').length;
   let dialled = 0;
-  const dialAgain = async (): Promise<void> => {
-    wire.fault = undefined;
+  const reconnect = async (): Promise<void> => {
+    proxy.fault = undefined;
     await clock.advance(limits.relayInvitationMs);
     dialled += 1;
     await store(bodyOf(dialled, 10));
     await until('seeder 2 dials', () => lines.to('http://s2') !== undefined);
   };
   try {
-    await dialAgain();
-    await play({ world, wire, lines, one, two, store, byHttp, freed: () => freed, dialAgain });
+    await reconnect();
+    await use({ world, proxy, lines, one, two, store, byHttp, freed: () => freed, reconnect });
   } finally {
     await intake.close();
-    await wire.close();
+    await proxy.close();
     await server.close();
   }
 }
@@ -185,8 +186,8 @@ function bodyOf(seed: number, bytes = 200_000): Body {
   return nameBytes(Uint8Array.from({ length: bytes }, (_, i) => (i * seed + (i >> 8)) & 255));
 }
 
-test('after a first relay by HTTP chunks come in frames, and are stored as they were sent', () =>
-  onStage(async ({ two, store, byHttp, freed }) => {
+test('after the first relay over HTTP, chunks are sent in frames and stored intact', () =>
+  withFixture(async ({ two, store, byHttp, freed }) => {
     const bodies = [2, 3, 4, 5, 6].map((seed) => bodyOf(seed, seed === 6 ? 1 : 100_000 * seed));
     const before = byHttp();
     for (const holders of await Promise.all(bodies.map(store))) assert.equal([...holders].sort(), ['s1', 's2']);
@@ -195,7 +196,7 @@ test('after a first relay by HTTP chunks come in frames, and are stored as they 
     assert.is(freed(), bodies.length);
   }));
 
-test('midstates reach the seeder by HTTP and in frames, but no frame brings them to one that does not accept them', async () => {
+test('midstates are sent over HTTP and in frames, but omitted from frames if the seeder does not accept them', async () => {
   const midstates = Uint8Array.from({ length: limits.midstatesBytes }, (_, i) => i);
   const received: (Uint8Array | undefined)[] = [];
   const { hash } = plainHasher;
@@ -204,12 +205,12 @@ test('midstates reach the seeder by HTTP and in frames, but no frame brings them
     received.push(sent && Uint8Array.from(sent));
     return hash(bytes);
   };
-  await onStage(async ({ two, wire, lines, store, byHttp, dialAgain }) => {
+  await withFixture(async ({ two, proxy, lines, store, byHttp, reconnect }) => {
     await store(bodyOf(2));
-    wire.hidesMidstates = true;
+    proxy.hidesMidstates = true;
     lines.to('http://s2')?.close();
     await until('the connection has ended', () => lines.to('http://s2') === undefined);
-    await dialAgain();
+    await reconnect();
     await store(bodyOf(3));
 
     assert.equal([received, byHttp()], [[midstates, midstates, midstates, undefined], 2]);
@@ -218,8 +219,8 @@ test('midstates reach the seeder by HTTP and in frames, but no frame brings them
   }).finally(() => Object.assign(plainHasher, { hash, midstatesOf: undefined }));
 });
 
-test('a frame is answered only when its chunk is durable', () =>
-  onStage(async ({ two, store }) => {
+test('a frame is acknowledged only once its chunk is durable', () =>
+  withFixture(async ({ two, store }) => {
     const put = two.store.put.bind(two.store);
     let sync: (() => void) | undefined;
     two.store.put = async (chunks) => {
@@ -228,15 +229,15 @@ test('a frame is answered only when its chunk is durable', () =>
       });
       return put(chunks);
     };
-    const asked = watch(store(bodyOf(2)));
+    const storing = watch(store(bodyOf(2)));
     await until('the frame is there', () => sync !== undefined);
     await new Promise((resolve) => setTimeout(resolve, 50));
-    assert.is(asked.state(), 'pending');
+    assert.is(storing.state(), 'pending');
     sync?.();
-    await until('it is answered', () => asked.state() === 'done');
+    await until('it is answered', () => storing.state() === 'done');
   }));
 
-test('a connection that is cut anywhere in a frame loses no copy: the chunk comes by HTTP', async () => {
+test('a relay falls back to HTTP if the connection is cut anywhere in a frame', async () => {
   const end = relayHeadBytes + 70_000;
   const places = [
     0,
@@ -251,33 +252,33 @@ test('a connection that is cut anywhere in a frame loses no copy: the chunk come
     relayHeadBytes + 65_536,
     end - 1,
   ];
-  await onStage(async ({ wire, two, store, byHttp, dialAgain }) => {
+  await withFixture(async ({ proxy, two, store, byHttp, reconnect }) => {
     for (const after of places) {
       const body = bodyOf(after + 2, 70_000);
-      wire.fault = { kind: 'cut', after };
+      proxy.fault = { kind: 'cut', after };
       const before = byHttp();
       assert.equal([...(await store(body))].sort(), ['s1', 's2'], `cut after ${after}`);
       assert.equal(new Uint8Array(await two.store.read(keyOf(body))), body.bytes);
       assert.is(byHttp(), before + 1);
-      await dialAgain();
+      await reconnect();
     }
   });
 });
 
-test('a wrong head ends the connection, and the chunk comes by HTTP', async () => {
-  await onStage(async ({ wire, lines, store, dialAgain }) => {
+test('a corrupt header closes the connection, and the relay falls back to HTTP', async () => {
+  await withFixture(async ({ proxy, lines, store, reconnect }) => {
     for (const after of [0, 4, 6, 9, 17, 40, 200, relayHeadBytes - 1]) {
-      wire.fault = { kind: 'flip', after };
+      proxy.fault = { kind: 'flip', after };
       assert.equal([...(await store(bodyOf(after + 2)))].sort(), ['s1', 's2'], `a bit of byte ${after}`);
       assert.is(lines.to('http://s2'), undefined);
-      await dialAgain();
+      await reconnect();
     }
   });
 });
 
-test('bytes that changed on their way are refused, and the connection goes on', () =>
-  onStage(async ({ wire, two, store, byHttp }) => {
-    wire.fault = { kind: 'flip', after: relayHeadBytes + 5000 };
+test('a corrupt body is rejected, and the connection stays open', () =>
+  withFixture(async ({ proxy, two, store, byHttp }) => {
+    proxy.fault = { kind: 'flip', after: relayHeadBytes + 5000 };
     const before = byHttp();
     assert.is(await codeOf(store(bodyOf(2))), 'too-few-copies');
     assert.is(two.store.lookup(keyOf(bodyOf(2))), undefined);
@@ -285,20 +286,20 @@ test('bytes that changed on their way are refused, and the connection goes on', 
     assert.is(byHttp(), before);
   }));
 
-test('a frame that stops in the middle gives its buffer back, and its chunk comes by HTTP', () =>
-  onStage(async ({ world, wire, store, freed }) => {
-    wire.fault = { kind: 'hold', after: relayHeadBytes + 5000 };
-    const asked = watch(store(bodyOf(2)));
-    // In several turns, so that the frame crosses both sockets even when the process stalls.
+test('a stalled frame releases its buffer, and the relay falls back to HTTP', () =>
+  withFixture(async ({ world, proxy, store, freed }) => {
+    proxy.fault = { kind: 'hold', after: relayHeadBytes + 5000 };
+    const storing = watch(store(bodyOf(2)));
+    // Wait in several steps, so that the frame crosses both sockets even if the process stalls.
     for (let turn = 0; turn < 10; turn += 1) await new Promise((resolve) => setTimeout(resolve, 5));
     assert.is(freed(), 0);
     await world.clock.advance(2 * limits.relayStillMsMax);
-    await until('the chunk is stored', () => asked.state() === 'done');
+    await until('the chunk is stored', () => storing.state() === 'done');
     assert.is(freed(), 1);
   }));
 
-test('a seeder that hangs does not hold up others, and is given up in time', () =>
-  onStage(
+test('a hung seeder does not delay the others, and its connection times out', () =>
+  withFixture(
     async ({ world, lines, two, store }) => {
       let resume: (() => void) | undefined;
       two.store.put = () => new Promise((resolve) => (resume = resolve));
@@ -313,8 +314,8 @@ test('a seeder that hangs does not hold up others, and is given up in time', () 
     [1, 2, 3],
   ));
 
-test('one coordinator gets so many buffers and no more; what waits for one comes whole', () =>
-  onStage(async ({ two, store }) => {
+test('a coordinator is limited to its share of buffers, and waiting frames arrive intact', () =>
+  withFixture(async ({ two, store }) => {
     const put = two.store.put.bind(two.store);
     const waiting: (() => void)[] = [];
     two.store.put = async (chunks) => {
@@ -322,20 +323,20 @@ test('one coordinator gets so many buffers and no more; what waits for one comes
       return put(chunks);
     };
     const bodies = Array.from({ length: limits.relayBuffersPerSeederMax + 4 }, (_, i) => bodyOf(i + 2));
-    const asked = bodies.map((body) => watch(store(body)));
+    const storing = bodies.map((body) => watch(store(body)));
     await until('the buffers are taken', () => waiting.length === limits.relayBuffersPerSeederMax);
     await new Promise((resolve) => setTimeout(resolve, 100));
     assert.is(waiting.length, limits.relayBuffersPerSeederMax);
     await until('all are stored', () => {
       for (const go of waiting.splice(0)) go();
-      return asked.every((each) => each.state() === 'done');
+      return storing.every((each) => each.state() === 'done');
     });
     for (const body of bodies) assert.equal(new Uint8Array(await two.store.read(keyOf(body))), body.bytes);
   }));
 
-test('shards come in frames as well', () => {
+test('shards are also sent in frames', () => {
   const code = classCode({ kind: 'ec', data: 2, parity: 1 });
-  return onStage(
+  return withFixture(
     async ({ two, store, byHttp }) => {
       const before = byHttp();
       const body = bodyOf(2, 300_000);
@@ -348,9 +349,9 @@ test('shards come in frames as well', () => {
   );
 });
 
-test('a connection is not used for another seeder that has the id now', () =>
-  onStage(async ({ world, one, two, byHttp }) => {
-    // As after trackers went back to a backup: the seeder that has the connection goes on under another id.
+test('a connection is not reused after its seeder id has passed to another seeder', () =>
+  withFixture(async ({ world, one, two, byHttp }) => {
+    // This happens when the trackers are restored from a backup, and the connected seeder gets a different id.
     const next = world.seeder(2);
     world.network.connect('http://s9', next.app);
     const { seeders } = world.layout;
@@ -367,16 +368,16 @@ test('a connection is not used for another seeder that has the id now', () =>
     assert.is(byHttp(), before);
   }));
 
-test('nobody gets relays who was not invited', () =>
-  onStage(async ({ world, lines }) => {
+test('a relay connection without a valid invitation is rejected', () =>
+  withFixture(async ({ world, lines }) => {
     const [{ url } = { url: '' }] = world.layout.seeders;
     const socket = connect(Number(new URL(url).port), '127.0.0.1');
     const token = '0'.repeat(32);
     socket.write(
       `GET /v1/relays HTTP/1.1\r\nhost: x\r\nconnection: Upgrade\r\nupgrade: offshore-relay/1\r\noffshore-relays: ${token}\r\n\r\n`,
     );
-    const heard = await new Promise<string>((resolve) => socket.once('data', (bytes) => resolve(bytes.toString())));
-    assert.match(heard, /^HTTP\/1\.1 403 /);
+    const response = await new Promise<string>((resolve) => socket.once('data', (bytes) => resolve(bytes.toString())));
+    assert.match(response, /^HTTP\/1\.1 403 /);
     socket.destroy();
     assert.ok(lines.to('http://s2') !== undefined, 'the seeder that was invited keeps its own');
   }));

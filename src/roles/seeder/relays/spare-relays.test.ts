@@ -1,4 +1,5 @@
-// Which copies of small chunks a coordinator sends later, and that none of them is forgotten or counted too early.
+// A coordinator defers and batches the last copy of small chunks. A deferred copy must not be lost, or be counted
+// before it is stored.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -17,7 +18,7 @@ import {
 import { OffshoreError } from '../../../base/errors.ts';
 import { limits } from '../../../base/limits.ts';
 
-/** Seeder 1 coordinates, and has just stored a chunk for which seeder 3 was the quickest. */
+/** Seeder 1 is the coordinator, and seeder 3 was the first to acknowledge its latest chunk. */
 async function busyWorld() {
   const world = new SeederWorld(layoutOf({ version: 10, now: [1, 2, 3] }));
   const [one, two] = [world.seeder(1), world.seeder(2), world.seeder(3)];
@@ -36,7 +37,7 @@ async function busyWorld() {
   return { world, one, two, write, requestsToTwo };
 }
 
-test('the quickest seeder gets each chunk at once, and the other one gets them in one pack', async () => {
+test('the fastest seeder gets each chunk immediately, and the other gets them later in one pack', async () => {
   const { world, two, write, requestsToTwo } = await busyWorld();
   const bodies = ['a', 'b', 'c'].map((text) => bodyOf(text));
   for (const body of bodies) assert.equal((await write(body))[0]?.seeders, ['s1', 's3']);
@@ -50,7 +51,7 @@ test('the quickest seeder gets each chunk at once, and the other one gets them i
   );
 });
 
-test('each held copy keeps its own stamp', async () => {
+test('each deferred copy keeps its own stamp', async () => {
   const { world, two, write } = await busyWorld();
   const [early, late] = [bodyOf('early'), bodyOf('late')];
   await write(early, 11);
@@ -60,13 +61,13 @@ test('each held copy keeps its own stamp', async () => {
   assert.equal([two.store.lookup(keyOf(early))?.stamp, two.store.lookup(keyOf(late))?.stamp], [11, 14]);
 });
 
-test('a full pack leaves at once', async () => {
+test('a full pack is sent immediately', async () => {
   const { write, requestsToTwo } = await busyWorld();
   for (let count = 0; count < limits.spareRelaysMax; count += 1) await write(bodyOf(`chunk ${count}`));
   assert.is(requestsToTwo(), 1);
 });
 
-test('a large chunk, and a small one after a pause, go to all seeders at once', async () => {
+test('a large chunk, or a small chunk after a pause, is sent to all seeders immediately', async () => {
   const { world, write, requestsToTwo } = await busyWorld();
   await write(bodyOf('x'.repeat(limits.spareRelayBytesMax + 1)));
   assert.is(requestsToTwo(), 1);
@@ -75,7 +76,7 @@ test('a large chunk, and a small one after a pause, go to all seeders at once', 
   assert.is(requestsToTwo(), 2);
 });
 
-test('when the quickest seeder hangs, the write waits for the other one, which is asked first from then on', async () => {
+test('if the fastest seeder hangs, the write falls back to the other seeder, which becomes preferred', async () => {
   const { world, write } = await busyWorld();
   world.hang(3);
   const delayed = watch(write(bodyOf('delayed')));
@@ -87,13 +88,13 @@ test('when the quickest seeder hangs, the write waits for the other one, which i
   assert.equal((await write(bodyOf('next')))[0]?.seeders, ['s1', 's2']);
 });
 
-test('when the quickest seeder refuses, the other one is asked at once', async () => {
+test('if the fastest seeder fails, the write falls back to the other seeder immediately', async () => {
   const { world, write } = await busyWorld();
   world.refuse(3, 'disk-full');
   assert.equal((await write(bodyOf('refused')))[0]?.seeders, ['s1', 's2']);
 });
 
-test('a chunk that is condemned while its copy is held gets no further copy', async () => {
+test('a deferred copy is dropped if its chunk is condemned', async () => {
   const { world, one, two, write } = await busyWorld();
   const [gone, kept] = [bodyOf('gone'), bodyOf('kept')];
   await write(gone);
@@ -105,7 +106,7 @@ test('a chunk that is condemned while its copy is held gets no further copy', as
   assert.equal([two.store.lookup(keyOf(gone)), two.store.lookup(keyOf(kept))?.stamp], [undefined, 12]);
 });
 
-test('a chunk whose upload was refused gets no further copy, unless another upload relies on it', async () => {
+test('a deferred copy is dropped if its upload is abandoned, unless another upload needs the chunk', async () => {
   const { world, one, two, write } = await busyWorld();
   const [refused, shared] = [bodyOf('refused'), bodyOf('shared')];
   for (const body of [refused, shared]) {
@@ -118,7 +119,7 @@ test('a chunk whose upload was refused gets no further copy, unless another uplo
   assert.equal([two.store.lookup(keyOf(refused)), two.store.lookup(keyOf(shared))?.stamp], [undefined, 12]);
 });
 
-test("a held copy is sent also when the coordinator's own index fails meanwhile", async () => {
+test("a deferred copy is sent even if the coordinator's own index fails", async () => {
   const { world, one, two, write } = await busyWorld();
   const body = bodyOf('held');
   await write(body);

@@ -10,7 +10,7 @@ import { KnownCallers } from './known-callers.ts';
 
 const newMachine = () => ({ changeCounts: new ChangeCounts() }) as MetaMachine;
 
-test('a caller is forgotten after a second, with a change of keys or users, and with a new state', async () => {
+test('a cached caller expires after a second, when keys or users change, and when the state is replaced', async () => {
   const clock = new ManualClock();
   const callers = new KnownCallers({ clock });
   let machine = newMachine();

@@ -1,4 +1,5 @@
-// The feed route for a seeder that can wait: events and layouts at once, nothing after a while; and an answer at once for one that cannot.
+// The feed route is a long poll that returns on a new event, a new layout or a timeout. Seeders of the first release
+// get an immediate response.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -16,14 +17,14 @@ import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { createApi } from '../../http/api.ts';
 import { mountFeedApi } from './feed.ts';
 
-interface Desk {
+interface Fixture {
   readonly world: TrackerWorld;
-  ask(query: string): Promise<FeedAnswer>;
-  /** Asks as a seeder that has the present layout, and whether there is an answer yet. */
-  wait(): Promise<{ readonly answer: Promise<FeedAnswer>; readonly isAnswered: () => boolean }>;
+  request(query: string): Promise<FeedAnswer>;
+  /** Starts a long poll as a seeder that has the current layout. */
+  wait(): Promise<{ readonly response: Promise<FeedAnswer>; readonly isAnswered: () => boolean }>;
 }
 
-async function deskOf(): Promise<Desk> {
+async function setUp(): Promise<Fixture> {
   const world = await TrackerWorld.ready();
   const network = new InProcessNetwork();
   const onBug = (error: Error): void => {
@@ -32,26 +33,26 @@ async function deskOf(): Promise<Desk> {
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => clusterId, onBug });
   mountFeedApi(app, world);
   network.connect('http://t1', app);
-  const ask = async (query: string): Promise<FeedAnswer> => {
+  const request = async (query: string): Promise<FeedAnswer> => {
     const path = `/v1/feed?seeder=1&${query}`;
-    const answer = await network.send({ to: 'http://t1', method: 'GET', path, headers: {}, body: [] }, never);
-    return JSON.parse(decodeUtf8(concatBytes(answer.body)) ?? '') as FeedAnswer;
+    const response = await network.send({ to: 'http://t1', method: 'GET', path, headers: {}, body: [] }, never);
+    return JSON.parse(decodeUtf8(concatBytes(response.body)) ?? '') as FeedAnswer;
   };
-  const wait = async (): ReturnType<Desk['wait']> => {
+  const wait = async (): ReturnType<Fixture['wait']> => {
     let answered = false;
     const known = await world.state.machine.queries.layoutVersion();
-    const answer = ask(`after=${world.state.index}&known=${known}`).finally(() => {
+    const response = request(`after=${world.state.index}&known=${known}`).finally(() => {
       answered = true;
     });
     await settle();
-    return { answer, isAnswered: () => answered };
+    return { response, isAnswered: () => answered };
   };
-  return { world, ask, wait };
+  return { world, request, wait };
 }
 
-test('a seeder hears of an event at once, and of other entries only after a while', async () => {
-  const { world, wait } = await deskOf();
-  const { answer, isAnswered } = await wait();
+test('a long poll returns on a chunk event, but not on an unrelated entry', async () => {
+  const { world, wait } = await setUp();
+  const { response, isAnswered } = await wait();
   await world.state.put('/inline', 'x');
   await world.clock.advance(5 * limits.watchCollectMs);
   assert.is(isAnswered(), false);
@@ -59,30 +60,30 @@ test('a seeder hears of an event at once, and of other entries only after a whil
   await world.state.must(chunkedFile('/a', entriesOf('a'), world.state.index));
   await world.clock.advance(3 * limits.watchCollectMs);
 
-  const { events, index } = await answer;
+  const { events, index } = await response;
   assert.equal([events.length, index], [1, world.state.index]);
 });
 
-test('a seeder hears of a newer layout', async () => {
-  const { world, wait } = await deskOf();
-  const { answer } = await wait();
+test('a long poll returns when the layout changes', async () => {
+  const { world, wait } = await setUp();
+  const { response } = await wait();
   await world.state.registerSeeder('s4');
   await world.clock.advance(3 * limits.watchCollectMs);
-  assert.is((await answer).layout, world.state.index);
+  assert.is((await response).layout, world.state.index);
 });
 
-test('without news there is an answer after a while, so that neither side waits for one that is gone', async () => {
-  const { world, wait } = await deskOf();
-  const { answer, isAnswered } = await wait();
+test('an idle long poll times out with no events, so that neither side waits for a dead peer', async () => {
+  const { world, wait } = await setUp();
+  const { response, isAnswered } = await wait();
   await world.clock.advance(limits.watchMs - 1);
   assert.is(isAnswered(), false);
   await world.clock.advance(5 * limits.watchCollectMs);
-  assert.equal((await answer).events, []);
+  assert.equal((await response).events, []);
 });
 
-test('a seeder of the first release gets its answer at once', async () => {
-  const { world, ask } = await deskOf();
-  assert.equal(await ask(`after=${world.state.index}`), {
+test('a seeder of the first release gets an immediate response', async () => {
+  const { world, request } = await setUp();
+  assert.equal(await request(`after=${world.state.index}`), {
     after: world.state.index,
     index: world.state.index,
     events: [],

@@ -1,10 +1,10 @@
-// What a client did in a tree that it has a lease on belongs to the past that others ask for: `undo` would take back the wrong change without it.
+// History queries must include the unflushed changes of lease holders. Otherwise `undo` would revert the wrong change.
 
 import { test } from 'uvu';
 import { mustWait } from '../../../../test/support/leased-routes.ts';
 import { mountHistoryApi } from './history.ts';
 
-test('who asks for the past waits for what others do in their trees; a mount that locks a file does not', () =>
+test('history queries wait for the leases that they cover, except the log query that a mount sends to lock a file', () =>
   mustWait(mountHistoryApi, {
     '/v1/versions?path=/t/f': true,
     '/v1/versions?path=/u': false,

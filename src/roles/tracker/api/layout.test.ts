@@ -1,4 +1,4 @@
-// Reading the layout changes nothing, unless a client of the first release asks, which opens storage classes that way.
+// Reading the layout has no side effects, except for clients of the first release, which open storage classes that way.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -16,7 +16,7 @@ import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { createApi } from '../../http/api.ts';
 import { mountLayoutApi } from './layout.ts';
 
-test('a class is opened by a client that wants to write, never by a plain GET, which any web page can send', async () => {
+test('a client can open a storage class, but a plain GET, which any web page can send, cannot', async () => {
   const world = await TrackerWorld.ready();
   const opened: string[] = [];
   const app = createApi({
@@ -32,15 +32,15 @@ test('a class is opened by a client that wants to write, never by a plain GET, w
   });
   const network = new InProcessNetwork();
   network.connect('http://t1', app);
-  const ask = async (message: Pick<Message, 'method' | 'path'> & Partial<Message>): Promise<number> =>
+  const request = async (message: Pick<Message, 'method' | 'path'> & Partial<Message>): Promise<number> =>
     (await network.send({ to: 'http://t1', headers: {}, body: [], ...message }, never)).status;
 
   const path = pathTo('layout', {}, { class: 'copies=2' });
-  assert.is(await ask({ method: 'GET', path }), 200);
+  assert.is(await request({ method: 'GET', path }), 200);
   assert.equal(opened, []);
-  assert.is(await ask({ method: 'GET', path, headers: { [headerNames.protocol]: '1' } }), 200);
+  assert.is(await request({ method: 'GET', path, headers: { [headerNames.protocol]: '1' } }), 200);
   assert.equal(opened, ['copies=2'], 'clients of 0.1.0 name their protocol on every request');
-  assert.is(await ask({ method: 'POST', path: pathTo('openClass'), body: [encodeJson({ class: 'ec=2+1' })] }), 200);
+  assert.is(await request({ method: 'POST', path: pathTo('openClass'), body: [encodeJson({ class: 'ec=2+1' })] }), 200);
   assert.equal(opened, ['copies=2', 'ec=2+1']);
 });
 

@@ -1,4 +1,4 @@
-// The route on which holders wait to hear that another client looks into their tree.
+// The long poll that notifies a holder when its lease is recalled.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -17,7 +17,7 @@ import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { createApi } from '../../http/api.ts';
 import { mountLeaseApi } from './lease.ts';
 
-async function deskOf() {
+async function setUp() {
   const world = await TrackerWorld.ready();
   await world.state.mkdir('/t');
   const ann = await LeaseHolder.of(world.state, 'a');
@@ -30,40 +30,40 @@ async function deskOf() {
   const app = createApi({ log: silentLog, clock: world.clock, metrics: noMetrics, cluster: () => clusterId, onBug });
   mountLeaseApi(app, world);
   network.connect('http://t1', app);
-  const ask = async (holder: string): Promise<string> => {
+  const poll = async (holder: string): Promise<string> => {
     const headers = holder === '' ? {} : { [headerNames.holder]: holder };
     const message = { to: 'http://t1', method: 'GET', path: `/v1/lease?top=${top}`, headers, body: [] } as const;
-    const answer = await network.send(message, never);
-    return `${answer.status} ${decodeUtf8(concatBytes(answer.body)) ?? ''}`;
+    const response = await network.send(message, never);
+    return `${response.status} ${decodeUtf8(concatBytes(response.body)) ?? ''}`;
   };
-  return { world, ann, top, ask };
+  return { world, ann, top, poll };
 }
 
-test('the holder hears at once that its lease is recalled, and that it is gone', async () => {
-  const { world, ann, top, ask } = await deskOf();
-  const waiting = ask(ann.holder);
+test('the holder is notified immediately when its lease is recalled or gone', async () => {
+  const { world, ann, top, poll } = await setUp();
+  const waiting = poll(ann.holder);
   for (let turn = 0; turn < 10; turn += 1) await settle();
-  // Other leases are no news.
+  // Another client's attempt to take the lease does not end the poll.
   await (await LeaseHolder.of(world.state, 'b')).take('/t').catch(() => undefined);
   await world.proposer.one({ kind: 'recall-leases', tops: [top] }, never);
   assert.is(await waiting, '200 {"state":"recalled"}');
-  assert.is(await ask(ann.holder), '200 {"state":"recalled"}');
+  assert.is(await poll(ann.holder), '200 {"state":"recalled"}');
   await ann.must({ kind: 'drop-lease', top });
-  assert.is(await ask(ann.holder), '200 {"state":"gone"}');
+  assert.is(await poll(ann.holder), '200 {"state":"gone"}');
 });
 
-test('without news it is held, as the others know it', async () => {
-  const { world, ann, ask } = await deskOf();
-  const waiting = ask(ann.holder);
+test('an idle poll times out with `held`, and a client that is not the holder gets `gone`', async () => {
+  const { world, ann, poll } = await setUp();
+  const waiting = poll(ann.holder);
   for (let turn = 0; turn < 10; turn += 1) await settle();
   await world.clock.advance(limits.watchMs);
   assert.is(await waiting, '200 {"state":"held"}');
-  assert.is(await ask('bb'.repeat(16)), '200 {"state":"gone"}');
+  assert.is(await poll('bb'.repeat(16)), '200 {"state":"gone"}');
 });
 
-test('a client that does not name itself is refused', async () => {
-  const { ask } = await deskOf();
-  for (const holder of ['', 'ann', 'A'.repeat(32)]) assert.match(await ask(holder), /^400 .*offshore-holder/);
+test('a request without a valid holder header is rejected', async () => {
+  const { poll } = await setUp();
+  for (const holder of ['', 'ann', 'A'.repeat(32)]) assert.match(await poll(holder), /^400 .*offshore-holder/);
 });
 
 test.run();

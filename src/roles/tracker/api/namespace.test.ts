@@ -1,4 +1,4 @@
-// A client that looks into a tree that another one has a lease on sees what was done there.
+// A client that reads a tree that another client has leased must see the holder's changes.
 
 import { test } from 'uvu';
 import { mustWait } from '../../../../test/support/leased-routes.ts';
@@ -6,7 +6,7 @@ import { mountNamespaceApi } from './namespace.ts';
 
 const bundled = { read: () => Promise.reject(new Error('no file is read')) };
 
-test('a client that may see something of a leased tree waits, also one that looks for a checksum; one that lists the directory above does not', () =>
+test('reads that can reach a leased tree wait, including searches by content id, but listing its parent does not', () =>
   mustWait((app, world) => mountNamespaceApi(app, { ...world, bundled }), {
     '/v1/node?path=/t': true,
     '/v1/node?path=/u': false,

@@ -8,7 +8,7 @@ function fileIn(chunk: string, length: number, offset: number, bytes: number): F
   return { chunk: { chunk: chunk as ChunkId, bytes: length }, offset, bytes };
 }
 
-test('files of several chunks lie one after the other, equal places once', () => {
+test('files from several chunks are laid out consecutively, and identical ranges only once', () => {
   const files = [fileIn('a', 100, 50, 10), fileIn('b', 100, 0, 5), fileIn('a', 100, 0, 20), fileIn('a', 100, 50, 10)];
   const { chunks, files: placed, bytes } = planBundle(files);
   assert.equal(
@@ -21,7 +21,7 @@ test('files of several chunks lie one after the other, equal places once', () =>
   assert.equal([placed.map(({ offset }) => offset), bytes], [[20, 30, 0, 20], 35]);
 });
 
-test('a chunk that is all in use gives the same one', () => {
+test('a chunk that is fully in use keeps its byte order', () => {
   const { chunks } = planBundle([fileIn('a', 30, 10, 20), fileIn('a', 30, 0, 10)]);
   assert.equal(
     chunks[0]?.parts.map(({ offset }) => offset),
@@ -29,7 +29,7 @@ test('a chunk that is all in use gives the same one', () => {
   );
 });
 
-test('what does not fit one chunk waits', () => {
+test('files beyond the size or file limit of a bundle are left out of the plan', () => {
   const files = Array.from({ length: 70 }, (_, i) => fileIn(`${i}`, 64 * KiB, 0, 64 * KiB));
   const { files: placed, bytes } = planBundle(files);
   assert.equal([placed.length, bytes], [64, limits.bundleBytesMax]);

@@ -1,4 +1,5 @@
-// Bundles are rewritten when they must lose a file, or have lost most; small files are joined once nobody has written them for a while.
+// A bundle is rewritten when one of its files is permanently deleted, or when most of it is garbage. Small files are
+// bundled once they have been unchanged for a while.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -29,23 +30,23 @@ import { Bundler } from './bundle.ts';
 import { Collector } from './collect.ts';
 import type { RoomStanding } from './make-room.ts';
 
-interface Desk {
+interface Fixture {
   readonly world: TrackerWorld;
   readonly duty: Bundler;
-  readonly asked: BundleRequest[];
+  readonly requests: BundleRequest[];
   /** Chunks that no seeder has any more. */
   readonly lost: Set<string>;
-  /** How seeders are off for space. */
+  /** The free space status of the seeders. */
   readonly room: { standing: RoomStanding };
-  /** Why a chunk cannot be stored at every place of its list. */
+  /** The first code, if any, fails every request to store a chunk on all its seeders. */
   readonly problems: ErrorCodeName[];
   round(): Promise<void>;
   placeOf(path: string): Promise<string>;
 }
 
-async function deskOf(): Promise<Desk> {
+async function setUp(): Promise<Fixture> {
   const world = await TrackerWorld.ready(1);
-  const asked: BundleRequest[] = [];
+  const requests: BundleRequest[] = [];
   const lost = new Set<string>();
   const problems: ErrorCodeName[] = [];
   const send: Send = async (message) => {
@@ -56,7 +57,7 @@ async function deskOf(): Promise<Desk> {
     const [problem] = problems;
     if (problem !== undefined && message.headers[headerNames.reach] === 'everywhere')
       return toProblemAnswer(new OffshoreError(problem));
-    asked.push(request);
+    requests.push(request);
     const bytes = request.chunks.flatMap(({ parts }) => parts).reduce((sum, part) => sum + part.bytes, 0);
     return { status: 201, headers: {}, body: [encodeJson({ chunk: chunkNamed(text), bytes })] };
   };
@@ -67,7 +68,7 @@ async function deskOf(): Promise<Desk> {
     world,
     duty,
     room,
-    asked,
+    requests,
     lost,
     problems,
     round: async () => {
@@ -91,17 +92,17 @@ async function remove(world: TrackerWorld, ...paths: readonly string[]): Promise
   for (const path of paths) await world.state.must({ kind: 'remove', path, what: 'file' });
 }
 
-test('a file that is deleted for good takes its bundle with it, however full that is, and others keep theirs', async () => {
-  const { world, asked, round, placeOf } = await deskOf();
+test('permanently deleting a file rewrites its bundle, however full it is, and no other bundle', async () => {
+  const { world, requests, round, placeOf } = await setUp();
   for (const bundle of ['a', 'b']) await publish(world, bundle);
   await remove(world, '/a0');
   await world.state.command({ kind: 'collect-now', what: 'history' });
   await round();
-  assert.is(asked.length, 0);
+  assert.is(requests.length, 0);
   await world.state.command({ kind: 'collect-now', what: 'chunks' });
   await round();
   assert.equal(
-    asked.map(({ chunks }) => chunks.map(({ chunk, parts }) => [chunk, parts.length])),
+    requests.map(({ chunks }) => chunks.map(({ chunk, parts }) => [chunk, parts.length])),
     [[[chunkNamed('a'), 9]]],
   );
   assert.is.not(await placeOf('/a5'), chunkNamed('a'));
@@ -112,39 +113,39 @@ test('a file that is deleted for good takes its bundle with it, however full tha
   assert.equal(audit(await StateRows.of(world.state.machine)), []);
 });
 
-test('when disks are full and history has given way, a bundle that lost a few files is rewritten too', async () => {
-  const { world, room, asked, round } = await deskOf();
+test('when disks are full and history is already pruned, a bundle with little garbage is also rewritten', async () => {
+  const { world, room, requests, round } = await setUp();
   await publish(world, 'a');
   await remove(world, '/a3', '/a7');
   await world.clock.advance(limits.historyAgeMsDefault);
   await round();
   await world.clock.advance(limits.bundleSearchRestMs);
   await round();
-  assert.is(asked.length, 0);
+  assert.is(requests.length, 0);
   room.standing = 'history-gone';
   await round();
   assert.equal(
-    asked.map(({ chunks }) => chunks.map(({ parts }) => parts.length)),
+    requests.map(({ chunks }) => chunks.map(({ parts }) => parts.length)),
     [[8]],
   );
 });
 
-test('files that are left of half-empty bundles share one; a fuller bundle stays', async () => {
-  const { world, asked, round, placeOf } = await deskOf();
+test('half-empty bundles are merged, and a fuller bundle is left alone', async () => {
+  const { world, requests, round, placeOf } = await setUp();
   for (const bundle of ['a', 'b', 'c']) await publish(world, bundle);
   await remove(world, ...['a', 'b'].flatMap((bundle) => Array.from({ length: 6 }, (_, i) => `/${bundle}${i}`)), '/c0');
   await world.clock.advance(limits.historyAgeMsDefault);
   await round();
   await world.clock.advance(limits.bundleSearchRestMs);
   await round();
-  assert.is(asked.length, 1);
+  assert.is(requests.length, 1);
   assert.is(await placeOf('/a9'), await placeOf('/b9'));
   assert.is(await placeOf('/c9'), chunkNamed('c'));
   assert.equal(audit(await StateRows.of(world.state.machine)), []);
 });
 
-test('a bundle that cannot be read keeps no other from being rewritten, and nobody waits for it', async () => {
-  const { world, duty, lost, round, placeOf } = await deskOf();
+test('an unreadable bundle blocks neither other rewrites nor garbage collection', async () => {
+  const { world, duty, lost, round, placeOf } = await setUp();
   for (const bundle of ['a', 'b']) await publish(world, bundle);
   lost.add(chunkNamed('a'));
   await remove(world, '/a0', '/b0');
@@ -159,8 +160,8 @@ test('a bundle that cannot be read keeps no other from being rewritten, and nobo
   assert.not.ok((await queries.collection(undefined, duty.stuck)).due.chunks);
 });
 
-test('a seeder that is full, hung or down keeps no deleted file in its bundle', async () => {
-  const { world, problems, round, placeOf } = await deskOf();
+test('a full, hung or stopped seeder does not prevent the removal of a deleted file from its bundle', async () => {
+  const { world, problems, round, placeOf } = await setUp();
   const codes = ['disk-full', 'timeout', 'too-few-copies'] as const;
   for (const code of codes) {
     await publish(world, code);
@@ -174,18 +175,18 @@ test('a seeder that is full, hung or down keeps no deleted file in its bundle', 
   }
 });
 
-test('small files that were written one by one are joined when they are old enough', async () => {
-  const { world, asked, round, placeOf } = await deskOf();
+test('small files that were written individually are bundled once they are old enough', async () => {
+  const { world, requests, round, placeOf } = await setUp();
   for (let i = 0; i < 1100; i += 100)
     await world.state.run(
       Array.from({ length: 100 }, (_, at) => chunkedFile(`/${i + at}`, entriesOf(`${i + at}`), world.state.index)),
     );
   await round();
-  assert.is(asked.length, 0);
+  assert.is(requests.length, 0);
   await world.state.put('/last', 'text');
   await world.clock.advance(limits.bundleQuietMs);
   await round();
-  assert.is(asked.length, 2, 'a thousand files a bundle, and the rest of the span');
+  assert.is(requests.length, 2, 'a thousand files a bundle, and the rest of the span');
   assert.is(await placeOf('/5'), await placeOf('/500'));
   assert.is(await placeOf('/1090'), 'chunked', 'its neighbours may still be written');
   await world.clock.advance(limits.bundleQuietMs);

@@ -12,7 +12,7 @@ const { signal } = new AbortController();
 const dutyOn = (world: TrackerWorld): ConsoleFolders =>
   new ConsoleFolders({ ...world, drawSecret: () => 'cd'.repeat(32) });
 
-test('the sweep removes uploads that rested for a week and thumbnails of no file, and keeps the others', async () => {
+test('the sweep removes only uploads that were idle for a week and orphaned thumbnails', async () => {
   const world = await TrackerWorld.ready();
   const { state, clock } = world;
   const duty = dutyOn(world);
@@ -41,7 +41,7 @@ test('the sweep removes uploads that rested for a week and thumbnails of no file
   assert.equal([await namesIn(piecesPath), await namesIn(`${thumbnailsPath}/0`)], [['~new'], [contentId]]);
 });
 
-test("the sweep closes the thumbnails of older releases, and removes a folder under another user's number", async () => {
+test('the sweep makes old thumbnail directories private, and removes a directory whose owner does not match its name', async () => {
   const world = await TrackerWorld.ready();
   const { state } = world;
   const duty = dutyOn(world);
@@ -59,7 +59,7 @@ test("the sweep closes the thumbnails of older releases, and removes a folder un
   );
 });
 
-test('a follower rests, though this duty pauses longer than the safety period', async () => {
+test('a follower does not spin, although the interval of this duty exceeds the safety period', async () => {
   const world = await TrackerWorld.ready();
   const stopping = new AbortController();
   let looks = 0;

@@ -1,4 +1,4 @@
-// When a duty has its next round: after a cause, at its own date, and after the safety period whatever was lost.
+// A duty runs after a wake-up, at the time that it requested, and after the safety period in case a wake-up was lost.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,25 +9,25 @@ import { TrackerWorld } from '../../../../test/support/tracker-world.ts';
 import { type Duty, runDuty } from './duty.ts';
 import { type Cause, WakeUps } from './wake-ups.ts';
 
-interface Desk {
+interface Fixture {
   readonly world: TrackerWorld;
   readonly wakeUps: WakeUps;
   /** When each round began. */
   readonly rounds: number[];
-  /** What the next rounds answer. */
-  answer: number | undefined;
+  /** The value that each round returns: the delay until the next round. */
+  nextRoundMs: number | undefined;
   lost: 'no' | 'yes';
   stop(): Promise<void>;
 }
 
-async function deskOf(wokenBy: readonly Cause[]): Promise<Desk> {
+async function setUp(wokenBy: readonly Cause[]): Promise<Fixture> {
   const world = await TrackerWorld.ready();
   const { clock } = world;
   const { machine } = world.state;
   const wakeUps = new WakeUps({
     clock,
     state: () => ({ changeCounts: machine.changeCounts, index: machine.progress().index }),
-    isMissed: () => desk.lost === 'yes',
+    isMissed: () => fixture.lost === 'yes',
   });
   const stopping = new AbortController();
   const duty: Duty = {
@@ -35,16 +35,16 @@ async function deskOf(wokenBy: readonly Cause[]): Promise<Desk> {
     restMs: 500,
     wokenBy,
     round: async () => {
-      desk.rounds.push(clock.monotonicMs());
-      return desk.answer;
+      fixture.rounds.push(clock.monotonicMs());
+      return fixture.nextRoundMs;
     },
   };
   const log = openLog({ node: 't1', level: 'info' }, { sink: () => undefined, clock });
-  const desk: Desk = {
+  const fixture: Fixture = {
     world,
     wakeUps,
     rounds: [],
-    answer: undefined,
+    nextRoundMs: undefined,
     lost: 'no',
     stop: async () => {
       stopping.abort();
@@ -53,11 +53,11 @@ async function deskOf(wokenBy: readonly Cause[]): Promise<Desk> {
   };
   const running = runDuty(duty, { leadership: () => world.leadership, wakeUps, clock, log }, stopping.signal);
   await clock.advance(0);
-  return desk;
+  return fixture;
 }
 
-test('a duty rests while its tables stay as they are, and runs at once when one changed', async () => {
-  const { world, rounds, wakeUps, stop } = await deskOf([layoutFact]);
+test('a duty sleeps until one of its tables changes, and then runs immediately', async () => {
+  const { world, rounds, wakeUps, stop } = await setUp([layoutFact]);
   await world.clock.advance(2000);
   await world.state.session();
   wakeUps.look();
@@ -73,37 +73,37 @@ test('a duty rests while its tables stay as they are, and runs at once when one 
   assert.is(world.clock.pending, 0);
 });
 
-test('what happens during a round has another one follow', async () => {
-  const { world, rounds, wakeUps, stop } = await deskOf(['reports']);
+test('a wake-up right after a round triggers another round after the minimum interval', async () => {
+  const { world, rounds, wakeUps, stop } = await setUp(['reports']);
   wakeUps.tell('reports');
   await world.clock.advance(2000);
   assert.equal(rounds, [0, 500]);
   await stop();
 });
 
-test('a duty runs at its own date without a cause', async () => {
-  const desk = await deskOf([]);
-  await desk.world.clock.advance(limits.dutySafetyMs - 1);
-  desk.answer = 4000;
-  await desk.world.clock.advance(1 + 8000);
-  assert.equal(desk.rounds, [0, limits.dutySafetyMs, limits.dutySafetyMs + 4000, limits.dutySafetyMs + 8000]);
-  await desk.stop();
+test('a duty runs at the time that it requested, without a wake-up', async () => {
+  const fixture = await setUp([]);
+  await fixture.world.clock.advance(limits.dutySafetyMs - 1);
+  fixture.nextRoundMs = 4000;
+  await fixture.world.clock.advance(1 + 8000);
+  assert.equal(fixture.rounds, [0, limits.dutySafetyMs, limits.dutySafetyMs + 4000, limits.dutySafetyMs + 8000]);
+  await fixture.stop();
 });
 
-test('a lost wake-up costs the safety period and nothing else', async () => {
-  const desk = await deskOf(['presence']);
-  await desk.world.clock.advance(1000);
-  desk.lost = 'yes';
-  desk.wakeUps.tell('presence');
-  await desk.world.clock.advance(limits.dutySafetyMs - 1001);
-  assert.equal(desk.rounds, [0]);
-  await desk.world.clock.advance(1);
-  assert.equal(desk.rounds, [0, limits.dutySafetyMs]);
-  await desk.stop();
+test('a lost wake-up delays a duty by at most the safety period', async () => {
+  const fixture = await setUp(['presence']);
+  await fixture.world.clock.advance(1000);
+  fixture.lost = 'yes';
+  fixture.wakeUps.tell('presence');
+  await fixture.world.clock.advance(limits.dutySafetyMs - 1001);
+  assert.equal(fixture.rounds, [0]);
+  await fixture.world.clock.advance(1);
+  assert.equal(fixture.rounds, [0, limits.dutySafetyMs]);
+  await fixture.stop();
 });
 
-test('a duty runs only while this tracker leads, and as soon as it does', async () => {
-  const { world, rounds, wakeUps, stop } = await deskOf(['any-entry']);
+test('a duty runs only on the leader, and as soon as the tracker becomes leader', async () => {
+  const { world, rounds, wakeUps, stop } = await setUp(['any-entry']);
   await world.clock.advance(1000);
   world.leadership = undefined;
   wakeUps.look();

@@ -8,14 +8,14 @@ import { limits } from '../../../base/limits.ts';
 import { firstLevel, supportedLevel } from '../../../storage/meta/core/levels.ts';
 import { Founder } from './found.ts';
 
-interface Founding {
+interface Fixture {
   readonly world: TrackerWorld;
   readonly programs: { t2: PeerProgram; t3: PeerProgram };
-  /** The level of the state after one more round. */
+  /** Runs one round and returns the format level, or undefined if the cluster has not been created. */
   round(): Promise<number | undefined>;
 }
 
-async function founding(t2: PeerProgram, t3: PeerProgram): Promise<Founding> {
+async function setUp(t2: PeerProgram, t3: PeerProgram): Promise<Fixture> {
   const world = new TrackerWorld(await StateWorld.bare());
   const programs = { t2, t3 };
   const founder = new Founder({
@@ -34,20 +34,20 @@ async function founding(t2: PeerProgram, t3: PeerProgram): Promise<Founding> {
   };
 }
 
-test('a cluster begins at the newest level that all of its trackers apply', async () => {
-  assert.is(await (await founding('new', 'new')).round(), supportedLevel);
-  assert.is(await (await founding('new', 'old')).round(), firstLevel);
+test('a cluster is created at the highest format level that all its trackers support', async () => {
+  assert.is(await (await setUp('new', 'new')).round(), supportedLevel);
+  assert.is(await (await setUp('new', 'old')).round(), firstLevel);
 });
 
-test('a tracker that is silent for a moment is waited for', async () => {
-  const { programs, round } = await founding('new', 'silent');
+test('cluster creation waits for a tracker that is briefly unreachable', async () => {
+  const { programs, round } = await setUp('new', 'silent');
   assert.is(await round(), undefined);
   programs.t3 = 'new';
   assert.is(await round(), supportedLevel);
 });
 
-test('one that stays silent may run an older program: the cluster begins at the first level', async () => {
-  const { world, round } = await founding('new', 'silent');
+test('a cluster is created at the first level if a tracker stays unreachable, because it may run an older release', async () => {
+  const { world, round } = await setUp('new', 'silent');
   assert.is(await round(), undefined);
   await world.clock.advance(limits.foundWaitMsMax);
   assert.is(await round(), firstLevel);

@@ -9,16 +9,16 @@ import { silentLog } from '../../../observe/log.ts';
 import { roomNeeded } from '../core/room.ts';
 import { RoomMaker } from './make-room.ts';
 
-interface Desk {
+interface Fixture {
   readonly world: TrackerWorld;
-  /** Every seeder of 10,000 bytes says how much is free; then the leader has a turn. */
+  /** Has every seeder report `freeBytes` out of 10,000 bytes, then runs one round of the duty. */
   round(freeBytes: number): Promise<void>;
-  /** Paths whose history is still there. */
+  /** The removed paths that are still in history. */
   left(): Promise<readonly string[]>;
 }
 
-/** Three removed files, one after the other, of 100 bytes each. */
-async function removedFiles(directory = ''): Promise<Desk> {
+/** Creates three files of 100 bytes, and removes them in order. */
+async function removedFiles(directory = ''): Promise<Fixture> {
   const world = await TrackerWorld.ready();
   const { raft, proposer, roster, clock, state } = world;
   if (directory !== '') {
@@ -43,13 +43,13 @@ async function removedFiles(directory = ''): Promise<Desk> {
   };
 }
 
-test('while there is room, removed files keep their time', async () => {
+test('removed files are retained while there is enough space', async () => {
   const { round, left } = await removedFiles();
   await round(5000);
   assert.equal(await left(), ['/a', '/b', '/c']);
 });
 
-test('short of space, removed files give way at once, and their chunks are condemned', async () => {
+test('when space is low, removed files are pruned immediately and their chunks are condemned', async () => {
   const { world, round, left } = await removedFiles();
   await round(0);
   assert.equal(await left(), []);
@@ -59,13 +59,13 @@ test('short of space, removed files give way at once, and their chunks are conde
   assert.is(condemned.length, 3);
 });
 
-test('what a directory asks for does not give way', async () => {
+test('the retention setting of a directory is honored even when space is low', async () => {
   const { round, left } = await removedFiles('/kept');
   await round(0);
   assert.equal(await left(), ['/kept/a', '/kept/b', '/kept/c']);
 });
 
-test('once history is gone, an unused chunk is condemned as soon as seeders have deleted the one before', async () => {
+test('once history is empty, an unreferenced chunk is condemned as soon as seeders have deleted the previous chunk', async () => {
   const world = await TrackerWorld.ready();
   const { raft, proposer, roster, clock, state } = world;
   const { queries } = state.machine;
@@ -89,7 +89,7 @@ test('once history is gone, an unused chunk is condemned as soon as seeders have
   }
 });
 
-test('a single short seeder of several is no reason to give up history', () => {
+test('history is not pruned when only one of three seeders is low on space', () => {
   const ample = { totalBytes: 1000, freeBytes: 500 };
   const short = { totalBytes: 1000, freeBytes: 50 };
   assert.is(roomNeeded([ample, ample, short]), 0);

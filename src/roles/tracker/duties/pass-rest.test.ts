@@ -1,11 +1,11 @@
-// The leader searches all of history only as often as that pays.
+// The leader backs off between full scans of history when they find no work.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../base/limits.ts';
 import { PassRest } from './pass-rest.ts';
 
-test('after a pass that found nothing it rests ten times as long as the pass took, but never for more than its bound', () => {
+test('after an empty pass, the pause is ten times the duration of the pass, up to a limit', () => {
   const rest = new PassRest();
   assert.is(rest.isOver('a', 0), true);
   rest.looked({ nowMs: 0, found: 'nothing', unfinished: ['versions'] });
@@ -18,7 +18,7 @@ test('after a pass that found nothing it rests ten times as long as the pass too
   );
 });
 
-test('it goes on at once after a pass that found something, and when the rules change', () => {
+test('there is no pause after a pass that found work, or after the rules change', () => {
   const rest = new PassRest();
   rest.isOver('a', 0);
   rest.looked({ nowMs: 0, found: 'something', unfinished: ['versions'] });
@@ -28,7 +28,7 @@ test('it goes on at once after a pass that found something, and when the rules c
   assert.equal([rest.isOver('a', 2001), rest.isOver('b', 2001)], [false, true]);
 });
 
-test('rules that change in the middle of a pass are applied to what lies before that, too, before it rests', () => {
+test('a change of rules during a pass triggers another full pass before the pause', () => {
   const rest = new PassRest();
   rest.isOver('a', 0);
   rest.looked({ nowMs: 1000, found: 'nothing', unfinished: ['versions'] });

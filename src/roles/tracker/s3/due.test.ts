@@ -15,7 +15,7 @@ async function withRule(rule: string, versions?: 'versioned'): Promise<BucketWor
   return world;
 }
 
-/** Moves the clock, removes all that is due, and answers what is left. */
+/** Advances the clock, applies the lifecycle rules, and returns the remaining versions. */
 async function after(days: number, world: BucketWorld): Promise<string[]> {
   world.world.wallMs += days * day;
   const sweep = { bucket, actor: root, nowMs: world.world.wallMs, random: '0123abcd' };
@@ -32,7 +32,7 @@ async function after(days: number, world: BucketWorld): Promise<string[]> {
   );
 }
 
-test('an object expires after its days, if it passes every filter', async () => {
+test('an object expires after the configured days if it matches every filter', async () => {
   const world = await withRule(
     '<Filter><And><Prefix>logs/</Prefix><Tag><Key>a</Key><Value>1</Value></Tag><ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></And></Filter><Expiration><Days>3</Days></Expiration>',
   );
@@ -45,7 +45,7 @@ test('an object expires after its days, if it passes every filter', async () => 
   assert.equal(await after(1.1, world), ['logs/small 1', 'logs/untagged 2', 'other 2']);
 });
 
-test('with versions an object expires by a delete marker; older versions count from their replacement, and a lone marker goes last', async () => {
+test('expiry adds a delete marker, noncurrent versions age from their replacement, and the marker is removed last', async () => {
   const world = await withRule(
     '<Expiration><Days>2</Days></Expiration><NoncurrentVersionExpiration><NoncurrentDays>5</NoncurrentDays></NoncurrentVersionExpiration>',
     'versioned',
@@ -56,7 +56,7 @@ test('with versions an object expires by a delete marker; older versions count f
   assert.equal(await after(3, world), []);
 });
 
-test('the newest older versions stay as the rule says, and so does a locked one', async () => {
+test('NewerNoncurrentVersions keeps the newest noncurrent versions, and a locked version is also kept', async () => {
   const world = await withRule(
     '<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays><NewerNoncurrentVersions>2</NewerNoncurrentVersions></NoncurrentVersionExpiration>',
     'versioned',
@@ -66,7 +66,7 @@ test('the newest older versions stay as the rule says, and so does a locked one'
   assert.equal(await after(2, world), ['k 5', 'k 4', 'k 3', 'k 0']);
 });
 
-test('a delete marker that hides a version stays', async () => {
+test('a delete marker is kept while it hides a version', async () => {
   const world = await withRule(
     '<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>',
     'versioned',
@@ -76,7 +76,7 @@ test('a delete marker that hides a version stays', async () => {
   assert.equal(await after(0, world), ['hidden marker', 'hidden 1']);
 });
 
-test('an upload goes by its rule, and any upload after a week without a part', async () => {
+test('a multipart upload is aborted by its rule, or after a week without a new part', async () => {
   const world = await withRule(
     '<Prefix>soon</Prefix><AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>',
   );

@@ -11,11 +11,11 @@ import { isDeleteMarker, versionIdOf } from '../../../s3/core/versions.ts';
 import { listKeys } from './key-list.ts';
 import { mustBucket } from './place.ts';
 
-/** Characters on both sides of the slash, and one that UTF-16 and UTF-8 sort differently. */
+/** Includes characters that sort before and after the slash, and a pair that UTF-16 and UTF-8 order differently. */
 const textOf = (maxLength: number) =>
   fc
     .array(fc.constantFrom('a', 'a', 'b', '/', '/', '-', '!', '0', '\uff5e', '😀'), { maxLength })
-    .map((signs) => signs.join(''));
+    .map((characters) => characters.join(''));
 const key = textOf(5).filter(isKey);
 const query = fc.record({
   prefix: textOf(2),
@@ -36,7 +36,7 @@ function expected(
   return [...new Set(wanted)].filter((each) => each !== after).sort(compareUtf8);
 }
 
-test('pages have the keys and prefixes of a sorted list, and none of a directory whose keys are gone', async () => {
+test('paginated listings match a sorted model, and omit directories whose keys were all deleted', async () => {
   const steps = fc.array(fc.record({ key, text: fc.constantFrom('', 'x'), isGone: fc.boolean() }), {
     maxLength: 30,
     size: 'max',
@@ -59,12 +59,12 @@ test('pages have the keys and prefixes of a sorted list, and none of a directory
   );
 });
 
-interface Kept {
+interface ModelVersion {
   readonly id: string;
   readonly bytes: number | 'marker';
 }
 
-test('versions are a stack for each key, whatever is written, deleted and suspended', async () => {
+test('the versions of each key form a stack under any sequence of writes, deletes and suspensions', async () => {
   const step = fc.record({
     key: fc.constantFrom('a', 'a/b', 'a-'),
     what: fc.constantFrom('put', 'put', 'delete', 'version', 'Enabled', 'Suspended'),
@@ -76,11 +76,11 @@ test('versions are a stack for each key, whatever is written, deleted and suspen
       fc.integer({ min: 1, max: 4 }),
       async (steps, limit) => {
         const world = await BucketWorld.make();
-        const stacks = new Map<string, readonly Kept[]>();
+        const stacks = new Map<string, readonly ModelVersion[]>();
         let since: number | undefined;
         for (const [at, { key: name, what, pick }] of steps.entries()) {
           const stack = stacks.get(name) ?? [];
-          const push = (version: string | undefined, bytes: Kept['bytes']): unknown => {
+          const push = (version: string | undefined, bytes: ModelVersion['bytes']): unknown => {
             const id = versionIdOf(version ?? '.null');
             return stacks.set(name, [{ id, bytes }, ...stack.filter((each) => each.id !== id)]);
           };
@@ -124,7 +124,7 @@ test('versions are a stack for each key, whatever is written, deleted and suspen
   );
 });
 
-test("a user's empty directory is a key, a symbolic link is none, and a user's file is never moved", async () => {
+test('an empty directory is listed as a key, a symbolic link is not, and S3 never moves a file that it did not write', async () => {
   const world = await BucketWorld.make();
   await world.world.mkdir(`/s3/${bucket}/empty`);
   await world.world.put(`/s3/${bucket}/file`, 'text');
@@ -137,13 +137,13 @@ test("a user's empty directory is a key, a symbolic link is none, and a user's f
     assert.match((await world.put(name).catch((error: Error) => error.message)) ?? '', 'was not written by S3');
 });
 
-test('a key of 500 directories is written', async () => {
+test('a key can be 500 directories deep', async () => {
   const world = await BucketWorld.make();
   await world.put(`${'a/'.repeat(500)}z`);
   assert.is((await world.list())[0]?.key.length, 1001);
 });
 
-test('a repeated listing shows what has changed in between', async () => {
+test('a repeated listing reflects the changes made in between', async () => {
   const world = await BucketWorld.make();
   const keys = async () => (await world.list({ prefix: '', delimiter: '', limit: 5 })).map((row) => row.key);
   await world.put('a', 'x');
@@ -153,7 +153,7 @@ test('a repeated listing shows what has changed in between', async () => {
   assert.equal(await keys(), ['b']);
 });
 
-test('a listing of versions whose scans fail leaves no unhandled rejection', async () => {
+test('a version listing whose scans fail causes no unhandled rejection', async () => {
   const world = await BucketWorld.make();
   const failure = new Error('cannot read');
   const unhandled: unknown[] = [];
@@ -162,15 +162,15 @@ test('a listing of versions whose scans fail leaves no unhandled rejection', asy
   let scans = 0;
   const thrown = await world.read((view) => {
     const node = mustBucket(view, bucket);
-    // The bucket stands in for its own tree of older versions.
+    // Use the bucket's directory as a stand-in for its tree of noncurrent versions.
     const get = (table: never, name: { name?: string }) =>
       name.name === reserved.versions ? { kind: 'directory', ino: node.ino } : view.get(table, name);
     const scan = async () => {
       scans += 1;
       throw failure;
     };
-    const asked = { bucket, prefix: '', delimiter: '', limit: 5, versions: 'all' } as const;
-    return listKeys({ ...view, get, scan } as never, node, asked, () => true).catch((error) => error);
+    const request = { bucket, prefix: '', delimiter: '', limit: 5, versions: 'all' } as const;
+    return listKeys({ ...view, get, scan } as never, node, request, () => true).catch((error) => error);
   });
   await new Promise(setImmediate);
   process.off('unhandledRejection', note);

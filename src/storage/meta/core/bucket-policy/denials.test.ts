@@ -37,7 +37,7 @@ function deniedAt(
   });
 }
 
-test('each denied action takes its right from the matching files, and from no others', async () => {
+test('each denied action removes the corresponding right from matching files only', async () => {
   const paths = ['/s3/b/a/b/k', '/s3/b/a/other', '/s3/free/a/b/k', '/a/b/k'];
   for (const [Action, right] of [
     ['s3:GetObject', 'read'],
@@ -51,7 +51,7 @@ test('each denied action takes its right from the matching files, and from no ot
   }
 });
 
-test('a folder that may hold a denied key cannot be moved or leased', async () => {
+test('a directory that may contain a denied key cannot be moved or leased', async () => {
   const world = await worldWith({ Action: 's3:DeleteObject' });
   assert.equal(await deniedAt(world, ['/s3/b', '/s3/b/a', '/s3/b/a/b', '/s3/b/c']), [
     'read,remove',
@@ -61,7 +61,7 @@ test('a folder that may hold a denied key cannot be moved or leased', async () =
   ]);
 });
 
-test('the name of a folder counts as readable for a file that is moved there, so that a denied file cannot be exchanged with it', async () => {
+test('a directory name is readable as the destination of a file, so a denied file cannot be exchanged with it', async () => {
   const world = await worldWith({ Action: 's3:GetObject', Resource: 'arn:aws:s3:::b/*.exe' });
   await world.machine.queries.pinned(async (view) => {
     const may = new May(view, bob);
@@ -77,7 +77,7 @@ test('a symbolic link below a denied prefix can be read, so that a mount follows
   assert.equal(await deniedAt(world, ['/s3/b/a/b/link', '/s3/b/a/b/k']), ['', 'read']);
 });
 
-test('a new name cannot be the top of a tree that would hold a denied key', async () => {
+test('a new name is not writable if a tree below it could contain a denied key', async () => {
   const paths = ['/s3/b/x', '/s3/b/y', '/s3/b/a/other'];
   const writes = async (changed: object) =>
     deniedAt(await worldWith({ Action: 's3:PutObject', ...changed }), paths, bob, ['write']);
@@ -93,18 +93,18 @@ test('conditions are evaluated as for a request over TLS without headers or addr
   assert.is(await reads({ NotIpAddress: { 'aws:SourceIp': '10.0.0.0/8' } }), 'read');
 });
 
-test('a Deny stays with a renamed bucket, and does not bind root', async () => {
+test('a Deny still applies after its bucket is renamed, and never applies to root', async () => {
   const world = await worldWith({ Action: 's3:GetObject', Principal: '*' });
   await world.must({ kind: 'rename', from: '/s3/b', to: '/s3/renamed', replace: 'never' });
   assert.equal(await deniedAt(world, ['/s3/renamed/a/b/k']), ['read']);
   assert.equal(await deniedAt(world, ['/s3/renamed/a/b/k'], { ...bob, name: 'root', uid: 0 }), ['']);
 });
 
-test('below format level 5 a Deny that was written into the attribute changes nothing, as for older trackers', async () => {
+test('below format level 5 a stored Deny is ignored, as it is by older trackers', async () => {
   assert.equal(await deniedAt(await worldWith({ Action: 's3:*' }, 4), ['/s3/b/a/b/k']), ['']);
 });
 
-test('an S3 role that would ignore a Deny is refused the bucket', async () => {
+test('an S3 role that would ignore a Deny cannot access the bucket', async () => {
   const world = await worldWith({ Action: 's3:*' });
   await world.machine.queries.pinned(async (view) => {
     const may = new May(view, bob);
