@@ -1,4 +1,5 @@
-// A reader that asks for blocks gets those that it touches, as far as seeders vouch for them, and the whole chunk where they do not.
+// A block read fetches only the blocks that it touches if the seeder's checksums verify them, and otherwise the whole
+// chunk.
 
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
@@ -19,7 +20,7 @@ const bytes = patternBytes(chunkBytes + 3 * blockBytes + 1000);
 interface Reader {
   readonly world: FakeWorld;
   readonly file: RemoteFile;
-  /** Reads a part, compares it, and answers how many bytes seeders sent for it. */
+  /** Reads and verifies a range. Returns the number of bytes that seeders sent for it. */
   read(start: number, end: number, cache?: BlockCache): Promise<number>;
 }
 
@@ -55,7 +56,7 @@ function chunkOf(number: number): ChunkId {
   return createHash('sha256').update(part).digest('hex') as ChunkId;
 }
 
-test('only the blocks travel that a range touches, and a whole chunk where all of it is wanted', async () => {
+test('a block read fetches only the blocks that its range touches', async () => {
   const { read } = await readerOf();
   assert.is(await read(10, 20), blockBytes);
   assert.is(await read(blockBytes - 1, blockBytes + 1), 2 * blockBytes);
@@ -64,7 +65,7 @@ test('only the blocks travel that a range touches, and a whole chunk where all o
   assert.is(await read(0, bytes.length), bytes.length);
 });
 
-test('without that wish a range fetches whole chunks', async () => {
+test('by default, a range read fetches whole chunks', async () => {
   const { world, file } = await readerOf();
   const before = world.cluster.count('GET /v1/chunks');
   for (const start of [0, 3 * blockBytes]) {
@@ -74,7 +75,7 @@ test('without that wish a range fetches whole chunks', async () => {
   assert.is(world.cluster.count('GET /v1/chunks'), before + 1);
 });
 
-test('a wrong block is read with its whole chunk elsewhere, and its seeder is told', async () => {
+test('a corrupt block is reported to its seeder, and the whole chunk is read from another seeder', async () => {
   const { world, read } = await readerOf();
   await read(0, 10);
   const { to } = world.cluster.seen.findLast(({ route }) => route === 'GET /v1/chunks') ?? { to: '' };
@@ -85,7 +86,7 @@ test('a wrong block is read with its whole chunk elsewhere, and its seeder is to
   assert.equal(liar.doubted, [chunkOf(0)]);
 });
 
-test('wrong blocks from every seeder are corruption, never data', async () => {
+test('a read fails as corrupt if every seeder returns wrong blocks', async () => {
   const { world, file } = await readerOf();
   for (const seeder of world.cluster.seeders.values()) seeder.lies = true;
   const reading = all(file.read({ start: 5, end: 10 }, { signal: world.signal, fetch: 'blocks' }));
@@ -93,14 +94,14 @@ test('wrong blocks from every seeder are corruption, never data', async () => {
   assert.ok([...world.cluster.seeders.values()].some(({ doubted }) => doubted.includes(chunkOf(0))));
 });
 
-test('a seeder of the first release sends no checksums: the whole chunk is read, once', async () => {
+test('the whole chunk is read once from a seeder of the first release, which sends no checksums', async () => {
   const { world, read } = await readerOf();
   for (const seeder of world.cluster.seeders.values()) seeder.isOld = true;
   assert.is(await read(10, 20), blockBytes + chunkBytes);
   assert.is(await read(5 * blockBytes, 5 * blockBytes + 10), 0);
 });
 
-test('a seeder that lacks the chunk is passed over, and one that hangs is not waited for', async () => {
+test('a read skips a seeder that lacks the chunk, and does not wait for a hung seeder', async () => {
   const { world, read } = await readerOf();
   world.cluster.seeder('seeder-1').drop(chunkOf(0));
   world.cluster.hang('seeder-2');
@@ -109,7 +110,7 @@ test('a seeder that lacks the chunk is passed over, and one that hangs is not wa
   assert.ok(world.clock.monotonicMs() - startedMs < limits.hedgeReadMsLate);
 });
 
-test('blocks of a cut chunk come out of its data shards; while one of those is away the whole chunk is joined', async () => {
+test('blocks of an erasure-coded chunk are read from its data shards, or reconstructed if a shard is unavailable', async () => {
   const { world, read } = await readerOf('ec=3+2');
   const shardBytes = Math.ceil(chunkBytes / 3);
   for (const at of [0, blockBytes, shardBytes - 1, 2 * shardBytes + 7, chunkBytes - 10, chunkBytes + 5]) {
@@ -120,7 +121,7 @@ test('blocks of a cut chunk come out of its data shards; while one of those is a
   for (let at = 0; at < bytes.length; at += 40 * KiB) await read(at, at + 10);
 });
 
-test('what was read once is kept, and read without a seeder', async () => {
+test('cached blocks are read without a seeder', async () => {
   const cache = new MemoryBlockCache();
   const { world, read } = await readerOf();
   assert.is(await read(100, chunkBytes + 10, cache), chunkBytes + blockBytes);

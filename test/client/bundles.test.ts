@@ -1,4 +1,4 @@
-// Small files are read out of the chunk that they share: only their part of it, and never bytes that are not theirs.
+// Reading a bundled file fetches only its range of the shared chunk, and never returns wrong bytes.
 
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
@@ -30,7 +30,7 @@ async function worldWithBundle(each = size): Promise<FakeWorld> {
   const bytes = patternBytes(10 * each);
   const partOf = (number: number): Uint8Array => bytes.slice(number * each, (number + 1) * each);
   const world = fakeWorld();
-  // Gives the class its lists.
+  // The first upload creates the layout of the storage class.
   await world.drive(world.files.upload(fileOf(patternBytes(5000)), '/first', { signal: world.signal }));
   const stamp = world.cluster.tracker.namespace.index as LogIndex;
   for (const seeder of world.cluster.seeders.values()) seeder.store('copies=3', { chunk: nameOf(bytes), bytes }, stamp);
@@ -54,7 +54,7 @@ async function worldWithBundle(each = size): Promise<FakeWorld> {
   return world;
 }
 
-test('a file is read by its part alone, and a range of it without another request', async () => {
+test('a bundled file takes one request, and a later range read takes none', async () => {
   const { drive, files, cluster, signal } = await worldWithBundle();
   const before = cluster.count(get);
   const file = await drive(files.open('/3', signal));
@@ -67,7 +67,7 @@ test('a file is read by its part alone, and a range of it without another reques
   assert.equal(await drive(all(file.entries(signal))), [{ kind: 'chunk', chunk: nameOf(partOf(3)), bytes: size }]);
 });
 
-test('a file that was read once is kept by its content, and read without a seeder', async () => {
+test('a cached bundled file is read without a seeder', async () => {
   const { drive, files, cluster, signal } = await worldWithBundle();
   const cache = new MemoryBlockCache();
   const read = async (): Promise<Buffer> => {
@@ -79,7 +79,7 @@ test('a file that was read once is kept by its content, and read without a seede
   assert.equal(await read(), Buffer.from(partOf(3).slice(5)));
 });
 
-test('wrong bytes are read elsewhere, and from everywhere they are corruption', async () => {
+test('wrong bytes are retried on another seeder, and the read fails as corrupt if every copy is wrong', async () => {
   const world = await worldWithBundle();
   const [first, ...others] = [...world.cluster.seeders.values()];
   for (const seeder of others) seeder.lies = true;
@@ -88,7 +88,7 @@ test('wrong bytes are read elsewhere, and from everywhere they are corruption', 
   await world.drive(refused(readAll(world.files, '/6'), 'chunk-corrupt'));
 });
 
-test('many files of one bundle come with one request', async () => {
+test('several files of one bundle are fetched with one request', async () => {
   const { drive, files, cluster, signal } = await worldWithBundle();
   const listed = await drive(
     Promise.all([2, 3, 4, 7].map(async (i) => ({ path: `/${i}`, node: await files.stat(`/${i}`, 'never', signal) }))),
@@ -102,7 +102,7 @@ test('many files of one bundle come with one request', async () => {
   assert.is(cluster.count(get), before + 1);
 });
 
-test('what lies between two files that are far apart does not travel', async () => {
+test('files that are far apart in a bundle are fetched with separate requests', async () => {
   const { drive, files, cluster, signal } = await worldWithBundle(40_000);
   const paths = ['/0', '/1', '/9'];
   const listed = await drive(
@@ -113,7 +113,7 @@ test('what lies between two files that are far apart does not travel', async () 
   assert.is(cluster.count(get), before + 2);
 });
 
-test('a file of a bundle can be edited, compared and found', async () => {
+test('a bundled file can be edited, compared and located', async () => {
   const { drive, files, signal } = await worldWithBundle();
   const added = patternBytes(100);
   await drive(files.edit('/1', { kind: 'write', at: 'end', source: fileOf(added) }, { signal }));

@@ -1,4 +1,5 @@
-// A cluster whose format level was not raised yet: what the level adds is not sent, and what users can have without it they get in the old way.
+// On a cluster at an older format level, the client sends no newer operations, and falls back to older operations where
+// it can.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -21,7 +22,7 @@ async function olderWorld(use: (world: FakeWorld) => Promise<void>): Promise<voi
   await world.files.close();
 }
 
-test('what needs the level is refused before anything is sent, and done soon after the level rose', async () => {
+test('operations that need a higher level are rejected locally, and succeed soon after the level is raised', async () => {
   await olderWorld(async ({ files, cluster, clock }) => {
     await files.upload(fileOf(patternBytes(10)), '/f', { signal });
     const ran = cluster.tracker.ran.length;
@@ -40,7 +41,7 @@ test('what needs the level is refused before anything is sent, and done soon aft
   });
 });
 
-test('extended attributes follow the file, and only onto the version that was published', async () => {
+test('extended attributes are set after the publish, and only if it succeeds', async () => {
   await olderWorld(async ({ files, cluster }) => {
     for (const bytes of [0, 10, 30_000]) {
       await files.upload(fileOf(patternBytes(bytes)), `/f${bytes}`, { signal, extended });

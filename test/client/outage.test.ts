@@ -1,4 +1,4 @@
-// What a client says, and how soon, when the cluster cannot do what it was asked.
+// The errors that a client reports during an outage, and how soon it reports them.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -7,7 +7,7 @@ import { limits } from '../../src/base/limits.ts';
 import { refused } from '../contract/file-outcomes.ts';
 import { fakeWorld, fileOf, patternBytes } from '../support/fake-client.ts';
 
-test('a file is refused soon when there is no seeder, and the next one at once', async () => {
+test('without seeders, the first upload fails after a short wait and the next fails immediately', async () => {
   const { files, clock, drive, signal } = fakeWorld({ cluster: { seeders: 0 } });
   const began = clock.monotonicMs();
   const mustRefuse = (path: string): Promise<void> =>
@@ -20,7 +20,7 @@ test('a file is refused soon when there is no seeder, and the next one at once',
   assert.ok(clock.monotonicMs() - began - tookMs < 500);
 });
 
-test('with several trackers, the error does not blame the one that was asked last', async () => {
+test('when all trackers are down, the error does not blame the last tracker tried', async () => {
   const { files, cluster, drive, signal } = fakeWorld();
   await drive(files.stat('/', 'never', signal));
   for (const name of ['tracker-1', 'tracker-2', 'tracker-3']) cluster.kill(name);

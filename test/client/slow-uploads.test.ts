@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../src/base/limits.ts';
 import { fakeWorld, patternBytes, readAll, streamOf } from '../support/fake-client.ts';
 
-test('a hundred stalled streams hold up no other upload of their client, and all end whole', async () => {
+test('a hundred stalled streams do not block another upload of the same client, and all complete intact', async () => {
   const { files, drive, signal } = fakeWorld({ chunkBytes: limits.chunkBytesDefault });
   const bytes = patternBytes(3000);
   let resume = (): void => undefined;

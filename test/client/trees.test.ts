@@ -1,4 +1,4 @@
-// Leases on trees as a client holds them: renewing, hearing of a recall, numbers for new nodes, and telling exactly once what was done.
+// The client side of tree leases: renewal, recall, inode allocation and exactly-once flushes.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -29,8 +29,8 @@ async function take(world: FakeWorld, path = '/t'): Promise<HeldTree> {
   return tree;
 }
 
-/** Requests need turns of the loop, which every step gives them. */
-async function later(world: FakeWorld, ms: number): Promise<void> {
+/** Advances the clock in small steps, so that requests make progress in between. */
+async function advance(world: FakeWorld, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 50) await world.clock.advance(50);
 }
 
@@ -38,11 +38,11 @@ function makeDirectory(path: string): GroupedOperation {
   return { kind: 'make-directory', path, mode: 0o755, parents: 'must-exist' };
 }
 
-function ranTogether(world: FakeWorld): number {
+function transactionCount(world: FakeWorld): number {
   return world.cluster.tracker.ran.filter(({ kind }) => kind === 'together').length;
 }
 
-test('a client names itself as the holder from its first lease on, and below format level 3 there is none', async () => {
+test('a client sends its holder id from its first lease on, and takes no lease below format level 3', async () => {
   const world = await worldWithTree();
   const named = new Set<string | undefined>();
   world.cluster.intercept(({ headers }) => {
@@ -63,15 +63,15 @@ test('a client names itself as the holder from its first lease on, and below for
   assert.is(older.cluster.count('POST /v1/batch'), 0);
 });
 
-test('a holder stops before silent trackers can let another client in, and goes on when none was there', async () => {
+test('a disconnected holder pauses before its lease can expire, and resumes if it still has the lease', async () => {
   const world = await worldWithTree();
   const tree = await take(world);
-  await later(world, 3 * limits.treeLeaseMs);
+  await advance(world, 3 * limits.treeLeaseMs);
   assert.is(tree.isSilent, false);
   for (const name of trackers) world.cluster.hang(name);
-  await later(world, limits.treeLeaseMs - limits.treeRenewMs - 2 * limits.treeLeaseMarginMs);
+  await advance(world, limits.treeLeaseMs - limits.treeRenewMs - 2 * limits.treeLeaseMarginMs);
   assert.is(tree.isSilent, false);
-  await later(world, limits.treeRenewMs + limits.treeLeaseMarginMs);
+  await advance(world, limits.treeRenewMs + limits.treeLeaseMarginMs);
   assert.is(tree.isSilent, true);
   let waiting = 2;
   const waits = [tree.heard(signal), tree.nextIno(signal)].map((each) =>
@@ -79,7 +79,7 @@ test('a holder stops before silent trackers can let another client in, and goes 
       waiting -= 1;
     }),
   );
-  await later(world, 10 * limits.treeLeaseMs);
+  await advance(world, 10 * limits.treeLeaseMs);
   assert.equal([waiting, tree.lost.aborted], [2, false]);
   for (const name of trackers) world.cluster.revive(name);
   await world.drive(Promise.all(waits));
@@ -87,11 +87,11 @@ test('a holder stops before silent trackers can let another client in, and goes 
   await world.drive(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal));
 });
 
-test('a holder that was silent while another client was let in has lost its tree', async () => {
+test('a holder whose lease expired while it was disconnected gets `lease-lost`', async () => {
   const world = await worldWithTree();
   const tree = await take(world);
   for (const name of trackers) world.cluster.hang(name);
-  await later(world, limits.treeLeaseMs);
+  await advance(world, limits.treeLeaseMs);
   const waiting = Promise.all([refused(tree.heard(signal), 'lease-lost'), refused(tree.nextIno(signal), 'lease-lost')]);
   world.cluster.tracker.namespace.leases.clear();
   for (const name of trackers) world.cluster.revive(name);
@@ -101,7 +101,7 @@ test('a holder that was silent while another client was let in has lost its tree
   await refused(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal), 'lease-lost');
 });
 
-test('a machine that slept changes nothing before it has heard the trackers', async () => {
+test('after the machine wakes from sleep, a holder pauses until it has reached the trackers', async () => {
   const world = await worldWithTree();
   const tree = await take(world);
   world.clock.jumpWall(limits.treeLeaseMs);
@@ -110,30 +110,30 @@ test('a machine that slept changes nothing before it has heard the trackers', as
   assert.is(tree.isSilent, false);
 });
 
-test('changes that wait for another client do not keep a holder from the trackers', async () => {
+test("operations blocked by another client's lease do not block renewals or flushes", async () => {
   const world = await worldWithTree({ timeoutMs: 10 * limits.treeLeaseMs });
   const other = world.another();
   const [tree, theirs] = [await take(world), await world.drive(other.trees.take('/u', signal))];
   const waiting = Array.from({ length: limits.sessionSequencesMax }, (_, i) =>
     world.files.run([makeDirectory(`/u/${i}`)], { signal }),
   );
-  await later(world, 2 * limits.treeLeaseMs);
+  await advance(world, 2 * limits.treeLeaseMs);
   assert.is(tree.isSilent, false);
   await world.drive(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal));
   await world.drive(Promise.all([theirs?.release(), ...waiting]));
 });
 
-test('another client that looks there waits until everything was told', async () => {
+test('a read by another client recalls the lease and waits for the flush', async () => {
   const world = await worldWithTree();
   const other = world.another();
   const tree = await take(world);
   const ino = await world.drive(tree.nextIno(signal));
-  const looking = other.stat('/t/a', 'never', signal);
-  await later(world, 1000);
+  const reading = other.stat('/t/a', 'never', signal);
+  await advance(world, 1000);
   assert.is(tree.recalled.aborted, true);
   const version = await world.drive(tree.tell([makeDirectory('/t/a')], [{ wallMs: 77 as WallMillis, ino }], signal));
   await world.drive(tree.release());
-  const found = await world.drive(looking);
+  const found = await world.drive(reading);
   assert.equal([found.ino, found.version, found.mtimeMs], [ino, version, 77]);
   assert.is(tree.lost.aborted, false);
   const mine = await world.drive(other.trees.take('/t', signal));
@@ -142,21 +142,21 @@ test('another client that looks there waits until everything was told', async ()
   await world.drive(Promise.all([world.files.close(), other.close()]));
 });
 
-test('a group is told once, also when answers are lost and trackers are silent for longer than one request may take', async () => {
+test('a flush is applied exactly once, despite lost responses and an outage longer than the request timeout', async () => {
   const world = await worldWithTree({ timeoutMs: 1000 });
   const tree = await take(world);
   world.cluster.loseAnswers('POST /v1/batch', 2);
   await world.drive(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal));
-  assert.is(ranTogether(world), 1);
+  assert.is(transactionCount(world), 1);
   for (const name of trackers) world.cluster.hang(name);
-  const telling = tree.tell([makeDirectory('/t/b')], [{ wallMs: 1 as WallMillis }], signal);
-  // A failure meanwhile fails this test below, and does not end the whole file.
-  telling.catch(() => undefined);
-  await later(world, 4000);
+  const flushing = tree.tell([makeDirectory('/t/b')], [{ wallMs: 1 as WallMillis }], signal);
+  // An early rejection must fail this test below, not crash the process as an unhandled rejection.
+  flushing.catch(() => undefined);
+  await advance(world, 4000);
   for (const name of trackers) world.cluster.revive(name);
   world.cluster.elect('tracker-2');
-  await world.drive(telling);
-  assert.equal([ranTogether(world), tree.lost.aborted], [2, false]);
+  await world.drive(flushing);
+  assert.equal([transactionCount(world), tree.lost.aborted], [2, false]);
   await world.drive(
     refused(
       tree.tell(
@@ -170,24 +170,24 @@ test('a group is told once, also when answers are lost and trackers are silent f
   await world.drive(refused(world.files.stat('/t/c', 'never', signal), 'not-found'));
 });
 
-test('who told a group while the trackers were silent learns whether it happened', async () => {
+test('a flush that starts during an outage gets a definite result afterwards', async () => {
   for (const isLate of [false, true]) {
     const world = await worldWithTree();
     const tree = await take(world);
     for (const name of trackers) world.cluster.hang(name);
-    const telling = tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal);
-    telling.catch(() => undefined);
-    await later(world, limits.treeLeaseMs);
+    const flushing = tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal);
+    flushing.catch(() => undefined);
+    await advance(world, limits.treeLeaseMs);
     if (isLate) world.cluster.tracker.namespace.leases.clear();
     for (const name of trackers) world.cluster.revive(name);
-    if (isLate) await world.drive(refused(telling, 'lease-lost'));
-    else assert.is(typeof (await world.drive(telling)), 'number');
+    if (isLate) await world.drive(refused(flushing, 'lease-lost'));
+    else assert.is(typeof (await world.drive(flushing)), 'number');
     await world.drive(tree.release());
     assert.equal([...world.cluster.tracker.namespace.leases], []);
   }
 });
 
-test('nobody waits for silent trackers to take a tree again', async () => {
+test('taking a lease again does not block while its release waits for unreachable trackers', async () => {
   const world = await worldWithTree();
   const tree = await take(world);
   for (const name of trackers) world.cluster.hang(name);
@@ -197,27 +197,30 @@ test('nobody waits for silent trackers to take a tree again', async () => {
   await world.drive(released);
 });
 
-test('a client that ends does not go on telling', async () => {
+test('closing a client stops the retries of a flush', async () => {
   const world = await worldWithTree({ timeoutMs: 1000 });
   const tree = await take(world);
   for (const name of trackers) world.cluster.hang(name);
-  const telling = refused(tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal), 'outcome-unknown');
-  await later(world, 3000);
+  const flushing = refused(
+    tree.tell([makeDirectory('/t/a')], [{ wallMs: 1 as WallMillis }], signal),
+    'outcome-unknown',
+  );
+  await advance(world, 3000);
   await world.drive(world.files.close());
-  await world.drive(telling);
+  await world.drive(flushing);
 });
 
-test('a renewal does not take a lease that has ended', async () => {
+test('a renewal does not reacquire an expired lease', async () => {
   const world = await worldWithTree();
   const { leases } = world.cluster.tracker.namespace;
   const tree = await take(world);
   world.cluster.intercept(({ path }) => (path.startsWith('/v1/lease') ? new Promise(() => undefined) : undefined));
   leases.clear();
-  await later(world, 2 * limits.treeRenewMs);
+  await advance(world, 2 * limits.treeRenewMs);
   assert.equal([tree.lost.aborted, leases.size], [true, 0]);
 });
 
-test('numbers for new nodes grow, and there are more before they are needed', async () => {
+test('inode numbers increase, and are reserved before they are needed', async () => {
   const world = await worldWithTree();
   const tree = await take(world);
   let last = 0 as Ino;
@@ -232,26 +235,26 @@ test('numbers for new nodes grow, and there are more before they are needed', as
       last = ino;
     }
     assert.is(turns, 0, 'none of them waited for an answer');
-    await later(world, 1000);
+    await advance(world, 1000);
   }
   await world.drive(tree.release());
 });
 
-test('a tree is held once, and can be taken again as soon as it was given back', async () => {
+test('a client cannot lease a tree twice, but can lease it again as soon as it has released it', async () => {
   const world = await worldWithTree();
   const tree = await take(world);
   await world.drive(refused(world.files.trees.take('/t', signal), 'busy'));
   const released = tree.release();
   const again = await take(world);
   await released;
-  await later(world, 2 * limits.treeRenewMs);
+  await advance(world, 2 * limits.treeRenewMs);
   assert.is(again.lost.aborted, false);
   await world.drive(refused(world.files.trees.take('/nothing', signal), 'not-found'));
   await world.drive(world.files.close());
   assert.is(world.cluster.tracker.namespace.leases.size, 0, 'a client that ends keeps nobody waiting');
 });
 
-test('the double for tests of what sits above does the same as the client', async () => {
+test('the in-memory test double handles leases as the real client does', async () => {
   const world = fakeWorld();
   world.cluster.tracker.level = 3;
   const memory = new MemoryRemoteFiles();

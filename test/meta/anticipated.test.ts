@@ -1,4 +1,5 @@
-// A leader evaluates entries while they are replicated. Nothing of that is visible, and the state is the same as without it.
+// The leader evaluates entries speculatively while they are replicated. This must be invisible to readers, and must not
+// change the resulting state.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,7 +20,7 @@ for (const [anticipated, committed] of [
   [1, 3],
   [3, 1],
 ] as const) {
-  test(`with ${anticipated} entries anticipated and ${committed} committed first, results and state are as usual`, async () => {
+  test(`speculating on ${anticipated} entries, with ${committed} committed first, changes neither results nor state`, async () => {
     const play = async (count: number) => {
       const world = await StateWorld.ready();
       const entries = ['/a', '/a/b', '/c', '/a'].map((path) => entryOf(world, path));
@@ -33,7 +34,7 @@ for (const [anticipated, committed] of [
   });
 }
 
-test('an anticipated entry is invisible, and has no effect when another leader replaces it', async () => {
+test('a speculative entry is invisible, and has no effect when another leader replaces it', async () => {
   const world = await StateWorld.ready();
   const [lost, other] = [entryOf(world, '/lost'), entryOf(world, '/kept')];
   world.machine.anticipate([lost]);
@@ -43,7 +44,7 @@ test('an anticipated entry is invisible, and has no effect when another leader r
   assert.equal([has(world, 'lost'), has(world, 'kept')], [false, true]);
 });
 
-test('rows that were read between two groups follow every change, whether it is written at once or later', async () => {
+test('cached rows reflect every applied change, whether it is written immediately or deferred', async () => {
   const world = await StateWorld.ready();
   const remove = { kind: 'remove', path: '/a', what: 'file' } as const;
   for (const write of ['now', 'later', 'later', 'now'] as const) {
@@ -58,7 +59,7 @@ test('rows that were read between two groups follow every change, whether it is 
   }
 });
 
-test('an entry that cannot be read is damage only once it is committed', async () => {
+test('an undecodable entry causes an error only once it is committed', async () => {
   const world = await StateWorld.ready();
   const damaged = { ...entryOf(world, '/a'), data: Uint8Array.of(1) };
   world.machine.anticipate([damaged]);

@@ -1,4 +1,4 @@
-// One bucket in a state machine, changed by the same lists of operations that the S3 role makes.
+// A state machine with one bucket, modified by the same operations that the S3 role generates.
 
 import { randomBytes } from 'node:crypto';
 import { type Actor, rights } from '../../src/model/access.ts';
@@ -66,7 +66,7 @@ export class BucketWorld {
     if (result.kind !== 'batch' || result.outcomes[0]?.ok !== true) throw new Error(JSON.stringify(result));
   }
 
-  /** Answers the name of the version. */
+  /** Plans and applies a change to a key. Returns the name of the version. */
   async change(
     key: string,
     plan: (state: KeyState, random: string) => Change,
@@ -95,7 +95,7 @@ export class BucketWorld {
     );
   }
 
-  /** Page by page, as a client goes on behind the last row. */
+  /** Lists all pages, continuing after the last row as a client does. */
   async list(query: Partial<S3KeysQuery> = {}): Promise<readonly KeyRow[]> {
     const rows: KeyRow[] = [];
     for (let page: S3KeysAnswer | undefined; page === undefined || page.rows.length > 0; rows.push(...page.rows)) {

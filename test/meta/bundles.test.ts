@@ -1,4 +1,5 @@
-// Small files share a chunk, each by its place in it: counted, moved and given up one by one, while versions and history stay what they were.
+// Small files share a bundle chunk, each at its own offset. They are reference-counted, relocated and freed
+// individually, without affecting versions or history.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -31,7 +32,7 @@ async function worldWithBundle(): Promise<StateWorld> {
   return world;
 }
 
-async function isSound(world: StateWorld): Promise<void> {
+async function mustBeConsistent(world: StateWorld): Promise<void> {
   assert.equal(audit(await StateRows.of(world.machine)), []);
 }
 
@@ -40,8 +41,8 @@ async function placeOf(world: StateWorld, path: string, at?: LogIndex): Promise<
   return body.kind === 'bundled' ? [body.bundle.chunk, body.offset] : undefined;
 }
 
-/** For good: nothing of it may come back. */
-async function deleteForGood(world: StateWorld, ...paths: readonly string[]): Promise<void> {
+/** Removes the files and empties the history, so that they cannot be restored. */
+async function deletePermanently(world: StateWorld, ...paths: readonly string[]): Promise<void> {
   for (const path of paths) await world.must({ kind: 'remove', path, what: 'file' });
   await world.command({ kind: 'collect-now', what: 'history' });
   for (;;) {
@@ -65,7 +66,7 @@ async function filesIn(world: StateWorld): Promise<readonly SmallFile[]> {
   return world.machine.queries.filesOfBundle(bundles[0] as never);
 }
 
-test('files of a bundle hold one chunk together and cost six rows each', async () => {
+test('the files of a bundle share one chunk and use six rows each', async () => {
   const world = await StateWorld.ready(1);
   const stamp = world.index;
   const before = (await StateRows.of(world.machine)).entries.length;
@@ -75,30 +76,30 @@ test('files of a bundle hold one chunk together and cost six rows each', async (
   assert.equal([classes[0]?.chunks, tree.bytes], [1, 1000]);
   assert.equal(await placeOf(world, '/3'), [chunkNamed('b'), 300]);
   assert.ok(rows - before < 6 * 10 + 10, `${rows - before} rows`);
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('the chunk stays until its last file goes, whatever copies and versions there are', async () => {
+test('a bundle stays live until its last file is deleted, including copies', async () => {
   const world = await worldWithBundle();
   await world.must({ kind: 'copy', from: '/1', to: '/copy', replace: 'never' });
-  await deleteForGood(world, ...Array.from({ length: 10 }, (_, i) => `/${i}`));
+  await deletePermanently(world, ...Array.from({ length: 10 }, (_, i) => `/${i}`));
   assert.equal(await world.machine.queries.condemnable(10, 'skipped'), []);
   assert.is((await filesIn(world)).length, 1);
-  await isSound(world);
-  await deleteForGood(world, '/copy');
+  await mustBeConsistent(world);
+  await deletePermanently(world, '/copy');
   assert.equal(
     (await world.machine.queries.condemnable(10, 'skipped')).map(({ chunk }) => chunk),
     [chunkNamed('b')],
   );
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('files move to another bundle without becoming other versions, and history follows', async () => {
+test('relocating files to another bundle keeps their identity, and includes files in history', async () => {
   const world = await worldWithBundle();
   const then = world.index;
   const before = await world.machine.queries.stat('/4', 'never');
   await world.must(bundledFile('/4', bundled('other', 0, then)));
-  await deleteForGood(world, '/0', '/1');
+  await deletePermanently(world, '/0', '/1');
   await world.must({ kind: 'remove', path: '/5', what: 'file' });
   const files = await filesIn(world);
   const moves = movesOf(files);
@@ -115,7 +116,7 @@ test('files move to another bundle without becoming other versions, and history 
     fileBytes * files.findIndex(({ offset }) => offset === 700),
   ]);
   assert.is((await world.machine.queries.stat('/4', 'never')).ino, before.ino);
-  await isSound(world);
+  await mustBeConsistent(world);
   assert.equal(
     await world.command(command),
     { kind: 'counted', accepted: 0, skipped: files.length },
@@ -128,13 +129,13 @@ test('files move to another bundle without becoming other versions, and history 
     (await world.machine.queries.condemnable(10, 'skipped')).map(({ chunk }) => chunk),
     [chunkNamed('b')],
   );
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('a new bundle counts only under a stamp that still vouches for it', async () => {
+test('a relocation is rejected if the stamp of the new bundle is stale', async () => {
   const world = await worldWithBundle();
   const stamp = world.index;
-  await deleteForGood(world, '/0');
+  await deletePermanently(world, '/0');
   const files = movesOf(await filesIn(world));
   const bundle = { chunk: chunkNamed('new'), bytes: 1000 };
   await world.command({ kind: 'condemn', grace: 'kept', chunks: [{ classCode: copies3, ...bundle }] });
@@ -161,13 +162,13 @@ test('a new bundle counts only under a stamp that still vouches for it', async (
   assert.is(await relocate(later), 'reupload', 'its partition changed since');
   assert.is((await placeOf(world, '/3'))?.[0], chunkNamed('b'));
   assert.is(await relocate(world.index), 'counted');
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('what was deleted for good is due after the grace, or at once, and then leaves no chunk to wait for', async () => {
+test('a permanent delete makes its bundle due after the grace period or on request, and the rewrite condemns it', async () => {
   const world = await worldWithBundle();
   const { queries } = world.machine;
-  await deleteForGood(world, '/0');
+  await deletePermanently(world, '/0');
   assert.equal(await queries.bundlesDue(10), []);
   assert.is((await queries.bundlesDue(10, (world.age + limits.collectGraceMs) as never)).length, 1);
   await world.command({ kind: 'collect-now', what: 'chunks' });
@@ -187,15 +188,15 @@ test('what was deleted for good is due after the grace, or at once, and then lea
   );
   const { purgeThrough, due: left } = await queries.collection();
   assert.equal([purgeThrough, left.chunks], [world.index, false]);
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('a file that is deleted for good while it moves leaves nothing behind in the new bundle', async () => {
+test('permanently deleting a file during its relocation makes the new bundle due for a rewrite', async () => {
   const world = await worldWithBundle();
   const { queries } = world.machine;
-  await deleteForGood(world, '/0');
+  await deletePermanently(world, '/0');
   const files = await filesIn(world);
-  await deleteForGood(world, '/1', '/2');
+  await deletePermanently(world, '/1', '/2');
   await world.command({ kind: 'collect-now', what: 'chunks' });
   const bundle = { chunk: chunkNamed('new'), bytes: 900 };
   const command = { kind: 'relocate', classCode: copies3, bundle, stamp: world.index, files: movesOf(files) } as const;
@@ -205,26 +206,26 @@ test('a file that is deleted for good while it moves leaves nothing behind in th
   assert.is((await queries.collection()).purgeThrough, world.index);
   assert.is((await queries.bundlesDue(10)).length, 1);
   assert.equal(new Set((await filesIn(world)).map(({ chunk }) => chunk.chunk)), new Set([chunkNamed('new')]));
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('a bundle stays when other files need all of its bytes, and is not looked at again', async () => {
+test('a bundle whose bytes are all still referenced is kept, and is no longer due', async () => {
   const world = await worldWithBundle();
   await world.must(bundledFile('/twin', bundled('b', 0, world.index)));
-  await deleteForGood(world, '/0');
+  await deletePermanently(world, '/0');
   const files = (await filesIn(world)).map(({ content, page, offset }) => ({ content, from: page, offset }));
   const bundle = { chunk: chunkNamed('b'), bytes: 1000 };
   const command = { kind: 'relocate', classCode: copies3, bundle, stamp: world.index, files } as const;
   assert.equal(await world.command(command), { kind: 'counted', accepted: 10, skipped: 0 });
   assert.equal(await world.machine.queries.bundlesDue(10, Number.MAX_SAFE_INTEGER as never), []);
   assert.equal(await placeOf(world, '/twin'), [chunkNamed('b'), 0]);
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('what grew old leaves a gap that only room asks for', async () => {
+test('files that expire from history trigger a rewrite only when most of the bundle is garbage', async () => {
   const world = await worldWithBundle();
   const { queries } = world.machine;
-  const grow = async (...paths: readonly string[]): Promise<void> => {
+  const removeAndExpire = async (...paths: readonly string[]): Promise<void> => {
     for (const path of paths) await world.must({ kind: 'remove', path, what: 'file' });
     world.age += limits.historyAgeMsDefault;
     await world.entry([]);
@@ -232,15 +233,15 @@ test('what grew old leaves a gap that only room asks for', async () => {
     await world.command({ kind: 'prune', changes, age });
     await world.command({ kind: 'reap', trees: await queries.reapable(100) });
   };
-  await grow('/0', '/1', '/2');
+  await removeAndExpire('/0', '/1', '/2');
   assert.equal(await queries.bundlesDue(10, (world.age + 100 * day) as never), []);
   assert.equal((await queries.emptyingBundles(undefined, 0.5)).bundles, []);
-  await grow('/3', '/4', '/5');
+  await removeAndExpire('/3', '/4', '/5');
   assert.is((await queries.emptyingBundles(undefined, 0.5)).bundles.length, 1);
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('what gave way because disks were full was not deleted for good', async () => {
+test('pruning history to free space does not count as a permanent delete', async () => {
   const world = await worldWithBundle();
   const { queries } = world.machine;
   await world.must(bundledFile('/0', bundled('other', 0, world.index)));
@@ -249,18 +250,18 @@ test('what gave way because disks were full was not deleted for good', async () 
   assert.equal(await queries.bundlesDue(10, (world.age + 100 * day) as never), []);
   await world.command({ kind: 'collect-now', what: 'chunks' });
   assert.is((await queries.bundlesDue(10)).length, 1, 'and the gap is known');
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('small files with chunks of their own move into a bundle; shared ones, larger ones and inline ones stay', async () => {
+test('small files with their own chunk are bundled, but deduplicated, larger and inline files are not', async () => {
   const world = await StateWorld.ready(1);
   for (const name of ['a', 'b', 'c']) await world.must(chunkedFile(`/${name}`, entriesOf(name), world.index));
   await world.must(chunkedFile('/c2', entriesOf('c'), world.index));
   await world.must(chunkedFile('/long', entriesOf('x', 'y'), world.index));
   await world.put('/inline', 'text');
-  const lonely = await world.machine.queries.lonelyFiles(0);
+  const unbundled = await world.machine.queries.lonelyFiles(0);
   assert.equal(
-    lonely.map(({ chunk }) => chunk.chunk),
+    unbundled.map(({ chunk }) => chunk.chunk),
     [chunkNamed('a'), chunkNamed('b')],
   );
   const bundle = { chunk: chunkNamed('new'), bytes: 200 };
@@ -269,14 +270,14 @@ test('small files with chunks of their own move into a bundle; shared ones, larg
     classCode: copies3,
     bundle,
     stamp: world.index,
-    files: movesOf(lonely),
+    files: movesOf(unbundled),
   });
   assert.equal([await placeOf(world, '/b'), await placeOf(world, '/c')], [[chunkNamed('new'), 100], undefined]);
   assert.equal(await world.machine.queries.lonelyFiles(0), []);
-  await isSound(world);
+  await mustBeConsistent(world);
 });
 
-test('places outside of the bundle, files that are too long and older levels are refused', async () => {
+test('a bundled file is rejected if it is out of bounds or too large, or if the layout or format level is missing', async () => {
   const world = await StateWorld.ready(1);
   const right = bundled('b', 0, world.index);
   assert.is(await world.code(bundledFile('/a', { ...right, offset: 950 })), 'bad-request');

@@ -1,4 +1,4 @@
-// RENAME_EXCHANGE of rename(2): two names change places in one step.
+// RENAME_EXCHANGE of rename(2): two names are swapped atomically.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -23,7 +23,7 @@ async function inoOf(world: StateWorld, path: string): Promise<number> {
   return (await world.machine.queries.stat(path, 'never')).ino;
 }
 
-test('a file and a directory get each other’s name, and the sums above them follow', async () => {
+test('exchanging a file and a directory swaps their names and updates the totals of their parents', async () => {
   const world = await worldWith('/a/file', '/b/deep/inner');
   const [file, deep] = [await inoOf(world, '/a/file'), await inoOf(world, '/b/deep')];
 
@@ -35,7 +35,7 @@ test('a file and a directory get each other’s name, and the sums above them fo
   assert.equal(audit(await StateRows.of(world.machine)), []);
 });
 
-test('both must be there, and neither may lie in the other', async () => {
+test('both paths must exist, and neither may contain the other', async () => {
   const world = await worldWith('/a/b/c', '/f');
   assert.is(await world.code(exchange('/f', '/missing')), 'not-found');
   assert.is(await world.code(exchange('/missing', '/f')), 'not-found');
@@ -45,7 +45,7 @@ test('both must be there, and neither may lie in the other', async () => {
   assert.is(await world.code(exchange('/f', '/f')), 'ok');
 });
 
-test('an exchange is one change, and taking it back exchanges again', async () => {
+test('an exchange is recorded as one change, and undo reverses it', async () => {
   const world = await worldWith('/a', '/d/b');
   await world.must({ kind: 'link', from: '/a', to: '/other', replace: 'never' });
   const before = [await inoOf(world, '/a'), await inoOf(world, '/d/b')];
@@ -63,7 +63,7 @@ test('an exchange is one change, and taking it back exchanges again', async () =
   assert.equal(audit(await StateRows.of(world.machine)), []);
 });
 
-test('at level 1 it is refused, because older trackers would stop at it', async () => {
+test('an exchange is rejected at level 1, because older trackers could not apply it', async () => {
   const world = await StateWorld.ready(4, 1);
   await world.put('/a', 'a');
   await world.put('/b', 'b');

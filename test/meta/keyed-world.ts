@@ -1,4 +1,4 @@
-// A tracker's state with users and keys, for tests of what one user can do to another.
+// A tracker's state with users and keys, for tests of isolation between users.
 
 import { mustExist } from '../../src/base/assert.ts';
 import type { Ino } from '../../src/base/ids.ts';
@@ -11,7 +11,7 @@ import { inlineFile, StateWorld } from './state-world.ts';
 
 const hash = '11'.repeat(32);
 
-/** A key or link, and the batches that it sends. */
+/** Sends batches with one key or link. */
 export class Client {
   readonly user: string;
   readonly by: Asker;
@@ -37,13 +37,13 @@ export class Client {
     return result.outcomes;
   }
 
-  /** The code of a refusal, or 'ok'. */
+  /** Returns `ok` or the error code. */
   async code(operation: Operation): Promise<string> {
     const outcome = mustExist((await this.run([operation]))[0], 'one outcome an operation');
     return outcome.ok ? 'ok' : outcome.code;
   }
 
-  /** Each in an entry of its own. Returns the index of the last. */
+  /** Runs each operation in its own log entry, and returns the index of the last entry. */
   async must(...operations: readonly Operation[]): Promise<number> {
     for (const operation of operations) {
       const [outcome] = await this.run([operation]);
@@ -57,7 +57,7 @@ export class Client {
   }
 }
 
-/** Root, and `ann` and `bob` with their homes. */
+/** A closed cluster with root and the users `ann` and `bob`, who each have a home directory. */
 export class KeyedWorld {
   readonly tracker: TrackerWorld;
   readonly state: StateWorld;
@@ -88,7 +88,7 @@ export class KeyedWorld {
     return this.key(name);
   }
 
-  /** With `rights`, a key that has only those, everywhere. */
+  /** Creates a key for the user. If `rights` is given, the key has only these rights, on the whole tree. */
   async key(user: string, rights?: readonly Right[]): Promise<Client> {
     this.#made += 1;
     const id = [...String(this.#made).padStart(20, '0')].map((digit) => 'ABCDEFGHIJ'[Number(digit)]).join('');

@@ -1,4 +1,4 @@
-// A client of a state machine that takes leases on trees: a session and a holder of its own.
+// A test client that takes tree leases directly on a state machine, with its own session and holder id.
 
 import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
@@ -22,18 +22,18 @@ export class LeaseHolder {
     this.holder = name.repeat(32);
   }
 
-  /** `name`: a hex digit. */
+  /** `name` is one hex digit, which is repeated to form the holder id. */
   static async of(world: StateWorld, name: string): Promise<LeaseHolder> {
     return new LeaseHolder(world, await world.session(), name);
   }
 
-  /** The next batch of this client; the same one again as long as `accept` was not called. */
+  /** Builds the client's next batch without advancing `sequence`. */
   batch(operations: readonly Operation[], firstSequence = this.sequence): BatchCommand {
     const session = { id: this.#session, firstSequence, firstUnacked: firstSequence };
     return { kind: 'batch', session, operation: operationId, user: 'ann', holder: this.holder, operations };
   }
 
-  /** A batch that was refused whole keeps its numbers. */
+  /** Sends a batch. A batch that is rejected as a whole consumes no sequence numbers. */
   async send(operations: readonly Operation[]): Promise<CommandResult> {
     const result = await this.#world.command(this.batch(operations));
     if (result.kind === 'batch') this.sequence += operations.length;
@@ -52,19 +52,22 @@ export class LeaseHolder {
     return outcome;
   }
 
-  /** The code of a refusal, or 'ok'. */
+  /** Returns `ok` or the error code. */
   async code(operation: Operation): Promise<string> {
     const outcome = await this.do(operation);
     return outcome.ok ? 'ok' : outcome.code;
   }
 
-  /** The first number that it may give. */
+  /** Takes a lease and returns its first reserved inode number. */
   async take(path: string): Promise<Ino> {
     return mustExist((await this.must({ kind: 'take-lease', path })).ino, 'a new lease has numbers');
   }
 }
 
-/** Of the first lease of this client; `after`: the largest number that it has, when it needs more. */
+/**
+ * Builds a renewal of the client's first lease. To reserve more inode numbers, pass the highest reserved number as
+ * `after`.
+ */
 export function renewal({ machine }: StateWorld, { holder }: LeaseHolder, after?: number): Operation {
   const lease = mustExist(
     machine.treeLeases().find((each) => each.holder === holder),
@@ -74,7 +77,10 @@ export function renewal({ machine }: StateWorld, { holder }: LeaseHolder, after?
   return { kind: 'renew-lease', top, granted, ...(after === undefined ? {} : { after: after as Ino }) };
 }
 
-/** A group that was done just now; each operation with the number of the node that it makes, if any. */
+/**
+ * Builds a flush of operations performed just now. Each operation is paired with the inode number that it creates, if
+ * any.
+ */
 export function told(world: StateWorld, each: readonly (readonly [GroupedOperation, number?])[]): Operation {
   const wallMs = world.wallMs as WallMillis;
   return {
@@ -84,7 +90,7 @@ export function told(world: StateWorld, each: readonly (readonly [GroupedOperati
   };
 }
 
-/** Ann and Bob, and some directories. */
+/** A state with a few directories and two clients, neither of which has a lease yet. */
 export async function leasedWorld(): Promise<{
   readonly world: StateWorld;
   readonly ann: LeaseHolder;
@@ -95,7 +101,7 @@ export async function leasedWorld(): Promise<{
   return { world, ann: await LeaseHolder.of(world, 'a'), bob: await LeaseHolder.of(world, 'b') };
 }
 
-/** Counted again, nothing is wrong; and another tracker comes to the same state. */
+/** Checks that the state passes the audit, and that a replica reaches the same state from the log. */
 export async function mustBeSound(world: StateWorld): Promise<void> {
   assert.equal(audit(await StateRows.of(world.machine)), []);
   const replica = await openMachine(new MemoryKvDisk());
@@ -103,7 +109,7 @@ export async function mustBeSound(world: StateWorld): Promise<void> {
   assert.equal(replica.marks().at(-1), world.machine.marks().at(-1));
 }
 
-/** Refused whole, to wait for a lease. */
+/** Whether the whole batch was rejected because it must wait for a lease. */
 export function isLeased(result: CommandResult): boolean {
   return result.kind === 'refused' && result.code === 'leased';
 }

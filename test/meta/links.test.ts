@@ -1,4 +1,4 @@
-// Paths that no symbolic link may lead away, now and in the past.
+// Path resolution with `follow: 'none'`, in the current tree and in history.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -6,7 +6,7 @@ import type { LogIndex } from '../../src/base/ids.ts';
 import { isOffshoreError } from '../../src/base/errors.ts';
 import { StateWorld } from './state-world.ts';
 
-test('reads of the present and of the past refuse a path through a link, and show a link itself', async () => {
+test('current and historical reads reject a path through a symbolic link, but can stat the link itself', async () => {
   const world = await StateWorld.ready(1);
   await world.mkdir('/in/deep');
   await world.mkdir('/out');
@@ -22,8 +22,8 @@ test('reads of the present and of the past refuse a path through a link, and sho
   const range = { fromPage: 0, pages: 1 };
 
   for (const at of [undefined, then]) {
-    const code = async (ask: Promise<unknown>): Promise<string> =>
-      ask.then(
+    const code = async (query: Promise<unknown>): Promise<string> =>
+      query.then(
         () => 'ok',
         (error: unknown) => (isOffshoreError(error) ? error.code : String(error)),
       );

@@ -1,4 +1,4 @@
-// Object lock holds against every operation, not only those that S3 sends.
+// Object lock is enforced for every operation, whether or not it comes from S3.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -26,7 +26,7 @@ async function locked(mode: ObjectLock['mode']) {
   return { bucket, world, lock, marked, written };
 }
 
-test('no operation removes or changes a locked file, or takes it out of its bucket', async () => {
+test('no operation can remove or modify a locked file, or move it out of its bucket', async () => {
   const { world, lock, marked, written } = await locked('COMPLIANCE');
   const above = ['/s3/bucket/d', '/s3/bucket', '/s3'];
   const attacks: readonly Operation[] = [
@@ -51,7 +51,7 @@ test('no operation removes or changes a locked file, or takes it out of its buck
   assert.is(await world.code(inlineFile('/second', 'other')), 'permission-denied');
 });
 
-test('a locked object gets newer versions and a longer lock, and goes when its time is over', async () => {
+test('a locked object can get new versions and a longer lock, and can be removed once the lock expires', async () => {
   const { bucket, world, lock } = await locked('COMPLIANCE');
   await world.must(relock({ ...lock, untilMs: lock.untilMs + day }));
   await bucket.put('d/k', 'newer');
@@ -62,7 +62,7 @@ test('a locked object gets newer versions and a longer lock, and goes when its t
   assert.is(await world.code(removal), 'ok');
 });
 
-test('governance can be lifted, and a copy outside the bucket is an ordinary file', async () => {
+test('a governance lock can be lifted, and a copy outside the bucket is not locked', async () => {
   const { world } = await locked('GOVERNANCE');
   await world.must({ kind: 'copy', from: file, to: '/copy', replace: 'never' });
   await world.must({ kind: 'remove', path: '/copy', what: 'file' });

@@ -1,4 +1,4 @@
-// Directories whose group goes on to what is made in them (mkdir(2), open(2)).
+// Group inheritance in set-gid directories (mkdir(2), open(2)).
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,58 +9,58 @@ const team = 70;
 
 async function sharedFolder(
   level?: number,
-): Promise<{ readonly world: StateWorld; readonly facts: (path: string) => Promise<string> }> {
+): Promise<{ readonly world: StateWorld; readonly modeAndGroup: (path: string) => Promise<string> }> {
   const world = await StateWorld.ready(1, level);
   await world.mkdir('/team');
   await world.must({ kind: 'set-attributes', path: '/team', change: { mode: 0o2775, gid: team }, follow: 'never' });
-  const facts = async (path: string): Promise<string> => {
+  const modeAndGroup = async (path: string): Promise<string> => {
     const { mode, gid } = await world.machine.queries.stat(path, 'never');
     return `${mode.toString(8)} ${gid}`;
   };
-  return { world, facts };
+  return { world, modeAndGroup };
 }
 
 const make = (path: string): Operation => ({ kind: 'make-directory', path, mode: 0o700, parents: 'make' });
 
-test('everything made in a directory with the set-gid bit gets its group, and directories the bit', async () => {
-  const { world, facts } = await sharedFolder();
+test('new entries in a set-gid directory inherit its group, and subdirectories also inherit the bit', async () => {
+  const { world, modeAndGroup } = await sharedFolder();
   await world.must(make('/team/a/b'));
   await world.must({ ...inlineFile('/team/a/c/file', 'x'), parents: 'make' });
   await world.must({ kind: 'symlink', path: '/team/link', target: 'a' });
   await world.put('/own', 'x');
   await world.must({ kind: 'copy', from: '/own', to: '/team/copy', replace: 'never' });
-  assert.equal(await Promise.all(['/team/a', '/team/a/b', '/team/a/c'].map(facts)), [
+  assert.equal(await Promise.all(['/team/a', '/team/a/b', '/team/a/c'].map(modeAndGroup)), [
     `2775 ${team}`,
     `2700 ${team}`,
     `2775 ${team}`,
   ]);
-  assert.equal(await Promise.all(['/team/a/c/file', '/team/link', '/team/copy'].map(facts)), [
+  assert.equal(await Promise.all(['/team/a/c/file', '/team/link', '/team/copy'].map(modeAndGroup)), [
     `664 ${team}`,
     `777 ${team}`,
     `644 ${team}`,
   ]);
 });
 
-test('a group that is named counts, and what is moved, linked or replaced keeps its own', async () => {
-  const { world, facts } = await sharedFolder();
+test('an explicit group takes precedence, and moved, linked or overwritten files keep their group', async () => {
+  const { world, modeAndGroup } = await sharedFolder();
   await world.must({ ...inlineFile('/team/named', 'x'), attributes: { gid: 5 } });
   await world.must({ ...inlineFile('/team/named', 'y'), attributes: {} });
   await world.put('/moved', 'x');
   await world.put('/linked', 'x');
   await world.must({ kind: 'rename', from: '/moved', to: '/team/moved', replace: 'never' });
   await world.must({ kind: 'link', from: '/linked', to: '/team/linked', replace: 'never' });
-  assert.equal(await Promise.all(['/team/named', '/team/moved', '/team/linked'].map(facts)), [
+  assert.equal(await Promise.all(['/team/named', '/team/moved', '/team/linked'].map(modeAndGroup)), [
     '644 5',
     '644 0',
     '644 0',
   ]);
 });
 
-test('at level 1 the bit means nothing, as before', async () => {
-  const { world, facts } = await sharedFolder(1);
+test('the set-gid bit is ignored at level 1', async () => {
+  const { world, modeAndGroup } = await sharedFolder(1);
   await world.must(make('/team/a'));
   await world.put('/team/f', 'x');
-  assert.equal(await Promise.all(['/team/a', '/team/f'].map(facts)), ['700 0', '644 0']);
+  assert.equal(await Promise.all(['/team/a', '/team/f'].map(modeAndGroup)), ['700 0', '644 0']);
 });
 
 test.run();

@@ -1,4 +1,4 @@
-// Versions that a program makes within moments are thinned as they age.
+// Versions that were written in quick succession are thinned as they age.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,7 +9,7 @@ import { audit } from './state-audit.ts';
 import { StateRows } from './state-rows.ts';
 import { chunkedFile, entriesOf, StateWorld } from './state-world.ts';
 
-/** Follows the rule to its end, as a leader does; answers how many lost their bytes. */
+/** Runs thinning to completion, as the leader does, and counts the discarded versions. */
 async function thin(world: StateWorld, from?: ThinningPlaces): Promise<{ count: number; places: ThinningPlaces }> {
   let count = 0;
   let places = from;
@@ -42,13 +42,13 @@ async function readable(world: StateWorld, path: string, at: number): Promise<bo
   );
 }
 
-test('after ten minutes one version a minute is left, and its chunks alone', async () => {
+test('after ten minutes, one version per minute is kept and the chunks of the others are condemned', async () => {
   const world = await StateWorld.ready();
   await commits(world, '/db', 150);
   assert.is((await thin(world)).count, 0);
   world.age += 10 * minute;
   const { count, places } = await thin(world);
-  // Those at 60 s and 120 s stay, and the present one.
+  // The versions at 60 s and 120 s are kept, as is the current version.
   assert.is(count, 150 - 3);
   assert.is((await thin(world, places)).count, 0);
   assert.equal(audit(await StateRows.of(world.machine)), []);
@@ -56,13 +56,13 @@ test('after ten minutes one version a minute is left, and its chunks alone', asy
   assert.is(events.filter(({ liveness }) => liveness === 'condemned').length, 147);
 });
 
-test('more versions than are kept leave those of each minute, and their chunks go at once', async () => {
+test('versions beyond the version limit are thinned to one per minute, and their chunks are condemned immediately', async () => {
   const world = await StateWorld.ready();
   const setting = { name: 'history-versions', value: '1000' } as const;
   await world.command({ kind: 'set-config', setting });
   const indexes = await commits(world, '/db', 1100);
   const { versions } = await world.machine.queries.outOfTurn({}, world.age as never);
-  // The first hundred but those that were there at 0 s and at 60 s.
+  // The oldest hundred versions, except the versions that were current at 0 s and 60 s.
   const result = await world.command({ kind: 'give-up', versions });
   assert.equal(result, { kind: 'counted', accepted: versions.length, skipped: 0 });
   assert.ok(versions.length >= 90 && versions.length < 100);
@@ -73,7 +73,7 @@ test('more versions than are kept leave those of each minute, and their chunks g
   assert.is(events.filter(({ liveness }) => liveness === 'condemned').length, versions.length);
 });
 
-test('journals that come and go lose their bytes; the last file of a name does not', async () => {
+test('short-lived journal files are discarded, but the last file with each name is kept', async () => {
   const world = await StateWorld.ready();
   for (let i = 0; i < 5; i += 1) {
     await world.must(chunkedFile('/db-journal', entriesOf(`journal ${i}`), world.index));
@@ -87,7 +87,7 @@ test('journals that come and go lose their bytes; the last file of a name does n
   assert.equal(audit(await StateRows.of(world.machine)), []);
 });
 
-test('files that are saved under another name and moved into place are thinned alike', async () => {
+test('files that are saved by rename are also thinned', async () => {
   const world = await StateWorld.ready();
   for (let i = 0; i < 5; i += 1) {
     await world.must(chunkedFile('/doc.new', entriesOf(`doc ${i}`), world.index));
@@ -99,7 +99,7 @@ test('files that are saved under another name and moved into place are thinned a
   assert.equal(audit(await StateRows.of(world.machine)), []);
 });
 
-test('directories with a rule of their own, and snapshots, keep what they ask for', async () => {
+test('thinning respects snapshots and the retention settings of directories', async () => {
   const world = await StateWorld.ready();
   await world.mkdir('/kept');
   await world.must({ kind: 'set-retention', path: '/kept', retention: { versions: 500 } });
@@ -111,7 +111,7 @@ test('directories with a rule of their own, and snapshots, keep what they ask fo
   assert.ok(await readable(world, '/db', third));
 });
 
-test('nothing is thinned at level 1, nor when it is off', async () => {
+test('nothing is thinned at level 1, or when thinning is off', async () => {
   const old = await StateWorld.ready(4, 1);
   await commits(old, '/db', 20);
   old.age += 10 * minute;
@@ -123,7 +123,7 @@ test('nothing is thinned at level 1, nor when it is off', async () => {
   assert.is((await thin(old)).count, 0);
 });
 
-test('a rule is ages and distances that grow', () => {
+test('a thinning rule must have increasing ages and intervals', () => {
   assert.equal(parseThinning('off'), []);
   assert.equal(parseThinning('10m/1m,1h/1h'), [
     { afterMs: 600_000, everyMs: 60_000 },

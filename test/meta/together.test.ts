@@ -1,4 +1,4 @@
-// `together`: operations that all happen or none does.
+// Transactions (`together`): lists of operations that succeed or fail atomically.
 
 import * as fc from 'fast-check';
 import { test } from 'uvu';
@@ -28,7 +28,7 @@ const other = '0a'.repeat(16) as OperationId;
 
 const hashOf = async (world: StateWorld): Promise<string> => (await world.machine.queries.stateHash()).ranges.join();
 
-/** Another state after the same log. */
+/** Builds a replica by applying the same log. */
 async function copyOf(world: StateWorld): Promise<StateWorld> {
   const copy = await StateWorld.bare();
   await copy.machine.apply(world.log);
@@ -37,7 +37,7 @@ async function copyOf(world: StateWorld): Promise<StateWorld> {
   return copy;
 }
 
-test('a random list makes the state that its operations make one by one, or leaves it as it was; and undo brings the old tree back', async () => {
+test('a random transaction either matches its operations run one by one or changes nothing, and undo reverts it', async () => {
   let [done, refused] = [0, 0];
   const grouped = operation.filter((each): each is GroupedOperation => isGrouped(each) && each.kind !== 'set-quota');
   await fc.assert(
@@ -63,7 +63,7 @@ test('a random list makes the state that its operations make one by one, or leav
         refused += 1;
         assert.is(outcome.details['refused'], firstRefused, JSON.stringify(operations));
         assert.is(outcome.code, (outcomes[firstRefused] as typeof outcome).code);
-        // An entry that does nothing.
+        // A no-op entry, so that both states are at the same index.
         await untouched.run([{ kind: 'rename', from: '/', to: '/', replace: 'never' }]);
         assert.is(await hashOf(world), await hashOf(untouched));
         return;
@@ -94,7 +94,7 @@ test('a random list makes the state that its operations make one by one, or leav
   assert.ok(done > 2 && refused > 2, `${done} done, ${refused} refused`);
 });
 
-test('a quota is asked once, at the end: a file makes room for the one that takes its place', async () => {
+test('quotas are checked at the end of a transaction, so a later step can free space for an earlier step', async () => {
   const world = await StateWorld.ready(1);
   await world.mkdir('/d');
   await world.mkdir('/old');
@@ -109,7 +109,7 @@ test('a quota is asked once, at the end: a file makes room for the one that take
   assert.is(await world.code({ kind: 'remove', path: '/d/a', what: 'file' }), 'not-found');
 });
 
-test('a group may set a quota below what it has just added, as two operations may, and adds nothing after that', async () => {
+test('a transaction may set a quota below the usage that it has just added, but cannot add more afterwards', async () => {
   const world = await StateWorld.ready(1);
   for (const path of ['/d', '/e', '/g']) await world.mkdir(path);
   const into = (from: string, to: string): GroupedOperation => ({ kind: 'rename', from, to, replace: 'never' });
@@ -118,7 +118,7 @@ test('a group may set a quota below what it has just added, as two operations ma
   assert.is(await world.code(together(into('/d', '/e/d'), quota)), 'ok');
 });
 
-test('a tree that comes back may hold more than its quota, and nothing else is added to it in the same step', async () => {
+test('a restored tree may exceed its quota, but the same transaction cannot add to it', async () => {
   const world = await StateWorld.ready(1);
   await world.mkdir('/d');
   await world.put('/d/f', 'x'.repeat(60));
@@ -133,7 +133,7 @@ test('a tree that comes back may hold more than its quota, and nothing else is a
   assert.is(await world.code(together(back, { kind: 'rename', from: '/d/f', to: '/f', replace: 'never' })), 'ok');
 });
 
-test('a tree that was removed piece by piece comes back whole, though it holds more than its quota', async () => {
+test('a tree that was removed entry by entry can be restored in full, even if it exceeds its quota', async () => {
   const world = await StateWorld.ready(1);
   await world.mkdir('/d');
   for (const path of ['/d/a', '/d/b']) await world.put(path, 'x'.repeat(30));
@@ -147,7 +147,7 @@ test('a tree that was removed piece by piece comes back whole, though it holds m
   assert.is(await world.code(together(...taken)), 'ok');
 });
 
-test('a session answers again what was done together, and does it once', async () => {
+test('a retried transaction returns the same outcomes and is applied only once', async () => {
   const world = await StateWorld.ready(1);
   const mark = { id: await world.session(), firstSequence: 1, firstUnacked: 1 };
   const list = [
@@ -164,7 +164,7 @@ test('a session answers again what was done together, and does it once', async (
   assert.equal(await treeOf(world.machine.queries), hash);
 });
 
-test('undo of a command that did things together is planned and taken back as one', async () => {
+test('undo plans and reverts all steps of a transaction together', async () => {
   const world = await StateWorld.ready(1);
   await world.put('/a', 'old');
   await world.run(
@@ -187,7 +187,7 @@ test('undo of a command that did things together is planned and taken back as on
   assert.is(await world.code({ kind: 'remove', path: '/kept', what: 'file' }), 'not-found');
 });
 
-test('so many go together, and none that stands for itself', () => {
+test('a transaction is rejected if it is empty, too large, nested or contains an unsupported operation', () => {
   const batch = (operations: readonly Operation[]) => ({
     kind: 'batch' as const,
     operation: other,
@@ -215,19 +215,19 @@ test('so many go together, and none that stands for itself', () => {
   );
 });
 
-test('at level 1 nothing goes together, and no operation has what level 2 added', async () => {
+test('transactions and other level 2 features are rejected at level 1', async () => {
   const world = await StateWorld.ready(1, 1);
   await world.put('/f', 'f');
   const file = inlineFile('/g', 'g');
-  const news: readonly Operation[] = [
+  const level2Operations: readonly Operation[] = [
     together(file),
     { ...file, extended: [{ name: 'user.a', value: 'AAAA' }] },
     { ...file, follow: 'none' },
     { kind: 'set-attributes', path: '/f', change: {}, follow: 'none' },
   ];
-  for (const each of news) assert.is(await world.code(each), 'version-unsupported');
+  for (const each of level2Operations) assert.is(await world.code(each), 'version-unsupported');
   await world.command({ kind: 'raise-level', level: 2 });
-  for (const each of news) assert.is(await world.code(each), 'ok', mustExist(each.kind, 'a kind'));
+  for (const each of level2Operations) assert.is(await world.code(each), 'ok', mustExist(each.kind, 'a kind'));
 });
 
 test.run();

@@ -1,4 +1,4 @@
-// Leases on trees: who gets one, how long it lasts, and what its holder may tell.
+// Tree leases in the state machine: when they are granted, when they expire, and which changes a holder may flush.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -18,7 +18,7 @@ import { inlineFile, sha256, StateWorld } from './state-world.ts';
 
 const quota = { inodes: 100 };
 
-test('a lease comes with numbers that nobody else hands out, and with more when they run short', async () => {
+test('a lease reserves an exclusive range of inode numbers, and a renewal can reserve more', async () => {
   const { world, ann } = await leasedWorld();
   const first = await ann.must({ kind: 'take-lease', path: '/a/t' });
   assert.is(first.version, world.index);
@@ -35,7 +35,7 @@ test('a lease comes with numbers that nobody else hands out, and with more when 
   await mustBeSound(world);
 });
 
-test('a holder that never uses its numbers gets no more of them', async () => {
+test('a holder can reserve only a limited number of unused inode ranges', async () => {
   const { world, ann } = await leasedWorld();
   let { ino } = await ann.must({ kind: 'take-lease', path: '/a/t' });
   for (let ranges = 1; ranges <= limits.leaseNumbersMax; ranges += 1) {
@@ -47,7 +47,7 @@ test('a holder that never uses its numbers gets no more of them', async () => {
   await mustBeSound(world);
 });
 
-test('nobody gets a lease above, at or below the tree of another client, nor where a quota counts', async () => {
+test("a lease is denied if it overlaps another client's lease or is subject to a quota", async () => {
   const { world, ann, bob } = await leasedWorld();
   await ann.take('/a/t');
   for (const path of ['/', '/a', '/a/t', '/a/t/d'])
@@ -63,7 +63,7 @@ test('nobody gets a lease above, at or below the tree of another client, nor whe
   await mustBeSound(world);
 });
 
-test('a lease is about a directory, by a path that nobody can lead elsewhere, and about a client that says who it is', async () => {
+test('a lease requires a directory, a path without symbolic links, and a holder id', async () => {
   const { world, ann } = await leasedWorld();
   await world.put('/b/f', 'x');
   await world.must({ kind: 'symlink', path: '/link', target: '/a' });
@@ -78,7 +78,7 @@ test('a lease is about a directory, by a path that nobody can lead elsewhere, an
   assert.is(await world.code({ kind: 'drop-lease', top: 1 as Ino }), 'bad-request');
 });
 
-test('there are only so many leases, and those that are over make room', async () => {
+test('the number of leases is limited, and expired leases are evicted at the limit', async () => {
   const { world, ann, bob } = await leasedWorld();
   const paths = Array.from({ length: limits.treeLeasesMax + 1 }, (_, at) => `/b/${at}`);
   for (const path of paths) await world.mkdir(path);
@@ -98,7 +98,7 @@ test('there are only so many leases, and those that are over make room', async (
   await mustBeSound(world);
 });
 
-test('what a holder tells has the numbers and the times that it had when it was done', async () => {
+test('flushed changes keep the inode numbers and timestamps that the holder assigned', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const grantedMs = world.wallMs;
@@ -130,7 +130,7 @@ test('what a holder tells has the numbers and the times that it had when it was 
   await mustBeSound(world);
 });
 
-test('a group is refused whole when one path leads out of the tree, or to its top from above', async () => {
+test('a whole flush is rejected if an operation reaches outside the tree or removes its root', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   await ann.must(told(world, [[{ kind: 'symlink', path: '/a/t/out', target: '/b' }, ino]]));
@@ -159,7 +159,7 @@ test('a group is refused whole when one path leads out of the tree, or to its to
   await mustBeSound(world);
 });
 
-test('a refused operation of a group is named, and nothing of the group happened', async () => {
+test('a failed flush identifies the rejected operation and changes nothing', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const outcome = await ann.do(
@@ -169,7 +169,7 @@ test('a refused operation of a group is named, and nothing of the group happened
   assert.is((await ann.must(told(world, [[mkdir('/a/t/x'), ino]]))).ino, ino, 'its numbers are as they were');
 });
 
-test('a number is given once, in order, to one node, and by the client that has it', async () => {
+test('each reserved inode number can be used once, in increasing order, and only by its holder', async () => {
   const { world, ann, bob } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const foreign = await bob.take('/b');
@@ -180,7 +180,7 @@ test('a number is given once, in order, to one node, and by the client that has 
     [mkdir('/a/t/2'), foreign],
     [mkdir('/a/t/2'), 1],
     [mkdir('/a/t/2'), ino + leasedInos],
-    // None is made, or several.
+    // These operations create no inode, or more than one.
     [{ kind: 'remove', path: '/a/t/1', what: 'tree' }, ino + 4],
     [{ kind: 'make-directory', path: '/a/t/2/3', mode: 0o755, parents: 'make' }, ino + 4],
   ];
@@ -195,7 +195,7 @@ test('a number is given once, in order, to one node, and by the client that has 
   await mustBeSound(world);
 });
 
-test('a group needs a session, and holds no changes that concern others', async () => {
+test('a flush requires a session, and cannot contain an undo, an attach or a quota change', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const { session: _session, ...without } = ann.batch([told(world, [[mkdir('/a/t/x'), ino]])]);
@@ -208,7 +208,7 @@ test('a group needs a session, and holds no changes that concern others', async 
   for (const operation of others) assert.is(await ann.code(told(world, [[operation]])), 'bad-request', operation.kind);
 });
 
-test('a holder that was silent goes on with its lease when no other client was let in', async () => {
+test('a holder can resume an expired lease if no other client has entered the tree', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const [{ granted } = { granted: 0 }] = world.machine.treeLeases();
@@ -221,7 +221,7 @@ test('a holder that was silent goes on with its lease when no other client was l
   await mustBeSound(world);
 });
 
-test('no other client is let in before the lease of a silent holder has ended for good', async () => {
+test('other clients are blocked until the expiry of a lease is committed, which is final', async () => {
   const { world, ann, bob } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const renew = renewal(world, ann);
@@ -241,7 +241,7 @@ test('no other client is let in before the lease of a silent holder has ended fo
   await mustBeSound(world);
 });
 
-test('a client that wants a lease does not wait for a silent holder', async () => {
+test('a new lease immediately replaces an expired lease that it overlaps', async () => {
   const { world, ann, bob } = await leasedWorld();
   const ino = await ann.take('/a/t');
   world.age += limits.treeLeaseMs;
@@ -254,7 +254,7 @@ test('a client that wants a lease does not wait for a silent holder', async () =
   await mustBeSound(world);
 });
 
-test('clients that take leases without end leave numbers for everything else', async () => {
+test('leases cannot exhaust the inode numbers', async () => {
   const { world, ann } = await leasedWorld();
   const first = await ann.take('/a/t');
   const rows = new Map((await StateRows.of(world.machine)).entries.map(({ key, value }) => [fromBytes(key), value]));
@@ -274,7 +274,7 @@ test('clients that take leases without end leave numbers for everything else', a
   );
 });
 
-test('a group that its client gave up does not come late into its next lease', async () => {
+test('a delayed flush that its client has abandoned is not applied under the next lease', async () => {
   const { world, ann } = await leasedWorld();
   await ann.take('/a/t');
   const late = ann.batch([told(world, [[{ kind: 'remove', path: '/a/t/d', what: 'tree' }]])]);
@@ -285,7 +285,7 @@ test('a group that its client gave up does not come late into its next lease', a
   assert.is((await world.machine.queries.stat('/a/t/d', 'never')).kind, 'directory');
 });
 
-test('others wait only so long for a lease that was recalled, however often it is renewed', async () => {
+test('a recalled lease expires after a fixed time, however often it is renewed', async () => {
   const { world, ann } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const tops = world.machine.treeLeases().map(({ top }) => top);
@@ -307,7 +307,7 @@ test('others wait only so long for a lease that was recalled, however often it i
   await mustBeSound(world);
 });
 
-test('a client that has to give a lease back gets no other one there before', async () => {
+test('a holder cannot take an overlapping lease until its recalled lease is released or has expired', async () => {
   const { world, ann } = await leasedWorld();
   await ann.take('/a/t');
   const [{ top } = { top: 0 as Ino }] = world.machine.treeLeases();
@@ -334,14 +334,14 @@ test('a state that is restored from a backup has no leases', async () => {
   assert.equal(world.machine.treeLeases(), []);
 });
 
-test('before format level 3 there are no leases', async () => {
+test('leases are rejected below format level 3', async () => {
   const world = await StateWorld.ready(1, 2);
   const refused = await world.do({ kind: 'take-lease', path: '/' });
   assert.equal(refused, { ok: false, code: 'version-unsupported', details: { level: 2, needed: 3 } });
   assert.match(JSON.stringify(await world.command({ kind: 'recall-leases', tops: [] })), 'version-unsupported');
 });
 
-test('a tracker that starts again knows who has leases', async () => {
+test('leases survive a restart of the tracker', async () => {
   const { world, ann } = await leasedWorld();
   await ann.take('/a/t');
   const before = world.machine.treeLeases();

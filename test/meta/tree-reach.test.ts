@@ -1,4 +1,4 @@
-// The ways into a tree on which another client has a lease, and what becomes of a batch that takes one.
+// Which operations conflict with another client's tree lease, and what happens to a batch that contains one.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { inlineFile } from './state-world.ts';
 
 const quota = { inodes: 100 };
 
-test('a batch that comes into the tree of another client waits whole, and runs once afterwards', async () => {
+test("a batch that touches another client's leased tree is deferred as a whole, and later runs exactly once", async () => {
   const { world, ann, bob } = await leasedWorld();
   await ann.take('/a/t');
   const operations = [inlineFile('/b/first', 'x'), inlineFile('/a/t/f', 'x'), mkdir('/b/last')];
@@ -32,7 +32,7 @@ test('a batch that comes into the tree of another client waits whole, and runs o
   await mustBeSound(world);
 });
 
-test('a client that comes into a leased tree waits, whatever the way; one that stays outside does not', async () => {
+test('every operation that reaches a leased tree waits, and no other operation does', async () => {
   const { world, ann, bob } = await leasedWorld();
   await world.put('/a/t/d/f', 'x');
   const removed = await world.put('/b/removed', 'x');
@@ -74,7 +74,7 @@ test('a client that comes into a leased tree waits, whatever the way; one that s
     { kind: 'together', operations: [mkdir('/b/x'), mkdir('/a/t/x')] },
   ];
   for (const operation of waiting) assert.ok(isLeased(await bob.send([operation])), JSON.stringify(operation));
-  // Each takes back what the one before did, or is refused for a reason of its own.
+  // These run in order, and some depend on earlier ones. None reaches the leased tree.
   const free: readonly Operation[] = [
     { kind: 'set-attributes', path: '/a', ...attributes },
     { kind: 'set-attributes', path: '/b/into', change: { mode: 0o700 }, follow: 'never' },
@@ -95,7 +95,7 @@ test('a client that comes into a leased tree waits, whatever the way; one that s
   await mustBeSound(world);
 });
 
-test('a way into a leased tree that the batch itself makes is found too', async () => {
+test('a conflict is detected through a symbolic link that the same batch creates', async () => {
   const { world, ann, bob } = await leasedWorld();
   await ann.take('/a/t');
   const operations: readonly Operation[] = [
@@ -108,7 +108,7 @@ test('a way into a leased tree that the batch itself makes is found too', async 
   await mustBeSound(world);
 });
 
-test('a holder may remove the directory of its lease, and nobody stumbles over it', async () => {
+test('a holder can remove its leased directory, and the leftover lease does not block reuse of the path', async () => {
   const { world, ann, bob } = await leasedWorld();
   const ino = await ann.take('/a/t');
   const removal = await ann.must({ kind: 'remove', path: '/a', what: 'tree' });

@@ -1,5 +1,5 @@
-// Batches of clients are applied in memory and written later. Every reader sees them at once, and a crash only loses
-// what the log applies again.
+// Write-back of the state: client batches are applied in memory and flushed later. Readers see them immediately, and
+// after a crash they are replayed from the log.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,7 +19,7 @@ const batch = (...paths: readonly string[]): Command => ({
 
 const applyLater = (world: StateWorld, command: Command) => world.machine.apply([world.committed([command])], 'later');
 
-test('a batch is not written at once, and queries and the gate see it all the same', async () => {
+test('an unflushed batch is visible to row reads, and a query flushes it', async () => {
   const world = await StateWorld.ready();
   const before = world.index;
   await applyLater(world, batch('/a'));
@@ -29,7 +29,7 @@ test('a batch is not written at once, and queries and the gate see it all the sa
   assert.is(world.machine.storedIndex(), world.index);
 });
 
-test('point reads see a batch without writing it', async () => {
+test('point reads see a batch without flushing it', async () => {
   const world = await StateWorld.ready();
   const before = world.index;
   await applyLater(world, batch('/a'));
@@ -39,7 +39,7 @@ test('point reads see a batch without writing it', async () => {
   assert.is(world.machine.storedIndex(), before);
 });
 
-test('point reads that scan run again on a pin, even if they catch every error', async () => {
+test('a point read that scans is retried on a pinned view, even if it catches every error', async () => {
   const world = await StateWorld.ready();
   await applyLater(world, batch('/a'));
   const rows = await world.machine.queries.pointReads((queries) =>
@@ -63,7 +63,7 @@ test('point reads never mix the rows of two states', async () => {
   assert.equal(seen, [true, true, world.index]);
 });
 
-test('after a crash the log leads to the same state again', async () => {
+test('replaying the log after a crash produces the same state', async () => {
   const world = await StateWorld.ready();
   await applyLater(world, batch('/a'));
   await world.machine.flush();
@@ -75,7 +75,7 @@ test('after a crash the log leads to the same state again', async () => {
   assert.equal(await restarted.queries.stateHash(), await world.machine.queries.stateHash());
 });
 
-test('other commands, too many rows and closing write everything before them', async () => {
+test('other commands, the row limit and closing each flush all earlier batches', async () => {
   const world = await StateWorld.ready();
   const many = Array.from({ length: limits.unwrittenRowsMax / 5 }, (_, at) => `/${at}`);
   const batches = partsOf(many, limits.entryCommandsMax);

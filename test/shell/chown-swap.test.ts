@@ -1,4 +1,4 @@
-// A recursive change of attributes stays in its tree while another user changes that tree.
+// A recursive attribute change must not escape its tree when another user modifies the tree concurrently.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,7 +11,7 @@ const root = { name: 'root', uid: 0, gid: 0, groups: [0], key: 'KEY', scopes: []
 class SwappedFiles extends MemoryRemoteFiles {
   override readonly access = { ...keylessAccess, me: async () => root };
 
-  /** The directory becomes a symbolic link between its listing and the changes. */
+  /** Replaces the directory with a symbolic link after it is listed and before its entries are changed. */
   override async *list(...args: Parameters<MemoryRemoteFiles['list']>): ReturnType<MemoryRemoteFiles['list']> {
     yield* super.list(...args);
     const [path, signal] = args;

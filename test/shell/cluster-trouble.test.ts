@@ -1,4 +1,4 @@
-// Commands that wait for a cluster in trouble: what is wrong is said while they wait, once, and not to scripts that read JSON.
+// A command that waits for an unavailable cluster prints a diagnosis once, while it is waiting.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -25,8 +25,11 @@ async function statusWith(up: readonly string[]): Promise<ClusterStatus> {
   return { ...status, ...(up.length >= 2 && leader !== undefined ? { leader } : {}), trackers: seen };
 }
 
-/** A cluster of which only t3 answers, by its status or by refusing; or nobody. */
-async function desk(up: readonly string[]) {
+/**
+ * A fake cluster in which only t3 responds: with its status, or otherwise with `no-leader`. If `up` is empty, no
+ * tracker responds.
+ */
+async function setUp(up: readonly string[]) {
   const clock = new ManualClock();
   const status = await statusWith(up);
   const contact = new TrackerContact(clock);
@@ -38,67 +41,69 @@ async function desk(up: readonly string[]) {
       : toProblemAnswer(new OffshoreError('no-leader'));
   };
   const watched = contact.through(trackers, send);
-  const said: string[] = [];
+  const messages: string[] = [];
   const command = (change: Partial<TroubledCommand> = {}): TroubledCommand => ({
     tells: 'nothing',
     signal: never,
-    say: async (text) => void said.push(text),
+    say: async (text) => void messages.push(text),
     ...change,
   });
-  /** Waits for a listing that never comes. */
+  /** Simulates a command that requests a listing in vain and exits after `ms`. */
   const waits = async (ms: number, exit = 5): Promise<number> => {
     await watched(ls, never).catch(() => undefined);
     await new Promise<void>((resolve) => void clock.schedule(ms, resolve));
     return exit;
   };
-  return { clock, said, command, waits, trouble: new ClusterTrouble(contact, clock) };
+  return { clock, messages, command, waits, trouble: new ClusterTrouble(contact, clock) };
 }
 
-test('a command that waits says within seconds which trackers answer, which do not, and how many are needed; once', async () => {
-  const { clock, said, command, waits, trouble } = await desk(['tracker-3']);
+test('a waiting command reports once, within seconds, which trackers are up, which are down and how many are needed', async () => {
+  const { clock, messages, command, waits, trouble } = await setUp(['tracker-3']);
   const running = trouble.during(command(), () => waits(30_000));
   await clock.advance(1500);
-  assert.equal(said, []);
+  assert.equal(messages, []);
   await clock.advance(1500);
   const text =
     'the cluster is not available: 2 of 3 trackers must be up, and only tracker-3 answers: start tracker-1, tracker-2. No data is lost. Waiting for the cluster until --timeout; press Ctrl-C to stop';
-  assert.equal(said, [text]);
+  assert.equal(messages, [text]);
   await clock.advance(30_000);
   assert.is(await running, 5);
-  assert.equal(said, [text]);
+  assert.equal(messages, [text]);
   assert.is(clock.pending, 0);
 });
 
-test('one that gives up sooner says it then; commands of one pipe share the message, and the next command has its own', async () => {
-  const { clock, said, command, waits, trouble } = await desk([]);
+test('a command that fails early reports the problem on exit, once per pipeline', async () => {
+  const { clock, messages, command, waits, trouble } = await setUp([]);
   const run = async (): Promise<void> => {
     const both = [1, 2].map(() => trouble.during(command(), () => waits(100)));
     await clock.advance(200);
     await Promise.all(both);
   };
   await run();
-  assert.is(said.length, 1);
+  assert.is(messages.length, 1);
   assert.match(
-    said[0] ?? '',
+    messages[0] ?? '',
     /^no tracker answers\. http:\/\/t1, http:\/\/t2, http:\/\/t3: ECONNREFUSED\. .* Start the node/,
   );
   await run();
-  assert.is(said.length, 2);
+  assert.is(messages.length, 2);
 });
 
-test('a cluster that works, and a command that tells it itself, need no message', async () => {
-  const well = await desk(['tracker-1', 'tracker-2', 'tracker-3']);
-  const slow = well.trouble.during(well.command(), () => well.waits(10_000));
-  await well.clock.advance(10_000);
+test('no diagnosis is printed for a healthy cluster, or for a command that reports the status itself', async () => {
+  const healthy = await setUp(['tracker-1', 'tracker-2', 'tracker-3']);
+  const slow = healthy.trouble.during(healthy.command(), () => healthy.waits(10_000));
+  await healthy.clock.advance(10_000);
   await slow;
-  const away = await desk(['tracker-3']);
-  const status = away.trouble.during(away.command({ tells: 'how the cluster is' }), () => away.waits(10_000));
-  await away.clock.advance(10_000);
+  const unavailable = await setUp(['tracker-3']);
+  const status = unavailable.trouble.during(unavailable.command({ tells: 'how the cluster is' }), () =>
+    unavailable.waits(10_000),
+  );
+  await unavailable.clock.advance(10_000);
   await status;
-  assert.equal([well.said, away.said], [[], []]);
+  assert.equal([healthy.messages, unavailable.messages], [[], []]);
 });
 
-test('too few copies are told by the seeders that are up, and the number that a file needs', () => {
+test('the too-few-copies message names the seeders that are up and the number that a file needs', () => {
   const failure = toFailure(
     new OffshoreError('too-few-copies', { needed: 2, reached: 0, seeders: [], node: 'seeder-3' }),
   );

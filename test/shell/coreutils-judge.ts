@@ -1,5 +1,5 @@
-// The same command lines with GNU coreutils in a local directory and with the shell in the cluster: what do the trees look like afterwards, did it work,
-// and was an error told?
+// Differential testing against GNU coreutils. Each command line runs in a local directory and in the cluster, and the
+// resulting trees, success and error reporting are compared.
 
 import { spawnSync } from 'node:child_process';
 import {
@@ -22,20 +22,26 @@ import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
 import { script } from './shell-run.ts';
 
-/** Kind and content by path; names of one file say which they are. */
-export type Seen = Readonly<Record<string, string>>;
+/** The type and content of each path. A hard link also names the first path of its inode. */
+export type TreeSnapshot = Readonly<Record<string, string>>;
 
-/** GNU copies half of a directory into itself before it says so; the shell says so at once. Their trees are not compared then. */
-type Told = 'an error' | 'into itself' | 'nothing';
+/**
+ * GNU cp partly copies a directory into itself before it fails, whereas the shell fails immediately. The trees are not
+ * compared in that case.
+ */
+type ErrorKind = 'an error' | 'into itself' | 'nothing';
 
-export interface Judged {
-  readonly tree: Seen;
+export interface LineResult {
+  readonly tree: TreeSnapshot;
   readonly worked: boolean;
-  readonly told: Told;
+  readonly reported: ErrorKind;
 }
 
-/** What a tree begins with: `PATH/` is a directory, `PATH -> TARGET` a link, `PATH = OTHER` another name of a file, `PATH` a file that says its own. */
-const plainTree = [
+/**
+ * The initial tree. `PATH/` is a directory, `PATH -> TARGET` a symbolic link, `PATH = OTHER` a hard link, and `PATH` a
+ * file that contains its own path.
+ */
+const initialTree = [
   'a',
   'b',
   'd/',
@@ -58,24 +64,24 @@ const plainTree = [
 
 const { signal } = new AbortController();
 
-/** Every line, here and there. */
-export async function agree(lines: readonly string[]): Promise<void> {
+/** Asserts that each line has the same result with coreutils and in the cluster. */
+export async function mustMatchCoreutils(lines: readonly string[]): Promise<void> {
   const files = (await treeWorld()).connect();
   await withTempFolder(async (cwd) => {
-    const here = judgeHere(cwd, lines);
+    const local = runLocally(cwd, lines);
     for (const [at, line] of lines.entries()) {
-      const { stderr, ...there } = await judgeThere(files, { top: `/t${at}`, cwd }, line);
-      // Both refuse it, each for another of its reasons.
-      if (there.told === 'into itself' && here[at]?.told === 'an error') continue;
-      assert.equal({ line, ...there }, { line, ...here[at] }, `${line}\n${stderr}`);
+      const { stderr, ...remote } = await runInCluster(files, { top: `/t${at}`, cwd }, line);
+      // Both reject the line, but for different reasons.
+      if (remote.reported === 'into itself' && local[at]?.reported === 'an error') continue;
+      assert.equal({ line, ...remote }, { line, ...local[at] }, `${line}\n${stderr}`);
     }
   });
   await files.close();
 }
 
-/** Each line in a fresh directory of its own. */
-export function judgeHere(folder: string, lines: readonly string[]): readonly Judged[] {
-  for (const at of lines.keys()) plant(`${folder}/${at}`);
+/** Runs each line with coreutils, in its own copy of the initial tree. */
+export function runLocally(folder: string, lines: readonly string[]): readonly LineResult[] {
+  for (const at of lines.keys()) createTree(`${folder}/${at}`);
   const program =
     'at=0; for line in "$@"; do (cd $at; HOME=$PWD; eval "$line") < /dev/null > /dev/null 2> $at.err; echo $?; at=$((at + 1)); done';
   const { stdout } = spawnSync('bash', ['-c', program, 'bash', ...lines], {
@@ -85,18 +91,22 @@ export function judgeHere(folder: string, lines: readonly string[]): readonly Ju
   });
   const codes = stdout.trim().split('\n');
   return lines.map((_, at) => {
-    const told = toldBy(readFileSync(`${folder}/${at}.err`, 'utf8'));
-    return { tree: told === 'into itself' ? {} : seeHere(`${folder}/${at}`), worked: codes[at] === '0', told };
+    const reported = errorKindOf(readFileSync(`${folder}/${at}.err`, 'utf8'));
+    return {
+      tree: reported === 'into itself' ? {} : readLocalTree(`${folder}/${at}`),
+      worked: codes[at] === '0',
+      reported,
+    };
   });
 }
 
-function toldBy(stderr: string): Told {
+function errorKindOf(stderr: string): ErrorKind {
   return stderr === '' ? 'nothing' : /copy a directory.* into itself/.test(stderr) ? 'into itself' : 'an error';
 }
 
-function plant(folder: string): void {
+function createTree(folder: string): void {
   mkdirSync(folder);
-  for (const each of plainTree) {
+  for (const each of initialTree) {
     const [path = '', how, other = ''] = each.split(' ');
     if (how === '->') symlinkSync(other, `${folder}/${path}`);
     else if (how === '=') linkSync(`${folder}/${other}`, `${folder}/${path}`);
@@ -105,13 +115,13 @@ function plant(folder: string): void {
   }
 }
 
-/** `files` stay open. */
-export async function judgeThere(
+/** Runs a line in the cluster, in a new copy of the initial tree at `top`. Does not close `files`. */
+export async function runInCluster(
   files: RemoteFiles,
   { top, cwd }: { readonly top: string; readonly cwd: string },
   line: string,
-): Promise<Judged & { readonly stderr: string }> {
-  const operations = plainTree.map((each): Operation => {
+): Promise<LineResult & { readonly stderr: string }> {
+  const operations = initialTree.map((each): Operation => {
     const [name = '', how, other = ''] = each.split(' ');
     const path = `${top}/${name}`;
     if (how === '->') return { kind: 'symlink', path, target: other };
@@ -128,11 +138,16 @@ export async function judgeThere(
   const failed = (await files.run(operations, { signal })).find((outcome) => !outcome.ok);
   if (failed !== undefined) throw new Error(JSON.stringify(failed));
   const { status, stderr } = await script(`cd ${top}; ${line}`, { remote: keptOpen(files), cwd });
-  const told = toldBy(stderr);
-  return { tree: told === 'into itself' ? {} : await seeThere(files, top), worked: status === 0, told, stderr };
+  const reported = errorKindOf(stderr);
+  return {
+    tree: reported === 'into itself' ? {} : await readClusterTree(files, top),
+    worked: status === 0,
+    reported,
+    stderr,
+  };
 }
 
-/** For many commands, each of which would close it. */
+/** Makes `close` a no-op, so that several commands can share one client. */
 export function keptOpen(files: RemoteFiles): RemoteFiles {
   return new Proxy(files, { get: (target, name) => (name === 'close' ? async () => undefined : bound(target, name)) });
 }
@@ -142,49 +157,49 @@ function bound(target: object, name: string | symbol): unknown {
   return typeof value === 'function' ? value.bind(target) : value;
 }
 
-export function seeHere(top: string): Seen {
-  const seen: Record<string, string> = {};
+export function readLocalTree(top: string): TreeSnapshot {
+  const snapshot: Record<string, string> = {};
   const first = new Map<number, string>();
-  const look = (below: string): void => {
+  const visit = (below: string): void => {
     for (const name of readdirSync(`${top}/${below}`).sort()) {
       const path = `${below}${name}`;
       const stats = lstatSync(`${top}/${path}`);
       if (stats.isDirectory()) {
-        seen[path] = 'directory';
-        look(`${path}/`);
+        snapshot[path] = 'directory';
+        visit(`${path}/`);
       } else {
         const what = stats.isSymbolicLink()
           ? `-> ${readlinkSync(`${top}/${path}`)}`
           : `file ${readFileSync(`${top}/${path}`, 'utf8')}`;
-        seen[path] = named(what, { ino: stats.ino, links: stats.nlink, path, first });
+        snapshot[path] = withHardLink(what, { ino: stats.ino, links: stats.nlink, path, first });
       }
     }
   };
   if (!existsSync(top)) return { '.': 'gone' };
-  look('');
-  return seen;
+  visit('');
+  return snapshot;
 }
 
-async function seeThere(files: RemoteFiles, top: string): Promise<Seen> {
-  const seen: Record<string, string> = {};
+async function readClusterTree(files: RemoteFiles, top: string): Promise<TreeSnapshot> {
+  const snapshot: Record<string, string> = {};
   const first = new Map<number, string>();
-  const look = async (below: string): Promise<void> => {
+  const visit = async (below: string): Promise<void> => {
     const entries = [];
     for await (const entry of files.list(`${top}/${below}`.replace(/\/$/, ''), signal)) entries.push(entry);
     for (const { name, node } of entries.sort((left, right) => (left.name < right.name ? -1 : 1))) {
       const path = `${below}${name}`;
       if (node.kind === 'directory') {
-        seen[path] = 'directory';
-        await look(`${path}/`);
+        snapshot[path] = 'directory';
+        await visit(`${path}/`);
       } else {
         const what = node.kind === 'symlink' ? `-> ${node.target}` : `file ${await textOf(files, `${top}/${path}`)}`;
-        seen[path] = named(what, { ino: node.ino, links: node.links, path, first });
+        snapshot[path] = withHardLink(what, { ino: node.ino, links: node.links, path, first });
       }
     }
   };
   if ((await statIfThere(files, top, 'never', signal)) === undefined) return { '.': 'gone' };
-  await look('');
-  return seen;
+  await visit('');
+  return snapshot;
 }
 
 async function textOf(files: RemoteFiles, path: string): Promise<string> {
@@ -194,7 +209,7 @@ async function textOf(files: RemoteFiles, path: string): Promise<string> {
   return text;
 }
 
-function named(
+function withHardLink(
   what: string,
   {
     ino,

@@ -1,4 +1,4 @@
-// Random command lines, and what `put` and `get` do with names, beside GNU coreutils.
+// Compares random command lines, and the target paths of `put` and `get`, with GNU coreutils.
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -7,18 +7,21 @@ import { seededRng } from '../../src/base/rng.ts';
 import { runs } from '../support/properties.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
-import { agree, judgeHere, judgeThere, keptOpen, seeHere } from './coreutils-judge.ts';
+import { mustMatchCoreutils, runLocally, runInCluster, keptOpen, readLocalTree } from './coreutils-judge.ts';
 import { randomLine } from './random-lines.ts';
 import { script } from './shell-run.ts';
 
-test('random lines', () => {
+test('random command lines behave as with coreutils', () => {
   const rng = seededRng(runs(1).numRuns);
-  return agree(Array.from({ length: runs(40).numRuns }, () => randomLine(rng)).filter((line) => !isOnPurpose(line)));
+  return mustMatchCoreutils(
+    Array.from({ length: runs(40).numRuns }, () => randomLine(rng)).filter((line) => !isIntendedDifference(line)),
+  );
 });
 
-/** Where the shell is more careful than coreutils, or its own documentation says otherwise. */
-function isOnPurpose(line: string): boolean {
-  // rm -r of a link with a slash empties the directory behind it, and then fails. mv -n looks at what it would not replace only as far as it must.
+/** Whether the shell deliberately differs from coreutils for this line. */
+function isIntendedDifference(line: string): boolean {
+  // GNU `rm -r link/` empties the link's target and then fails. The shell and GNU `mv -n` also differ in how far they
+  // check a target that they will not replace.
   return /^rm .*\bld\/|^mv -n/.test(line);
 }
 
@@ -41,22 +44,22 @@ test('put and get place trees and files as cp does', async () => {
       for (const below of ['x', 'sub/y']) await writeFile(`${cwd}/here/${name}/${below}`, name + below);
       await script(`put -r here/${name} /`, { remote: files, cwd });
     }
-    const judged = judgeHere(`${cwd}/here`, lines);
+    const expected = runLocally(`${cwd}/here`, lines);
     await mkdir(`${cwd}/got`);
-    judgeHere(
+    runLocally(
       `${cwd}/got`,
       lines.map(() => 'true'),
     );
     for (const [at, line] of lines.entries()) {
-      const { tree, worked } = judged[at] ?? {};
-      const put = await judgeThere(files, { top: `/put${at}`, cwd: `${cwd}/here/${at}` }, line.replace('cp', 'put'));
+      const { tree, worked } = expected[at] ?? {};
+      const put = await runInCluster(files, { top: `/put${at}`, cwd: `${cwd}/here/${at}` }, line.replace('cp', 'put'));
       assert.equal([line, put.worked, put.tree], [line, worked, tree], put.stderr);
       const got = await script(line.replace('cp', 'get').replaceAll('../', '/'), {
         remote: files,
         cwd: `${cwd}/got/${at}`,
         env: { HOME: cwd },
       });
-      assert.equal([line, got.status === 0, seeHere(`${cwd}/got/${at}`)], [line, worked, tree], got.stderr);
+      assert.equal([line, got.status === 0, readLocalTree(`${cwd}/got/${at}`)], [line, worked, tree], got.stderr);
     }
   });
 });

@@ -1,17 +1,19 @@
-// The same command lines with GNU coreutils in a local directory and with the shell in the cluster give the same tree, work or fail alike, and say so.
+// The shell must match GNU coreutils on the same command line: the same resulting tree, the same success or failure,
+// and an error message in the same cases.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { statIfThere } from '../../src/client/stat-if-there.ts';
 import { withTempFolder } from '../support/temp-folder.ts';
 import { treeWorld } from '../support/tree-world.ts';
-import { agree, judgeThere } from './coreutils-judge.ts';
+import { mustMatchCoreutils, runInCluster } from './coreutils-judge.ts';
 
 const { signal } = new AbortController();
 
-// In a tree with the files a, b, d/x, d/sub/y, f/x, f/d/x, g/d, the empty directory e, the links l -> a, ld -> d, dang -> nowhere, and h, another name of a.
-test('removing: what stands for its own directory stays, and a slash means a directory', () =>
-  agree([
+// The initial tree has the files a, b, d/x, d/sub/y, f/x, f/d/x and g/d, the empty directory e, the symbolic links l ->
+// a, ld -> d, d/up -> ../a and dang -> nowhere, and h, a hard link to a.
+test('rm and rmdir match coreutils for dot entries and trailing slashes', () =>
+  mustMatchCoreutils([
     ...[
       'rm -r .',
       'rm -r ..',
@@ -32,8 +34,8 @@ test('removing: what stands for its own directory stays, and a slash means a dir
     ...['rmdir e/', 'rmdir e/.', 'rmdir .', 'rmdir d/sub/..', 'rmdir ld/', 'rmdir d', 'rmdir nope e'],
   ]));
 
-test('moving: onto directories, links and names that are not there yet', () =>
-  agree([
+test('mv matches coreutils for directories, links and missing targets', () =>
+  mustMatchCoreutils([
     ...[
       'mv a nodir/',
       'mv a nodir/x',
@@ -72,8 +74,8 @@ test('moving: onto directories, links and names that are not there yet', () =>
     ...['mv -n a b', 'mv -T a e', 'mv -T d e', 'mv -T a b e', 'mv -t e a b', 'mv f/x d'],
   ]));
 
-test('copying: into directories, what is in them, links, and onto itself', () =>
-  agree([
+test('cp matches coreutils for directories, their contents, links and copies onto the source', () =>
+  mustMatchCoreutils([
     ...[
       'cp a nodir/',
       'cp a e/',
@@ -121,8 +123,8 @@ test('copying: into directories, what is in them, links, and onto itself', () =>
     ],
   ]));
 
-test('making and linking: slashes, dots, directories, and a file that would become a link to itself', () =>
-  agree([
+test('mkdir, ln, touch, truncate and chmod match coreutils for trailing slashes, dots and links to self', () =>
+  mustMatchCoreutils([
     ...[
       'mkdir new/',
       'mkdir new/x',
@@ -172,8 +174,8 @@ test('making and linking: slashes, dots, directories, and a file that would beco
     ],
   ]));
 
-test('reading: a slash behind a file is an error', () =>
-  agree([
+test('read-only commands reject a trailing slash after a file, as coreutils do', () =>
+  mustMatchCoreutils([
     'cat a/',
     'cat l/',
     "cat ''",
@@ -193,15 +195,15 @@ test('reading: a slash behind a file is an error', () =>
     'cmp a a',
   ]));
 
-test('what differs on purpose: half a copy is not made, and a link that is named with -f is moved', async () => {
+test('unlike coreutils, cp makes no partial copy into itself, and ln -sf and rm -r do not follow a directory link', async () => {
   const files = (await treeWorld()).connect();
   await withTempFolder(async (cwd) => {
-    const inside = await judgeThere(files, { top: '/inside', cwd }, 'cp -r d d/sub/new');
+    const inside = await runInCluster(files, { top: '/inside', cwd }, 'cp -r d d/sub/new');
     assert.is(await statIfThere(files, '/inside/d/sub/new', 'never', signal), undefined, inside.stderr);
-    const behind = await judgeThere(files, { top: '/behind', cwd }, 'cp -r d ld');
+    const behind = await runInCluster(files, { top: '/behind', cwd }, 'cp -r d ld');
     assert.is(await statIfThere(files, '/behind/d/d', 'never', signal), undefined, behind.stderr);
-    assert.is((await judgeThere(files, { top: '/moved', cwd }, 'ln -sf e ld')).tree['ld'], '-> e');
-    assert.is((await judgeThere(files, { top: '/emptied', cwd }, 'rm -r ld/')).tree['d/x'], 'file d/x');
+    assert.is((await runInCluster(files, { top: '/moved', cwd }, 'ln -sf e ld')).tree['ld'], '-> e');
+    assert.is((await runInCluster(files, { top: '/emptied', cwd }, 'rm -r ld/')).tree['d/x'], 'file d/x');
   });
 });
 

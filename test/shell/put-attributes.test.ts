@@ -1,4 +1,4 @@
-// `put` brings extended attributes in the step that publishes the file, where the cluster can.
+// `put` sets extended attributes atomically with the publish, if the cluster's format level allows it.
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -12,8 +12,8 @@ import { run } from './shell-run.ts';
 
 const { signal } = new AbortController();
 
-/** A disk on which every file has these, also where the real one has none. */
-const labelled = async (): Promise<DiskAttributes> =>
+/** A fake in which every file has two attributes, so that the tests do not depend on the local file system. */
+const fakeAttributes = async (): Promise<DiskAttributes> =>
   ({
     listAttributes: async () => ['user.a', 'user.b'],
     listAttributesSync: () => ['user.a', 'user.b'],
@@ -25,12 +25,12 @@ for (const words of [
   ['put', '-r', 'f', '/'],
 ]) {
   for (const level of [1, 2]) {
-    test(`${words.join(' ')} at format level ${level}`, async () => {
+    test(`${words.join(' ')} stores extended attributes at format level ${level}`, async () => {
       const remote = new MemoryRemoteFiles();
       remote.level = level;
       await withTempFolder(async (cwd) => {
         await writeFile(`${cwd}/f`, 'text');
-        assert.is((await run(words, { remote, cwd, diskAttributes: labelled })).status, 0);
+        assert.is((await run(words, { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
         const { extended } = await remote.stat('/f', 'never', signal);
         assert.equal(
           extended?.map(({ name }) => name),
@@ -42,7 +42,7 @@ for (const words of [
     });
   }
 
-  test(`${words.join(' ')} of a file whose attributes do not all fit: it is there, and what is lost is told`, async () => {
+  test(`${words.join(' ')} sets attributes separately if the publish fails with attributes-full`, async () => {
     const remote = new MemoryRemoteFiles();
     const upload = remote.upload.bind(remote);
     remote.upload = async (source, path, options) => {
@@ -51,13 +51,13 @@ for (const words of [
     };
     await withTempFolder(async (cwd) => {
       await writeFile(`${cwd}/f`, 'text');
-      assert.is((await run(words, { remote, cwd, diskAttributes: labelled })).status, 0);
+      assert.is((await run(words, { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
       assert.equal((await remote.stat('/f', 'never', signal)).extended?.length, 2);
     });
   });
 }
 
-test('a cluster that cannot tell its format level for now gets the files of a tree all the same', async () => {
+test('put -r succeeds even if the format level cannot be read', async () => {
   const remote = new MemoryRemoteFiles();
   remote.formatLevel = async () => {
     throw new OffshoreError('no-leader');
@@ -65,7 +65,7 @@ test('a cluster that cannot tell its format level for now gets the files of a tr
   await withTempFolder(async (cwd) => {
     await mkdir(`${cwd}/d`);
     await writeFile(`${cwd}/d/f`, 'text');
-    assert.is((await run(['put', '-r', 'd', '/'], { remote, cwd, diskAttributes: labelled })).status, 0);
+    assert.is((await run(['put', '-r', 'd', '/'], { remote, cwd, diskAttributes: fakeAttributes })).status, 0);
     assert.is((await remote.stat('/d/f', 'never', signal)).extended?.length, 2);
   });
 });

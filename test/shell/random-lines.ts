@@ -1,4 +1,4 @@
-// Random command lines that change files, from a seed: few names, so that operands often meet.
+// Generates seeded random command lines that modify files. There are few names, so that operands often collide.
 
 import { randomInt, type Rng } from '../../src/base/rng.ts';
 

@@ -1,4 +1,5 @@
-// Trees go into the cluster and come back, and whatever stands at the target, nothing outside of it changes. rsync is the judge.
+// Trees round-trip through the cluster, and a transfer never changes anything outside its target, whatever the target
+// contains. rsync is the reference.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -22,13 +23,13 @@ const { signal } = new AbortController();
 
 type Offshore = (...words: string[]) => Promise<RunResult>;
 
-async function desk(use: (folder: string, offshore: Offshore) => Promise<void>): Promise<void> {
+async function withCluster(use: (folder: string, offshore: Offshore) => Promise<void>): Promise<void> {
   const { connect } = await treeWorld();
   await withTempFolder((cwd) => use(cwd, (...words) => run(words, { remote: connect(), cwd, diskAttributes })));
 }
 
-/** In memory where that is possible: every file that comes is synced, which takes a disk most of the time. */
-async function quickDesk(use: (folder: string, offshore: Offshore) => Promise<void>): Promise<void> {
+/** Uses /dev/shm if it exists, because syncing every downloaded file would dominate the run time on a disk. */
+async function withClusterInTmpfs(use: (folder: string, offshore: Offshore) => Promise<void>): Promise<void> {
   const { connect } = await treeWorld();
   const folder = await mkdtemp(`${existsSync('/dev/shm') ? '/dev/shm' : tmpdir()}/offshore-test-`);
   try {
@@ -48,9 +49,9 @@ async function must(done: Promise<RunResult>): Promise<RunResult> {
   return result;
 }
 
-test('a tree that is fetched again is the one that was stored: owners, set-id bits, times, links, attributes', async () => {
+test('put and get preserve owners, set-id bits, times, links and extended attributes', async () => {
   requireProgram('rsync');
-  await desk(async (folder, offshore) => {
+  await withCluster(async (folder, offshore) => {
     const top = `${folder}/X`;
     await mkdir(`${top}/deep/er`, { recursive: true });
     for (const name of ['program', 'page', 'deep/photo', 'deep/er/closed']) await writeFile(`${top}/${name}`, name);
@@ -68,7 +69,8 @@ test('a tree that is fetched again is the one that was stored: owners, set-id bi
     if (spawnSync('setfattr', ['-n', 'user.by', '-v', 'Ann', `${top}/page`]).status === 0)
       sh('setfattr -n user.none . ; setfattr -n user.x -v 0x00ff deep', top);
     await utimes(`${top}/deep/photo`, new Date('1965-05-05T12:00Z'), new Date('1965-05-05T12:00Z'));
-    // Times are kept in whole milliseconds, and one just below the next is rounded up.
+    // Times are stored in whole milliseconds. Use a fixed time, because a time just below the next millisecond is
+    // rounded up.
     await utimes(`${top}/program`, 1_700_000_000.2385, 1_700_000_000.2385);
     await lutimes(`${top}/home`, new Date('2001-01-01'), new Date('2001-01-01'));
     await utimes(`${top}/deep`, new Date('1969-12-31'), new Date('1969-12-31'));
@@ -89,10 +91,10 @@ test('a tree that is fetched again is the one that was stored: owners, set-id bi
   });
 });
 
-test('sync --delete makes the tree that rsync makes, here and in the cluster, and changes nothing outside of it', async () => {
+test('sync --delete matches rsync in both directions, and changes nothing outside the target', async () => {
   requireProgram('rsync');
   for (let seed = 1; seed <= runs(3).numRuns; seed += 1) {
-    await quickDesk(async (folder, offshore) => {
+    await withClusterInTmpfs(async (folder, offshore) => {
       const rng = seededRng(seed);
       await mkdir(`${folder}/world`);
       const targets = ['../outside', '../../outside', `../outside/file`, 'a', 'nowhere', '/etc/hostname'];
@@ -105,8 +107,8 @@ test('sync --delete makes the tree that rsync makes, here and in the cluster, an
       sh('rsync -aHX --delete source/ judge/target/', folder);
 
       await must(offshore('put', '-r', 'world', '/'));
-      const told = await offshore('sync', '--delete', 'local:source', 'offshore:/world/target');
-      assert.is(told.status, 0, `seed ${seed}: ${told.stderr}`);
+      const synced = await offshore('sync', '--delete', 'local:source', 'offshore:/world/target');
+      assert.is(synced.status, 0, `seed ${seed}: ${synced.stderr}`);
       await must(offshore('get', '-r', '/world', 'back'));
       assert.is(differences(`${folder}/judge`, `${folder}/back`), '', `in the cluster, seed ${seed}`);
 
@@ -118,9 +120,9 @@ test('sync --delete makes the tree that rsync makes, here and in the cluster, an
   }
 });
 
-test('without --delete too, links in the target lead nothing out of it', async () => {
+test('without --delete, links in the target do not redirect writes outside it either', async () => {
   for (let seed = 1; seed <= runs(3).numRuns; seed += 1) {
-    await quickDesk(async (folder, offshore) => {
+    await withClusterInTmpfs(async (folder, offshore) => {
       const rng = seededRng(seed);
       const targets = ['../outside', '../../outside', '../outside/file'];
       sh(
@@ -129,13 +131,13 @@ test('without --delete too, links in the target lead nothing out of it', async (
       );
       growWildTree(rng, { top: `${folder}/source`, strangers: [], targets: ['/nowhere'] });
       growWildTree(rng, { top: `${folder}/target`, strangers: [`${folder}/outside/file`], targets });
-      const look = 'cd outside; find . -type f -printf "%p %m %u %T@ " -exec cat {} +; find . -type d | sort';
-      const before = sh(look, folder);
+      const listOutside = 'cd outside; find . -type f -printf "%p %m %u %T@ " -exec cat {} +; find . -type d | sort';
+      const before = sh(listOutside, folder);
       await must(offshore('put', '-r', 'source', '/'));
       await offshore('get', '-rT', '/source', 'target');
-      assert.is(sh(look, folder), before, `get, seed ${seed}`);
+      assert.is(sh(listOutside, folder), before, `get, seed ${seed}`);
       await offshore('sync', '/source', 'local:target');
-      assert.is(sh(look, folder), before, `sync, seed ${seed}`);
+      assert.is(sh(listOutside, folder), before, `sync, seed ${seed}`);
       await must(offshore('put', '-r', 'target', 'outside', '/'));
       await offshore('put', '-rT', 'source', '/target');
       await offshore('sync', 'local:source', 'offshore:/target');
@@ -146,8 +148,8 @@ test('without --delete too, links in the target lead nothing out of it', async (
   }
 });
 
-test('a link that has the name of the tree is refused, one that is named is followed', async () => {
-  await desk(async (folder, offshore) => {
+test('put and get reject a symbolic link in place of the target tree, but sync follows a link given as its target', async () => {
+  await withCluster(async (folder, offshore) => {
     sh(
       'mkdir -p X outside into; echo new > X/file; echo precious > outside/file; ln -s ../outside into/X; ln -s into named; ln -s outside direct',
       folder,
@@ -166,13 +168,13 @@ test('a link that has the name of the tree is refused, one that is named is foll
     await must(offshore('put', '-r', 'outside', 'into', '/'));
     assert.is((await offshore('put', '-r', 'X', '/into')).status, 1);
     assert.is((await offshore('cat', '/outside/file')).stdout, 'precious\n');
-    // As rsync does with a target that is a link.
+    // rsync also follows a target that is a symbolic link.
     await must(offshore('sync', 'offshore:/X', 'local:direct'));
     assert.is(sh('cat outside/file; readlink direct', folder), 'new\noutside\n');
   });
 });
 
-test('no name that a tracker gives leads out of the directory', async () => {
+test('a malicious name in a listing cannot escape the target directory', async () => {
   const remote = new MemoryRemoteFiles();
   const list = remote.list.bind(remote);
   await withTempFolder(async (cwd) => {
@@ -180,14 +182,14 @@ test('no name that a tracker gives leads out of the directory', async () => {
     await run(['put', '-r', 'outside', '/X'], { remote, cwd });
     for (const name of ['..', '.', '', '../outside/file', '/etc/x', 'a\0b']) {
       Object.assign(remote, {
-        list: async function* bent(...given: Parameters<typeof list>) {
+        list: async function* renamed(...given: Parameters<typeof list>) {
           for await (const entry of list(...given)) yield { ...entry, name };
         },
       });
       assert.is((await run(['get', '-rT', '/X', 'target'], { remote, cwd })).status, 1, name);
       assert.is(sh('find . -type f -exec cat {} +', cwd), 'precious\n', name);
     }
-    // One name twice: first a link that leads out, then a directory.
+    // The same name twice: first as a symbolic link to the outside, then as a directory.
     const file = await remote.stat('/X/file', 'never', signal);
     const [symlink, directory] = [
       { ...file, kind: 'symlink', target: '../outside' },
@@ -204,7 +206,7 @@ test('no name that a tracker gives leads out of the directory', async () => {
   });
 });
 
-test('what the system keeps of a node in an attribute of its own is shown to nobody, and given to no disk', async () => {
+test('reserved attributes are hidden from stat and are not copied to local files', async () => {
   const { connect } = await treeWorld();
   await withTempFolder(async (cwd) => {
     await must(run(['mkdir', '/X'], { remote: connect(), cwd }));

@@ -1,4 +1,4 @@
-// What stops many files is told once, and what stops all of them is not tried with each.
+// An error that affects many files is reported once, and an error that affects all files is not retried for each.
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
@@ -14,8 +14,11 @@ interface Refusal {
   readonly details?: OffshoreError['details'];
 }
 
-/** A tree of files of these lengths, and a cluster that refuses the upload of some. */
-async function world(
+/**
+ * Runs a test with a local tree of files of the given sizes, and a cluster that rejects the uploads that `refuse`
+ * selects.
+ */
+async function withFailingUploads(
   sizes: readonly number[],
   refuse: (path: string, bytes: number) => Refusal | undefined,
   use: (cwd: string, remote: MemoryRemoteFiles, tried: ReadonlySet<string>) => Promise<void>,
@@ -44,8 +47,8 @@ function occurrences(text: string, part: string): number {
   return text.split(part).length - 1;
 }
 
-test('a full quota is told once, with how many files it kept out, and not tried with each of them', () =>
-  world(
+test('an exceeded quota is reported once with the number of failed files, and most uploads are not attempted', () =>
+  withFailingUploads(
     Array.from({ length: 300 }, () => 10),
     () => ({ code: 'quota-exceeded', details: { tree: '/tree', bytes: 1 } }),
     async (cwd, remote, tried) => {
@@ -58,8 +61,8 @@ test('a full quota is told once, with how many files it kept out, and not tried 
     },
   ));
 
-test('where little space is left, smaller files are still tried', () =>
-  world(
+test('smaller files are still attempted when little space is left', () =>
+  withFailingUploads(
     Array.from({ length: 60 }, (_, at) => (at % 2 === 0 ? 1000 : 10)),
     (_, bytes) => (bytes > 100 ? { code: 'quota-exceeded', details: { tree: '/', bytes: 300 } } : undefined),
     async (cwd, remote) => {
@@ -69,8 +72,8 @@ test('where little space is left, smaller files are still tried', () =>
     },
   ));
 
-test('a quota somewhere below keeps nothing out elsewhere', () =>
-  world(
+test('an exceeded quota on a subdirectory does not stop files elsewhere', () =>
+  withFailingUploads(
     Array.from({ length: 40 }, () => 10),
     (path) =>
       path < '/tree/f020' ? { code: 'quota-exceeded', details: { tree: '/tree/below', bytes: 1 } } : undefined,
@@ -81,8 +84,8 @@ test('a quota somewhere below keeps nothing out elsewhere', () =>
     },
   ));
 
-test('a single failure is told as it always was, and so is each of several of different kinds', () =>
-  world(
+test('failures with different causes are reported individually', () =>
+  withFailingUploads(
     [10, 10, 10],
     (path) =>
       path.endsWith('0') ? { code: 'disk-full' } : path.endsWith('1') ? { code: 'permission-denied' } : undefined,
@@ -94,8 +97,8 @@ test('a single failure is told as it always was, and so is each of several of di
     },
   ));
 
-test('scripts read a line for each file', () =>
-  world(
+test('--json prints one error line per file', () =>
+  withFailingUploads(
     Array.from({ length: 30 }, () => 10),
     () => ({ code: 'disk-full' }),
     async (cwd, remote) => {

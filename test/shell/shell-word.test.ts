@@ -1,4 +1,4 @@
-// What a message tells people to type must arrive at the program as it was meant.
+// Commands that messages suggest must be quoted so that a shell passes their arguments unchanged.
 
 import { execFileSync } from 'node:child_process';
 import { test } from 'uvu';
@@ -23,13 +23,13 @@ const names = [
   '',
 ];
 
-test('bash reads each quoted word as the text that it stands for', () => {
+test('bash parses each quoted word back to the original text', () => {
   const line = `printf '%s\\0' ${names.map(shellWord).join(' ')}`;
   const read = execFileSync('bash', ['-c', line], { encoding: 'utf8' });
   assert.equal(read.split('\0').slice(0, -1), names);
 });
 
-test('a word that needs no quotes has none', () => {
+test('a word that needs no quoting is left unchanged', () => {
   assert.is(shellWord('/Photos/2026/a-b_c.jpg'), '/Photos/2026/a-b_c.jpg');
 });
 

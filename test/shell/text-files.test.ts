@@ -1,5 +1,5 @@
-// Every kind of text file that the product reads gives the same result in every form in which people save it.
-// Bucket policies need a cluster: test/s3/backup.test.ts has them.
+// Every text file that the product reads must give the same result in all common encodings and line endings. Bucket
+// policies need a cluster, and are covered in test/s3/backup.test.ts.
 
 import { createHash, generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -27,7 +27,7 @@ import { run } from './shell-run.ts';
 
 interface Kind {
   readonly text: string;
-  /** Where the file is saved, below a fresh folder. */
+  /** The file's path, relative to a temporary directory. */
   readonly path?: string;
   readonly read: (saved: { readonly folder: string; readonly path: string; readonly bytes: Buffer }) => unknown;
   readonly expected: unknown;
@@ -60,7 +60,7 @@ async function shell(argv: readonly string[], cwd: string, stdin: Buffer | strin
   return `${status} ${stdout}${stderr}`;
 }
 
-/** One byte at a time, as a slow pipe may deliver it. */
+/** Supplies one byte at a time, as a slow pipe might. */
 function pasted(bytes: Buffer): Promise<string> {
   const rest = [...bytes];
   const input = new ByteInput(async () => (rest.length === 0 ? undefined : Uint8Array.from(rest.splice(0, 1))));
@@ -165,7 +165,7 @@ const kinds: Readonly<Record<string, Kind>> = {
 };
 
 for (const [name, { text, path: below = 'saved', read, expected }] of Object.entries(kinds)) {
-  test(`${name} is read the same in every saved form`, async () => {
+  test(`${name} is read the same in every encoding and line ending`, async () => {
     for (const [form, encode] of Object.entries(savedForms)) {
       await withTempFolder(async (folder) => {
         const bytes = encode(text);
@@ -175,7 +175,7 @@ for (const [name, { text, path: below = 'saved', read, expected }] of Object.ent
   });
 }
 
-test('trust.json is read the same in every saved form', () =>
+test('trust.json is read the same in every encoding and line ending', () =>
   withTempFolder(async (folder) => {
     const expected = openNode(folder, invitation)?.key;
     const text = readFileSync(`${folder}/trust.json`, 'utf8');
@@ -185,7 +185,7 @@ test('trust.json is read the same in every saved form', () =>
     }
   }));
 
-test("a node's variables may come from a file with CRLF and trailing spaces, and its invitation from a mail", () => {
+test('a node accepts variables with CRLF and trailing spaces, and an invitation quoted in an email', () => {
   const clean = {
     OFFSHORE_LISTEN: '127.0.0.1:7101',
     OFFSHORE_ZONE: 'a',
@@ -206,7 +206,7 @@ test("a node's variables may come from a file with CRLF and trailing spaces, and
   );
 });
 
-test('a legacy encoding is reported where it matters, and so is a line that is not a checksum', () =>
+test('a legacy encoding is reported if it affects the result, as is a malformed checksum line', () =>
   withTempFolder(async (folder) => {
     save(`${folder}/saved`, Buffer.from('# Grüße\necho Müller\n', 'latin1'));
     for (const argv of [

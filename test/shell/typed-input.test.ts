@@ -1,4 +1,5 @@
-// Operands, times and options as people and programs type them: each takes effect as meant, or is reported by name.
+// Operands, times and options as users and scripts write them. Each either has its intended effect or is reported by
+// name.
 
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
@@ -17,13 +18,13 @@ import { run, type RunOptions, type RunResult, script } from './shell-run.ts';
 
 interface World {
   readonly options: RunOptions;
-  say(...words: readonly string[]): Promise<RunResult>;
+  offshore(...words: readonly string[]): Promise<RunResult>;
 }
 
 function withWorld(use: (world: World) => Promise<void>): Promise<void> {
   return withTempFolder((cwd) => {
     const options = { remote: new MemoryRemoteFiles(), cwd, diskAttributes };
-    return use({ options, say: (...words) => run(words, options) });
+    return use({ options, offshore: (...words) => run(words, options) });
   });
 }
 
@@ -33,23 +34,23 @@ function saveConfig({ cwd }: RunOptions, text: string): void {
 }
 
 test('a control character in an operand is part of the name', () =>
-  withWorld(async ({ say, options }) => {
-    await say('touch', '/report', '/x');
-    assert.is((await say('rm', '/report\x01')).status, 4);
+  withWorld(async ({ offshore, options }) => {
+    await offshore('touch', '/report', '/x');
+    assert.is((await offshore('rm', '/report\x01')).status, 4);
     for (const name of ['report\x01', '\x01*', '\x01', '\x02']) {
-      assert.is((await say('touch', name)).status, 0);
+      assert.is((await offshore('touch', name)).status, 0);
       assert.is((await script(`rm '${name}'`, options)).status, 0);
     }
-    assert.is((await say('ls', '/')).stdout, 'report\nx\n');
+    assert.is((await offshore('ls', '/')).stdout, 'report\nx\n');
   }));
 
-test('an argument that is the exact name of a file is not taken for a pattern that matches another', () =>
-  withWorld(async ({ say, options }) => {
+test('an argument that exactly matches a file name is not expanded as a glob', () =>
+  withWorld(async ({ offshore, options }) => {
     await script(`touch '/a[1]' /a1 '/why?' /whys`, options);
-    await say('rm', '/a[1]', '/why?');
-    assert.is((await say('ls', '/')).stdout, 'a1\nwhys\n');
-    await say('rm', '/a[1]');
-    assert.is((await say('ls', '/')).stdout, 'whys\n');
+    await offshore('rm', '/a[1]', '/why?');
+    assert.is((await offshore('ls', '/')).stdout, 'a1\nwhys\n');
+    await offshore('rm', '/a[1]');
+    assert.is((await offshore('ls', '/')).stdout, 'whys\n');
   }));
 
 test('times may be relative, or written as the program prints them', () => {
@@ -73,7 +74,7 @@ test('times may be relative, or written as the program prints them', () => {
   for (const [text, time] of cases) assert.is(parseTime(text, world), time && Date.parse(time), text);
 });
 
-test('sizes and settings may have spaces, small letters and long units', () => {
+test('sizes and settings accept spaces, lowercase letters and long unit names', () => {
   assert.equal(['10 GB', '2g', '1gib', '5B', '1b'].map(parseSize), [1e10, 2 ** 31, 2 ** 30, 5, undefined]);
   assert.is(parseSetting('history-age', '2 weeks').value, '1209600000');
   assert.is(parseSetting('history-thinning', '1 hour/10 min,1w/1d').value, '1h/10m,7d/1d');
@@ -82,33 +83,33 @@ test('sizes and settings may have spaces, small letters and long units', () => {
 test('--at yesterday is a time, unless a snapshot has that name', async () => {
   const { world, connect } = await treeWorld();
   let seed = 0;
-  const say = (words: readonly string[], stdin = ''): Promise<RunResult> => {
+  const offshore = (words: readonly string[], stdin = ''): Promise<RunResult> => {
     seed += 1;
     return run(words, { remote: connect(), cwd: '/', clock: world.clock, seed, stdin });
   };
-  await say(['put', '-', '/a'], 'old');
+  await offshore(['put', '-', '/a'], 'old');
   await world.clock.advance(25 * 3_600_000);
-  await say(['put', '-', '/a'], 'new');
-  assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'old');
-  await say(['restore', '--at', 'yesterday', '/a', '/b']);
-  assert.is((await say(['cat', '/b'])).stdout, 'old');
-  await say(['snapshot', 'create', 'yesterday']);
-  assert.is((await say(['cat', '--at', 'yesterday', '/a'])).stdout, 'new');
+  await offshore(['put', '-', '/a'], 'new');
+  assert.is((await offshore(['cat', '--at', 'yesterday', '/a'])).stdout, 'old');
+  await offshore(['restore', '--at', 'yesterday', '/a', '/b']);
+  assert.is((await offshore(['cat', '/b'])).stdout, 'old');
+  await offshore(['snapshot', 'create', 'yesterday']);
+  assert.is((await offshore(['cat', '--at', 'yesterday', '/a'])).stdout, 'new');
 });
 
-test('an option may come from a file of variables with CRLF', () =>
+test('an option from the environment may end in a carriage return', () =>
   withWorld(async ({ options }) => {
     assert.match((await run(['stat', '/'], { ...options, env: { OFFSHORE_JSON: 'true\r' } })).stdout, /^\{"type"/);
   }));
 
-test('--expires takes weeks and words', () =>
-  withWorld(async ({ say }) => {
-    await say('touch', '/a');
-    assert.match((await say('share', '/a', '--expires', '1w')).stderr, '2023-11-21');
-    assert.match((await say('share', '/a', '--expires', '2 days')).stderr, '2023-11-16');
+test('--expires accepts weeks and spelled-out units', () =>
+  withWorld(async ({ offshore }) => {
+    await offshore('touch', '/a');
+    assert.match((await offshore('share', '/a', '--expires', '1w')).stderr, '2023-11-21');
+    assert.match((await offshore('share', '/a', '--expires', '2 days')).stderr, '2023-11-16');
   }));
 
-test('a misspelt variable draws a warning; those of other roles, commands and tools do not', async () => {
+test('a misspelt variable causes a warning, but the variables of other roles, commands and tools do not', async () => {
   const env = { OFFSHORE_CAPACTY: '1G', OFFSHORE_BACKUP_PLAN: 'x' };
   const misspelt = 'unknown variable OFFSHORE_CAPACTY is ignored (did you mean OFFSHORE_CAPACITY?)';
   assert.equal(await variableWarnings(env, 'misspelt'), [misspelt]);
@@ -163,12 +164,12 @@ test('login warns when a key variable takes precedence over the key that it stor
     }
   }));
 
-test('options of a profile, or of another subcommand, that have no effect draw a warning', () =>
-  withWorld(async ({ say, options }) => {
-    assert.match((await say('gc', 'status', '--now')).stderr, '--now was ignored: it applies only to run');
-    assert.not.match((await say('gc', 'run', '--now', '--dry-run')).stderr, 'ignored');
+test('an ignored option, from a profile or for another subcommand, causes a warning', () =>
+  withWorld(async ({ offshore, options }) => {
+    assert.match((await offshore('gc', 'status', '--now')).stderr, '--now was ignored: it applies only to run');
+    assert.not.match((await offshore('gc', 'run', '--now', '--dry-run')).stderr, 'ignored');
     saveConfig(options, '{"profiles":{"default":{"trakcer":"a:1","force":true,"put.transfers":2}}}');
-    const { status, stderr } = await say('pwd');
+    const { status, stderr } = await offshore('pwd');
     assert.is(status, 0);
     assert.equal(stderr.split('\n'), [
       'offshore: warning: unknown option trakcer in the profile is ignored (did you mean tracker?)',
@@ -177,42 +178,42 @@ test('options of a profile, or of another subcommand, that have no effect draw a
     ]);
   }));
 
-test('with a broken configuration file, config says so and changes no cluster', () =>
-  withWorld(async ({ say, options }) => {
+test('config commands other than `config path` fail if the configuration file is malformed', () =>
+  withWorld(async ({ offshore, options }) => {
     saveConfig(options, '{"profiles":');
     for (const words of ['local show', 'local get tracker', 'profiles', 'set history-age 1d']) {
-      const { status, stderr } = await say('config', ...words.split(' '));
+      const { status, stderr } = await offshore('config', ...words.split(' '));
       assert.is(status, 2, words);
       assert.match(stderr, 'config.json');
     }
-    assert.is((await say('config', 'path')).status, 0);
+    assert.is((await offshore('config', 'path')).status, 0);
   }));
 
 test('sync counts and names the newer files that it replaces', () =>
-  withWorld(async ({ say, options: { cwd } }) => {
+  withWorld(async ({ offshore, options: { cwd } }) => {
     mkdirSync(`${cwd}/d`);
     for (const name of ['edited', 'stale']) writeFileSync(`${cwd}/d/${name}`, 'a');
-    await say('sync', 'local:d', '/d');
+    await offshore('sync', 'local:d', '/d');
     writeFileSync(`${cwd}/d/edited`, 'my work');
     utimesSync(`${cwd}/d/edited`, 4e9, 4e9);
     utimesSync(`${cwd}/d/stale`, 1000, 1000);
 
-    const planned = await say('sync', '--dry-run', '--json', '/d', 'local:d');
-    const kept = await say('sync', '--update', '--exclude', 'stale', '/d', 'local:d');
+    const planned = await offshore('sync', '--dry-run', '--json', '/d', 'local:d');
+    const kept = await offshore('sync', '--update', '--exclude', 'stale', '/d', 'local:d');
     assert.is(readFileSync(`${cwd}/d/edited`, 'utf8'), 'my work');
-    const { stderr } = await say('sync', '/d', 'local:d');
+    const { stderr } = await offshore('sync', '/d', 'local:d');
 
     assert.match(planned.stdout, `"newerReplaced":1,"newerPaths":["${cwd}/d/edited"]`);
     assert.not.match(kept.stderr, 'newer');
     assert.match(stderr, /2 files .*1 newer replaced\nReplaced although newer .*: '[^']*\/d\/edited'\n$/);
   }));
 
-test("sync --delete into a bucket leaves the bucket's older versions", () =>
-  withWorld(async ({ say, options: { cwd } }) => {
+test('sync --delete into a bucket preserves its noncurrent versions', () =>
+  withWorld(async ({ offshore, options: { cwd } }) => {
     mkdirSync(`${cwd}/d`);
-    await say('mkdir', '-p', '/s3/b/.s3~versions/k', '/s3/b/surplus');
-    await say('sync', '--delete', 'local:d', '/s3/b');
-    assert.is((await say('find', '/s3/b')).stdout, '/s3/b\n/s3/b/.s3~versions\n/s3/b/.s3~versions/k\n');
+    await offshore('mkdir', '-p', '/s3/b/.s3~versions/k', '/s3/b/surplus');
+    await offshore('sync', '--delete', 'local:d', '/s3/b');
+    assert.is((await offshore('find', '/s3/b')).stdout, '/s3/b\n/s3/b/.s3~versions\n/s3/b/.s3~versions/k\n');
   }));
 
 test.run();

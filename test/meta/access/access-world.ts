@@ -1,4 +1,5 @@
-// A state machine of a closed cluster with the users ann, ben and cy, for tests of access without processes. ann and ben are in the group staff.
+// The state machine of a closed cluster, for in-process tests of access control. Its users are ann, ben and cy; ann and
+// ben are in the group staff.
 
 import { randomBytes } from 'node:crypto';
 import { isOffshoreError } from '../../../src/base/errors.ts';
@@ -46,7 +47,7 @@ export const set = (path: string, change: AttributeChange): Operation => ({
 export class AccessWorld {
   readonly state: StateWorld;
 
-  /** Each user has a home of mode 700. `/team` is 2775 of staff, and `/tmp` is 1777. */
+  /** Each user has a home directory with mode 700. `/team` has mode 2775 and group staff, and `/tmp` has mode 1777. */
   static async make(level: number = supportedLevel): Promise<AccessWorld> {
     const world = new AccessWorld(await StateWorld.ready(4, level));
     const authority = { number: 1, key: `02${'ab'.repeat(32)}` };
@@ -94,7 +95,7 @@ export class AccessWorld {
     return new UserQueries(this.state.machine.queries, { by, wallMs: this.now.wallMs });
   }
 
-  /** `ok`, or the code of the refusal. */
+  /** Returns `ok` or the error code. */
   async change(by: Asker | undefined, change: AccessChange): Promise<string> {
     const result = await this.state.command({ kind: 'access', ...(by === undefined ? {} : { by }), change });
     return result.kind === 'refused' ? result.code : 'ok';
@@ -112,13 +113,13 @@ export class AccessWorld {
     return result.outcomes;
   }
 
-  /** `ok`, or the code of the refusal. */
+  /** Returns `ok` or the error code. */
   async code(by: Asker, operation: Operation): Promise<string> {
     const [outcome] = await this.run(by, [operation]);
     return outcome?.ok === false ? outcome.code : 'ok';
   }
 
-  /** Each in an entry of its own. Returns the index of the last. */
+  /** Runs each operation in its own log entry, and returns the index of the last entry. */
   async must(by: Asker, ...operations: readonly Operation[]): Promise<LogIndex> {
     for (const operation of operations) {
       const code = await this.code(by, operation);
@@ -127,7 +128,7 @@ export class AccessWorld {
     return this.state.index;
   }
 
-  /** `ok`, or the code of the refusal. */
+  /** Returns `ok` or the error code. */
   read(by: Asker, path: string, at?: LogIndex): Promise<string> {
     return this.queries(by)
       .manifest({ kind: 'path', path }, { fromPage: 0, pages: 1 }, at)
@@ -141,7 +142,7 @@ export class AccessWorld {
     return (await this.queries(root).stat(path, 'never')).mode.toString(8);
   }
 
-  /** A key of the same user that is limited to a directory. */
+  /** Creates a key for the same user that is scoped to a directory. */
   async key(by: Asker, path: string, given: readonly Right[] = rights): Promise<Asker> {
     const [key, user] = [keyNamed(), this.actor(by).name];
     const scopes = [{ ino: await this.queries(by).directoryAt(path, user), rights: given }];
@@ -184,7 +185,7 @@ export class AccessWorld {
     return { kind: 'key', id: key.id };
   }
 
-  /** As the client does it. Returns the index of the `attach`. */
+  /** Restores a path as the client does. Returns the index of the `attach`. */
   async restore(by: Asker, path: string, at: LogIndex, to = path): Promise<LogIndex> {
     const queries = (): UserQueries => this.queries(by);
     const files: Parameters<typeof buildTree>[1]['files'] = {
@@ -206,7 +207,7 @@ export class AccessWorld {
     return { kind: 'take-back', change: { index, position: 0 }, conflicts: 'refuse' };
   }
 
-  /** As the leader's duty does it. */
+  /** Sweeps links as the leader's duty does. */
   async sweepLinks(): Promise<void> {
     for (let after: string | undefined, isDone = false; !isDone; isDone = after === undefined) {
       const { ids, next } = await this.state.machine.queries.pinned((view) => linksToSweep(view, after, this.now));

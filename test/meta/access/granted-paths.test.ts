@@ -1,4 +1,5 @@
-// Links and limited keys keep to what they were created for, and symbolic links that other users plant lead nowhere.
+// Links and scoped keys stay bound to the directories that they were created for, and cannot be redirected by another
+// user's symbolic links.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +11,7 @@ import { AccessWorld, ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } fro
 
 const denied = 'permission-denied';
 
-/** ann has a private directory beside the one that she shares, where ben can rename both. */
+/** Sets up private directories of ann next to the directory that she shares. ben can rename all of them. */
 async function teamWorld(level?: number): Promise<AccessWorld> {
   const world = await AccessWorld.make(level);
   await world.must(ann, mkdir('/team/a/pub', 0o775), put('/team/a/pub/f'), set('/team/a', { mode: 0o2775 }));
@@ -32,7 +33,7 @@ const swaps: Readonly<Record<string, readonly Operation[]>> = {
 };
 
 for (const [name, steps] of Object.entries(swaps)) {
-  test(`links do not follow a swap for ${name}`, async () => {
+  test(`links deny access after part of their path is replaced by ${name}`, async () => {
     const world = await teamWorld();
     const [folder, file] = [await world.link(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub/f')];
     const [add, write] = [await world.link(ann, '/team/a/pub', 'add'), await world.link(ann, '/team/a/pub/w', 'write')];
@@ -47,7 +48,7 @@ for (const [name, steps] of Object.entries(swaps)) {
     assert.equal(await uses(), [denied, denied, denied, denied]);
   });
 
-  test(`a link of format level 4 does not follow a swap for ${name}, before or after the raise`, async () => {
+  test(`a level 4 link is not redirected by ${name}, before or after the level is raised`, async () => {
     const world = await teamWorld(4);
     const link = await world.link(ann, '/team/a/pub');
     await world.must(ben, ...steps);
@@ -59,7 +60,7 @@ for (const [name, steps] of Object.entries(swaps)) {
   });
 }
 
-test('a link of format level 4 survives a restore, and is bound after the raise', async () => {
+test('a level 4 link survives a restore, and is bound to its directory once the level is raised', async () => {
   const world = await teamWorld(4);
   const link = await world.link(ann, '/team/a/pub');
   await world.restore(ann, '/team/a', world.state.index);
@@ -70,7 +71,7 @@ test('a link of format level 4 survives a restore, and is bound after the raise'
   assert.is(await world.read(link, '/team/a/pub/f'), denied);
 });
 
-test('a link does not serve a directory that was created in place of its own, and works again when its own is back', async () => {
+test('a link does not serve a new directory at its path, and works again when the original is moved back', async () => {
   const world = await teamWorld();
   const link = await world.link(ann, '/team/a/pub');
   await world.must(ann, mv('/team/a/pub', '/team/a/old'), mkdir('/team/a/pub'), put('/team/a/pub/f'));
@@ -100,7 +101,7 @@ test('a link does not serve a file that was moved there by a user who cannot rea
   assert.is(await world.read(await world.link(ann, '/team/a/pub/f'), '/team/a/pub/f'), 'ok');
 });
 
-test("neither a link nor a key is created through another user's symbolic link", async () => {
+test("neither a link nor a key can be created through another user's symbolic link", async () => {
   const world = await teamWorld();
   await world.must(ben, symlink('/team/theirs', '/home/ann'));
   await world.must(ann, symlink('/team/mine', '/team/a/pub'));
@@ -112,7 +113,7 @@ test("neither a link nor a key is created through another user's symbolic link",
 });
 
 for (const level of [4, 5])
-  test(`a key of format level ${level} and links survive a restore of a directory above, a second one, and their undo`, async () => {
+  test(`level ${level} keys and links survive two restores of ancestor directories, and an undo`, async () => {
     const world = await teamWorld(level);
     const users = [
       await world.key(ann, '/team/a/pub'),
@@ -145,7 +146,7 @@ test('a key follows its restored directory through a rename, and never covers a 
   assert.is(await world.read(key, '/team/moved/f'), 'ok');
 });
 
-test('a key that was created after a restore survives its undo', async () => {
+test('a key that was created after a restore still works when the restore is undone', async () => {
   const world = await teamWorld();
   const restored = await world.restore(ann, '/team/a', world.state.index);
   const key = await world.key(ann, '/team/a/pub');
@@ -153,7 +154,7 @@ test('a key that was created after a restore survives its undo', async () => {
   assert.is(await world.read(key, '/team/a/pub/f'), 'ok');
 });
 
-test('keys and links work again when a directory comes back from a snapshot after the trash was emptied', async () => {
+test('keys and links work again when their directory is restored from a snapshot after the trash was emptied', async () => {
   const world = await teamWorld();
   const users = [await world.key(ann, '/team/a/pub'), await world.link(ann, '/team/a/pub')];
   const at = await world.restore(ann, '/team/a', world.state.index);
@@ -164,7 +165,7 @@ test('keys and links work again when a directory comes back from a snapshot afte
   for (const by of users) assert.is(await world.read(by, '/team/a/pub/f'), 'ok');
 });
 
-test("another user's symbolic link in a public sticky directory is not followed, by root either", async () => {
+test("another user's symbolic link in a world-writable sticky directory is not followed, even by root", async () => {
   const world = await AccessWorld.make();
   await world.must(ann, put('/team/f'));
   const at = await world.must(cy, symlink('/tmp/file', '/team/f'), symlink('/tmp/dir', '/team'));
@@ -183,20 +184,20 @@ test("another user's symbolic link in a public sticky directory is not followed,
   assert.is(await world.read(cy, '/tmp/file'), 'ok');
 });
 
-test("symbolic links of the directory's owner, and those in other directories, are followed", async () => {
+test("a symbolic link is followed if it belongs to the directory's owner, or if the directory is not sticky", async () => {
   const world = await AccessWorld.make();
   await world.must(root, symlink('/tmp/roots', '/team/f'));
   await world.must(ben, symlink('/team/bens', '/team/f'));
   await world.must(ann, put('/tmp/roots'), put('/team/bens'));
 });
 
-test('at format level 4 apply follows a planted symbolic link, as older trackers do', async () => {
+test("at format level 4, a write follows another user's symbolic link, as it does on older trackers", async () => {
   const world = await AccessWorld.make(4);
   await world.must(cy, symlink('/tmp/file', '/team/f'));
   assert.is(await world.code(ann, put('/tmp/file')), 'ok');
 });
 
-test('a key that is limited to a deep directory resolves a path with a number of reads linear in its depth', async () => {
+test('path resolution for a key scoped to a deep directory takes a linear number of reads', async () => {
   const world = await AccessWorld.make();
   const deep = `/home/ann${'/d'.repeat(100)}`;
   await world.must(

@@ -1,4 +1,4 @@
-// Modes that a key without `read` may set, and the modes of new nodes in a team's directory.
+// The modes that a key without the `read` right may set, and the modes of new files in a team directory.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -21,7 +21,7 @@ async function backups(level?: number): Promise<AccessWorld> {
   return world;
 }
 
-test('a key that cannot read cannot open a file or directory to other users', async () => {
+test('a key without the read right cannot give other users access to a file or directory', async () => {
   const world = await backups();
   await world.must(ann, mkdir('/tmp/b/sticky', 0o1777));
   const narrowed = await world.must(ann, set('/tmp/b/dump', { mode: 0o600 }));
@@ -48,7 +48,7 @@ test('a key that cannot read cannot open a file or directory to other users', as
   );
 });
 
-test('overwriting with such a key or an upload link keeps the file as closed as it was', async () => {
+test('overwriting a file with a write-only key or an upload link does not widen its permissions', async () => {
   const world = await backups();
   const writers = [
     await world.key(ann, '/tmp/b', ['write']),
@@ -61,7 +61,7 @@ test('overwriting with such a key or an upload link keeps the file as closed as 
   }
 });
 
-test('such a key does what a backup program needs', async () => {
+test('a key without the read right can do everything that a backup program needs', async () => {
   const world = await backups();
   const key = await world.key(ann, '/tmp/b', ['list', 'write', 'remove']);
   await world.must(key, mkdir('/tmp/b/new'), put('/tmp/b/part', { mode: 0o644 }), mv('/tmp/b/part', '/tmp/b/new/f'));
@@ -74,7 +74,7 @@ test('such a key does what a backup program needs', async () => {
   await world.must(key, set('/tmp/b/dump', { mode: 0o400, mtimeMs: world.now.wallMs }));
 });
 
-test("a file that replaces a colleague's read-only file is not more open than that", async () => {
+test("replacing a colleague's read-only file does not widen its permissions", async () => {
   const world = await AccessWorld.make();
   await world.must(ann, put('/team/plan', { mode: 0o640 }));
   await world.must(ben, put('/team/plan'));
@@ -92,7 +92,7 @@ const withoutMode = (path: string): Operation => ({
   inherit: 'group',
 });
 
-test('what is created without a mode in a group-writable set-gid directory is writable for the group', async () => {
+test('entries created without a mode in a group-writable set-gid directory are group-writable', async () => {
   const world = await AccessWorld.make();
   await world.must(ann, withoutMode('/team/a/b'), put('/team/a/b/f'));
   await world.must(await world.link(ann, '/team', 'add'), put('/team/sent'));
@@ -103,7 +103,7 @@ test('what is created without a mode in a group-writable set-gid directory is wr
   await world.must(ben, put('/team/a/b/f'), put('/team/a/b/g'));
 });
 
-test('explicit modes, and other directories, give the group nothing', async () => {
+test('group write permission is not added to explicit modes, or in other directories', async () => {
   const world = await AccessWorld.make();
   await world.must(
     ann,
@@ -119,7 +119,7 @@ test('explicit modes, and other directories, give the group nothing', async () =
   assert.equal(modes, ['2755', '644', '2755', '755', '644']);
 });
 
-test('at format level 4 modes are as older trackers apply them', async () => {
+test('at format level 4, modes are applied as on older trackers', async () => {
   const world = await backups(4);
   await world.must(ann, put('/team/f'), mkdir('/team/a/b'));
   await world.must(await world.key(ann, '/tmp/b', ['write']), set('/tmp/b/dump', { mode: 0o644 }));

@@ -6,7 +6,7 @@ import type { TrustedNode } from '../../../src/model/access.ts';
 import { accessFact, nodesFact } from '../../../src/storage/meta/core/access/records.ts';
 import { AccessWorld, drawHex } from './access-world.ts';
 
-test('a node that joins from a new address keeps its row at format level 4, and moves after the raise', async () => {
+test('the address of a rejoining node is updated only above format level 4', async () => {
   const world = await AccessWorld.make(4);
   const { rows } = world.state.machine;
   const join = (node: TrustedNode): Promise<void> =>

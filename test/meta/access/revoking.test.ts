@@ -1,4 +1,4 @@
-// What ends with a key.
+// The effect of revoking a key on the links and invitations that it created.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -14,7 +14,7 @@ async function withBrowser(level?: number): Promise<{ world: AccessWorld; browse
 }
 
 for (const level of [4, 5])
-  test(`revoking a browser key of format level ${level} ends its links and its device code, and not those of other keys`, async () => {
+  test(`revoking a level ${level} browser key invalidates only its own links and device code`, async () => {
     const { world, browser, link, code } = await withBrowser(level);
     if (level === 4) await world.raiseLevel();
     const others = [await world.link(ann, '/home/ann')];
@@ -29,7 +29,7 @@ for (const level of [4, 5])
     assert.is(await world.logIn('ben', invitation), 'ok');
   });
 
-test('logging out keeps the links, also when another browser is revoked', async () => {
+test('links survive a logout, even if another browser is revoked afterwards', async () => {
   const { world, browser, link } = await withBrowser();
   const other = await world.browser(ann);
   const later = await world.link(browser, '/home/ann');
@@ -38,7 +38,7 @@ test('logging out keeps the links, also when another browser is revoked', async 
   for (const each of [link, later]) assert.is(await world.read(each, '/home/ann/f'), 'ok');
 });
 
-test('further revocations do not bring a link back', async () => {
+test('a revoked link stays invalid when the list of revocations overflows', async () => {
   const { world, browser, link } = await withBrowser();
   await world.mustChange(ann, { kind: 'remove-key', id: browser.id });
   for (let count = 0; count <= limits.revocationsPerUserMax; count += 1)
@@ -46,7 +46,7 @@ test('further revocations do not bring a link back', async () => {
   assert.is(await world.read(link, '/home/ann/f'), 'link-over');
 });
 
-test("revoking one of root's keys withdraws its invitations of other users", async () => {
+test('revoking a key of root invalidates the invitations that it issued for other users', async () => {
   const world = await AccessWorld.make();
   const stolen = await world.browser(root);
   const invitation = await world.invite(stolen, 'ann');
@@ -54,7 +54,7 @@ test("revoking one of root's keys withdraws its invitations of other users", asy
   assert.is(await world.logIn('ann', invitation), 'invitation-refused');
 });
 
-test('a user who is switched off has no links and no device codes', async () => {
+test('disabling a user invalidates their links and device codes', async () => {
   const { world, link, code } = await withBrowser();
   await world.mustChange(root, { kind: 'change-user', name: 'ann', state: 'off' });
   assert.equal(

@@ -1,4 +1,4 @@
-// The directories that S3 makes on the way to a key.
+// Implied directories: the parent directories that S3 creates for a key.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -13,7 +13,7 @@ const implied = (path: string) =>
   ({ kind: 'make-directory', path, mode: 0o700, parents: 'make', implied: true }) as const;
 
 for (const first of ['a', '.s3~versions'])
-  test(`one operation makes the same directories in ${first} as the two of level 4`, async () => {
+  test(`one level 5 operation creates the same directory in ${first} as two level 4 operations`, async () => {
     const made = async (level: number) => {
       const bucket = await TeamBucket.make();
       await bucket.world.must(viaS3(ben), together(...way(level, first, 'b')));
@@ -24,7 +24,7 @@ for (const first of ['a', '.s3~versions'])
     assert.equal(await made(5), await made(4));
   });
 
-test('undo removes an implied directory, unless another key has arrived in it', async () => {
+test('undo removes an implied directory, unless another key has been written to it', async () => {
   const bucket = await TeamBucket.make();
   const write = (name: string) => bucket.world.must(viaS3(ben), together(...way(5, name), put(`${top}/${name}/k`)));
   const [alone, shared] = [await write('alone'), await write('shared')];
@@ -34,7 +34,7 @@ test('undo removes an implied directory, unless another key has arrived in it', 
   assert.is((await bucket.stat('')).children, 1);
 });
 
-test('it labels no directory that exists, and needs the right to make one', async () => {
+test('an existing directory is not marked as implied, and creating an implied directory requires write permission', async () => {
   const bucket = await TeamBucket.make();
   await bucket.world.must(ann, mkdir(`${top}/own`));
   await bucket.world.must(viaS3(ben), implied(`${top}/own`));
@@ -42,7 +42,7 @@ test('it labels no directory that exists, and needs the right to make one', asyn
   assert.is(await bucket.world.code(viaS3(cy), implied(`${top}/new`)), 'permission-denied');
 });
 
-test('it is refused below format level 5', async () => {
+test('the `implied` flag is rejected below format level 5', async () => {
   const { world } = await TeamBucket.make({}, 4);
   assert.is(await world.code(viaS3(ann), implied(`${top}/new`)), 'version-unsupported');
 });

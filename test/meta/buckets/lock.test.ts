@@ -1,4 +1,5 @@
-// Key, version id and bytes of a locked version hold against every interface, and the default retention applies to every way into the bucket.
+// No interface can change the key, version id or content of a locked version, and the default retention applies however
+// a file enters the bucket.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -18,22 +19,24 @@ const lockFor = ({ world }: TeamBucket, mode: 'COMPLIANCE' | 'GOVERNANCE' = 'COM
   formatLock({ mode, untilMs: world.state.wallMs + 90 * day, hold: 'NONE' });
 const settings = (record: object): Operation => label(top, toAttribute(s3Attributes.bucket, JSON.stringify(record)));
 
-test('no rename, label or chmod hides a locked version, not even by root', async () => {
+test('not even root can hide a locked version with a rename, an attribute change or chmod', async () => {
   const bucket = await TeamBucket.locked();
   const { world } = bucket;
   const older = await bucket.put(ann, 'd/k', { lock: lockFor(bucket) });
   const current = await bucket.put(ann, 'd/k', { lock: lockFor(bucket) });
   await world.must(ann, put(`${top}/free`), mkdir(`${top}/empty`));
-  const [file, shelf] = [`${top}/d/k`, `${top}/.s3~versions/d/k/.s3~self`];
+  const [file, versionsPath] = [`${top}/d/k`, `${top}/.s3~versions/d/k/.s3~self`];
   const attempts: readonly Operation[] = [
-    ...[file, `${top}/d`, `${shelf}/${older}`, shelf, `${top}/.s3~versions`].flatMap((from): Operation[] => [
-      mv(from, `${top}/other`),
-      mv(from, `${top}/.s3~aside`),
-      { kind: 'rename', from: `${top}/empty`, to: from, replace: 'exchange' },
-    ]),
-    mv(`${shelf}/${older}`, `${shelf}/${'f'.repeat(20)}`),
+    ...[file, `${top}/d`, `${versionsPath}/${older}`, versionsPath, `${top}/.s3~versions`].flatMap(
+      (from): Operation[] => [
+        mv(from, `${top}/other`),
+        mv(from, `${top}/.s3~aside`),
+        { kind: 'rename', from: `${top}/empty`, to: from, replace: 'exchange' },
+      ],
+    ),
+    mv(`${versionsPath}/${older}`, `${versionsPath}/${'f'.repeat(20)}`),
     mv(top, '/s3/other'),
-    put(`${shelf}/${'0'.repeat(20)}`),
+    put(`${versionsPath}/${'0'.repeat(20)}`),
     label(file, { name: s3Attributes.object }),
     label(file, recordAttribute({ version: older })),
     label(file, toAttribute(versionAttribute, older)),
@@ -50,7 +53,7 @@ test('no rename, label or chmod hides a locked version, not even by root', async
   for (const id of [older, current]) assert.is(versionWith(await bucket.state('d/k', id), id)?.name, id);
 });
 
-test('S3 still moves a locked version: behind a delete marker, back, and below a longer key', async () => {
+test('S3 can still move a locked version when a delete marker is added or removed, or a key is written below it', async () => {
   const bucket = await TeamBucket.locked();
   const id = await bucket.put(ann, 'k', { lock: lockFor(bucket) });
   const marker = (await bucket.change(ben, 'k', deleteKey)).version?.slice(0, 20) ?? '';
@@ -60,7 +63,7 @@ test('S3 still moves a locked version: behind a delete marker, back, and below a
   assert.equal([current?.name, current?.path], [id, `${top}/k/.s3~self`]);
 });
 
-test('the default retention locks what is written, copied, moved or restored into the bucket', async () => {
+test('the default retention locks files that are written, copied, moved or restored into the bucket', async () => {
   const bucket = await TeamBucket.locked(30);
   const { world } = bucket;
   const at = await world.must(ann, put('/home/ann/a'), put('/home/ann/b'), inlineFile(`${top}/created`, ''));
@@ -94,7 +97,7 @@ test('a file that the default retention locked keeps its version id through chmo
   );
 });
 
-test('a file cannot bring its own lock or version id, and trees and hard links are refused', async () => {
+test('an incoming file cannot keep its own lock or version id, and trees and hard links are rejected', async () => {
   const bucket = await TeamBucket.locked(30);
   const { world } = bucket;
   const id = await bucket.put(ann, 'source', { lock: lockFor(bucket) });
@@ -114,7 +117,7 @@ test('a file cannot bring its own lock or version id, and trees and hard links a
     assert.is(await world.code(ann, attempt), 'permission-denied', JSON.stringify(attempt));
 });
 
-test("a hard link into one's own locked bucket gives no right to lift another bucket's governance lock", async () => {
+test("a hard link from a user's own locked bucket does not let them lift another bucket's governance lock", async () => {
   const bucket = await TeamBucket.locked();
   const { world } = bucket;
   await bucket.put(ann, 'k', { lock: lockFor(bucket, 'GOVERNANCE') });
@@ -128,7 +131,7 @@ test("a hard link into one's own locked bucket gives no right to lift another bu
   assert.is(await world.code(viaS3(ben), label('/s3/own/k', { name: s3Attributes.lock })), 'permission-denied');
 });
 
-test('a locked bucket that is moved into /s3 keeps /s3 in its place', async () => {
+test('/s3 cannot be renamed once a locked bucket has been moved into it', async () => {
   const { world } = await TeamBucket.make();
   await world.must(
     ann,
@@ -147,7 +150,7 @@ test('enabling object lock waits for the leases inside the bucket', async () => 
   assert.ok(isLeased(await bob.send([label(top, toAttribute(s3Attributes.lock, ''))])));
 });
 
-test('root restores versions and locks of another cluster, and new versions sort before them', async () => {
+test('root can restore versions and locks from another cluster, and new versions sort before them', async () => {
   const [old, bucket] = [await TeamBucket.make(), await TeamBucket.make()];
   await old.world.must(root, inlineFile('/tmp/x', 'x'));
   const content = (await old.world.queries(root).stat('/tmp/x', 'never')).contentId;
@@ -165,7 +168,7 @@ test('root restores versions and locks of another cluster, and new versions sort
   assert.is(await bucket.lockedDays(`.s3~versions/k/.s3~self/${newer}`), 90);
 });
 
-test('below level 5 apply does what the last release does', async () => {
+test('below level 5, locked buckets behave as in the previous release', async () => {
   const bucket = await TeamBucket.locked(30, 4);
   await bucket.put(ann, 'k', { lock: lockFor(bucket) });
   await bucket.world.must(ann, put(`${top}/plain`), mv(`${top}/k`, `${top}/.s3~aside`));

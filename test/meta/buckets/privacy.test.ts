@@ -1,4 +1,4 @@
-// Who reads and changes the files of a bucket, its older versions and its uploads, through interfaces other than S3.
+// Access to a bucket's files, noncurrent versions and multipart uploads through interfaces other than S3.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { ann, ben, cy, mkdir, mv, put, rm, root, set, symlink } from '../access/
 import { mustBeSound } from '../lease-holder.ts';
 import { copy, link, TeamBucket, together, top, versioned, viaS3, xml } from './team-bucket.ts';
 
-const shelf = (key: string): string => `${top}/.s3~versions/${key}/.s3~self`;
+const versionsOf = (key: string): string => `${top}/.s3~versions/${key}/.s3~self`;
 const upload = `${top}/.s3~uploads/1`;
 const startUpload = together(
   ...makeWay({ bucket: 'team', place: { level: 5 } }, ['.s3~uploads'], []).operations,
@@ -19,7 +19,7 @@ const startUpload = together(
   put(`${upload}/00001`, { mode: 0o660 }),
 );
 
-test('what arrives in a private bucket is readable for the team and closed to other users', async () => {
+test('files that enter a private bucket are readable by the team, but not by other users', async () => {
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   const at = await world.must(
@@ -61,7 +61,7 @@ test('undo of a move into a private bucket restores the mode', async () => {
   assert.is(await world.mode('/home/ann/tree'), '755');
 });
 
-test('chmod makes a file public, saving it keeps it so, and a public bucket changes no mode', async () => {
+test('a file made public by chmod stays public when it is replaced, and a public bucket does not restrict modes', async () => {
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   const file = `${top}/k`;
@@ -78,7 +78,7 @@ test('chmod makes a file public, saving it keeps it so, and a public bucket chan
   assert.equal([await world.read(cy, file), await world.read(cy, `${top}/served`)], ['ok', 'ok']);
 });
 
-test('the public access block binds chmod, and closes files that were stored at level 4', async () => {
+test('the public access block restricts chmod, and also protects files that were stored at level 4', async () => {
   const bucket = await TeamBucket.make({}, 4);
   const { world } = bucket;
   await world.must(ann, put(`${top}/old`));
@@ -90,10 +90,10 @@ test('the public access block binds chmod, and closes files that were stored at 
   assert.equal([await world.read(ben, `${top}/old`), await world.read(cy, `${top}/old`)], ['ok', 'permission-denied']);
 });
 
-test('only S3, root and undo change the hidden folders', async () => {
+test('only S3, root and undo can modify the hidden directories', async () => {
   const bucket = await TeamBucket.make(versioned);
   const { world } = bucket;
-  const older = `${shelf('k')}/${await bucket.put(ann, 'k')}`;
+  const older = `${versionsOf('k')}/${await bucket.put(ann, 'k')}`;
   await world.must(ann, link(`${top}/k`, '/home/ann/second'), put('/home/ann/f'));
   await bucket.put(ann, 'k');
   await world.must(viaS3(ann), startUpload);
@@ -124,12 +124,12 @@ test('only S3, root and undo change the hidden folders', async () => {
   await world.must(ann, rm(top));
 });
 
-test('older versions are as closed as the folder of their key: now, in the past, and after it is renamed', async () => {
+test('noncurrent versions are as private as the directory of their key, even in history and after a rename', async () => {
   const bucket = await TeamBucket.make(versioned);
   const { world } = bucket;
   const id = await bucket.put(ann, 'private/pay');
   await bucket.put(ann, 'private/pay');
-  const [older, then] = [`${shelf('private/pay')}/${id}`, world.state.index];
+  const [older, then] = [`${versionsOf('private/pay')}/${id}`, world.state.index];
   const seen = async () => [
     await world.read(ben, older),
     await world.read(ben, older, then),
@@ -151,11 +151,11 @@ test('older versions are as closed as the folder of their key: now, in the past,
   assert.is(await world.read(ann, older), 'ok');
 });
 
-test("versions that are made in a member's closed folder are closed, and open again with it", async () => {
+test("versions created in a member's private directory stay private until the directory is shared", async () => {
   const bucket = await TeamBucket.make(versioned);
   const { world } = bucket;
   await world.must(ben, mkdir(`${top}/own`, 0o700));
-  const older = `${shelf('own/k')}/${await bucket.put(ben, 'own/k')}`;
+  const older = `${versionsOf('own/k')}/${await bucket.put(ben, 'own/k')}`;
   await bucket.put(ben, 'own/k');
   assert.equal([await world.read(ben, older), await world.read(ann, older)], ['ok', 'permission-denied']);
   await world.must(ben, set(`${top}/own`, { mode: 0o2770 }));
@@ -163,9 +163,9 @@ test("versions that are made in a member's closed folder are closed, and open ag
   assert.is(await world.read(ann, older), 'ok');
 });
 
-test('the sweep closes older versions that were stored at level 4', async () => {
+test('the sweep restricts access to noncurrent versions that were stored at level 4', async () => {
   const bucket = await TeamBucket.make(versioned, 4);
-  const older = `${shelf('private/k')}/${await bucket.put(ann, 'private/k')}`;
+  const older = `${versionsOf('private/k')}/${await bucket.put(ann, 'private/k')}`;
   await bucket.put(ann, 'private/k');
   await bucket.world.must(ann, set(`${top}/private`, { mode: 0o700 }));
   await bucket.world.raiseLevel();
@@ -173,7 +173,7 @@ test('the sweep closes older versions that were stored at level 4', async () => 
   assert.equal([await bucket.world.read(ann, older), await bucket.world.read(ben, older)], ['ok', 'permission-denied']);
 });
 
-test('outside S3 only its owner reads the parts and the key of an upload', async () => {
+test('outside S3, only the owner of a multipart upload can read its parts and its key', async () => {
   const { world } = await TeamBucket.make();
   await world.must(viaS3(ann), startUpload);
   const part = `${upload}/00001`;
@@ -184,7 +184,7 @@ test('outside S3 only its owner reads the parts and the key of an upload', async
   assert.is((await world.queries(ben).stat(upload, 'never')).extended, undefined);
 });
 
-test('copying attributes, as a second sync does, opens neither a file nor the bucket, and adds no version', async () => {
+test('copying attributes, as a repeated sync does, neither widens permissions nor adds a version', async () => {
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   const copied = { uid: 0, gid: 0, mtimeMs: 5000 as WallMillis };
@@ -203,13 +203,13 @@ test('copying attributes, as a second sync does, opens neither a file nor the bu
   assert.equal([(await bucket.stat('k')).version, await world.read(ben, `${top}/k`)], [version, 'ok']);
 });
 
-test('one command that creates a bucket with its files keeps their modes', async () => {
+test('a command that creates a bucket together with its files preserves their modes', async () => {
   const { world } = await TeamBucket.make();
   await world.run(root, [mkdir('/s3/restored', 0o2771), put('/s3/restored/k', { mode: 0o644 })]);
   assert.is(await world.mode('/s3/restored/k'), '644');
 });
 
-test("whoever may replace a key can keep its versions and upload parts, whatever the modes of the bucket's top", async () => {
+test('a user who can replace a key can also manage its versions and uploads, whatever the mode of the bucket', async () => {
   const bucket = await TeamBucket.make(versioned);
   const { world } = bucket;
   await world.must(ann, mkdir(`${top}/drop`), set(`${top}/drop`, { mode: 0o2773 }), set(top, { mode: 0o711 }));
@@ -224,16 +224,16 @@ test("whoever may replace a key can keep its versions and upload parts, whatever
     exactly(mkdir(upload, 0o770)),
   );
   await world.must(viaS3(cy), exactly(rm(upload)));
-  const older = `${shelf('k')}/${await bucket.put(ann, 'k')}`;
+  const older = `${versionsOf('k')}/${await bucket.put(ann, 'k')}`;
   await bucket.put(ann, 'k');
   assert.is(await world.code(viaS3(cy), exactly(rm(older))), 'permission-denied');
   assert.equal(await bucket.keys(), ['drop/k', 'drop/k', 'k', 'k']);
 });
 
-test('the closed versions of an earlier folder do not stop writers in a new folder of that name', async () => {
+test('private versions from a removed directory do not block writes to a new directory of the same name', async () => {
   const bucket = await TeamBucket.make(versioned);
   const { world } = bucket;
-  const older = `${shelf('d/k')}/${await bucket.put(ann, 'd/k')}`;
+  const older = `${versionsOf('d/k')}/${await bucket.put(ann, 'd/k')}`;
   await bucket.put(ann, 'd/k');
   await world.must(ann, set(`${top}/d`, { mode: 0o700 }), rm(`${top}/d`));
   for (const key of ['d/k', 'd/k', 'd/other', 'd/other']) await bucket.put(ben, key);

@@ -1,4 +1,4 @@
-// A user cannot get rid of a quota that root has set.
+// A user cannot remove or evade a quota that root has set.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,7 +9,7 @@ import { TeamBucket, top, viaS3 } from './team-bucket.ts';
 
 const quota = (path: string, inodes: number): Operation => ({ kind: 'set-quota', path, quota: { inodes } });
 
-test('only root removes, renames or replaces a directory that has a quota', async () => {
+test('only root can remove, rename or replace a directory that has a quota', async () => {
   const { world } = await TeamBucket.make();
   await world.must(ann, mkdir('/s3/spare'));
   const made = await world.must(ann, mkdir('/home/ann/videos'));
@@ -27,7 +27,7 @@ test('only root removes, renames or replaces a directory that has a quota', asyn
   await world.must(root, rm(top));
 });
 
-test("a restored directory keeps today's quota and must fit into it; a copy has none", async () => {
+test('a restored directory keeps its current quota and must fit in it, and a copy has no quota', async () => {
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   const small = await world.must(ann, put(`${top}/a`));

@@ -1,4 +1,5 @@
-// The sweep counts from an object's arrival in the bucket, and removes nothing that a user chose.
+// The lifecycle sweep measures an object's age from its arrival in the bucket, and keeps directories that a user
+// created or configured.
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,7 +20,7 @@ const month = lifecycle('<Expiration><Days>30</Days></Expiration>');
 const old = { mtimeMs: 1_000_000 as WallMillis };
 
 for (const level of [4, 5])
-  test(`at level ${level} an old file gets its full 30 days, however it arrives`, async () => {
+  test(`at level ${level}, a file with an old mtime is kept for the full 30 days, however it enters the bucket`, async () => {
     const bucket = await TeamBucket.make(month, level);
     const { world } = bucket;
     const home = '/home/ann';
@@ -44,7 +45,7 @@ for (const level of [4, 5])
     assert.equal(await bucket.after(2), level === 4 ? ['tree/'] : []);
   });
 
-test('chmod and a future time do not delay the expiry, which HEAD reports; undo starts the days again', async () => {
+test('chmod and a future mtime do not delay expiry, and undo restarts the period', async () => {
   const bucket = await TeamBucket.make(month);
   const { world } = bucket;
   await world.must(ann, put(`${top}/k`));
@@ -58,7 +59,7 @@ test('chmod and a future time do not delay the expiry, which HEAD reports; undo 
 });
 
 for (const level of [4, 5])
-  test(`at level ${level} an older version counts from its replacement, whatever time its successor has`, async () => {
+  test(`at level ${level}, a noncurrent version ages from its replacement, whatever the mtime of its successor`, async () => {
     const rule = lifecycle(
       '<NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>',
     );
@@ -71,7 +72,7 @@ for (const level of [4, 5])
     assert.equal(await bucket.after(2), ['k']);
   });
 
-test("an empty folder goes only if S3 made it and nothing is set on it; a user's emptied folder is no key", async () => {
+test('only unconfigured empty directories created by S3 are removed, and an emptied directory is not listed as a key', async () => {
   const bucket = await TeamBucket.make();
   const { world } = bucket;
   await world.must(ann, mkdir(`${top}/inbox`), mkdir(`${top}/listed`));
@@ -133,7 +134,7 @@ test('a bucket whose sweep fails does not stop the other buckets, and is swept i
         : tracker.recalls.change(batch, ...rest),
   };
   const sweeper = new BucketSweeper({ ...tracker, recalls, drawSecret: () => drawHex(32) });
-  /** The error of one round, and the result of reading each bucket's key. */
+  /** Runs one round. Returns its error and the result of reading each bucket's key. */
   const round = async (): Promise<unknown[]> => {
     let isOver = false;
     const ended = sweeper

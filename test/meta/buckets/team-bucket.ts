@@ -1,4 +1,5 @@
-// A bucket of ann and the group staff in a closed cluster's state machine, used through S3's operations and through those of the other interfaces.
+// A bucket owned by ann and the group staff, in the state machine of a closed cluster. Tests access it both through S3
+// and through the other interfaces.
 
 import { mustExist } from '../../../src/base/assert.ts';
 import type { Asker } from '../../../src/model/access.ts';
@@ -44,7 +45,7 @@ export class TeamBucket {
     return bucket;
   }
 
-  /** With object lock, and with a default retention if `days` is given. */
+  /** Creates a bucket with object lock, and with a default retention if `days` is given. */
   static async locked(days?: number, level?: number): Promise<TeamBucket> {
     const rule = `<Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Days>${days}</Days></DefaultRetention></Rule>`;
     const bucket = await TeamBucket.make({ ...versioned, lock: days === undefined ? undefined : xml(rule) }, level);
@@ -102,7 +103,7 @@ export class TeamBucket {
     return (await this.change(user, key, (state, random) => writeObject(state, object, random))).version ?? '';
   }
 
-  /** ListObjectVersions, as `key` for each version. */
+  /** ListObjectVersions. Returns the key of each version. */
   async keys(user = root): Promise<readonly string[]> {
     const { rows } = await this.world.state.machine.queries.pinned((view) => {
       const may = new May(view, this.world.actor(viaS3(user)));
@@ -135,14 +136,14 @@ export class TeamBucket {
     );
   }
 
-  /** Lets the days pass, sweeps, and returns the keys that are left. */
+  /** Advances the clock, runs the sweep, and returns the remaining keys. */
   async after(days: number, scoped: readonly Ino[] = []): Promise<readonly string[]> {
     this.world.state.wallMs += days * day;
     for await (const _ of await this.pages('team', scoped));
     return this.keys();
   }
 
-  /** Takes back all changes of one entry, as `undo` does. */
+  /** Reverts all changes of one log entry, as `undo` does. */
   async undo(user: Asker, index: number): Promise<string> {
     const log = await this.world.queries(root).log({ limit: 100, each: 'change' });
     const changes = log.changes.filter((each) => each.index === index);
