@@ -1,11 +1,13 @@
-// `npm run prove -- dav-clients`: programs that speak WebDAV against a cluster of real processes. clients.sh runs each, and compares what comes back.
-// Debian's packages curl, cadaver, rclone, gvfs-backends and dbus must be installed; the client `webdav` is fetched from npm into a temporary folder.
+// `npm run prove -- dav-clients`: runs third-party WebDAV clients against a closed cluster, with the recipes of
+// docs/webdav.md. Requires the Debian packages curl, cadaver, rclone, gvfs-backends, libglib2.0-bin and dbus.
+// The client `webdav` is installed from npm into a temporary directory.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withCluster } from '../../cluster/live-cluster.ts';
+import { readRecipe } from '../../s3/clients/recipes.ts';
 import { writeClientsTree } from '../../support/clients-tree.ts';
 import { toldOptions } from '../../support/told-options.ts';
 import { DavUser } from '../dav-user.ts';
@@ -13,13 +15,13 @@ import { DavUser } from '../dav-user.ts';
 const { names } = toldOptions(
   {
     name: 'dav-clients',
-    about: 'Real WebDAV clients against a real cluster.',
+    about: 'Runs third-party WebDAV clients against a closed cluster.',
     names: ['curl', 'cadaver', 'rclone', 'gvfs', 'webdav'],
   },
   {},
 );
 
-const failed = await withCluster({ gateways: 1 }, async (cluster, over) => {
+const failed = await withCluster({ gateways: 1 }, async (cluster, signal) => {
   await cluster.must(['user', 'add', 'ann']);
   const { url, key } = await DavUser.withKey(cluster, '--user', 'ann', '--path', '/home/ann');
   writeClientsTree(cluster.path('tree'), 100);
@@ -34,17 +36,24 @@ const failed = await withCluster({ gateways: 1 }, async (cluster, over) => {
     no_proxy: '127.0.0.1',
     LC_ALL: 'C.UTF-8',
   };
-  let count = 0;
+  const placeholders = { URL: env.URL, NAME: key?.id, PASSWORD: key?.secret };
+  let failures = 0;
   for (const name of names) {
     mkdirSync(cluster.path(name));
+    const recipe = readRecipe({ page: 'docs/webdav.md', client: name }, placeholders);
     const [code] = await once(
-      spawn('bash', [`${scripts}/clients.sh`, name], { cwd: cluster.path(name), env, stdio: 'inherit', signal: over }),
+      spawn('bash', [`${scripts}/clients.sh`, name], {
+        cwd: cluster.path(name),
+        env: { ...env, RECIPE: recipe },
+        stdio: 'inherit',
+        signal,
+      }),
       'exit',
     );
-    process.stdout.write(`${name}: ${code === 0 ? 'the same' : 'FAILED'}\n`);
-    if (code !== 0) count += 1;
+    process.stdout.write(`${name}: ${code === 0 ? 'passed' : 'FAILED'}\n`);
+    if (code !== 0) failures += 1;
   }
-  return count;
+  return failures;
 });
 process.stdout.write(`${names.length - failed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 ? 0 : 1;

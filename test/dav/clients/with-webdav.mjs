@@ -1,4 +1,4 @@
-// The npm client `webdav`, run by clients.sh in a folder where it is installed.
+// Tests the npm client `webdav`. clients.sh runs this file in the directory where it installed the package.
 
 import assert from 'node:assert/strict';
 import { createReadStream, readFileSync } from 'node:fs';

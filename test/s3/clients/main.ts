@@ -1,60 +1,86 @@
-// `npm run prove -- s3-clients`: programs that speak S3 against a cluster of real processes. Each has a script beside this file, which compares what comes back.
-// Debian's packages awscli, rclone, s3cmd, restic and s3fs must be installed; the AWS SDK for JavaScript is fetched from npm into a temporary folder.
+// `npm run prove -- s3-clients`: runs third-party S3 clients against a closed cluster, with the recipes of docs/s3.md.
+// Requires root, OpenTofu 1.10 or later, and the Debian packages awscli, rclone, s3cmd, restic, s3fs, rsync, pgbackrest
+// and postgresql. The AWS SDK for JavaScript is installed from npm into a temporary directory.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { withCluster } from '../../cluster/live-cluster.ts';
+import { writeClientsTree } from '../../support/clients-tree.ts';
+import { freePorts } from '../../support/free-ports.ts';
 import { text, toldOptions } from '../../support/told-options.ts';
 import { S3User } from '../s3-user.ts';
-import { writeClientsTree } from '../../support/clients-tree.ts';
+import { readRecipe } from './recipes.ts';
 
 const options = toldOptions(
   {
     name: 's3-clients',
-    about: 'Real S3 clients against a real cluster.',
-    names: ['aws', 'rclone', 's3cmd', 'restic', 's3fs', 'boto3', 'javascript'],
+    about: 'Runs third-party S3 clients against a closed cluster.',
+    names: ['aws', 'rclone', 's3cmd', 'restic', 's3fs', 'boto3', 'javascript', 'opentofu', 'pgbackrest'],
   },
-  { python: text('python3', 'a Python with boto3 1.36 or later, which sends checksums by default') },
+  {
+    python: text('python3', 'a Python with boto3 1.36 or later, which sends checksums by default'),
+    tofu: text('tofu', 'the name or absolute path of OpenTofu 1.10 or later'),
+  },
 );
 
-const failed = await withCluster({ s3: 1 }, async (cluster, over) => {
+/** Clients must not use the developer's own accounts, or contact a metadata service or an update check. */
+const isolatedEnv = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(?:AWS|TF_|PG|RCLONE_|RESTIC_)/.test(name))),
+  AWS_CONFIG_FILE: '/dev/null',
+  AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+  AWS_EC2_METADATA_DISABLED: 'true',
+  S3CMD_CONFIG: '/dev/null',
+  TF_CLI_CONFIG_FILE: '/dev/null',
+  CHECKPOINT_DISABLE: '1',
+  no_proxy: '127.0.0.1,localhost',
+};
+
+const failed = await withCluster({ s3: 1 }, async (cluster, signal) => {
   const { url, key } = await S3User.add(cluster, 'ann');
   writeClientsTree(cluster.path('tree'), 1100);
-  let count = 0;
-  for (const name of options.names) {
-    const home = cluster.path(name);
-    mkdirSync(home);
+  const scripts = resolve('test/s3/clients');
+  let failures = 0;
+  for (const client of options.names) {
+    const cwd = cluster.path(client);
+    mkdirSync(cwd);
+    // pgBackRest requires HTTPS, so its script starts a second S3 role on this port.
+    const { hostname, port } = new URL(client === 'pgbackrest' ? `https://localhost:${await freePorts(1)}` : url);
+    const placeholders = {
+      URL: url,
+      HOST: hostname,
+      PORT: port,
+      BUCKET: client,
+      DIRECTORY: 'mountpoint',
+      KEY_ID: key?.id,
+      SECRET: key?.secret,
+    };
     const env = {
-      ...process.env,
+      ...isolatedEnv,
+      RECIPE: readRecipe({ page: 'docs/s3.md', client }, placeholders),
       ENDPOINT: url,
+      PORT: port,
       AWS_ACCESS_KEY_ID: key?.id,
       AWS_SECRET_ACCESS_KEY: key?.secret,
-      AWS_DEFAULT_REGION: 'us-east-1',
-      AWS_EC2_METADATA_DISABLED: 'true',
-      no_proxy: '127.0.0.1',
-      AWS_CONFIG_FILE: `${home}/none`,
-      AWS_CA_BUNDLE: undefined,
-      XDG_CACHE_HOME: `${home}/cache`,
+      XDG_CACHE_HOME: `${cwd}/cache`,
       TREE: cluster.path('tree'),
-      SCRIPTS: resolve('test/s3/clients'),
+      SCRIPTS: scripts,
       PYTHON: options.python,
-      OFFSHORE: resolve('dist/offshore'),
+      TOFU: options.tofu,
+      OFFSHORE: cluster.program,
+      TRACKERS: cluster.trackerUrls.join(','),
       DISKS: cluster.dir,
       LEADER: await cluster.leader(),
     };
-    const beganMs = performance.now();
-    const [code] = await once(
-      spawn('bash', [resolve('test/s3/clients/clients.sh'), name], { cwd: home, env, stdio: 'inherit', signal: over }),
-      'exit',
-    );
-    process.stdout.write(
-      `${name}: ${code === 0 ? 'the same' : 'FAILED'} (${Math.round((performance.now() - beganMs) / 1000)} s)\n`,
-    );
-    if (code !== 0) count += 1;
+    const startMs = performance.now();
+    const child = spawn('bash', [`${scripts}/clients.sh`, client], { cwd, env, stdio: 'inherit', signal });
+    const [code] = await once(child, 'exit');
+    const seconds = Math.round((performance.now() - startMs) / 1000);
+    process.stdout.write(`${client}: ${code === 0 ? 'passed' : 'FAILED'} (${seconds} s)\n`);
+    if (code !== 0) failures += 1;
   }
-  return count;
+  return failures;
 });
 
 process.stdout.write(`${options.names.length - failed} passed, ${failed} failed\n`);

@@ -1,4 +1,4 @@
-# boto3 as it comes: with its default checksums, and its default signature for presigned URLs.
+# Tests boto3 with its default checksums and its default signature for presigned URLs.
 import io
 import os
 import urllib.request
@@ -16,9 +16,9 @@ assert (small['Body'].read(), small['Metadata'], 'ChecksumCRC32' in small) == (b
 
 s3.upload_fileobj(io.BytesIO(large), 'boto3', 'large')
 s3.copy({'Bucket': 'boto3', 'Key': 'large'}, 'boto3', 'copy')
-back = io.BytesIO()
-s3.download_fileobj('boto3', 'copy', back)
-assert back.getvalue() == large
+downloaded = io.BytesIO()
+s3.download_fileobj('boto3', 'copy', downloaded)
+assert downloaded.getvalue() == large
 
 url = s3.generate_presigned_url('get_object', {'Bucket': 'boto3', 'Key': 'ä b+'})
 assert urllib.request.urlopen(url).read() == b'text'
