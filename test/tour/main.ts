@@ -1,15 +1,42 @@
 // Runs every example of README.md and docs/shell.md on a real cluster and compares what it prints with the page. With --write the pages get
-// what was printed: that is how the recording in the README is made.
+// what was printed: that is how the recording in the README is made. As root, it then runs the commands of the pages in page-commands.ts.
 
 import { readFile, writeFile } from 'node:fs/promises';
-import { withCluster } from '../cluster/live-cluster.ts';
-import { flag, toldOptions } from '../support/told-options.ts';
+import { withCluster, type LiveCluster } from '../cluster/live-cluster.ts';
+import { whyNoMount } from '../support/mounted-cluster.ts';
+import { flag, text, toldOptions, wrongUse } from '../support/told-options.ts';
+import { inOwnNetwork } from '../three-pcs/own-network.ts';
 import { withOutputs } from './examples.ts';
+import { readCommandBlocks } from './page-commands.ts';
 import { tourPages, tryPage } from './pages.ts';
+import { runCommands, type Counts } from './run-commands.ts';
 
-const { write } = toldOptions({ name: 'tour', about: 'Runs the examples of the documentation and compares what they print.' }, { write: flag('put what they print into the pages') });
+const { write, verbose, only } = toldOptions({ name: 'tour', about: 'Runs the examples of the documentation and compares what they print.' }, {
+  write: flag('put what they print into the pages'),
+  verbose: flag('also show the commands that pass, with their output'),
+  only: text(undefined, 'run only the plain blocks with a command or page that matches this regular expression'),
+});
 
-await withCluster({ capacity: '2G' }, async (cluster) => {
+const blocks = readCommandBlocks().filter((block) => block.some((each) => new RegExp(only ?? '').test(`${each.text} ${each.place}`)));
+if (blocks.length === 0) wrongUse('tour', '--only matches no command');
+const skipReason = write ? '--write only updates outputs' : whyNoMount();
+if (skipReason === undefined) {
+  await inOwnNetwork(async (folder) => {
+    if (only === undefined) await withCluster({ capacity: '2G' }, compareOutputs);
+    finish(await runCommands(blocks, { folder, verbose }));
+  });
+} else {
+  await withCluster({ capacity: '2G' }, compareOutputs);
+  process.stdout.write(`SKIPPED the other commands: ${skipReason}\n`);
+  finish({ passed: 0, failed: 0, skipped: blocks.flat().length });
+}
+
+function finish({ passed, failed, skipped }: Counts): never {
+  process.stdout.write(`other commands: ${passed} passed, ${failed} failed, ${skipped} skipped\n`);
+  process.exit(failed > 0 ? 1 : process.exitCode);
+}
+
+async function compareOutputs(cluster: LiveCluster): Promise<void> {
   let wrong = 0;
   for (const page of tourPages) {
     const tried = await tryPage(page, cluster);
@@ -23,4 +50,4 @@ await withCluster({ capacity: '2G' }, async (cluster) => {
   }
   process.stdout.write(`${wrong === 0 ? 'every example prints what its page says' : `${wrong} examples ${write ? 'were written anew' : 'print something else'}`}\n`);
   process.exitCode = wrong === 0 || write ? 0 : 1;
-});
+}

@@ -1,0 +1,39 @@
+// Finds the commands in the manual's plain code blocks. Blocks marked `console` are left to examples.ts, because their
+// output is compared too.
+
+import { readFileSync } from 'node:fs';
+
+export interface PageCommand {
+  /** The page and line. */
+  readonly place: string;
+  readonly text: string;
+}
+
+/** The last two pages change the cluster: one opens it, and the other replaces it with its own. */
+const pages = ['commands', 'shell', 'history', 'mount', 'http-api', 'HACKING'];
+
+/** Returns the commands of each block that has any. */
+export function readCommandBlocks(): PageCommand[][] {
+  return pages.flatMap((name) => {
+    const path = `docs/${name}.md`;
+    const page = readFileSync(path, 'utf8');
+    const blocks = [...page.matchAll(/^```(\w*)\n(.*?)^```$/gms)].flatMap(({ 1: language, 2: body = '', index }) => {
+      if (language !== '' && language !== 'sh') return [];
+      const above = page.slice(0, index);
+      const commands = [...body.matchAll(commandPattern(name, above, body))].map((line) => ({
+        place: `${path}:${(above + body.slice(0, line.index)).split('\n').length + 1}`,
+        // Two spaces separate a command from its description.
+        text: line[0].replace(/ {2}.*/, ''),
+      }));
+      return commands.length === 0 ? [] : [commands];
+    });
+    if (blocks.length === 0) throw new Error(`No commands found in ${path}`);
+    return blocks;
+  });
+}
+
+function commandPattern(page: string, above: string, body: string): RegExp {
+  if (page === 'http-api') return /^curl .*/gm;
+  if (page !== 'commands') return body.startsWith('$ ') ? /(?<=^\$ ).*/gm : /^.+/gm;
+  return /### (scripts|sides)\s+$/.test(above) ? /(?<=^ {2})\S.*/gm : /(?<=^Examples:[\s\S]*^ {2})\S.*/gm;
+}
