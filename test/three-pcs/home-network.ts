@@ -1,7 +1,7 @@
 // A home network with machines, made of namespaces of the kernel: each machine has a root file system over that of this machine, an address, processes
 // and mounts of its own. Whatever they do is gone when the process that made them ends.
 
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -52,7 +52,11 @@ export class Machine {
     // In memory on a real machine.
     rmSync(join(this.#disk, 'upper/run'), { recursive: true, force: true });
     const spaces = ['--mount', '--net', '--uts', '--pid', '--fork', '--kill-child'];
-    this.#power = spawn('unshare', [...spaces, 'bash', '-c', boot, this.name, this.#disk], { env, stdio: 'inherit' });
+    this.#power = spawn('unshare', [...spaces, 'bash', '-c', boot, this.name, this.#disk], {
+      env,
+      stdio: ['ignore', 'inherit', 'pipe'],
+    });
+    this.#power.stderr?.pipe(process.stderr);
     this.#first = await firstProcess(this.#power);
     this.#boots += 1;
     const wire = `${this.name}-${this.#boots}`;
@@ -65,9 +69,15 @@ export class Machine {
 
   /** Like pulling the plug; what is on its disk stays. */
   async switchOff(): Promise<void> {
+    if (this.#first === 0) return;
     const ended = new Promise((settle) => this.#power?.once('close', settle));
+    // unshare prints an error when it tries to pass SIGKILL on to itself.
+    this.#power?.stderr?.unpipe().resume();
     process.kill(this.#first, 'SIGKILL');
+    this.#first = 0;
     await ended;
+    // Closing sockets can keep the network namespace alive, and it would answer ARP requests for the address.
+    spawnSync('ip', ['link', 'delete', `${this.name}-${this.#boots}`], { env });
   }
 
   loseDisk(): void {

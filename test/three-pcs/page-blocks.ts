@@ -1,12 +1,21 @@
-// The commands of docs/three-pcs.md with the machines that they are for, and what they must print. A block of commands names its machines after its
-// language: ```sh pc1 pc2. The ```text block after it is what the last machine prints; with `soon` the last command may be repeated until it does.
+// Reads the code blocks of a page. In docs/three-pcs.md, a command block names its machines after its language:
+// ```sh pc1 pc2. A following ```text block is the expected output; with `soon`, the last command is retried until its
+// output matches.
 
-export interface PageBlock {
+export interface Fence {
   readonly line: number;
-  /** Number of the heading that it stands below; 0 before the first. */
+  /** The number in the preceding heading; 0 before the first numbered heading. */
   readonly step: number;
+  /** Empty if the block names no language. */
+  readonly language: string;
+  /** The words after the language. */
+  readonly tags: readonly string[];
+  readonly text: string;
+}
+
+export interface PageBlock extends Pick<Fence, 'line' | 'step'> {
   readonly machines: readonly string[];
-  /** Words that are no machine: when it is run. */
+  /** Tags that do not name a machine. They select the situation in which the block runs. */
   readonly when: readonly string[];
   readonly commands: string;
   readonly expected: { readonly text: string; readonly soon: boolean } | undefined;
@@ -14,32 +23,38 @@ export interface PageBlock {
 
 export function readBlocks(page: string, machines: readonly string[]): readonly PageBlock[] {
   const blocks: PageBlock[] = [];
-  const lines = page.split('\n');
-  let step = 0;
-  for (let at = 0; at < lines.length; at += 1) {
-    step = Number(/^## (\d+) /.exec(lines[at] ?? '')?.[1] ?? step);
-    const [, language, words = ''] = /^```(\w+)(.*)$/.exec(lines[at] ?? '') ?? [];
-    if (language === undefined) continue;
-    const end = lines.indexOf('```', at + 1);
-    if (end < 0) throw new Error(`line ${at + 1}: a block without an end`);
-    const text = `${lines.slice(at + 1, end).join('\n')}\n`;
-    const told = words.split(' ').filter((word) => word !== '');
+  for (const { line, step, language, tags, text } of readFences(page)) {
     if (language === 'text') {
       const last = blocks.pop();
-      if (last === undefined) throw new Error(`line ${at + 1}: nothing prints this`);
-      blocks.push({ ...last, expected: { text, soon: told.includes('soon') } });
-    } else if (told.length > 0) {
-      const isMachine = (word: string): boolean => machines.includes(word);
+      if (last === undefined) throw new Error(`line ${line}: an output block must follow a command block`);
+      blocks.push({ ...last, expected: { text, soon: tags.includes('soon') } });
+    } else if (tags.length > 0) {
       blocks.push({
-        line: at + 1,
+        line,
         step,
-        machines: told.filter(isMachine),
-        when: told.filter((word) => !isMachine(word)),
+        machines: tags.filter((tag) => machines.includes(tag)),
+        when: tags.filter((tag) => !machines.includes(tag)),
         commands: text,
         expected: undefined,
       });
     }
-    at = end;
   }
   return blocks;
+}
+
+export function readFences(page: string): readonly Fence[] {
+  const fences: Fence[] = [];
+  const lines = page.split('\n');
+  let step = 0;
+  for (let at = 0; at < lines.length; at += 1) {
+    step = Number(/^## (\d+) /.exec(lines[at] ?? '')?.[1] ?? step);
+    const [, fence, language = '', words = ''] = /^( *```)(\w*)(.*)$/.exec(lines[at] ?? '') ?? [];
+    if (fence === undefined) continue;
+    const end = lines.indexOf(fence, at + 1);
+    if (end < 0) throw new Error(`line ${at + 1}: the block is not closed`);
+    const tags = words.split(' ').filter((word) => word !== '');
+    fences.push({ line: at + 1, step, language, tags, text: `${lines.slice(at + 1, end).join('\n')}\n` });
+    at = end;
+  }
+  return fences;
 }
