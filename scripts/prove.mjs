@@ -53,6 +53,7 @@ const proofs = {
   console: { folder: 'console', on: 'executable', about: 'screenshots and speed of the web console' },
   'dav-clients': { folder: 'dav/clients', on: 'executable', about: 'curl, rclone and other WebDAV clients' },
   'three-pcs': { folder: 'three-pcs', about: 'the commands of docs/three-pcs.md' },
+  recipes: { folder: 'recipes', on: 'executable', about: 'the commands of docs/operations.md, security.md and repair.md' },
   'planted-bugs': { folder: 'planted', about: 'whether the tests detect deliberate bugs' },
   'bare-machine': { script: 'scripts/test-bare-machine', about: 'the single executable on a system without Node.js' },
   bench: { folder: '../bench', on: 'executable', about: 'benchmarks' },
