@@ -4,13 +4,12 @@ import { setMaxListeners } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Ledger } from '../test/support/evidence.ts';
 import { Bench } from './harness/bench.ts';
 import { Clients } from './harness/clients.ts';
 import { problemOf } from './harness/problem.ts';
 import { startProfiling, summarizeProfiles } from './harness/profiles.ts';
 import { describeMachine, type Report } from './harness/report.ts';
-import { record, resultsFile } from './harness/record.ts';
+import { record } from './harness/record.ts';
 import { meetsAim } from './harness/result.ts';
 import { textOf } from './harness/result-text.ts';
 import { readOptions, type Options } from './options.ts';
@@ -25,7 +24,6 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal
 
 const startMs = performance.now();
 const say = (line: string): void => void process.stderr.write(`${((performance.now() - startMs) / 1000).toFixed(0).padStart(5)} s  ${line}\n`);
-const ledger = options.record ? new Ledger(resultsFile, ['src']) : undefined;
 const reports: Report[] = [];
 for (const row of options.rows) {
   if (stop.signal.aborted) break;
@@ -33,8 +31,8 @@ for (const row of options.rows) {
   reports.push(report);
   process.stdout.write(textOf(report));
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(reports, undefined, 2)}\n`);
-  if (ledger !== undefined && report.problem?.kind !== 'failed') record(ledger, report);
 }
+if (options.record && !stop.signal.aborted) record(reports, process.argv.slice(2));
 const missed = reports.flatMap(({ results }) => results).filter((result) => meetsAim(result) === false);
 const failed = reports.filter(({ problem, results }) => [problem, ...results.map(({ missing }) => missing)].some((each) => each?.kind === 'failed'));
 process.stdout.write(`${reports.length} rows: ${missed.length} aims missed, ${failed.length} rows failed\n`);

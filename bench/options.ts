@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { flag, text, toldOptions, whole, wrongUse } from '../test/support/told-options.ts';
 import { fullSizes, quickSizes, type Sizes } from './harness/bench.ts';
+import { headlines } from './harness/record.ts';
 import type { Row } from './rows/row.ts';
 import { rows } from './rows/all-rows.ts';
 
@@ -32,14 +33,16 @@ export function readOptions(): Options {
     quick: flag('small sizes and two rounds: whether it works, not how fast it is'), ...sizes,
     'no-fill': flag('leave free memory as it is before each turn: quicker, and enough for rows that write little'),
     disks: text(tmpdir(), 'where the data goes, in a fresh folder for each row'), 'base-port': whole(24_000, 'our own nodes listen above it, references above N + 200', 1024, 60_000),
-    json: text(undefined, 'a file for the results as JSON'), record: flag('results into bench/results.jsonl and the table of docs/performance.md'),
+    json: text(undefined, 'a file for the results as JSON'), record: flag('run the rows that docs/performance.md shows, and rewrite its table'),
     earlier: text(undefined, 'the program of an earlier release, as one more reference of the rows mount-…'),
     profile: text(undefined, 'a folder for processor profiles of all that is ours, and where their time went; makes everything slower'),
   });
   if (record && (quick || profile !== undefined)) wrongUse('bench', '--record takes neither --quick nor --profile: such figures say nothing');
+  if (record && names.length < rows.length) wrongUse('bench', '--record cannot be combined with row names: the table comes from one run');
+  const selected = record ? headlines.map(({ row }) => row) : names;
   const told = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   return {
-    rows: rows.filter(({ name }) => names.includes(name)), sizes: { ...(quick ? quickSizes : fullSizes), ...told, ...(noFill ? { memory: 'as it is' as const } : {}) }, disks: resolve(disks), basePort, record,
+    rows: rows.filter(({ name }) => selected.includes(name)), sizes: { ...(quick ? quickSizes : fullSizes), ...told, ...(noFill ? { memory: 'as it is' as const } : {}) }, disks: resolve(disks), basePort, record,
     ...(json === undefined ? {} : { json: resolve(json) }), ...(profile === undefined ? {} : { profiles: resolve(profile) }), ...(earlier === undefined ? {} : { earlier: resolve(earlier) }),
   };
 }

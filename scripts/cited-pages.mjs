@@ -15,7 +15,7 @@ const sourcePath = /^(?:src|test|bench|scripts|docs|packaging)\/[\w./-]*$/;
 
 /** Problems, one line each, of all sources and documents. */
 export function checkCitations() {
-  const pages = ['README.md', ...filesBelow('docs', ['.md']), ...filesBelow('src', ['.md'])];
+  const pages = ['README.md', ...filesBelow('docs', ['.md']), ...filesBelow('src', ['.md']), 'bench/DESIGN.md'];
   const sources = [
     ...['src', 'test', 'bench'].flatMap((folder) => filesBelow(folder, ['.ts', '.tsx'])),
     ...filesBelow('scripts', ['.mjs']),

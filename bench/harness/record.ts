@@ -1,25 +1,34 @@
-// Writes results down: a line of JSON for each row in bench/results.jsonl, and from these the tables of docs/performance.md.
+// `npm run bench -- --record`: which results docs/performance.md shows, and how they were measured.
 
-import { readFileSync } from 'node:fs';
-import type { Ledger } from '../../test/support/evidence.ts';
+import { execFileSync } from 'node:child_process';
+import { mustExist } from '../../src/base/assert.ts';
 import { writeTable } from '../../test/support/page-table.ts';
-import { repeatsOf, repeatsText } from './repeats.ts';
 import type { Report } from './report.ts';
-import { newestOf, tableOf, type RecordedReport } from './result-table.ts';
+import { type Headline, tableOf } from './result-table.ts';
 
-export const resultsFile = 'bench/results.jsonl';
-const page = 'docs/performance.md';
-const marks = { start: '<!-- benchmark: written by `npm run bench -- --record` -->', end: '<!-- end of benchmark -->' };
-const repeatMarks = { start: '<!-- repeats: written by `npm run bench -- --record` -->', end: '<!-- end of repeats -->' };
+export const headlines: readonly Headline[] = [
+  { row: 'moosefs', prefix: 'shell', results: / MiB$| 4 KiB$/ },
+  { row: 'tls', prefix: 'shell over TLS', results: /^put \d+ MiB/ },
+  { row: 'object-stores', prefix: 'S3', results: /^(?:PUT|GET) / },
+  { row: 'mount-postgres', prefix: 'mount', results: /MooseFS|GlusterFS/ },
+  { row: 'mount-sqlite', prefix: 'mount', results: /MooseFS|GlusterFS/ },
+  { row: 'meta', prefix: 'metadata', results: /^(?:create a file|stat)$/ },
+  { row: 'failover', prefix: 'leader killed', results: /without writes/ },
+];
 
-export function record(ledger: Ledger, report: Report): void {
-  ledger.record(report);
-  writeFigures();
-}
+const marks = {
+  start: '<!-- benchmark: written by `npm run bench -- --record` -->',
+  end: '<!-- end of benchmark -->',
+};
 
-/** From what was recorded so far. */
-export function writeFigures(): void {
-  const all = readFileSync(resultsFile, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedReport);
-  writeTable(page, marks, tableOf(newestOf(all)));
-  writeTable(page, repeatMarks, repeatsText(repeatsOf(all)));
+export function record(reports: readonly Report[], args: readonly string[]): void {
+  const table = tableOf(headlines, reports);
+  const { machine, date } = mustExist(reports[0], 'a table has reports');
+  const facts = [
+    `Command: \`npm run bench -- ${args.join(' ')}\``,
+    `Program: ${execFileSync('dist/offshore', ['version'], { encoding: 'utf8' }).trim()}`,
+    `Machine: ${machine}`,
+    `Date: ${date.slice(0, 10)}`,
+  ];
+  writeTable('docs/performance.md', marks, `${table}\n${facts.map((fact) => `- ${fact}\n`).join('')}`);
 }

@@ -1,34 +1,41 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fullSizes } from './bench.ts';
-import type { Result } from './result.ts';
-import { tableOf, type RecordedReport } from './result-table.ts';
+import type { Better, Result } from './result.ts';
+import { tableOf } from './result-table.ts';
 
-const result: Result = {
-  name: 'put 1024 MiB', unit: 'MB/s', better: 'more', ours: { name: 'offshore', figures: [100, 120, 110], cpuSecondsPerGB: 4, peakMiB: { 'seeder-1': 200, 'seeder-2': 210 } },
-  reference: { name: 'nginx', figures: [200, 240, 220], cpuSecondsPerGB: 1, peakMiB: { nginx: 8 } }, ratio: 0.5, aim: 0.8,
-};
-const report: RecordedReport = { row: 'put-large', about: '', date: '2026-01-02T03:04:05Z', machine: 'a machine', sizes: fullSizes, packages: [{ name: 'nginx-light', version: '1.22' }], results: [result], revision: 'abc', sources: 'def' };
+const ours = { name: 'offshore', figures: [100, 120, 110], peakMiB: {} };
 
-test('a missed aim stands out, beside all that it took', () => {
-  const [run, references, , , , line] = tableOf([report]).split('\n');
+function beside(name: string, figure: number, better: Better = 'more'): Result {
+  const reference = { name, figures: [figure], peakMiB: {} };
+  const unit = better === 'more' ? 'MB/s' : 's';
+  return { name: `put, beside ${name}`, unit, better, ours, reference, ratio: 110 / figure };
+}
 
-  assert.is(run, '- put-large: 5 rounds on 2026-01-02, revision abc, a machine.');
-  assert.is(references, '- References: nginx-light 1.22.');
-  assert.is(line, '| put-large | put 1024 MiB | 110 (100–120) MB/s | 220 (200–240) MB/s, nginx | 0.50 | **≥ 0.8 missed** | 4.00 and 1.00 | seeder 210 |');
+function linesOf(...results: Result[]): string[] {
+  const report = { row: 'large', about: '', date: '', machine: '', sizes: fullSizes, packages: [], results };
+  return tableOf([{ row: 'large', prefix: 'S3', results: /^put/ }], [report])
+    .trim()
+    .split('\n')
+    .slice(2);
+}
+
+test('a rate is shown beside the reference with the highest rate', () => {
+  assert.equal(linesOf(beside('A', 55), beside('B', 220)), ['| S3: put | MB/s | 110 (100–120) | B | 220 | 0.50 |']);
 });
 
-test('a row that has no reference here says why, in as many columns', () => {
-  const lines = tableOf([{ ...report, results: [], problem: { kind: 'unavailable', text: 'no package' } }]).split('\n');
-
-  assert.is(lines[5], '| put-large | no result: no package |  |  |  |  |  |  |');
+test('a time is shown beside the reference with the shortest time, and twice that time is half the speed', () => {
+  const lines = linesOf(beside('A', 55, 'less'), beside('B', 220, 'less'));
+  assert.equal(lines, ['| S3: put | s | 110 (100–120) | A | 55.0 | 0.50 |']);
 });
 
-test('a reference that could not take part says so in its place, in one line', () => {
-  const { reference: _, ratio: __, aim: ___, ...alone } = result;
-  const lines = tableOf([{ ...report, results: [{ ...alone, missing: { name: 'MooseFS', kind: 'failed', text: 'mfsmount ended with 1:\nno master' } }] }]).split('\n');
+test('a run without a selected result is rejected', () => {
+  assert.throws(() => linesOf({ ...beside('A', 55), name: 'get' }), /large has no result/);
+});
 
-  assert.is(lines[5], '| put-large | put 1024 MiB | 110 (100–120) MB/s | MooseFS: no result: mfsmount ended with 1 |  |  | 4.00 | seeder 210 |');
+test('a run in which a reference could not take part is rejected', () => {
+  const alone: Result = { name: 'put, beside B', unit: 'MB/s', better: 'more', ours };
+  assert.throws(() => linesOf(beside('A', 55), alone), /"put, beside B" has no result/);
 });
 
 test.run();

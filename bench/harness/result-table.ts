@@ -1,58 +1,42 @@
-// Results as the table of docs/performance.md. An aim that was missed stands out, and a row without a reference says why.
+// The table of docs/performance.md: selected results of one run, each beside the fastest of its references.
+// A run that lacks a result or a reference is rejected, because the remaining references could be the slow ones.
 
 import { markdownTable } from '../../test/support/page-table.ts';
 import type { Report } from './report.ts';
 import type { Result } from './result.ts';
-import { aimText, figureText, memoryText, short } from './result-text.ts';
+import { figureText, short } from './result-text.ts';
 
-/** `sources`: a hash of the program that was measured. */
-export type RecordedReport = Report & { readonly revision: string; readonly sources: string };
-
-const head = ['row', 'what', 'offshore', 'reference', 'ratio', 'aim', 'CPU s/GB, ours and its', 'peak MiB, ours'] as const;
-
-export function tableOf(reports: readonly RecordedReport[]): string {
-  const packages = new Set(reports.flatMap((each) => each.packages.map(({ name, version }) => `${name} ${version}`)));
-  const notes = new Set(reports.flatMap(({ results }) => results.flatMap(({ name, note }) => (note === undefined ? [] : [`${withoutSizes(name)}: ${note}`]))));
-  const about = [...[...runsOf(reports)].map(([run, rows]) => `${rows.join(', ')}: ${run}`), ...(packages.size === 0 ? [] : [`References: ${[...packages].join(', ')}`]), ...notes];
-  return `${about.map((line) => `- ${line}.\n`).join('')}\n${markdownTable(head, reports.flatMap(rowsOf))}`;
+export interface Headline {
+  readonly row: string;
+  /** Precedes the result's name in the table. */
+  readonly prefix: string;
+  /** Selects results by name. Names that differ only in ", beside …" share a line. */
+  readonly results: RegExp;
 }
 
-/** Rows by what was the same for them: machine, rounds, date and revision. */
-function runsOf(reports: readonly RecordedReport[]): ReadonlyMap<string, readonly string[]> {
-  const runs = new Map<string, string[]>();
-  for (const { row, machine, sizes, date, revision } of reports) {
-    const run = `${sizes.rounds} ${sizes.rounds === 1 ? 'round' : 'rounds'}${sizes.memory === 'as it is' ? ' with `--no-fill`' : ''} on ${date.slice(0, 10)}, revision ${revision}, ${machine}`;
-    runs.set(run, [...(runs.get(run) ?? []), row]);
-  }
-  return runs;
+export function tableOf(headlines: readonly Headline[], reports: readonly Report[]): string {
+  const lines = headlines.flatMap(({ row, prefix, results: pattern }) => {
+    const results = reports.find((each) => each.row === row)?.results.filter(({ name }) => pattern.test(name)) ?? [];
+    if (results.length === 0) throw new Error(`cannot write the table: ${row} has no result`);
+    return [...new Set(results.map(operationOf))].map((operation) => [
+      `${prefix}: ${operation}`,
+      ...cellsOf(results.filter((result) => operationOf(result) === operation)),
+    ]);
+  });
+  return markdownTable(['operation', 'unit', 'OFFSHORE', 'fastest reference', 'its result', 'relative speed'], lines);
 }
 
-/** One note for files of all sizes. */
-function withoutSizes(name: string): string {
-  return name.replace(/ of \d+ [KM]iB$/, '');
+function operationOf({ name }: Result): string {
+  return name.replace(/, beside .*/, '');
 }
 
-/** Of reports in order of time, the last one of each row. */
-export function newestOf(reports: readonly RecordedReport[]): readonly RecordedReport[] {
-  return [...new Map(reports.map((each) => [each.row, each])).values()];
-}
-
-function rowsOf({ row, results, problem }: RecordedReport): readonly (readonly string[])[] {
-  if (problem !== undefined) return [[row, `no result: ${problem.text}`, ...head.slice(2).map(() => '')]];
-  return results.map((result) => [row, ...cellsOf(result)]);
-}
-
-function cellsOf(result: Result): readonly string[] {
-  const { name, unit, ours, reference, missing, ratio } = result;
-  const aim = aimText(result);
-  const cost = [ours, reference].map((side) => side?.cpuSecondsPerGB).filter((each) => each !== undefined).map(short);
-  return [
-    name, `${figureText(ours)} ${unit}`, reference === undefined ? missingText(missing) : `${figureText(reference)} ${unit}, ${reference.name}`,
-    ratio === undefined ? '' : short(ratio), aim.endsWith('missed') ? `**${aim}**` : aim, cost.join(' and '), memoryText(ours),
-  ];
-}
-
-/** What a program said when it failed may be long. */
-function missingText(missing: Result['missing']): string {
-  return missing === undefined ? '' : `${missing.name}: no result: ${missing.text.replace(/:?\n[^]*/, '')}`;
+function cellsOf(results: readonly Result[]): readonly string[] {
+  const { unit, ours, reference, speed } = results
+    .map(({ name, unit, ours, reference, ratio, better }) => {
+      if (reference === undefined || ratio === undefined)
+        throw new Error(`cannot write the table: the reference of "${name}" has no result`);
+      return { unit, ours, reference, speed: better === 'more' ? ratio : 1 / ratio };
+    })
+    .reduce((hardest, each) => (each.speed < hardest.speed ? each : hardest));
+  return [unit, figureText(ours), reference.name, figureText(reference), short(speed)];
 }

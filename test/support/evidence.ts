@@ -1,4 +1,4 @@
-// Appends the results of a run to a file, as one line of JSON. The benchmark and the planted bugs build their tables from these files.
+// Appends the results of a run to a file, as one line of JSON. The table of planted bugs is built from it.
 // `sources` is a hash of the code under test, so that figures are only combined across runs of the same code.
 
 import { execFileSync } from 'node:child_process';
