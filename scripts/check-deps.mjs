@@ -61,8 +61,10 @@ function whyNotPackage(path, specifier) {
 
 /** esbuild's graph holds value imports only: types are gone. Dynamic imports do not make a cycle at load time. */
 async function findCycles(files) {
+  // One entry that imports all files: an entry for each would link most of the program a thousand times.
+  const stdin = { contents: files.map((path) => `import './${path}';`).join('\n'), resolveDir: root };
   const { metafile, errors } = await esbuild.build({
-    absWorkingDir: root, entryPoints: files, bundle: true, write: false, metafile: true, platform: 'node', format: 'esm',
+    absWorkingDir: root, stdin, bundle: true, write: false, metafile: true, platform: 'node', format: 'esm',
     packages: 'external', outdir: '.build/deps', logLevel: 'silent', plugins: [compiledWat],
   }).catch((error) => ({ metafile: undefined, errors: error.errors ?? [{ text: String(error) }] }));
   if (metafile === undefined) return errors.map((error) => `cycles not checked: ${error.location?.file ?? ''}: ${error.text}`);

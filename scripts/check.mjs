@@ -2,7 +2,7 @@
 // tests (the executable among them).
 // Every step runs, whatever the others found. The last line is `N passed, N failed`, summed over steps and single tests,
 // followed by `, N skipped` if any were skipped.
-// With --install it also installs the programs that tests need (test-programs.mjs), and a skip for a missing program is a failure.
+// With --install it also installs the programs that tests need (testing/programs.mjs), and a skip for a missing program is a failure.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -14,8 +14,8 @@ import { checkGeneratedPages } from './docs.mjs';
 import { lint } from './lint.mjs';
 import { root } from './source-files.mjs';
 import { runTests } from './test.mjs';
-import { installHint, installTestPrograms } from './test-programs.mjs';
-import { countsLine, failMissingPrograms, skipLines } from './test-report.mjs';
+import { installHint, installTestPrograms } from './testing/programs.mjs';
+import { countsLine, failMissingPrograms, skipLines } from './testing/report.mjs';
 import { checkTidy } from './tidy.mjs';
 
 const { install } = parseArgs({ options: { install: { type: 'boolean', default: false } } }).values;

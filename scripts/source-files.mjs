@@ -38,8 +38,11 @@ export function commentsOf(text) {
   return splitSource(text).comments;
 }
 
+/** One character, and all that follow until a comment or literal could begin. */
+const plainCode = /[^][^/'"`]*/y;
+
 function splitSource(text) {
-  const blank = (part) => part.replace(/[^\n]/g, ' ');
+  const blank = (part) => part.replace(/[^\n]+/g, (line) => ' '.repeat(line.length));
   let code = '';
   let comments = '';
   let i = 0;
@@ -48,9 +51,11 @@ function splitSource(text) {
     const isComment = rest === '//' || rest === '/*';
     const end = rest === '//' ? lineEnd(text, i) : rest === '/*' ? after(text, '*/', i + 2) : literalEnd(text, i, code);
     if (end === i) {
-      code += text[i];
-      comments += text[i] === '\n' ? '\n' : ' ';
-      i += 1;
+      plainCode.lastIndex = i;
+      const [part] = plainCode.exec(text);
+      code += part;
+      comments += blank(part);
+      i += part.length;
     } else {
       const part = text.slice(i, end);
       code += /^['"`]/.test(part) ? part[0] + blank(part.slice(1, -1)) + part.at(-1) : blank(part);

@@ -8,8 +8,9 @@ import type { Person } from '../access/people.ts';
 import { pathOfProgram } from '../support/installed.ts';
 import { missingProgram } from '../support/skip.ts';
 
-const executablePath = pathOfProgram('chromium');
-export const missingBrowser = missingProgram('chromium');
+/** The headless shell is the same engine without the browser's own interface, and takes less processor time. */
+const executablePath = pathOfProgram('chromium-headless-shell') ?? pathOfProgram('chromium');
+export const missingBrowser = executablePath === undefined ? missingProgram('chromium') : undefined;
 export const phone = { viewport: { width: 320, height: 640 }, hasTouch: true, isMobile: true };
 /** Resolves to the loopback address, but unlike localhost is not a secure context. */
 export const lanHost = 'nas.test';
@@ -104,11 +105,16 @@ export class BrowserTab {
   }
 
   /** Lists axe-core's WCAG 2.2 AA and best-practice violations, and reports horizontal overflow. */
-  async accessibilityViolations(): Promise<readonly string[]> {
+  async accessibilityViolations(rules: 'all' | 'colors' = 'all'): Promise<readonly string[]> {
     if (!(await this.page.evaluate("'axe' in window"))) await this.page.evaluate(axe.source);
+    const selection =
+      rules === 'all'
+        ? { rules: { 'target-size': { enabled: true } } }
+        : { runOnly: ['color-contrast', 'link-in-text-block'] };
+    const options = JSON.stringify({ preload: false, resultTypes: ['violations'], ...selection });
     const { violations } = (await this.page.evaluate(
-      "axe.run({ preload: false, resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } })",
-    )) as axe.AxeResults;
+      `axe.run(${options}).then(({ violations }) => ({ violations }))`,
+    )) as Pick<axe.AxeResults, 'violations'>;
     const isTooWide = await this.page.evaluate(
       `document.documentElement.scrollWidth > ${this.page.viewportSize()?.width}`,
     );

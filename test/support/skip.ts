@@ -5,7 +5,7 @@ import { pathOfProgram } from './installed.ts';
 
 /** What a test needs and this machine lacks. */
 export interface Missing {
-  /** `program` is only for what scripts/test-programs.mjs installs: in CI, such a skip is a failure. */
+  /** `program` is only for what scripts/testing/programs.mjs installs: in CI, such a skip is a failure. */
   readonly kind: 'program' | 'privilege' | 'kernel feature' | 'processor feature' | 'outside data';
   readonly reason: string;
 }

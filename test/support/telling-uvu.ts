@@ -1,15 +1,9 @@
 // What tests get for 'uvu' (scripts/telling-tests.mjs). uvu takes the `details` of any error for text; an OffshoreError has details of its
 // own, and uvu then ended the suite without a word about what failed. Here such an error arrives as a plain one.
-// It also reports skipped tests (skip.ts), which uvu takes for passed: scripts/test.mjs corrects the count.
+// It also reports skipped tests (skip.ts), which uvu takes for passed: scripts/testing/run-group.mjs corrects the count.
 
 import * as uvu from 'uvu';
 import { missingForGroup, Skipped, skipIf } from './skip.ts';
-
-const skips: string[] = [];
-// Printed last, because the runner keeps only the end of the output.
-process.once('exit', () => {
-  if (skips.length > 0) process.stdout.write(`\n${skips.join('\n')}\n`);
-});
 
 export const test = telling(uvu.test);
 
@@ -26,7 +20,7 @@ function telling<T>(tests: uvu.Test<T>): uvu.Test<T> {
         await handler(context);
       } catch (error) {
         if (!(error instanceof Skipped)) throw isTold(error) ? error : plain(error);
-        skips.push(`SKIP ${JSON.stringify({ ...error.missing, name })}`);
+        process.stdout.write(`\nSKIP ${JSON.stringify({ ...error.missing, name })}\n`);
       }
     });
   };

@@ -5,7 +5,7 @@ import { spawn, spawnSync } from 'node:child_process';
 
 /** Each program with its packages. */
 const programs = {
-  chromium: ['chromium', 'fonts-dejavu-core'],
+  'chromium-headless-shell': ['chromium-headless-shell', 'fonts-dejavu-core'],
   curl: ['curl'],
   fish: ['fish'],
   getfattr: ['attr'],
