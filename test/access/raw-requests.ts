@@ -3,7 +3,7 @@
 
 import { generateKeyPairSync, createPrivateKey, createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { type IncomingHttpHeaders, request as httpRequest } from 'node:http';
+import { type Agent, type IncomingHttpHeaders, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Socket } from 'node:net';
 import type { NodeRole } from '../../src/model/access.ts';
@@ -40,8 +40,10 @@ export interface RawResponse {
 export function sendRequest(
   url: string,
   credentials: Credentials,
-  { method, path, headers, body }: RawRequest,
+  raw: RawRequest,
+  tlsAgent: Agent | false = false,
 ): Promise<RawResponse> {
+  const { method, path, headers, body } = raw;
   const { hostname: host, port } = new URL(url);
   const options = {
     host,
@@ -54,6 +56,7 @@ export function sendRequest(
   };
   const tls = {
     ...credentials.certificate,
+    agent: tlsAgent,
     ca: [],
     servername: serverName,
     rejectUnauthorized: false,
@@ -61,7 +64,11 @@ export function sendRequest(
   };
   return new Promise((resolve, reject) => {
     const request = credentials.protocol === 'http' ? httpRequest(options) : httpsRequest({ ...options, ...tls });
-    request.on('error', reject);
+    request.on('error', (error) => {
+      // The node may have closed an idle connection just before it was reused.
+      if (request.reusedSocket) resolve(sendRequest(url, credentials, raw));
+      else reject(error);
+    });
     request.on('upgrade', (response, socket) => resolve({ status: 101, headers: response.headers, text: '', socket }));
     request.on('response', (response) => {
       let text = '';

@@ -2,6 +2,7 @@
 // generated from the route table, so new routes are covered automatically. Requests have malformed JSON bodies and no
 // query, so that authorized calls fail validation instead of changing the cluster.
 
+import { Agent } from 'node:https';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mustExist } from '../../src/base/assert.ts';
@@ -63,6 +64,11 @@ let cluster: LiveCluster;
 let other: LiveCluster;
 let credentials: Record<CallerName, (role: Role) => Credentials>;
 let token = '';
+/**
+ * Saves thousands of TLS handshakes. Callers share connections unless their certificates differ, so this also checks
+ * that a key does not authenticate later requests on its connection.
+ */
+const agent = new Agent({ keepAlive: true, maxCachedSessions: 0 });
 
 const nodeOf = (role: Role): string => `${role}-1`;
 const always = (credential: Credentials) => () => credential;
@@ -157,6 +163,7 @@ test.before(async () => {
 });
 
 test.after(async () => {
+  agent.destroy();
   await Promise.all([cluster?.down(), other?.down()]);
 });
 
@@ -192,7 +199,7 @@ async function sendAsEveryCaller(name: RouteName, role: Role): Promise<ReadonlyM
   const waiting = Object.keys(callers) as CallerName[];
   const next = async (): Promise<void> => {
     for (let caller = waiting.shift(); caller !== undefined; caller = waiting.shift()) {
-      const response = await sendRequest(cluster.url(nodeOf(role)), credentials[caller](role), requestFor(name));
+      const response = await sendRequest(cluster.url(nodeOf(role)), credentials[caller](role), requestFor(name), agent);
       response.socket?.destroy();
       responses.set(caller, response);
     }

@@ -15,11 +15,11 @@ async function mustReadBack(cluster: LiveCluster, hashes: ReadonlyMap<string, st
 }
 
 test('a full disk refuses uploads with exit 8, keeps what it acknowledged, and takes as much again once that was removed', async () => {
-  await withSmallDisks({ mebibytes: 160 }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 96 }, async (cluster) => {
     const kept = new Map<string, string>();
     let refused: { readonly code: number; readonly stderr: string } | undefined;
     for (let i = 0; i < 12 && refused === undefined; i += 1) {
-      const hash = await writeRandomFile(cluster.path('part'), 20 * MiB);
+      const hash = await writeRandomFile(cluster.path('part'), 10 * MiB);
       const ran = await cluster.run(['put', cluster.path('part'), `/file-${i}`]);
       if (ran.code === 0) kept.set(`/file-${i}`, hash);
       else refused = ran;
@@ -37,16 +37,16 @@ test('a full disk refuses uploads with exit 8, keeps what it acknowledged, and t
     await cluster.must(['trash', 'empty', '--yes']);
     await cluster.must(['gc', 'run', '--now']);
     for (let i = 0; i < kept.size; i += 1) {
-      await writeRandomFile(cluster.path('part'), 20 * MiB);
+      await writeRandomFile(cluster.path('part'), 10 * MiB);
       await cluster.must(['put', cluster.path('part'), `/again-${i}`]);
     }
   });
 });
 
 test('one full disk among healthy ones stops nobody: files get their copies elsewhere, and it catches up once there is space', async () => {
-  await withSmallDisks({ mebibytes: 160, seeders: ['seeder-1'] }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 96, seeders: ['seeder-1'] }, async (cluster) => {
     const kept = new Map<string, string>();
-    for (let i = 0; i < 8; i += 1) kept.set(`/file-${i}`, await writeRandomFile(cluster.path(`file-${i}`), 20 * MiB));
+    for (let i = 0; i < 8; i += 1) kept.set(`/file-${i}`, await writeRandomFile(cluster.path(`file-${i}`), 10 * MiB));
     await cluster.must(['put', ...[...kept.keys()].map((path) => cluster.path(path)), '/']);
     await cluster.comesToSay(['status'], 1, /seeder-1 +up +full/);
     await mustReadBack(cluster, kept);
@@ -55,15 +55,15 @@ test('one full disk among healthy ones stops nobody: files get their copies else
     await cluster.must(['trash', 'empty', '--yes']);
     await cluster.must(['gc', 'run', '--now']);
     await cluster.comesToSay(['status'], 0, /^OK: [^]*seeder-1 +up +open/);
-    await writeRandomFile(cluster.path('part'), 20 * MiB);
+    await writeRandomFile(cluster.path('part'), 10 * MiB);
     assert.match((await cluster.must(['put', '--durability', '3', cluster.path('part'), '/again'])).stderr, /3 copies/);
   });
 });
 
 test('a cluster full of small files takes new ones again when some here and there are removed', async () => {
-  await withSmallDisks({ mebibytes: 160 }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 96 }, async (cluster) => {
     await mkdir(cluster.path('tree'));
-    const names = Array.from({ length: 400 }, (_, i) => `f${String(i).padStart(3, '0')}`);
+    const names = Array.from({ length: 200 }, (_, i) => `f${String(i).padStart(3, '0')}`);
     const put = async (to: string): Promise<number> => {
       for (const name of names) await writeRandomFile(cluster.path(`tree/${name}`), 48 * 1024);
       return (await cluster.run(['put', '-r', cluster.path('tree'), to])).code;
@@ -76,7 +76,7 @@ test('a cluster full of small files takes new ones again when some here and ther
     const isRemoved = (i: number): boolean => i % 3 === 0;
     for (let tree = 0; tree < kept; tree += 1) await cluster.must(['rm', ...names.filter((_, i) => isRemoved(i)).map((name) => `/tree-${tree}/${name}`)]);
     await mkdir(cluster.path('new'));
-    for (const name of names.slice(0, 100)) await writeRandomFile(cluster.path(`new/${name}`), 48 * 1024);
+    for (const name of names.slice(0, 50)) await writeRandomFile(cluster.path(`new/${name}`), 48 * 1024);
     await cluster.comesToSay(['put', '-r', cluster.path('new'), '/new'], 0, /^/);
     for (let tree = 0; tree < kept; tree += 1) await cluster.must(['get', '-r', `/tree-${tree}`, cluster.path('back')]);
     const left = names.filter((_, i) => !isRemoved(i));

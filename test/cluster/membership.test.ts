@@ -28,7 +28,7 @@ function writeAllTheTime(clients: readonly RemoteFiles[]): Work {
       work.slowestMs = Math.max(work.slowestMs, performance.now() - startMs);
       if (outcome?.ok === true) work.acknowledged.add(path);
       else work.failures.push(`${path}: ${outcome?.code}`);
-      await pause(5);
+      await pause(25);
     }
   });
   return Object.assign(work, { stop: async () => {

@@ -41,9 +41,9 @@ function declareBrowserTests(): void {
         await (variant === 'narrow'
           ? page.setViewportSize(phone.viewport)
           : page.emulateMedia({ colorScheme: variant }));
-        found.push(
-          ...(await tab.accessibilityViolations()).map((violation) => `${view.name}, ${variant}: ${violation}`),
-        );
+        // Dark mode changes only colors.
+        const violations = await tab.accessibilityViolations(variant === 'dark' ? 'colors' : 'all');
+        found.push(...violations.map((violation) => `${view.name}, ${variant}: ${violation}`));
       }
     }
     await tab.close();
