@@ -1,5 +1,5 @@
-// Reads small files for clients of the first release, which cannot read bundles. The tracker requests the file's part
-// of the bundle from seeders and verifies it against the content id.
+// Reads small files for clients of the first release, which cannot read bundles, and for users other than root. The
+// tracker requests the file's part of the bundle from seeders and verifies it against the content id.
 
 import type { Clock } from '../../base/clock.ts';
 import { concatBytes, toHex } from '../../base/bytes.ts';
