@@ -296,4 +296,34 @@ test('a bundled file is rejected if it is out of bounds or too large, or if the 
   assert.is(await older.code(bundledFile('/a', bundled('b', 0, older.index))), 'version-unsupported');
 });
 
+test('a valid file does not vouch for a later file that claims another stamp, length or class for its bundle', async () => {
+  const world = await StateWorld.ready(1);
+  const valid = bundled('b', 0, world.index);
+  const claims = [
+    bundled('b', 1, world.index + 100),
+    { ...valid, bundle: { ...valid.bundle, bytes: valid.bundle.bytes + 1 } },
+    { ...valid, storageClass: 'copies=2' },
+  ];
+  const outcomes = await world.run([valid, ...claims, valid].map((content, i) => bundledFile(`/${i}`, content)));
+  assert.equal(
+    outcomes.map((outcome) => (outcome.ok ? 'ok' : outcome.code)),
+    ['ok', 'reupload', 'bad-request', 'reupload', 'ok'],
+  );
+  await mustBeConsistent(world);
+});
+
+test('a bundle is referenced again after its first file was rolled back', async () => {
+  const world = await StateWorld.ready(1);
+  const file = (path: string, place: number) => bundledFile(path, bundled('b', place, world.index));
+  const outcomes = await world.run([
+    { kind: 'together', operations: [file('/a', 0), file('/missing/b', 1)] },
+    file('/c', 2),
+  ]);
+  assert.equal(
+    outcomes.map(({ ok }) => ok),
+    [false, true],
+  );
+  await mustBeConsistent(world);
+});
+
 test.run();

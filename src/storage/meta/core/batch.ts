@@ -37,6 +37,7 @@ import { editLock } from './leases/edit-locks.ts';
 
 /** One step an operation. Throws `TreesLeased` when one comes into a tree that another client has a lease on: then the batch waits (`whole-batch.ts`). */
 export function runBatch(context: Context, batch: BatchCommand): Steps<readonly Outcome[]> {
+  context.lastBundle = undefined;
   return batch.session === undefined ? runAll(context, batch) : runInSession(context, batch, batch.session);
 }
 

@@ -5,10 +5,10 @@ import { OffshoreError, type ErrorDetails } from '../../../base/errors.ts';
 import type { ErrorCodeName } from '../../../base/error-codes.ts';
 import type { ClusterAge, Ino, LogIndex, WallMillis } from '../../../base/ids.ts';
 import type { Sha256 } from '../../../model/chunk.ts';
-import type { OperationId, SingleOperation } from '../../../model/operation.ts';
+import type { BundledContent, OperationId, SingleOperation } from '../../../model/operation.ts';
 import type { Draft } from './draft.ts';
 import type { Since } from './records/record-parts.ts';
-import type { ClassChunk } from './records/records-content.ts';
+import type { ClassChunk, ClassPage } from './records/records-content.ts';
 import type { DirentName, Inode, RecordName } from './records/records-names.ts';
 import type { Settings } from './settings.ts';
 import type { Actor } from '../../../model/access.ts';
@@ -47,6 +47,8 @@ export interface Context {
   credential?: string | undefined;
   /** Undefined below level 5, and outside operations. */
   running?: Running | undefined;
+  /** The last bundled file that the running batch has validated, and the page of its bundle. */
+  lastBundle?: { readonly content: BundledContent; readonly name: ClassPage } | undefined;
   /** Takes the chunks that lose their last reference, where a command asks for them. */
   readonly idle?: ClassChunk[];
   /** What the running command takes away was deleted for good: no bundle may keep its bytes. */

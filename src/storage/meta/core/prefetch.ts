@@ -1,7 +1,7 @@
 // Which rows a command will read, as far as that can be told from rows known so far: the machine fetches them ahead, in a few rounds,
 // so that apply itself never waits for a cold disk. Only a hint: apply reads whatever else it needs.
 
-import type { Ino, PageId } from '../../../base/ids.ts';
+import type { ChunkId, Ino, PageId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
 import { partitionOf, sliceOf } from '../../../model/chunk.ts';
 import { decodePage, type ManifestEntry } from '../../../model/manifest.ts';
@@ -26,6 +26,8 @@ class Wishes {
   readonly keys = new Set<Key>();
   /** Directories by path, so that a thousand operations in one directory walk to it once. */
   readonly directories = new Map<string, Ino | 'elsewhere'>();
+  /** Consecutive files usually share their bundle. */
+  lastBundle: ChunkId | undefined;
   readonly #heads: readonly string[];
   readonly #peek: Peek;
 
@@ -155,7 +157,10 @@ function wishOperation(wishes: Wishes, operation: Operation): void {
     wishes.wish(uploadTable, operation.upload);
     wishEntries(wishes, operation.storageClass, operation.entries);
   }
-  if (operation.kind === 'publish' && operation.content.kind === 'bundled') wishEntries(wishes, operation.content.storageClass, [{ kind: 'chunk', ...operation.content.bundle }]);
+  if (operation.kind === 'publish' && operation.content.kind === 'bundled' && operation.content.bundle.chunk !== wishes.lastBundle) {
+    wishes.lastBundle = operation.content.bundle.chunk;
+    wishEntries(wishes, operation.content.storageClass, [{ kind: 'chunk', ...operation.content.bundle }]);
+  }
   if (operation.kind === 'publish' && operation.content.kind === 'chunked') {
     const { content } = operation;
     for (const page of content.pages) {

@@ -15,8 +15,8 @@ import { joinBundle, leaveBundle } from './bundles.ts';
 import { checkStamp } from './chunk-refs.ts';
 import { type Context, refusal } from '../context.ts';
 import type { Draft } from '../draft.ts';
-import { holdPage, holdStaged, releasePage } from './pages.ts';
-import { contentCountTable, contentTable, pageTable } from '../records/records-content.ts';
+import { holdPage, holdStaged, maybeHoldAgain, releasePage } from './pages.ts';
+import { type ClassPage, contentCountTable, contentTable, pageTable } from '../records/records-content.ts';
 import { type FileBodyRef, hasContent } from '../records/records-names.ts';
 import { releaseInSteps } from '../held/release-in-steps.ts';
 
@@ -73,17 +73,28 @@ function prepareChunked(context: Context, content: Extract<FileContent, { kind: 
 
 /** The content id is the writer's word: it says something about a part of the chunk. Whoever reads the file finds out. */
 function prepareBundled(context: Context, content: BundledContent): PreparedContent {
-  const { bytes, chunkBytes, contentId, bundle, offset, stamp } = content;
+  const { bytes, chunkBytes, contentId, bundle, offset } = content;
   const storageClass = parseStorageClass(content.storageClass);
   if (storageClass === undefined) throw refusal('bad-request', { reason: 'unknown storage class', storageClass: content.storageClass });
   const isSmall = bytes >= 1 && bytes <= Math.min(chunkBytes, limits.bundledBytesMax) && chunkBytes <= limits.chunkBytesMax;
   if (!isSmall || offset + bytes > bundle.bytes) throw refusal('bad-request', { reason: 'place in a bundle', bytes, offset });
   const code = classCode(storageClass);
-  const { page } = holdPage(context, { classCode: code, entries: [{ kind: 'chunk', ...bundle }], chunkBytes: limits.chunkBytesMax, stamp });
+  const name = holdBundle(context, code, content);
   const number = allocate(context.draft, 'content');
-  context.draft.insert(contentTable, number, { kind: 'bundled', classCode: code, page, offset, bytes });
-  joinBundle(context.draft, { classCode: code, page }, { content: number, bytes });
+  context.draft.insert(contentTable, number, { kind: 'bundled', classCode: code, page: name.page, offset, bytes });
+  joinBundle(context.draft, name, { content: number, bytes });
   return { bytes, contentId, body: { kind: 'chunked', content: number, chunkBytes, classCode: code } };
+}
+
+/** The files of a bundle arrive together, and only the first is validated: no batch condemns chunks or changes a layout. */
+function holdBundle(context: Context, code: ClassCode, content: BundledContent): ClassPage {
+  const { bundle, stamp } = content;
+  const last = context.lastBundle;
+  const isSame = last?.name.classCode === code && last.content.stamp === stamp && last.content.bundle.chunk === bundle.chunk && last.content.bundle.bytes === bundle.bytes;
+  if (isSame && maybeHoldAgain(context, last.name) !== undefined) return last.name;
+  const { page } = holdPage(context, { classCode: code, entries: [{ kind: 'chunk', ...bundle }], chunkBytes: limits.chunkBytesMax, stamp });
+  context.lastBundle = { content, name: { classCode: code, page } };
+  return context.lastBundle.name;
 }
 
 /** Every entry but the file's last is one chunk size long and every page but its last is full, so that readers can compute where an offset is. */

@@ -31,11 +31,8 @@ export function holdPage(context: Context, page: PageToHold): HeldPage {
   const distinct = distinctChunks(page.entries);
   for (const [chunk, bytes] of distinct) checkChunk(context, { classCode: page.classCode, chunk, bytes, stamp: page.stamp });
   const { draft } = context;
-  const known = draft.get(pageCountTable, name);
-  if (known !== undefined) {
-    draft.put(pageCountTable, name, { ...known, count: known.count + 1 });
-    return { page: name.page, bytes: known.bytes };
-  }
+  const known = maybeHoldAgain(context, name);
+  if (known !== undefined) return known;
   const bytes = pageBytes(page.entries);
   draft.put(pageTable, name, body);
   draft.put(pageCountTable, name, { count: 1, bytes });
@@ -45,9 +42,16 @@ export function holdPage(context: Context, page: PageToHold): HeldPage {
 
 /** Takes a reference to a page that somebody holds already. A page whose count is 0 has no row: `reupload`. */
 export function holdStaged(context: Context, name: ClassPage): HeldPage {
-  const known = context.draft.get(pageCountTable, name);
+  const known = maybeHoldAgain(context, name);
   if (known === undefined) throw refusal('reupload', { page: name.page });
-  context.draft.put(pageCountTable, name, { ...known, count: known.count + 1 });
+  return known;
+}
+
+/** Takes another reference to a page; undefined if it has none. */
+export function maybeHoldAgain({ draft }: Context, name: ClassPage): HeldPage | undefined {
+  const known = draft.get(pageCountTable, name);
+  if (known === undefined) return undefined;
+  draft.put(pageCountTable, name, { ...known, count: known.count + 1 });
   return { page: name.page, bytes: known.bytes };
 }
 
