@@ -22,6 +22,13 @@ const flags = {
     '--bytecode-size-allowance-per-tick=12',
     '--max-bytecode-size-for-early-opt=0',
   ],
+  // For a mount, whose requests all take the same short path. It may switch to `early` too.
+  'hot-paths': [
+    '--interrupt-budget=50000',
+    '--ticks-before-optimization=1',
+    '--bytecode-size-allowance-per-tick=25',
+    '--max-bytecode-size-for-early-opt=0',
+  ],
 } as const;
 
 export type Tuning = keyof typeof flags;
@@ -32,7 +39,7 @@ export function tuneCompiler(optimizes: Tuning): void {
   // Later versions have a quick compiler between the two tiers, and lack some of these flags.
   if (isEarly || !process.versions.v8.startsWith('11.3.')) return;
   isEarly = optimizes === 'early';
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
+  if (optimizes !== 'hot-paths') setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
   for (const flag of flags[optimizes]) setFlagsFromString(flag);
   // Code that is optimized late at least skips the interpreter.
   if (!isEarly) setFlagsFromString('--always-sparkplug');

@@ -59,7 +59,10 @@ export class MountedCluster {
    */
   async mount(
     options: readonly string[] = [],
-    { directory = this.mnt, ...running }: { readonly directory?: string } & Pick<RunOptions, 'timeoutMs' | 'env'> = {},
+    {
+      directory = this.mnt,
+      ...running
+    }: { readonly directory?: string } & Pick<RunOptions, 'timeoutMs' | 'env' | 'group'> = {},
   ): Promise<Serving> {
     const serving = this.cluster.start(['mount', ...options, directory], { timeoutMs: noTimeoutMs, ...running });
     const isReady = new Promise<boolean>((settle) => {

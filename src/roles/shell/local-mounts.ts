@@ -12,6 +12,7 @@ import { countSyncs, countUpTo } from '../../observe/on-busy.ts';
 import { openDiskCache } from '../../platform/disk-block-cache.ts';
 import { expectBodies } from '../../platform/expect-bodies.ts';
 import { type FuseDevice, mountFuse } from '../../platform/fuse-device.ts';
+import { maybeRaisePriority } from '../../platform/fuse/raise-priority.ts';
 import { machineTag } from '../../platform/machine-tag.ts';
 import { collectGarbage } from '../../platform/memory/garbage.ts';
 import { mountedAt, mountType, unmount } from '../../platform/mount-table.ts';
@@ -41,13 +42,14 @@ export function localMounts({ onServe }: { readonly onServe: () => void }): Loca
       expectBodies();
       // V8 applies that from its next full collection, which would otherwise stall the first programs.
       collectGarbage('all');
-      tuneCompiler('late-for-now');
+      tuneCompiler('hot-paths');
       const onBusy = (): void => tuneCompiler('early');
       const counters = { onSync: countSyncs(nodeClock, onBusy), onRemove: countUpTo(limits.busyRemovals, onBusy) };
       const device = await mountFuse(directory, { ...wish, ...(own === undefined ? {} : { owner: own.mounter }) });
       const mount = new ClusterMount({ root, cacheMs: wish.cacheMs ?? limits.mountCacheMsDefault, locks: wish.locks ?? 'cluster', writes: callers === undefined ? wish.writes ?? 'behind' : 'synced', own, owners: own === undefined && callers === undefined ? 'named' : 'by-cluster' },
         { remote: callers?.remote ?? remote, ...cached, device: callers?.around(device) ?? device, clock: nodeClock, rng: nodeRng(), machineOf: machineTag, warn, ...counters });
       const off = onAbort(signal, () => void end(mount, device).catch(warnOf(warn)));
+      maybeRaisePriority();
       mounted();
       try {
         await mount.run();
