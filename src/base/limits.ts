@@ -266,6 +266,8 @@ export const limits = {
   /** Small bodies from this size on are hashed side by side, if at least so many come at once. */
   laneBodyBytesMin: 8 * KiB,
   laneBodiesMin: 3,
+  /** Larger bodies are hashed one by one, on other threads. */
+  laneBodyBytesMax: 128 * KiB,
   /** A program waits for each hash of a file that it closes, and up to this size a thread would only delay it. */
   mountHashInlineBytesMax: 1 * MiB,
   /** Chunks whose midstates a node keeps, and whose fingerprints a gateway or an S3 role keeps; the oldest are evicted. */
@@ -554,6 +556,8 @@ export const limits = {
   /** Files that are changed in place have chunks of this size at least, and so many in place of one of the usual size. */
   fineChunkBytesMin: 16,
   fineChunksMax: 64,
+  /** A write-ahead log has this many chunks in place of one of the usual size. */
+  logChunksMax: 32,
   /** Pages of such a file, for the finest chunks and for larger ones: each change names all of them. */
   finePagesMax: 64,
   finePagesMostMax: 1024,
@@ -687,7 +691,7 @@ export const limits = {
   /** Chunks that one draft holds in memory before the first of them is stored, and bytes of all drafts of a client: beyond them each write is stored before the next. */
   draftChunksOpenMax: 8,
   /** Full chunks that were written in one piece are stored once they have so many bytes together. */
-  draftStreamBytesMin: 1 * MiB,
+  draftStreamBytesMin: 2 * MiB,
   draftBytesMax: 512 * MiB,
   /** Stretches that a draft remembers as written, to write them again over somebody else's version; more are taken for one. */
   draftSpansMax: 1024,
@@ -722,6 +726,8 @@ export const limits = {
   mountReceivers: 2,
   /** After so many requests of the kernel in a row, a mount lets its timers and sockets run. */
   mountRequestsInTurnMax: 16,
+  /** For this long, a mount waits for further requests without returning to the event loop. */
+  mountTurnMs: 5,
   /** Under a lease, the kernel may cache for so long that a name is missing. The lease is kept for twice as long. */
   mountAbsentMs: 50,
   /** Names and attributes are believed by the kernel so long; changes of others end that sooner, as far as they are heard of. */

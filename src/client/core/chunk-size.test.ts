@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GiB, KiB, limits, MiB } from '../../base/limits.ts';
-import { chanceOfCutting, fineChunkBytes } from './chunk-size.ts';
+import { chanceOfCutting, chunkBytesAfter, fineChunkBytes } from './chunk-size.ts';
 
 const chunkBytes = 4 * MiB;
 
@@ -35,6 +35,16 @@ test('a file is not rechunked if it is tiny, fully overwritten, or too large to 
   assert.is(chance(64 * KiB, 0, 1), 0);
   assert.is(chance(20 * MiB, 0, 20 * MiB), 0);
   assert.is(chance(2 * GiB, 0, 1), 0);
+});
+
+test('a preallocated file that is filled from its start gets chunks of 128 KiB, and keeps them', () => {
+  const log = { spans: [{ start: 0, end: 8 * KiB }], fileBytes: 16 * MiB, dataBytes: 0, chunkBytes };
+  const others = [{ dataBytes: 4 * MiB }, { spans: [{ start: MiB, end: MiB + 1 }] }, { fileBytes: 64 * GiB }];
+  assert.equal(
+    [{}, ...others].map((other) => chunkBytesAfter({ ...log, ...other }, chunkBytes) / KiB),
+    [128, 64, 64, 256],
+  );
+  assert.is(chanceOfCutting({ ...log, dataBytes: 128 * KiB, chunkBytes: 128 * KiB }, chunkBytes), 0);
 });
 
 test.run();

@@ -31,6 +31,16 @@ export function fineChunkBytes(fileBytes: number, chunkBytesMax: number): number
 }
 
 /**
+ * The chunk size to which a change rechunks a file. A preallocated file that is filled from its start is probably a
+ * write-ahead log. Its changes are adjacent, so larger chunks waste little and halve the cost of listing them.
+ */
+export function chunkBytesAfter({ spans, fileBytes, dataBytes }: InPlaceChange, chunkBytesMax: number): number {
+  const isLog = dataBytes === 0 && spans.length === 1 && spans[0]?.start === 0;
+  const fine = fineChunkBytes(fileBytes, chunkBytesMax);
+  return isLog ? Math.max(fine, chunkBytesMax / limits.logChunksMax) : fine;
+}
+
+/**
  * The probability that a change rechunks the file: a multiple of the ratio of its wasted bytes to the file's data. So a
  * file of a few chunks is rechunked at the first change, and a large file once its changes have cost about as much as
  * rechunking. This needs no state shared between programs or machines.
@@ -39,7 +49,8 @@ export function chanceOfCutting(change: InPlaceChange, chunkBytesMax: number): n
   const { spans, fileBytes, chunkBytes } = change;
   const dataBytes = spans.reduce((sum, { start, end }) => sum + end - start, change.dataBytes);
   const fine = fineChunkBytes(fileBytes, chunkBytesMax);
-  if (fine >= chunkBytes || fileBytes <= fine || dataBytes > limits.cutAnewBytesMax) return 0;
+  const isFineEnough = chunkBytes <= Math.max(fine, chunkBytesMax / limits.logChunksMax);
+  if (isFineEnough || fileBytes <= fine || dataBytes > limits.cutAnewBytesMax) return 0;
   return Math.min(1, (limits.cutAnewFactor * wastedBytes(change)) / dataBytes);
 }
 

@@ -1,7 +1,7 @@
 // The content of a draft. Chunks being written are in memory, full chunks are stored while the next are filled, and all
 // others come from the base version. Calls must not overlap. It publishes nothing.
 
-import { isZero } from '../../base/bytes.ts';
+import { emptyBytes, isZero } from '../../base/bytes.ts';
 import type { LogIndex } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import type { Expect } from '../../model/operation.ts';
@@ -18,10 +18,10 @@ export interface DraftMemory {
 
 /** A chunk in memory. Bytes outside `from` to `to` are unchanged. */
 interface OpenChunk {
-  readonly buffer: Uint8Array;
+  buffer: Uint8Array;
   from: number;
   to: number;
-  /** Nothing but zeros was written, so the buffer has not been touched and takes no memory. */
+  /** Nothing but zeros was written, so the buffer is a view of `zeros`. */
   isBlank: boolean;
 }
 
@@ -31,6 +31,9 @@ export interface DraftBodyDeps {
   /** Aborts in-flight requests when the draft is dropped. */
   readonly signal: AbortSignal;
 }
+
+/** Shared by all blank chunks, and never written. */
+let zeros = emptyBytes;
 
 export class DraftBody {
   readonly path: string;
@@ -275,7 +278,9 @@ export class DraftBody {
   }
 
   #enter(number: number, bytes: Uint8Array | undefined, from = 0): OpenChunk {
-    const buffer = new Uint8Array(this.#base.chunkBytes);
+    const { chunkBytes } = this.#base;
+    if (zeros.length < chunkBytes) zeros = new Uint8Array(chunkBytes);
+    const buffer = bytes === undefined ? zeros.subarray(0, chunkBytes) : new Uint8Array(chunkBytes);
     if (bytes !== undefined) buffer.set(bytes);
     const open = { buffer, from, to: bytes === undefined ? from : bytes.length, isBlank: bytes === undefined };
     this.#open.set(number, open);
@@ -308,7 +313,10 @@ function leavesGap(open: OpenChunk, from: number, part: Uint8Array): boolean {
 }
 
 function copyInto(open: OpenChunk, from: number, part: Uint8Array): void {
-  open.isBlank &&= isZero(part);
+  if (open.isBlank && !isZero(part)) {
+    open.isBlank = false;
+    open.buffer = new Uint8Array(open.buffer.length);
+  }
   if (!open.isBlank) open.buffer.set(part, from);
   open.from = Math.min(open.from, from);
   open.to = Math.max(open.to, from + part.length);

@@ -3,7 +3,7 @@
 
 import type { ByteSpan } from '../core/chunk-plan.ts';
 import { fileBytesMax, mustFit } from '../core/chunk-plan.ts';
-import { chanceOfCutting, fineChunkBytes } from '../core/chunk-size.ts';
+import { chanceOfCutting, chunkBytesAfter } from '../core/chunk-size.ts';
 import type { FileBase } from './file-base.ts';
 import type { UploadContext } from '../write/upload-context.ts';
 
@@ -15,11 +15,9 @@ export function cutForChange(
 ): FileBase {
   // An entirely new file counts as written sequentially.
   if (base.bytes === 0 || spans.length === 0) return base;
-  const chance = chanceOfCutting(
-    { spans, fileBytes, dataBytes: base.dataBytes, chunkBytes: base.chunkBytes },
-    chunkBytes,
-  );
-  return chance > 0 && rng() < chance ? base.cutAnew(fineChunkBytes(fileBytes, chunkBytes)) : base;
+  const change = { spans, fileBytes, dataBytes: base.dataBytes, chunkBytes: base.chunkBytes };
+  const chance = chanceOfCutting(change, chunkBytes);
+  return chance > 0 && rng() < chance ? base.cutAnew(chunkBytesAfter(change, chunkBytes)) : base;
 }
 
 /**

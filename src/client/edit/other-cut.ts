@@ -34,6 +34,7 @@ export class OtherCut {
       slicesOfRange(range, this.#version),
       limits.chunksInFlightDefault,
       async ({ number, bytes: length, wanted }, inner) => {
+        if (this.#version.isHole(number)) return;
         const chunk = await (bytes.length < chunkBytes
           ? this.#shared(number, length, signal)
           : this.#version.chunk(number, length, inner));

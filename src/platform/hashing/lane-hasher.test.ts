@@ -107,7 +107,7 @@ testLanes('a body of any size is hashed without a worker thread', async () => {
   await pool.close();
   const hasher = laneHasher(pool, open(), { threads: 1 });
 
-  for (const length of [limits.hashInlineBytesMax, limits.hashInlineBytesMax + 1, limits.largeHashBytesMin]) {
+  for (const length of [limits.laneBodyBytesMax, limits.laneBodyBytesMax + 1, limits.largeHashBytesMin]) {
     const bytes = randomBytes(length);
     assert.equal(await hasher.hash(bytes), hashInline(bytes));
     assert.is((await hasher.nameOwned(bytes)).chunk, sha256(bytes));

@@ -21,7 +21,7 @@ export interface LaneOptions {
 export function laneHasher(
   pool: HashPool,
   lanes: Sha256Lanes,
-  { threads, inlineBytesMax = limits.hashInlineBytesMax }: LaneOptions,
+  { threads, inlineBytesMax = limits.laneBodyBytesMax }: LaneOptions,
 ): HashPool & Required<Pick<ChunkHasher, 'midstatesOf'>> {
   const turns = new Semaphore({ permits: threads, waitersMax: limits.hashQueueMax });
   const closing = new AbortController();
