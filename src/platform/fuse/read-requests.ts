@@ -73,7 +73,7 @@ function readInEventLoop(handle: PipeHandle, buffers: RequestBuffers, take: Take
 }
 
 /**
- * A program has often sent its next request by the time one is handled. Reading it immediately saves an event loop
+ * A program sends its next request within microseconds of a response. Waiting for it here saves an event loop
  * iteration.
  */
 function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
@@ -82,8 +82,10 @@ function alsoWaiting(take: Take, { file, buffers, calls }: Source): Take {
   if (calls === undefined || runJobs === undefined) return take;
   return (message) => {
     take(message);
+    const endMs = performance.now() + limits.mountTurnMs;
     for (let count = 1; count < limits.mountRequestsInTurnMax; count += 1) {
       runJobs();
+      if (buffers.areAllReleased && performance.now() < endMs) calls.waitUntilReadable(file, limits.mountTurnMs);
       const buffer = buffers.take();
       const length = calls.read(file, buffer, buffer.length);
       // The event loop's own read reports any persistent error.

@@ -14,6 +14,12 @@ const buffersKept = 8;
 export class RequestBuffers {
   readonly #free: Uint8Array[] = [];
   readonly #slab = new Slab();
+  #unreleased = 0;
+
+  /** True if no request is waiting for its response. */
+  get areAllReleased(): boolean {
+    return this.#unreleased === 0;
+  }
 
   take(): Uint8Array {
     return this.#free.pop() ?? new Uint8Array(limits.mountRequestBytesMax + headBytes);
@@ -22,16 +28,20 @@ export class RequestBuffers {
   /** The request that was read into `buffer`. The caller takes another buffer for its next read. */
   toMessage(buffer: Uint8Array, length: number): KernelMessage {
     const read = buffer.subarray(0, length);
-    if (length > copiedBytesMax) return { bytes: read, release: () => this.giveBack(buffer) };
+    this.#unreleased += 1;
+    if (length > copiedBytesMax) return { bytes: read, release: () => this.#release(buffer) };
     const bytes = this.#slab.take(length);
     bytes.set(read);
     this.giveBack(buffer);
-    return { bytes, release: releaseNothing };
+    return { bytes, release: this.#release };
   }
 
   giveBack(buffer: Uint8Array): void {
     if (this.#free.length < buffersKept) this.#free.push(buffer);
   }
-}
 
-function releaseNothing(): void {}
+  readonly #release = (buffer?: Uint8Array): void => {
+    this.#unreleased -= 1;
+    if (buffer !== undefined) this.giveBack(buffer);
+  };
+}
