@@ -15,11 +15,11 @@ async function mustReadBack(cluster: LiveCluster, hashes: ReadonlyMap<string, st
 }
 
 test('a full disk refuses uploads with exit 8, keeps what it acknowledged, and takes as much again once that was removed', async () => {
-  await withSmallDisks({ mebibytes: 96 }, async (cluster) => {
+  await withSmallDisks({ mebibytes: 160 }, async (cluster) => {
     const kept = new Map<string, string>();
     let refused: { readonly code: number; readonly stderr: string } | undefined;
     for (let i = 0; i < 12 && refused === undefined; i += 1) {
-      const hash = await writeRandomFile(cluster.path('part'), 10 * MiB);
+      const hash = await writeRandomFile(cluster.path('part'), 20 * MiB);
       const ran = await cluster.run(['put', cluster.path('part'), `/file-${i}`]);
       if (ran.code === 0) kept.set(`/file-${i}`, hash);
       else refused = ran;
@@ -37,7 +37,7 @@ test('a full disk refuses uploads with exit 8, keeps what it acknowledged, and t
     await cluster.must(['trash', 'empty', '--yes']);
     await cluster.must(['gc', 'run', '--now']);
     for (let i = 0; i < kept.size; i += 1) {
-      await writeRandomFile(cluster.path('part'), 10 * MiB);
+      await writeRandomFile(cluster.path('part'), 20 * MiB);
       await cluster.must(['put', cluster.path('part'), `/again-${i}`]);
     }
   });
