@@ -36,8 +36,7 @@ export function fineChunkBytes(fileBytes: number, chunkBytesMax: number): number
  */
 export function chunkBytesAfter({ spans, fileBytes, dataBytes }: InPlaceChange, chunkBytesMax: number): number {
   const isLog = dataBytes === 0 && spans.length === 1 && spans[0]?.start === 0;
-  const fine = fineChunkBytes(fileBytes, chunkBytesMax);
-  return isLog ? Math.max(fine, chunkBytesMax / limits.logChunksMax) : fine;
+  return isLog ? logChunkBytes(fileBytes, chunkBytesMax) : fineChunkBytes(fileBytes, chunkBytesMax);
 }
 
 /**
@@ -49,9 +48,13 @@ export function chanceOfCutting(change: InPlaceChange, chunkBytesMax: number): n
   const { spans, fileBytes, chunkBytes } = change;
   const dataBytes = spans.reduce((sum, { start, end }) => sum + end - start, change.dataBytes);
   const fine = fineChunkBytes(fileBytes, chunkBytesMax);
-  const isFineEnough = chunkBytes <= Math.max(fine, chunkBytesMax / limits.logChunksMax);
+  const isFineEnough = chunkBytes <= logChunkBytes(fileBytes, chunkBytesMax);
   if (isFineEnough || fileBytes <= fine || dataBytes > limits.cutAnewBytesMax) return 0;
   return Math.min(1, (limits.cutAnewFactor * wastedBytes(change)) / dataBytes);
+}
+
+function logChunkBytes(fileBytes: number, chunkBytesMax: number): number {
+  return Math.max(fineChunkBytes(fileBytes, chunkBytesMax), chunkBytesMax / limits.logChunksMax);
 }
 
 /** Unchanged bytes that are stored again because they share a chunk with changed bytes. */
