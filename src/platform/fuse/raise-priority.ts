@@ -1,8 +1,9 @@
 // Raises the scheduling priority of a mount. Programs wait for it in every system call, so it should not queue behind
 // other work on a busy machine (docs/decisions/0085).
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
+import { readProcessStat } from '../process-stat.ts';
 
 const niceness = -5;
 
@@ -20,7 +21,6 @@ export function maybeRaisePriority(): void {
 }
 
 function isSessionLeader(): boolean {
-  const stat = readFileSync('/proc/self/stat', 'latin1');
-  const [_state, _parent, _group, session] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const [_state, _parent, _group, session] = readProcessStat('self');
   return Number(session) === process.pid;
 }

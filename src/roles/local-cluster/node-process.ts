@@ -9,6 +9,7 @@ import { sleep } from '../../async/sleep.ts';
 import type { Clock } from '../../base/clock.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import { limits } from '../../base/limits.ts';
+import { readProcessStat } from '../../platform/process-stat.ts';
 
 export interface ProcessRef {
   readonly pid: number;
@@ -86,8 +87,7 @@ export function isAlive(ref: ProcessRef): boolean {
 /** Undefined for a process that is gone, or a zombie nobody has buried yet. While it has other threads than the first one it still holds its port and its files. */
 function startTimeOf(pid: number): string | undefined {
   try {
-    // The name in parentheses may hold anything: fields are counted after its last `)`, where the state is the first.
-    const fields = readFileSync(`/proc/${pid}/stat`, 'latin1').replace(/^[^]*\) /, '').split(' ');
+    const fields = readProcessStat(pid);
     const [state, threads, startTime] = [fields[0], fields[17], fields[19]];
     return state === 'X' || (state === 'Z' && threads === '1') ? undefined : startTime;
   } catch {
