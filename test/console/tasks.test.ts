@@ -155,11 +155,33 @@ function declareBrowserTests(): void {
     await lanTab.waitForText('waiting for your login');
     await lanTab.button('Log in again to go on').click();
     await lanTab.page.getByLabel('Login link').fill((await anna.must(['console'])).stdout);
+    // The upload finds the conflict before the login dialog closes, which must not dismiss the prompt.
+    const conflict = lanTab.page.waitForResponse((response) => response.url().endsWith('/existing') && response.ok());
+    await lanTab.page.route('**/api/me', async (route) => {
+      await (await conflict).finished();
+      await route.continue();
+    });
     await lanTab.button('Log in').click();
     await lanTab.button('Keep both').click();
     await lanTab.waitForText('Uploaded 1 file');
     await lanTab.close();
     assert.is(await anna.script("cat /home/anna/letter.txt '/home/anna/letter (2).txt'"), 'the good onea third one');
+  });
+
+  test('the prompt about a name conflict waits behind an open dialog', async () => {
+    await tab.page.goto(home);
+    const dialog = tab.page.getByRole('dialog');
+    const conflict = tab.page.waitForResponse('**/api/existing');
+    await tab.page.route('**/api/existing', (route) => dialog.waitFor().then(() => route.continue()), { times: 1 });
+    save(cluster.path('letter.txt'), 'a fourth one', 0);
+    await tab.drop(cluster.path('letter.txt'));
+    await tab.button('New folder').click();
+    await (await conflict).finished();
+    await dialog.getByRole('textbox').fill('Drafts');
+    await tab.page.keyboard.press('Escape');
+    await tab.button('Replace').click();
+    await tab.waitForText('Uploaded 1 file');
+    assert.is(await anna.script('cat /home/anna/letter.txt'), 'a fourth one');
   });
 
   test('the banner identifies a killed seeder and suggests a fix', async () => {

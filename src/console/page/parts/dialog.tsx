@@ -1,6 +1,6 @@
 // One modal dialog at a time, using the native element, which traps the focus and restores it.
 
-import { signal, useSignal } from '@preact/signals';
+import { type Signal, signal, useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { type Failure, toFailure } from '../state/api.ts';
@@ -14,6 +14,7 @@ interface Shown {
 }
 
 const shown = signal<Shown | undefined>(undefined);
+const prompt = signal<Shown | undefined>(undefined);
 
 /** Resolves when the dialog is closed or replaced. */
 export function showDialog(title: string, content: ComponentChildren): Promise<void> {
@@ -23,22 +24,37 @@ export function showDialog(title: string, content: ComponentChildren): Promise<v
   });
 }
 
-export function closeDialog(): void {
+/** A question from background work. It waits behind the user's dialogs, which cannot replace or close it. */
+export function showPrompt(title: string, content: ComponentChildren): Promise<void> {
+  return new Promise((closed) => {
+    prompt.value = { title, content, closed };
+  });
+}
+
+export const closeDialog = (): void => close(shown);
+export const closePrompt = (): void => close(prompt);
+
+function close(slot: Signal<Shown | undefined>): void {
+  const open = slot.peek();
+  if (open === undefined) return;
   document.querySelector('dialog')?.close();
-  shown.peek()?.closed();
-  shown.value = undefined;
+  open.closed();
+  slot.value = undefined;
 }
 
 export function Dialogs() {
   const element = useRef<HTMLDialogElement>(null);
-  const now = shown.value;
+  const slot = shown.value === undefined ? prompt : shown;
+  const now = slot.value;
   useLayoutEffect(() => {
     if (now === undefined) return;
     element.current?.close();
     element.current?.showModal();
   }, [now]);
+  // With one element for both, the Escape key that closes a dialog would also close the prompt behind it.
+  const key = slot === prompt ? 'prompt' : 'dialog';
   return now === undefined ? null : (
-    <dialog ref={element} aria-labelledby="dialog-title" onCancel={closeDialog}>
+    <dialog key={key} ref={element} aria-labelledby="dialog-title" onCancel={() => close(slot)}>
       <h2 id="dialog-title">
         <bdi>{now.title}</bdi>
       </h2>

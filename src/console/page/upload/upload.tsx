@@ -6,7 +6,7 @@ import { countText, listText, sizeText } from '../../../base/words.ts';
 import { existing, freeNames } from '../files/actions.tsx';
 import { kindOf } from '../files/kinds.ts';
 import { keepThumbnail, makeThumbnail, originalBytesMax } from '../files/make-thumbnail.ts';
-import { closeDialog, showDialog } from '../parts/dialog.tsx';
+import { closePrompt, showPrompt } from '../parts/dialog.tsx';
 import { Button } from '../parts/page.tsx';
 import { call, drawId, Failure } from '../state/api.ts';
 import { failureText, notice, ownChanges } from '../state/notice.ts';
@@ -140,9 +140,9 @@ async function askAboutClashes(
   let choice: 'replace' | 'both' | 'skip' = 'skip';
   const choose = (chosen: typeof choice) => (): void => {
     choice = chosen;
-    closeDialog();
+    closePrompt();
   };
-  await showDialog(
+  await showPrompt(
     names.length === 1 ? 'A file has this name already' : `${countText(names.length, 'name')} are taken already`,
     <>
       <p>
