@@ -63,7 +63,7 @@ function contextOf(draft: Draft, { index, entry }: { readonly index: LogIndex; r
     salt: founded === undefined ? emptyBytes : digestSalt(founded.cluster),
     settings: draft.get(settingsFact, 'only') ?? defaultSettings,
     position: 0, feedEvents: 0, touched: new Map(), weighed: new Map(), leased: noTrees,
-    given: undefined, actor: undefined, moved: undefined, credential: undefined, running: undefined,
+    given: undefined, actor: undefined, moved: undefined, credential: undefined, running: undefined, lastBundle: undefined,
   };
 }
 
