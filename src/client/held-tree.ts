@@ -41,6 +41,8 @@ export interface HeldTree {
    * or when the reserved numbers are used up.
    */
   nextIno(signal: AbortSignal): Promise<Ino>;
+  /** A fast path of `nextIno` that ignores the state of the lease. Undefined if the reserved numbers are used up. */
+  maybeNextIno(): Ino | undefined;
   /**
    * Commits the operations atomically and in order, and returns the log index, which is the version of everything that
    * they changed. On failure it throws, with `refused` in the details if one operation caused it. After `lease-lost`,

@@ -236,7 +236,7 @@ export class ClusterMount {
   async #create(parent: KernelNode, call: Extract<KernelCall, { kind: 'create' }>, caller: KernelRequest, signal: AbortSignal): Promise<Parts> {
     try {
       const sight = await this.#names.makeFile(parent, call, caller);
-      return [this.#sightAnswer(sight), openAnswer(await this.#files.openNew(this.#context.nodeOf(sight.node), call.open, call.isWriteOnly ? 'direct' : 'cached'))];
+      return [this.#sightAnswer(sight), openAnswer(this.#files.openNew(this.#context.nodeOf(sight.node), call.open, call.isWriteOnly ? 'direct' : 'cached'))];
     } catch (error) {
       if (!isOffshoreError(error, 'exists') || call.open.existing === 'refused') throw error;
       const sight = await this.#names.lookup(parent, call.name, signal);

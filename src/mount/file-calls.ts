@@ -105,8 +105,8 @@ export class FileCalls {
    * Of a file that was made just now, and is empty. `direct` suits a handle that cannot read: through its pages the kernel splits every unaligned
    * write in two requests, and sends a third one before the first write.
    */
-  async openNew(node: KernelNode, wish: OpenWish, io: HandleIo = 'cached'): Promise<Opened> {
-    return this.#entered(node, wish, async () => (io === 'direct' ? directIo : 0), io);
+  openNew(node: KernelNode, wish: OpenWish, io: HandleIo = 'cached'): Opened {
+    return { handle: this.#enter(node, wish, io), flags: io === 'direct' ? directIo : 0 };
   }
 
   /**

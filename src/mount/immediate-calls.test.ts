@@ -25,6 +25,14 @@ type Handle = { readonly handle: number; readonly wish: OpenWish };
 const { signal } = new AbortController();
 const caller = { uid: 0, gid: 0, thread: 1 };
 const toWrite: OpenWish = { access: 'write', writes: 'placed', content: 'kept', existing: 'taken' };
+const createFile = {
+  kind: 'create',
+  name: 'g',
+  mode: 0o600,
+  open: toWrite,
+  isWriteOnly: false,
+  privileges: 'kept',
+} as const;
 const hex = (parts: Parts) => Buffer.concat(parts).toString('hex');
 
 /** A mount with a lease on /w, and the empty file /w/f. */
@@ -108,12 +116,22 @@ async function play(seed: number, withFastPaths: boolean) {
     const slowPath = async () => [sightAnswer(await names.lookup(folder, 'f', signal))];
     seen.push(hex(await dispatch({ kind: 'lookup', name: 'f' }, slowPath)));
   };
+  const create = async () => {
+    const call = { ...createFile, name: `new-${seen.length}`, mode: pick([0o600, 0o755]), isWriteOnly: rng() < 0.5 };
+    const slowPath = async () => {
+      const sight = await names.makeFile(folder, call, caller);
+      const opened = files.openNew(context.nodeOf(sight.node), toWrite, call.isWriteOnly ? 'direct' : 'cached');
+      return [sightAnswer(sight), openAnswer(opened)];
+    };
+    await names.lookup(folder, call.name, signal).catch(() => undefined);
+    seen.push(hex(await dispatch(call, slowPath)));
+  };
   const wait = () => clock.advance(pick([1, 1500, 7000]));
   for (let step = 0; step < 80; step += 1) {
     const action =
       handles.length === 0
         ? pick([open, open, lookup, stat])
-        : pick([open, write, write, read, flush, sync, close, close, stat, lookup, wait]);
+        : pick([open, write, write, read, flush, sync, close, close, stat, lookup, create, wait]);
     await action(pick(handles));
     await settle();
   }
@@ -129,7 +147,7 @@ test('the fast paths change neither the replies to the kernel nor the stored con
     assert.equal([fastPath.seen, fastPath.stored], [slowPath.seen, slowPath.stored], `seed ${seed}`);
     for (const kind of fastPath.taken) taken.add(kind);
   }
-  assert.equal([...taken].sort(), ['flush', 'get-attributes', 'lookup', 'open', 'release', 'sync', 'write']);
+  assert.equal([...taken].sort(), ['create', 'flush', 'get-attributes', 'lookup', 'open', 'release', 'sync', 'write']);
 });
 
 test('no call is served from a lease while the trackers are unreachable, or after the lease is lost', async () => {
@@ -156,6 +174,20 @@ test('the kernel may cache a negative lookup only while the lease is held, and n
     lease.silence();
     assert.is(tryFastPath({ kind: 'lookup', name: 'g' }), undefined);
   }
+});
+
+test('a fast-path creation reaches the cluster, and needs a free name and a valid lease', async () => {
+  const { remote, context, tryFastPath, lease } = await mountedFile();
+  assert.is(tryFastPath({ ...createFile, name: 'f' }), undefined);
+  const reconnect = lease.silence();
+  assert.is(tryFastPath(createFile), undefined);
+  reconnect();
+  assert.ok(tryFastPath(createFile));
+  await context.held?.settle();
+  lease.lose();
+  assert.is(tryFastPath({ ...createFile, name: 'h' }), undefined);
+  const modeOf = async (path: string) => (await remote.stat(path, 'never', signal)).mode;
+  assert.equal([await modeOf('/w/f'), await modeOf('/w/g')], [0o644, 0o600]);
 });
 
 const removeFile: KernelCall = { kind: 'remove', name: 'f', what: 'file' };

@@ -43,6 +43,8 @@ export class ImmediateCalls {
         return this.#maybeAttributes(node);
       case 'open':
         return this.#maybeOpen(node, call);
+      case 'create':
+        return this.#maybeCreate(request, call);
       case 'remove': {
         const place = { parent: context.nodeOf(node), name: call.name };
         return names.removeAtOnce(place, call.what, context.asUser(request)) ? [] : undefined;
@@ -82,6 +84,18 @@ export class ImmediateCalls {
     if (privileges === 'killed' || (open.access === 'write' && context.own !== undefined)) return undefined;
     const opened = files.maybeOpenAtOnce(context.nodeOf(node), open);
     return opened === undefined ? undefined : [openAnswer(opened)];
+  }
+
+  #maybeCreate(request: KernelRequest, { name, mode, open, isWriteOnly }: Call<'create'>): Answer | undefined {
+    const { context, files, names } = this.#deps;
+    const sight = names.maybeMakeFileAtOnce(
+      { parent: context.nodeOf(request.node), name },
+      mode,
+      context.asUser(request),
+    );
+    if (sight === undefined) return undefined;
+    const opened = files.openNew(context.nodeOf(sight.node), open, isWriteOnly ? 'direct' : 'cached');
+    return [sightAnswer(context.shown(sight)), openAnswer(opened)];
   }
 
   #maybeFlush({ handle, owner }: Call<'flush'>, thread: number): Answer | undefined {

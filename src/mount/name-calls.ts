@@ -1,6 +1,7 @@
 // Requests about names and what they lead to. Every change is one batch of the namespace, done when it is answered. What the kernel is told about a node that was
 // just changed it asks for again: the times are the cluster's.
 
+import { emptyBytes } from '../base/bytes.ts';
 import { concatBytes } from '../base/bytes.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import { joinPath } from '../base/fs-path.ts';
@@ -9,7 +10,7 @@ import { limits } from '../base/limits.ts';
 import { encodeUtf8, exceedsUtf8 } from '../base/utf8.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import { usableSpace } from '../client/admin/usable-space.ts';
-import type { Operation } from '../model/operation.ts';
+import type { Operation, Outcome } from '../model/operation.ts';
 import { defaultClass, parseStorageClass } from '../model/storage-class.ts';
 import type { AttributeCalls } from './attribute-calls.ts';
 import { listed, listedBytes, programKindOf, type Sight, type Space } from './core/answer.ts';
@@ -34,6 +35,7 @@ export interface Caller {
 const spaceBlockBytes = 4096;
 
 type MadeFacts = Partial<NodeInfo> & Pick<NodeInfo, 'mode' | 'uid' | 'gid'>;
+type EmptyFile = Extract<Operation, { kind: 'publish' }> & { readonly attributes: MadeFacts };
 
 export class NameCalls {
   readonly #context: MountContext;
@@ -117,22 +119,19 @@ export class NameCalls {
 
   /** Empty, and there for everybody: a name that is taken is taken. The kernel does the work of pipes, sockets and devices. */
   async makeFile(parent: KernelNode, { name, mode, special }: { readonly name: string; readonly mode: number; readonly special?: SpecialFile }, caller: Caller): Promise<Sight> {
-    const path = this.#pathIn({ parent, name });
-    const owner = ownerIn(parent, caller);
-    // Linux before 6.0 leaves it to file systems that nobody makes a program run as a group that he is not in.
-    const bits = this.#context.kernelMinor < version.minorOfSafeModes && caller.uid !== 0 && owner.gid !== caller.gid ? ~setGidBit & 0o7777 : 0o7777;
-    const attributes = { mode: mode & bits, ...owner, mtimeMs: this.#context.nowMs };
-    const publish = { kind: 'publish', path, content: { kind: 'inline', bytes: new Uint8Array(0) }, attributes, parents: 'must-exist', expect: { kind: 'absent' } } as const;
-    if (special === undefined) {
-      const done = await this.#context.run(publish);
-      const sight = await this.#seenHere({ parent, name }, done) ?? this.#fresh({ parent, name }, 'file', attributes, done);
-      const node = this.#context.table.get(sight.node);
-      if (node !== undefined && done.contentId !== undefined) this.#new.set(node, done.contentId);
-      return sight;
-    }
+    const publish = this.#emptyFile({ parent, name }, mode, caller);
+    const { path, attributes } = publish;
+    if (special === undefined) return this.#created({ parent, name }, publish, await this.#context.run(publish));
     const extended = withFacts([], { special });
     const done = await this.#context.run(publish, { kind: 'set-extended', path, follow: 'never', ...storedFacts(extended) });
     return this.#fresh({ parent, name }, 'file', { ...attributes, extended }, done);
+  }
+
+  /** The fast path of `makeFile`, for a regular file under a lease. Undefined means that nothing was changed. */
+  maybeMakeFileAtOnce(place: Place, mode: number, caller: Caller): Sight | undefined {
+    const publish = this.#emptyFile(place, mode, caller);
+    const outcome = this.#context.held?.maybeCreateAtOnce(publish);
+    return outcome?.ok === true ? this.#created(place, publish, outcome) : undefined;
   }
 
   async remove(place: Place, what: 'file' | 'empty-directory', caller: Caller): Promise<void> {
@@ -281,18 +280,28 @@ export class NameCalls {
     return known === undefined || this.#files.of(known) === undefined;
   }
 
+  #emptyFile({ parent, name }: Place, mode: number, caller: Caller): EmptyFile {
+    const path = this.#pathIn({ parent, name });
+    const owner = ownerIn(parent, caller);
+    // Linux before 6.0 leaves it to file systems that nobody makes a program run as a group that he is not in.
+    const bits = this.#context.kernelMinor < version.minorOfSafeModes && caller.uid !== 0 && owner.gid !== caller.gid ? ~setGidBit & 0o7777 : 0o7777;
+    const attributes = { mode: mode & bits, uid: owner.uid, gid: owner.gid, mtimeMs: this.#context.nowMs };
+    return { kind: 'publish', path, content: { kind: 'inline', bytes: emptyBytes }, attributes, parents: 'must-exist', expect: { kind: 'absent' } };
+  }
+
   async #made(place: Place, kind: NodeInfo['kind'], facts: MadeFacts, operation: Operation & { readonly path: string }): Promise<Sight> {
     const { uid, gid } = facts;
     const owner: Operation[] = (uid === 0 && gid === 0) || !this.#context.namesOwners ? [] : [{ kind: 'set-attributes', path: operation.path, change: { uid, gid }, follow: 'never' }];
     return this.#fresh(place, kind, facts, await this.#context.run(operation, ...owner));
   }
 
-  /** What was just made under a lease of this mount, which knows its times: the kernel need not ask for them. */
-  async #seenHere(place: Place, { ino, index }: { readonly ino?: NodeInfo['ino']; readonly index: NodeInfo['version'] }): Promise<Sight | undefined> {
-    if (Number.isInteger(index)) return undefined;
-    const { epoch } = this.#context.attributes;
-    const info = await this.#remote.stat(this.#pathIn(place), 'never', this.#context.forever).catch(() => undefined);
-    return info?.ino === ino && info !== undefined ? this.#seen(place, info, epoch) : undefined;
+  /** Under a lease the mount knows the times of a new file, so the kernel need not request them. */
+  #created(place: Place, { path, attributes }: EmptyFile, done: Extract<Outcome, { ok: true }>): Sight {
+    const info = Number.isInteger(done.index) ? undefined : this.#context.held?.maybeStatAtOnce(path);
+    const isKnown = info !== undefined && info.ino === done.ino;
+    const sight = isKnown ? this.#seen(place, info, this.#context.attributes.epoch) : this.#fresh(place, 'file', attributes, done);
+    if (done.contentId !== undefined) this.#new.set(this.#context.nodeOf(sight.node), done.contentId);
+    return sight;
   }
 
   #fresh(place: Place, kind: NodeInfo['kind'], facts: MadeFacts, { ino, index, contentId }: { readonly ino?: NodeInfo['ino']; readonly index: NodeInfo['version']; readonly contentId?: NodeInfo['contentId'] }): Sight {

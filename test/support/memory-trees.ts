@@ -113,6 +113,10 @@ export class MemoryTree implements HeldTree {
   async nextIno(signal: AbortSignal): Promise<Ino> {
     if (signal.aborted) throw new OffshoreError('aborted');
     await this.heard(signal);
+    return this.maybeNextIno();
+  }
+
+  maybeNextIno(): Ino {
     this.#nextIno += 1;
     return (this.#nextIno - 1) as Ino;
   }

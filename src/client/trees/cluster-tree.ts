@@ -123,6 +123,10 @@ export class ClusterTree implements HeldTree {
     }
   }
 
+  maybeNextIno(): Ino | undefined {
+    return this.#numbers.next();
+  }
+
   async tell(
     operations: readonly GroupedOperation[],
     done: readonly DoneBefore[],

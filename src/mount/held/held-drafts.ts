@@ -44,7 +44,7 @@ export class HeldDrafts {
   readonly #deps: HeldDraftsDeps;
   readonly #home: DraftHome;
   readonly #forever = new AbortController().signal;
-  #emptyContent: ContentId | undefined;
+  #empty: HeldContent | undefined;
 
   constructor(deps: HeldDraftsDeps) {
     this.#deps = deps;
@@ -80,8 +80,13 @@ export class HeldDrafts {
     const { bytes } = operation.content;
     if (bytes.length > 0) return { body: bytes, contentId: await this.#deps.contents.idOf(bytes) };
     // Cached, because every file starts empty.
-    this.#emptyContent ??= await this.#deps.contents.idOf(bytes);
-    return { body: bytes, contentId: this.#emptyContent };
+    this.#empty ??= { body: bytes, contentId: await this.#deps.contents.idOf(bytes) };
+    return this.#empty;
+  }
+
+  /** The content of an empty file, once `contentIn` has computed it. */
+  get empty(): HeldContent | undefined {
+    return this.#empty;
   }
 
   async #heldDraft(
@@ -110,7 +115,7 @@ export class HeldDrafts {
   ): Promise<Receipt | 'elsewhere'> {
     const { body, contentId, ino, over } = content;
     const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
-    const isEdit = ino !== undefined && over !== undefined && over !== this.#emptyContent;
+    const isEdit = ino !== undefined && over !== undefined && over !== this.#empty?.contentId;
     if (isEdit && !this.#deps.wholeStores.allowsAnother({ ino, bytes })) return 'elsewhere';
     const plain = { kind: 'publish', path, content: contentOf(body), attributes, parents: 'must-exist' } as const;
     const operation = expect === undefined ? plain : { ...plain, expect };

@@ -142,8 +142,13 @@ export class HeldFiles implements MountFiles {
 
   /** A fast path of `run`. Undefined means that nothing was changed. */
   maybeRemoveAtOnce(removal: Of<'remove'>, operationId: string | undefined): Outcome | undefined {
-    const tree = this.#trees.over(removal.path);
-    return tree?.path === removal.path ? undefined : tree?.maybeChangeAtOnce(removal, operationId);
+    return this.#treeAbove(removal.path)?.maybeChangeAtOnce(removal, operationId);
+  }
+
+  /** A fast path of `run`, for the publish of an empty file. Undefined means that nothing was changed. */
+  maybeCreateAtOnce(publish: Of<'publish'>): Outcome | undefined {
+    const { empty } = this.#drafts;
+    return empty && this.#treeAbove(publish.path)?.maybeChangeAtOnce(publish, undefined, empty);
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
@@ -258,6 +263,11 @@ export class HeldFiles implements MountFiles {
       this.#versions.heard(node.version);
       yield { name, node: this.#topOf(node.ino) ?? node };
     }
+  }
+
+  #treeAbove(path: string): LeasedTree | undefined {
+    const tree = this.#trees.over(path);
+    return tree?.path === path ? undefined : tree;
   }
 
   #maybeOpenHere(path: string, node: KnownNode): RemoteFile | undefined {

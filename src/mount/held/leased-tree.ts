@@ -66,8 +66,7 @@ export class LeasedTree {
   #patience: 'as-long-as-it-takes' | 'one-request' = 'as-long-as-it-takes';
   #ending: Promise<void> | undefined;
   #number = 0;
-  /** Inode numbers reserved for the next new nodes, in ascending order. */
-  #inos: readonly Ino[] = [];
+  #nextIno: Ino | undefined;
   #lastIno = 0;
   #usedMs: number;
   readonly #beganMs: WallMillis;
@@ -187,9 +186,9 @@ export class LeasedTree {
   }
 
   /** The outcome that `change` would have without a request or a wait. Undefined means that nothing was changed. */
-  maybeChangeAtOnce(operation: Operation, operationId: string | undefined): Outcome | undefined {
+  maybeChangeAtOnce(operation: Operation, operationId: string | undefined, content?: HeldContent): Outcome | undefined {
     if (!this.#is('held') || this.#deps.claimed(operation) !== undefined || this.#queue.isFull) return undefined;
-    const performed = this.lease.isSilent ? undefined : this.#perform(operation, operationId);
+    const performed = this.lease.isSilent ? undefined : this.#perform(operation, operationId, content);
     return performed && 'ok' in performed ? performed : undefined;
   }
 
@@ -305,11 +304,11 @@ export class LeasedTree {
 
   #perform(operation: Operation, operationId: string | undefined, content?: HeldContent): Outcome | Unknown {
     this.#use();
+    this.#nextIno ??= this.lease.maybeNextIno();
     const turn = this.#turn(operationId, content?.doneMs);
     const performed = perform(this.#known, this.#deps.versions.known(operation), turn, content);
     if (!('outcome' in performed)) return performed;
-    if (performed.change?.what === 'makes')
-      [this.#lastIno, this.#inos] = [performed.change.node.ino, this.#inos.slice(1)];
+    if (performed.change?.what === 'makes') [this.#lastIno, this.#nextIno] = [performed.change.node.ino, undefined];
     if (performed.change !== undefined) {
       this.#number = turn.number;
       this.#queue.add(performed.change, turn);
@@ -322,7 +321,7 @@ export class LeasedTree {
   #turn(operationId: string | undefined, doneMs = this.#nowMs): Turn {
     // The trackers allow no change to be dated before the lease was granted.
     const wallMs = Math.max(this.#beganMs, doneMs) as WallMillis;
-    return { number: this.#number + 1, version: this.#deps.versions.next(), wallMs, ino: this.#inos[0], operationId };
+    return { number: this.#number + 1, version: this.#deps.versions.next(), wallMs, ino: this.#nextIno, operationId };
   }
 
   get #nowMs(): WallMillis {
@@ -368,7 +367,7 @@ export class LeasedTree {
     if (!('directory' in unknown)) {
       const drawn = await this.lease.nextIno(signal);
       // Inode numbers must increase in creation order, so one that arrives after a larger one is skipped.
-      if (drawn > (this.#inos.at(-1) ?? this.#lastIno)) this.#inos = [...this.#inos, drawn];
+      if (drawn > this.#lastIno) this.#nextIno ??= drawn;
       return true;
     }
     await this.#queue.settle(unknown.changed, signal);

@@ -60,23 +60,26 @@ export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, c
     ...(extended.length === 0 ? {} : { extended }),
     ...(node === undefined ? { expect: { kind: 'absent' } as const } : {}),
   };
-  const known = { ...facts, ...after, bytes: body instanceof Uint8Array ? body.length : body.content.bytes, contentId };
-  const done =
-    node === undefined
-      ? makeNode(
-          tree,
-          spot,
-          { operation: told, info: { kind: 'file', mode: newMode, ...ownerIn(tree, spot.directory), ...known } },
-          turn,
-        )
-      : written(node, told, turn);
+  const before = node?.info ?? { mode: newMode, ...ownerIn(tree, spot.directory) };
+  const { mode = before.mode, uid = before.uid, gid = before.gid, mtimeMs } = facts;
+  const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
+  // The fields are listed, in the order that `makeNode` gives them, because spreading large objects is slow.
+  const info = { mtimeMs, kind: 'file', mode, uid, gid, bytes, contentId, ...after } as const;
+  const done = node === undefined ? makeNode(tree, spot, { operation: told, info }, turn) : written(node, told, turn);
   if (!('outcome' in done)) return done;
   if (node !== undefined) {
-    const { storageClass: _class, extended: _before, ...info } = node.info;
-    node.info = { ...info, ...known, ctimeMs: turn.wallMs, version: turn.version };
+    const { links, retention } = node.info;
+    node.info = {
+      ino: node.ino,
+      version: turn.version,
+      links,
+      ctimeMs: turn.wallMs,
+      ...info,
+      ...(retention && { retention }),
+    };
   }
   if (done.change !== undefined) done.change.node.body = body;
-  return { ...done, outcome: { ...done.outcome, contentId } };
+  return { ...done, outcome: { contentId, ...done.outcome } };
 }
 
 export function contentOf(body: HeldBody): FileContent {
