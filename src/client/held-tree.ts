@@ -108,4 +108,6 @@ export interface ContentStore {
   storeSmall(files: readonly SmallFile[], signal: AbortSignal, shortcuts?: Shortcuts): Promise<readonly FileContent[]>;
   /** The content id that a small file with these bytes gets. Nothing is sent. The array must never change. */
   idOf(bytes: Uint8Array): Promise<ContentId>;
+  /** The fast path of `idOf`. Undefined if the file is too large to hash on this thread. */
+  maybeIdAtOnce(bytes: Uint8Array): ContentId | undefined;
 }

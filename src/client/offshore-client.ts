@@ -183,7 +183,8 @@ class OffshoreClient implements ServingFiles {
     const heldClasses = new HeldFileClass({ trackers: this.#trackers, clock });
     const contents = new ClusterContents({ context: this.#uploads, classes: heldClasses });
     this.manifests = new ClusterManifests({ context: this.#uploads, downloads: this.#downloads, classes: heldClasses });
-    this.contents = { storeSmall: (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts)), idOf: (bytes) => contents.idOf(bytes) };
+    const storeSmall: ContentStore['storeSmall'] = (files, outer, shortcuts) => this.#while(outer, (signal) => contents.storeSmall(files, signal, shortcuts));
+    this.contents = { storeSmall, idOf: (bytes) => contents.idOf(bytes), maybeIdAtOnce: (bytes) => contents.maybeIdAtOnce(bytes) };
   }
 
   async stat(path: string, follow: Follow, signal: AbortSignal): Promise<NodeInfo> {

@@ -252,6 +252,20 @@ test('fsync takes the slow path until every change on the mount is durable', asy
   }
 });
 
+test('a fast-path flush publishes what was written so far, and only while the lease is valid', async () => {
+  const { remote, context, files, node, tryFastPath, lease } = await mountedFile();
+  const { handle } = await files.open(node, toWrite, signal);
+  const flush: KernelCall = { kind: 'flush', handle, owner: 1n };
+  assert.ok(tryFastPath(writeOf(handle, 0, Uint8Array.of(1))));
+  assert.equal(tryFastPath(flush), []);
+  assert.ok(tryFastPath(writeOf(handle, 0, Uint8Array.of(2))));
+  await context.held?.settle();
+  assert.is(hex([await readAll(remote, '/w/f')]), '01');
+  lease.silence();
+  assert.is(tryFastPath(flush), undefined);
+  assert.ok(files.fileOf(handle).isAhead);
+});
+
 test('no fast path overtakes a publish in progress', async () => {
   const { files, node, tryFastPath } = await mountedFile();
   const { handle } = await files.open(node, toWrite, signal);
@@ -260,6 +274,7 @@ test('no fast path overtakes a publish in progress', async () => {
   const flushing = files.flush(handle, 1);
   assert.is(tryFastPath(write), undefined);
   assert.is(tryFastPath({ kind: 'open', open: toWrite, privileges: 'kept' }), undefined);
+  assert.is(tryFastPath({ kind: 'flush', handle, owner: 1n }), undefined);
   assert.is(tryFastPath({ kind: 'release', handle }), undefined);
   await flushing;
   assert.ok(tryFastPath({ kind: 'release', handle }));

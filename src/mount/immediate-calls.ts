@@ -1,4 +1,4 @@
-// A synchronous fast path for FUSE requests that need no wait. Four in five requests of a database qualify, and on the
+// A synchronous fast path for FUSE requests that need no wait. Most requests of a database qualify, and on the
 // asynchronous path their promises cost more than their work. The fast path must never give a different result from the
 // asynchronous path: when in doubt, it declines the request.
 
@@ -101,9 +101,9 @@ export class ImmediateCalls {
   #maybeFlush({ handle, owner }: Call<'flush'>, thread: number): Answer | undefined {
     const { context, files, locks } = this.#deps;
     const file = files.fileOf(handle);
-    if (file.isFlushedBy(thread)) return undefined;
+    if (context.held?.hasLost(file.node.ino) === true) return undefined;
+    if (file.isFlushedBy(thread) && !file.publishAtOnce()) return undefined;
     locks.closed(file.node.id, owner);
-    context.held?.mustBeKept(file.node.ino);
     return [];
   }
 

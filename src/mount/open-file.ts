@@ -5,7 +5,7 @@ import { Mutex } from '../async/mutex.ts';
 import { isOffshoreError, OffshoreError } from '../base/errors.ts';
 import type { WallMillis } from '../base/ids.ts';
 import { limits } from '../base/limits.ts';
-import type { DraftStart, RemoteFile } from '../client/remote-files.ts';
+import type { DraftStart, Receipt, RemoteFile } from '../client/remote-files.ts';
 import type { NodeInfo } from '../model/node-info.ts';
 import type { AttributeChange } from '../model/operation.ts';
 import type { KernelNode } from './core/node-table.ts';
@@ -222,6 +222,17 @@ export class OpenFile implements DraftOwner {
     await this.#turn(() => this.#publish());
   }
 
+  /** The fast path of `publish`, for a small file under a lease. False means that nothing was changed. */
+  publishAtOnce(): boolean {
+    const path = this.#context.table.pathOf(this.node);
+    if (path === undefined || this.isBusy || !this.isAhead || 'extended' in this.#held) return false;
+    const receipt = this.#draft?.maybePublishAtOnce?.(path, { doneMs: this.#touchedMs, attributes: { mtimeMs: this.#changedMs, ...this.#held } });
+    if (receipt === undefined) return false;
+    this.#notePublished(this.info, receipt);
+    this.#markClean();
+    return true;
+  }
+
   /** For fsync(2): journals what was written, or else publishes it. */
   async sync(): Promise<void> {
     await this.#turn(async () => {
@@ -297,14 +308,24 @@ export class OpenFile implements DraftOwner {
     const taken = this.#held;
     const { extended: held, ...attributes } = { mtimeMs: this.#changedMs, ...this.#held };
     const { name, value } = storedFacts(held);
-    const { index, contentId, bytes } = await draft.publish(path, { signal: this.#context.forever, doneMs: this.#touchedMs, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) });
+    const receipt = await draft.publish(path, { signal: this.#context.forever, doneMs: this.#touchedMs, attributes, ...(value === undefined ? {} : { extended: [{ name, value }] }) });
+    this.#notePublished(before, receipt);
+    if (draft.merges !== merges) {
+      this.node.cached = undefined;
+      void this.#context.forgetPages(this.node, 0);
+    }
+    // Attributes that a program set meanwhile are still to be published.
+    if (this.#held === taken) this.#markClean();
+  }
+
+  #notePublished(before: NodeInfo, { index, contentId, bytes }: Receipt): void {
     this.#context.noteOwn(index, this.node.ino);
     this.node.info = { ...before, bytes, contentId, version: index };
-    this.node.cached = draft.merges === merges ? contentId : undefined;
-    if (draft.merges !== merges) void this.#context.forgetPages(this.node, 0);
+    this.node.cached = contentId;
     this.#shown = undefined;
-    // Attributes that a program set meanwhile are still to be published.
-    if (this.#held !== taken) return;
+  }
+
+  #markClean(): void {
     this.#standing = 'published';
     this.#isResized = false;
     this.#held = {};
@@ -356,9 +377,7 @@ export class OpenFile implements DraftOwner {
   #dropDraft(): void {
     this.#draft?.drop();
     this.#draft = undefined;
-    this.#standing = 'published';
-    this.#isResized = false;
-    this.#held = {};
+    this.#markClean();
   }
 
   #turn<T>(work: () => Promise<T>): Promise<T> {

@@ -90,6 +90,7 @@ export class MemoryRemoteFiles implements RemoteFiles {
   });
   readonly contents: ContentStore = {
     idOf: async (bytes) => contentIdOfBody(bytes),
+    maybeIdAtOnce: contentIdOfBody,
     storeSmall: async (files, signal) => {
       throwIfAborted(signal);
       return files.map(({ path, bytes }) => {

@@ -164,4 +164,17 @@ test('a locally computed content id matches the id of the published file', async
   );
 });
 
+test('the fast path gives small files the id under which they are published, and declines others', async () => {
+  const world = fakeWorld({ chunkBytes: 256 * KiB });
+  const zeros = [100, 9000].map((bytes) => ({ path: `/t/zeros-${bytes}`, bytes: new Uint8Array(bytes) }));
+  const files = [...filesOf([1, 1024, 1025, 5000]), ...zeros];
+  const ids = files.map(({ bytes }) => world.files.contents.maybeIdAtOnce(bytes));
+  const outcomes = await publish(world, files, await store(world, files));
+  assert.equal(
+    ids,
+    outcomes.map((outcome) => outcome.ok && outcome.contentId),
+  );
+  for (const length of [0, 70_000]) assert.is(world.files.contents.maybeIdAtOnce(new Uint8Array(length)), undefined);
+});
+
 test.run();

@@ -3,6 +3,7 @@
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { mustExist } from '../../base/assert.ts';
+import { toHex } from '../../base/bytes.ts';
 import { OffshoreError } from '../../base/errors.ts';
 import type { ChunkId, ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
@@ -14,7 +15,7 @@ import { BudgetShare } from './budget-share.ts';
 import type { HeldFileClass } from './held-file-class.ts';
 import { noShortcuts, type Shortcuts } from './shortcuts.ts';
 import { type NamedBytes, nameBytes, storeContents } from './small-contents.ts';
-import { contentOfBytes } from './source-content.ts';
+import { contentOfBytes, contentOfChunk } from './source-content.ts';
 import type { UploadContext } from './upload-context.ts';
 
 const groupBounds = { bytes: limits.treeGroupBytesMax, chunks: limits.treeGroupFilesMax } as const;
@@ -24,11 +25,12 @@ export class ClusterContents implements ContentStore {
   readonly #classes: HeldFileClass;
   /** Memoizes hashes, because `idOf` and `storeSmall` hash the same bytes. */
   readonly #naming: UploadContext;
+  readonly #names = new WeakMap<Uint8Array, ChunkId>();
 
   constructor(deps: { readonly context: UploadContext; readonly classes: HeldFileClass }) {
     this.#context = deps.context;
     this.#classes = deps.classes;
-    this.#naming = { ...deps.context, hasher: memoized(deps.context.hasher) };
+    this.#naming = { ...deps.context, hasher: memoized(deps.context.hasher, this.#names) };
   }
 
   async storeSmall(
@@ -54,6 +56,14 @@ export class ClusterContents implements ContentStore {
 
   idOf(bytes: Uint8Array): Promise<ContentId> {
     return contentOfBytes(bytes, this.#naming);
+  }
+
+  maybeIdAtOnce(bytes: Uint8Array): ContentId | undefined {
+    const { chunkBytes, sha256 } = this.#context;
+    if (bytes.length === 0 || bytes.length > Math.min(chunkBytes, limits.hashInlineBytesMax)) return undefined;
+    const chunk = toHex(sha256([bytes])) as ChunkId;
+    this.#names.set(bytes, chunk);
+    return contentOfChunk(bytes, chunk, this.#context);
   }
 
   async #storeGroup(
@@ -90,8 +100,7 @@ export class ClusterContents implements ContentStore {
 }
 
 /** For arrays that never change. */
-function memoized(hasher: ChunkHasher): ChunkHasher {
-  const names = new WeakMap<Uint8Array, ChunkId>();
+function memoized(hasher: ChunkHasher, names: WeakMap<Uint8Array, ChunkId>): ChunkHasher {
   return {
     hash: (bytes) => hasher.hash(bytes),
     name: async (bytes) => {

@@ -3,7 +3,7 @@
 
 import { mapLimit } from '../../async/for-each-limit.ts';
 import { isZero } from '../../base/bytes.ts';
-import type { ContentId } from '../../base/ids.ts';
+import type { ChunkId, ContentId } from '../../base/ids.ts';
 import { limits } from '../../base/limits.ts';
 import { contentIdOf, type ManifestEntry } from '../../model/manifest.ts';
 import { BudgetShare } from './budget-share.ts';
@@ -44,11 +44,24 @@ export async function contentOfBytes(bytes: Uint8Array, context: UploadContext):
   return contentIdOf({ bytes: bytes.length, chunkBytes, entries }, context.sha256);
 }
 
+/** The same without waiting, for a file of exactly one chunk. */
+export function contentOfChunk(bytes: Uint8Array, chunk: ChunkId, context: UploadContext): ContentId {
+  const { length } = bytes;
+  const entry: ManifestEntry = isHole(bytes, length)
+    ? { kind: 'hole', bytes: length }
+    : { kind: 'chunk', chunk, bytes: length };
+  return contentIdOf({ bytes: length, chunkBytes: chunkBytesOf(length, context), entries: [entry] }, context.sha256);
+}
+
+function isHole(bytes: Uint8Array, fileBytes: number): boolean {
+  return fileBytes > limits.inlineBytesMax && isZero(bytes);
+}
+
 function chunkBytesOf(fileBytes: number, { chunkBytes }: UploadContext): number {
   return fileBytes <= limits.inlineBytesMax ? limits.chunkBytesDefault : chunkBytes;
 }
 
 async function entryOf(bytes: Uint8Array, fileBytes: number, { hasher }: UploadContext): Promise<ManifestEntry> {
-  if (fileBytes > limits.inlineBytesMax && isZero(bytes)) return { kind: 'hole', bytes: bytes.length };
+  if (isHole(bytes, fileBytes)) return { kind: 'hole', bytes: bytes.length };
   return { kind: 'chunk', chunk: await hasher.name(bytes), bytes: bytes.length };
 }

@@ -6,7 +6,7 @@ import { limits } from '../../base/limits.ts';
 import type { DraftPublishOptions, DraftStart, Receipt } from '../../client/remote-files.ts';
 import { afterResize, afterWrite, nothingWritten, type WrittenPart } from './core/written-part.ts';
 import type { HeldContent } from './core/write-nodes.ts';
-import type { MountDraft, MountPublishOptions, SyncRequest } from './mount-draft.ts';
+import type { MountDraft, MountPublishOptions, PlainPublishOptions, SyncRequest } from './mount-draft.ts';
 
 export interface DraftHome {
   /** The memory that all drafts use. */
@@ -14,6 +14,8 @@ export interface DraftHome {
   contentOf(bytes: Uint8Array): Promise<ContentId>;
   /** `elsewhere`: other clients work in the tree, or have changed the file. */
   publish(path: string, content: HeldContent, options: DraftPublishOptions): Promise<Receipt | 'elsewhere'>;
+  /** The fast path of `contentOf` and `publish`. Undefined means that nothing was changed. */
+  maybePublishAtOnce(draft: HeldStart, options: PlainPublishOptions): Receipt | undefined;
   /**
    * Starts a draft at the cluster. It has the file's current content, or is empty if the file is unlinked or its
    * content is being replaced.
@@ -119,6 +121,18 @@ export class HeldDraft implements MountDraft {
     const receipt = await this.#home.publish(path, content, plain);
     if (receipt === 'elsewhere') return this.#publishThere(await this.#leave(), path, options);
     this.#over = contentId;
+    this.#written = nothingWritten;
+    return receipt;
+  }
+
+  maybePublishAtOnce(path: string, options: PlainPublishOptions): Receipt | undefined {
+    if (this.#cluster !== undefined) return undefined;
+    const bytes = this.#buffer.subarray(0, this.#length);
+    const receipt = this.#home.maybePublishAtOnce({ ino: this.#ino, path, bytes, over: this.#over }, options);
+    if (receipt === undefined) return undefined;
+    this.#path = path;
+    this.#free();
+    this.#over = receipt.contentId;
     this.#written = nothingWritten;
     return receipt;
   }

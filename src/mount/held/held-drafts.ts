@@ -13,10 +13,10 @@ import { type KnownNode, toError } from './core/known-tree.ts';
 import type { Versions } from './core/versions.ts';
 import type { WholeStores } from './core/whole-stores.ts';
 import { contentOf, type HeldContent } from './core/write-nodes.ts';
-import { type DraftHome, HeldDraft } from './held-draft.ts';
+import { type DraftHome, HeldDraft, type HeldStart } from './held-draft.ts';
 import { JournaledDraft } from './journal/journaled-draft.ts';
 import type { LeasedTree } from './leased-tree.ts';
-import type { MountDraft } from './mount-draft.ts';
+import type { MountDraft, PlainPublishOptions } from './mount-draft.ts';
 import type { OwnTrees } from './own-trees.ts';
 import type { RecentFiles } from './recent-files.ts';
 
@@ -52,6 +52,7 @@ export class HeldDrafts {
       memory: { bytes: 0 },
       contentOf: (bytes) => deps.contents.idOf(bytes),
       publish: (path, content, options) => this.#publish(path, content, options),
+      maybePublishAtOnce: (draft, options) => this.#maybePublishAtOnce(draft, options),
       begin: (ino, over, lastPath) => this.#begin(ino, over, lastPath),
     };
   }
@@ -139,6 +140,23 @@ export class HeldDrafts {
       else if (ino !== undefined) this.#deps.recent.keepManifest(ino, body);
       return { path, bytes, contentId, index: outcome.index, ...noReach };
     }
+  }
+
+  #maybePublishAtOnce(
+    { ino, path, bytes, over }: HeldStart,
+    { attributes = {}, doneMs }: PlainPublishOptions,
+  ): Receipt | undefined {
+    const { trees, contents, recent, wholeStores } = this.#deps;
+    const tree = trees.above(path);
+    if (tree === undefined || tree.files.has(ino) || !wholeStores.allowsAnother({ ino, bytes: bytes.length }))
+      return undefined;
+    const contentId = contents.maybeIdAtOnce(bytes);
+    if (contentId === undefined) return undefined;
+    const operation = { kind: 'publish', path, content: contentOf(bytes), attributes, parents: 'must-exist' } as const;
+    const outcome = tree.maybeChangeAtOnce(operation, undefined, { body: bytes, contentId, ino, over, doneMs });
+    if (outcome?.ok !== true) return undefined;
+    recent.keepBytes(contentId, bytes);
+    return { path, bytes: bytes.length, contentId, index: outcome.index, ...noReach };
   }
 
   async #begin(ino: Ino, over: ContentId | undefined, lastPath: string): ReturnType<DraftHome['begin']> {

@@ -142,13 +142,13 @@ export class HeldFiles implements MountFiles {
 
   /** A fast path of `run`. Undefined means that nothing was changed. */
   maybeRemoveAtOnce(removal: Of<'remove'>, operationId: string | undefined): Outcome | undefined {
-    return this.#treeAbove(removal.path)?.maybeChangeAtOnce(removal, operationId);
+    return this.#trees.above(removal.path)?.maybeChangeAtOnce(removal, operationId);
   }
 
   /** A fast path of `run`, for the publish of an empty file. Undefined means that nothing was changed. */
   maybeCreateAtOnce(publish: Of<'publish'>): Outcome | undefined {
     const { empty } = this.#drafts;
-    return empty && this.#treeAbove(publish.path)?.maybeChangeAtOnce(publish, undefined, empty);
+    return empty && this.#trees.above(publish.path)?.maybeChangeAtOnce(publish, undefined, empty);
   }
 
   async *list(path: string, signal: AbortSignal): AsyncGenerator<DirectoryEntry, void, undefined> {
@@ -245,6 +245,11 @@ export class HeldFiles implements MountFiles {
     this.mustBeKept(ino);
   }
 
+  /** Whether `mustBeKept` may throw. */
+  hasLost(ino: Ino): boolean {
+    return this.#lost.has(ino);
+  }
+
   /** Throws if changes to the node were lost. The loss is reported only once. */
   mustBeKept(ino: Ino): void {
     const lostMs = this.#lost.get(ino);
@@ -263,11 +268,6 @@ export class HeldFiles implements MountFiles {
       this.#versions.heard(node.version);
       yield { name, node: this.#topOf(node.ino) ?? node };
     }
-  }
-
-  #treeAbove(path: string): LeasedTree | undefined {
-    const tree = this.#trees.over(path);
-    return tree?.path === path ? undefined : tree;
   }
 
   #maybeOpenHere(path: string, node: KnownNode): RemoteFile | undefined {

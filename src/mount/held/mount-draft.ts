@@ -8,8 +8,12 @@ export interface MountPublishOptions extends DraftPublishOptions {
   readonly doneMs?: WallMillis | undefined;
 }
 
+export type PlainPublishOptions = Pick<MountPublishOptions, 'attributes' | 'doneMs'>;
+
 export interface MountDraft extends FileDraft {
   publish(path: string, options: MountPublishOptions): Promise<Receipt>;
+  /** The fast path of `publish`. Undefined means that nothing was changed. */
+  maybePublishAtOnce?(path: string, options: PlainPublishOptions): Receipt | undefined;
   /** Makes the writes durable in the journal. False: the caller must publish instead. */
   journal?(request: SyncRequest): Promise<boolean>;
   /** Some of its writes are only in the journal. Dropping it now costs the mount its lease. */

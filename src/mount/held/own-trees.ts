@@ -58,6 +58,12 @@ export class OwnTrees {
     return undefined;
   }
 
+  /** Like `over`, but undefined for the top of a tree, which only the trackers can change. */
+  above(path: string): LeasedTree | undefined {
+    const tree = this.over(path);
+    return tree?.path === path ? undefined : tree;
+  }
+
   /** The tree in which all these paths can be changed. Tries to acquire a lease if necessary. */
   async toChange(paths: readonly string[]): Promise<LeasedTree | undefined> {
     for (;;) {
