@@ -158,7 +158,7 @@ function declareBrowserTests(): void {
     // The upload finds the conflict before the login dialog closes, which must not dismiss the prompt.
     const conflict = lanTab.page.waitForResponse((response) => response.url().endsWith('/existing') && response.ok());
     await lanTab.page.route('**/api/me', async (route) => {
-      await (await conflict).finished();
+      await conflict;
       await route.continue();
     });
     await lanTab.button('Log in').click();
@@ -176,7 +176,7 @@ function declareBrowserTests(): void {
     save(cluster.path('letter.txt'), 'a fourth one', 0);
     await tab.drop(cluster.path('letter.txt'));
     await tab.button('New folder').click();
-    await (await conflict).finished();
+    await conflict;
     await dialog.getByRole('textbox').fill('Drafts');
     await tab.page.keyboard.press('Escape');
     await tab.button('Replace').click();
