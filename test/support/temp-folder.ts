@@ -14,6 +14,18 @@ export async function withTempFolder<T>(use: (folder: string) => Promise<T>): Pr
   }
 }
 
+/** For long proofs, whose failures are hard to reproduce: if `use` fails, keeps the folder and prints its path. */
+export async function withFolderKeptOnFailure(use: (folder: string) => Promise<void>): Promise<void> {
+  const folder = await makeTempFolder();
+  try {
+    await use(folder);
+  } catch (error) {
+    process.stderr.write(`Disks and logs are kept in ${folder}\n`);
+    throw error;
+  }
+  await removeTempFolder(folder);
+}
+
 /** For tests whose folder lives longer than one function; pair it with `removeTempFolder`. */
 export function makeTempFolder(): Promise<string> {
   return mkdtemp(join(tmpdir(), 'offshore-test-'));

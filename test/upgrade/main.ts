@@ -14,7 +14,7 @@ import { supportedLevel } from '../../src/storage/meta/core/levels.ts';
 import { endNodes, nodeNames } from '../cluster/live-cluster.ts';
 import { freeBasePort } from '../support/free-ports.ts';
 import { processClient } from '../support/process-client.ts';
-import { withTempFolder } from '../support/temp-folder.ts';
+import { withFolderKeptOnFailure } from '../support/temp-folder.ts';
 import { unlessTold } from '../support/told-to-stop.ts';
 import { flag, text, toldOptions } from '../support/told-options.ts';
 import { upgradeClosedCluster } from './closed-cluster.ts';
@@ -32,7 +32,7 @@ if (!existsSync(older[0])) {
   process.exit(2);
 }
 
-await withTempFolder(async (folder) => {
+await withFolderKeptOnFailure(async (folder) => {
   if (closed) return upgradeClosedCluster({ folder, older: (args) => run([...older, ...args], { cwd: folder, stdin: '' }), say: (line) => process.stdout.write(`${line}\n`) });
   const dir = join(folder, 'disks');
   let last: Promise<unknown> = Promise.resolve();
