@@ -73,7 +73,7 @@ export async function answerDav(request: HttpRequest, deps: Omit<DavDeps, 'root'
   if (run === undefined)
     throw new DavError(
       isPast && all.has(method) ? 403 : 405,
-      isPast ? 'The past cannot be changed' : 'WebDAV has no such method',
+      isPast ? 'History is read-only' : 'This method is not supported',
       { headers: { allow: davOptions(request).headers?.['allow'] } },
     );
   if (!isPast) return answer(run, new DavCall(request, { ...deps, root: '/dav' }));
@@ -87,7 +87,7 @@ export async function answerDav(request: HttpRequest, deps: Omit<DavDeps, 'root'
   const files = await deps.files
     .asOf(whenNamed(readNames(`/${moment}`)?.names[0] ?? ''), signal)
     .catch((error: unknown) => {
-      throw isOffshoreError(error, 'bad-request') ? new DavError(404, 'There is no such moment') : error;
+      throw isOffshoreError(error, 'bad-request') ? new DavError(404, 'Invalid time or snapshot name') : error;
     });
   request.atEnd(() => void files.close());
   return answer(run, new DavCall(request, { ...deps, files, root: `/past/${moment}` }));

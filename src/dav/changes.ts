@@ -26,13 +26,13 @@ interface Transfer {
 export async function mkcol(call: DavCall): Promise<HttpReply> {
   const { request, deps } = call;
   const body = await readXml(request, 'mkcol').catch((error: unknown) => {
-    throw error instanceof DavError ? new DavError(415, 'The body of MKCOL must be XML with properties') : error;
+    throw error instanceof DavError ? new DavError(415, 'The body of a MKCOL request must be a DAV:mkcol XML document') : error;
   });
   const { path, node } = await call.find();
-  if (node !== undefined) throw new DavError(405, 'This name is taken');
+  if (node !== undefined) throw new DavError(405, 'A file or directory with this name already exists');
   const guards = await call.guards({ path, node });
   const properties = body && planProperties(call, body, path, undefined);
-  if (properties !== undefined && properties.told.length > 1) throw new DavError(403, 'A property cannot be set');
+  if (properties !== undefined && properties.told.length > 1) throw new DavError(403, 'One or more properties cannot be set');
   const mtimeMs = sentTime(request);
   const time: readonly GroupedOperation[] =
     mtimeMs === undefined ? [] : [{ kind: 'set-attributes', path, change: { mtimeMs }, follow: 'never' }];
@@ -128,13 +128,13 @@ export async function copy(call: DavCall): Promise<HttpReply> {
 async function planTransfer(call: DavCall): Promise<Transfer> {
   const { header } = call.request;
   const [destination, overwrite] = [header('destination'), header('overwrite')?.toUpperCase() ?? 'T'];
-  if (destination === undefined) throw new DavError(400, 'The header Destination is missing');
+  if (destination === undefined) throw new DavError(400, 'The Destination header is required');
   if (overwrite !== 'T' && overwrite !== 'F') throw new DavError(400, 'Overwrite must be T or F');
   const [from, to] = [await call.mustFind(), await call.find(destination)];
   if (from.path === to.path || isBelow(from.path, to.path) || isBelow(to.path, from.path))
-    throw new DavError(403, 'One of the two paths is in the other');
+    throw new DavError(403, 'The source and destination must differ, and neither can contain the other');
   const guards = await call.guards(from);
-  if (to.node !== undefined && overwrite === 'F') throw new DavError(412, 'This name is taken');
+  if (to.node !== undefined && overwrite === 'F') throw new DavError(412, 'A file or directory with this name already exists');
   const isFileOverFile = from.node.kind === 'file' && to.node?.kind === 'file';
   // A program that saves by MOVE keeps its lock on the name.
   const clearing: readonly GroupedOperation[] =
@@ -165,6 +165,6 @@ async function permissionsOfSave(call: DavCall, { from, to }: Transfer): Promise
 function depthOf({ request }: DavCall, { node }: Resource, allowed: readonly string[]): string {
   const depth = (node?.kind === 'directory' ? request.header('depth')?.toLowerCase() : undefined) ?? 'infinity';
   if (!allowed.includes(depth))
-    throw new DavError(400, `For ${request.method} of a folder, Depth must be ${allowed.join(' or ')}`);
+    throw new DavError(400, `Depth must be ${allowed.join(' or ')} for ${request.method} on a directory`);
   return depth;
 }

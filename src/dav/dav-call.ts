@@ -114,7 +114,7 @@ export class DavCall {
   /** Throws 412 unless `If`, `If-Match` and the like hold. Returns the other resources whose entity tags decided that. */
   async mustHold(resource: Resource): Promise<readonly Resource[]> {
     const { header, atMs } = this.request;
-    if (judge(header, 'write', resource.node && representationOf(resource.node), atMs) !== 'go-on')
+    if (judge(header, 'write', resource.node && representationOf(resource.node), atMs) !== 'proceed')
       throw failedCondition(resource);
     return this.mustHoldIf(resource);
   }
@@ -125,7 +125,7 @@ export class DavCall {
     if (text === undefined) return [];
     const lists = parseIf(text);
     if (lists === undefined || lists.length > limits.lockHoldersMax)
-      throw new DavError(400, 'The header If is malformed');
+      throw new DavError(400, 'The If header is malformed');
     for (const list of lists) {
       const { path, node } = list.resource === undefined ? resource : await this.find(list.resource);
       const locks = list.conditions.some(({ kind }) => kind === 'token') ? await this.locksAround(path) : [];
@@ -199,9 +199,9 @@ export class DavCall {
     const [sent = ''] = url?.replace(/^https?:\/\/[^/]*/i, '').split('?') ?? [base + this.request.path];
     // Some proxies remove the base path from `Destination` too.
     const top = [base + root, root].find((each) => `${sent}/`.startsWith(`${each}/`));
-    if (top === undefined) throw new DavError(url === undefined ? 404 : 502, `The URL must be below ${base}${root}/`);
+    if (top === undefined) throw new DavError(url === undefined ? 404 : 502, `The URL must be under ${base}${root}/`);
     const names = sent.includes('#') ? undefined : readNames(sent.slice(top.length).replace(/\/+/g, '/'))?.names;
-    if (names === undefined) throw new DavError(400, 'No file can have this name');
+    if (names === undefined) throw new DavError(400, 'The URL contains an invalid file name');
     return names;
   }
 
@@ -214,7 +214,7 @@ export class DavCall {
 }
 
 function failedCondition({ node }: Resource): DavError {
-  return new DavError(412, 'The file does not match the conditions of the request', {
+  return new DavError(412, 'The file does not match the preconditions of the request', {
     headers: { etag: node && representationOf(node).tag },
   });
 }
@@ -231,9 +231,9 @@ export function mustRetry(outcome: Outcome, tries: number): boolean {
 export function mustSucceed(outcome: Outcome, exists = 412): void {
   if (outcome.ok) return;
   if (outcome.code === 'not-found' || outcome.code === 'not-a-directory')
-    throw new DavError(409, 'The folder does not exist');
+    throw new DavError(409, 'The parent directory does not exist');
   throw outcome.code === 'exists'
-    ? new DavError(exists, 'This name is taken')
+    ? new DavError(exists, 'A file or directory with this name already exists')
     : new OffshoreError(outcome.code, outcome.details);
 }
 

@@ -28,7 +28,7 @@ export async function lock(call: DavCall): Promise<HttpReply> {
   const locks = await call.locksAround(path);
   const renewed = info === undefined ? locks.find((each) => covers(each, path) && call.owns(each)) : undefined;
   if (info === undefined && renewed === undefined)
-    throw new DavError(412, 'There is no such lock to renew', { condition: 'lock-token-matches-request-uri' });
+    throw new DavError(412, 'The lock to refresh does not exist', { condition: 'lock-token-matches-request-uri' });
   const { token, mode, depth, note } = renewed ?? wishIn(call, info);
   const rival =
     renewed === undefined && depth === 'tree'
@@ -66,15 +66,15 @@ export async function lock(call: DavCall): Promise<HttpReply> {
 
 export async function unlock(call: DavCall): Promise<HttpReply> {
   const header = call.request.header('lock-token');
-  if (header === undefined) throw new DavError(400, 'UNLOCK needs the header Lock-Token');
+  if (header === undefined) throw new DavError(400, 'UNLOCK requires a Lock-Token header');
   const [{ path, node }, [token]] = [await call.find(), tokensIn(header)];
   await call.mustHoldIf({ path, node });
   const locks = (await call.locksAround(path)).filter((each) => covers(each, path));
   const meant = locks.find((each) => each.token === token);
   // An expired lock counts as already released.
   if (meant === undefined && (token === undefined || locks.some(({ leftMs }) => leftMs > 0)))
-    throw new DavError(409, 'This is not the lock of the file', { condition: 'lock-token-matches-request-uri' });
-  if (meant !== undefined && meant.user !== call.deps.me.name) throw new DavError(403, `This lock is ${meant.user}'s`);
+    throw new DavError(409, 'The token does not match any lock on this file', { condition: 'lock-token-matches-request-uri' });
+  if (meant !== undefined && meant.user !== call.deps.me.name) throw new DavError(403, `This lock is held by ${meant.user}`);
   if (meant !== undefined)
     mustSucceed(await call.run([{ kind: 'edit-lock', path: meant.path, step: { kind: 'drop', token: meant.token } }]));
   return { status: 204 };
@@ -100,7 +100,7 @@ function wishIn({ request, deps }: DavCall, info: DavElement | undefined): Omit<
   const [scope, owner] = [davChild(info, 'lockscope'), davChild(info, 'owner')];
   const note = owner === undefined ? '' : JSON.stringify([owner]);
   if (scope === undefined || (depth !== '0' && depth !== 'infinity'))
-    throw new DavError(400, 'A lock must have a lockscope, and Depth must be 0 or infinity');
+    throw new DavError(400, 'LOCK requires a lockscope element, and Depth must be 0 or infinity');
   const type = davChild(info, 'locktype');
   if (type !== undefined && davChild(type, 'write') === undefined)
     throw new DavError(400, 'Only write locks are supported');

@@ -93,11 +93,11 @@ export async function propfind(call: DavCall): Promise<HttpReply> {
   const wish = await readXml(request, 'propfind');
   const [listed, namesOnly] = [davChild(wish, 'prop'), davChild(wish, 'propname')];
   if (wish !== undefined && (listed ?? namesOnly ?? davChild(wish, 'allprop')) === undefined)
-    throw new DavError(400, 'A propfind must have prop, allprop or propname');
+    throw new DavError(400, 'PROPFIND requires a prop, allprop or propname element');
   const top = await call.mustFind();
   await call.mustHoldIf(top);
   if (depth === 'infinity' && (top.node.treeInodes ?? 0) > limits.davTreeNodesMax)
-    throw new DavError(403, `This folder has more than ${limits.davTreeNodesMax} entries`, {
+    throw new DavError(403, `Cannot list more than ${limits.davTreeNodesMax} entries recursively. Use Depth: 1`, {
       condition: 'propfind-finite-depth',
     });
   // Explorer accepts a listing of at most 1 MB, and shows four properties.
@@ -248,7 +248,7 @@ function mustBeFew(properties: readonly DavElement[]): void {
 export function sentTime({ header, atMs }: HttpRequest): WallMillis | undefined {
   const text = header('x-oc-mtime');
   const mtimeMs = text === undefined ? undefined : timeIn(text, atMs);
-  if (text !== undefined && mtimeMs === undefined) throw new DavError(400, 'X-OC-Mtime must be seconds since 1970');
+  if (text !== undefined && mtimeMs === undefined) throw new DavError(400, 'X-OC-Mtime must be a Unix timestamp in seconds');
   return mtimeMs;
 }
 

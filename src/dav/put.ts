@@ -24,7 +24,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
   const [mtimeMs, checked] = [sentTime(request), checkedBody(header, request.body)];
   let target = await call.find();
   const { path } = target;
-  if (target.node?.kind === 'directory') throw new DavError(405, 'This is a folder');
+  if (target.node?.kind === 'directory') throw new DavError(405, 'Cannot overwrite a directory with a file');
   let consulted = await call.mustHold(target);
   const length = Number(header('content-length') ?? Number.NaN);
   const isSmall = length <= limits.wholeBodyBytesMax;
@@ -79,7 +79,7 @@ export async function put(call: DavCall): Promise<HttpReply> {
     .upload(source, path, { signal, publish, precheck: 'all' })
     .catch((error: unknown) => {
       const isMissing = isOffshoreError(error, 'not-a-directory') || isOffshoreError(error, 'not-found');
-      throw isMissing ? new DavError(409, 'The folder does not exist') : error;
+      throw isMissing ? new DavError(409, 'The parent directory does not exist') : error;
     });
   recent.noteWritten(path);
   return {

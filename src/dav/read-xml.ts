@@ -18,22 +18,22 @@ export async function readXml(request: HttpRequest, outermost: string): Promise<
   const open: (DavElement | string)[][] = [[]];
   let [elements, nameChars] = [0, 0];
   const refuse = (reason: string): never => {
-    throw new DavError(400, `The XML is refused: ${reason}`);
+    throw new DavError(400, `Invalid XML: ${reason}`);
   };
   const addText = (text: string): void => void open.at(-1)?.push(text);
   parser.on('error', ({ message }) => refuse(message.slice(0, 200)));
-  parser.on('doctype', () => refuse('it has a DOCTYPE'));
+  parser.on('doctype', () => refuse('DOCTYPE declarations are not allowed'));
   parser.on('text', addText);
   parser.on('cdata', addText);
   parser.on('opentag', ({ uri: space, local: name, attributes: all }) => {
     elements += 1;
-    if (open.length > limits.davXmlDepthMax || elements > limits.davXmlElementsMax) refuse('it has too many elements');
+    if (open.length > limits.davXmlDepthMax || elements > limits.davXmlElementsMax) refuse('too many elements, or nested too deeply');
     const attributes = Object.values(all)
       .filter((each) => each.prefix !== 'xmlns' && each.name !== 'xmlns')
       .map(({ uri, local, value }) => [uri, local, value] as const);
     // A namespace is declared once, but stored and written with each name.
     for (const [uri, local] of [[space, name], ...attributes]) nameChars += uri.length + local.length;
-    if (nameChars > limits.davXmlBytesMax) refuse('its names and namespaces are too long');
+    if (nameChars > limits.davXmlBytesMax) refuse('the names and namespaces are too long');
     const children: (DavElement | string)[] = [];
     open.at(-1)?.push({ space, name, children, ...(attributes.length === 0 ? {} : { attributes }) });
     open.push(children);
@@ -42,5 +42,5 @@ export async function readXml(request: HttpRequest, outermost: string): Promise<
   parser.write(decodeTextFile(bytes) ?? Buffer.from(bytes).toString('latin1')).close();
   if (elements > limits.davPropertiesMax) request.reserve(elements * elementMemoryBytes);
   const top = open[0]?.find((each) => typeof each !== 'string');
-  return top?.space === davSpace && top.name === outermost ? top : refuse(`its outermost element is not ${outermost}`);
+  return top?.space === davSpace && top.name === outermost ? top : refuse(`the root element must be ${outermost}`);
 }

@@ -24,32 +24,32 @@ const write = (headers: Readonly<Record<string, string>>): string => judge(has(h
 const writeNew = (headers: Readonly<Record<string, string>>): string => judge(has(headers), 'write', undefined, nowMs);
 
 test('If-Match accepts only a listed version, and uses strong comparison', () => {
-  for (const list of ['"a,b"', '"x", "a,b"', ' * ']) assert.is(read({ 'if-match': list }), 'go-on', list);
+  for (const list of ['"a,b"', '"x", "a,b"', ' * ']) assert.is(read({ 'if-match': list }), 'proceed', list);
   for (const list of ['"x"', 'W/"a,b"', '"a"', '']) assert.is(read({ 'if-match': list }), 'failed', list);
-  assert.equal([write({ 'if-match': '*' }), writeNew({ 'if-match': '*' })], ['go-on', 'failed']);
+  assert.equal([write({ 'if-match': '*' }), writeNew({ 'if-match': '*' })], ['proceed', 'failed']);
 });
 
 test('a matching If-None-Match reports a read as unchanged and fails a write', () => {
   for (const list of ['"a,b"', 'W/"a,b"', '"x", "a,b"', '*']) {
     assert.equal([read({ 'if-none-match': list }), write({ 'if-none-match': list })], ['unchanged', 'failed'], list);
   }
-  assert.equal([read({ 'if-none-match': '"b"' }), writeNew({ 'if-none-match': '*' })], ['go-on', 'go-on']);
+  assert.equal([read({ 'if-none-match': '"b"' }), writeNew({ 'if-none-match': '*' })], ['proceed', 'proceed']);
 });
 
 test('date conditions apply only if there is no ETag condition', () => {
   const [before, after] = ['Sun, 06 Nov 1994 08:49:36 GMT', 'Tue, 22 Dec 2026 00:00:00 GMT'];
   assert.equal(
     [date, before, after, 'yesterday'].map((since) => read({ 'if-modified-since': since })),
-    ['unchanged', 'go-on', 'unchanged', 'go-on'],
+    ['unchanged', 'proceed', 'unchanged', 'proceed'],
   );
   assert.equal(
     [date, before, after, 'yesterday'].map((since) => write({ 'if-unmodified-since': since })),
-    ['go-on', 'failed', 'go-on', 'go-on'],
+    ['proceed', 'failed', 'proceed', 'proceed'],
   );
-  assert.is(read({ 'if-modified-since': date, 'if-none-match': '"b"' }), 'go-on');
-  assert.is(read({ 'if-unmodified-since': before, 'if-match': '"a,b"' }), 'go-on');
+  assert.is(read({ 'if-modified-since': date, 'if-none-match': '"b"' }), 'proceed');
+  assert.is(read({ 'if-unmodified-since': before, 'if-match': '"a,b"' }), 'proceed');
   // The file has an old mtime but was uploaded recently, so a copy cached before the upload is stale.
-  assert.is(read({ 'if-modified-since': 'Sun, 01 Nov 2026 00:00:00 GMT' }), 'go-on');
+  assert.is(read({ 'if-modified-since': 'Sun, 01 Nov 2026 00:00:00 GMT' }), 'proceed');
 });
 
 test('Last-Modified is never later than the time of the response', () => {
@@ -132,22 +132,22 @@ test('partial and compressed uploads are rejected', () => {
   const verdict = (headers: Readonly<Record<string, string>>): string => {
     try {
       mustSendFile(has(headers));
-      return 'taken';
+      return 'accepted';
     } catch (error) {
       return (error as { readonly code: string }).code;
     }
   };
-  assert.is(verdict({ 'content-length': '9' }), 'taken');
-  assert.is(verdict({ 'content-range': 'bytes 0-8/9', 'content-length': '9' }), 'taken');
+  assert.is(verdict({ 'content-length': '9' }), 'accepted');
+  assert.is(verdict({ 'content-range': 'bytes 0-8/9', 'content-length': '9' }), 'accepted');
   for (const range of ['bytes 3-8/9', 'bytes 0-7/9', 'bytes 0-8/*', 'bytes */9', 'x']) {
     assert.is(verdict({ 'content-range': range, 'content-length': '9' }), 'bad-request', range);
   }
   assert.is(verdict({ 'content-range': 'bytes 0-8/9' }), 'bad-request', 'no length to compare');
   for (const name of ['content-encoding', 'transfer-encoding']) {
     const verdicts = ['identity', 'gzip', 'gzip, chunked'].map((coding) => verdict({ [name]: coding }));
-    assert.equal(verdicts, ['taken', 'coding-unsupported', 'coding-unsupported'], name);
+    assert.equal(verdicts, ['accepted', 'coding-unsupported', 'coding-unsupported'], name);
   }
-  assert.is(verdict({ 'transfer-encoding': 'chunked' }), 'taken');
+  assert.is(verdict({ 'transfer-encoding': 'chunked' }), 'accepted');
 });
 
 test.run();

@@ -16,7 +16,7 @@ export interface Representation {
 }
 
 /** `unchanged`: respond with 304. `failed`: respond with 412 and change nothing. */
-export type Judgement = 'go-on' | 'unchanged' | 'failed';
+export type Judgement = 'proceed' | 'unchanged' | 'failed';
 
 /**
  * Evaluates the preconditions in the order of section 13.2.2. `present` is undefined if the resource does not exist.
@@ -34,12 +34,12 @@ export function judge(
     return 'failed';
   }
   if (ifNoneMatch !== undefined) {
-    if (!names(ifNoneMatch, present, 'weak')) return 'go-on';
+    if (!names(ifNoneMatch, present, 'weak')) return 'proceed';
     return method === 'read' ? 'unchanged' : 'failed';
   }
   return method === 'read' && isUnmodified(header('if-modified-since'), present, nowMs) === true
     ? 'unchanged'
-    : 'go-on';
+    : 'proceed';
 }
 
 /** The value of `Last-Modified`, which must not be later than the response itself (section 8.8.2.1). */

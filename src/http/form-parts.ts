@@ -21,7 +21,7 @@ export function readForm(
     /^multipart\/form-data *;.*\bboundary=(?:"([^"]{1,70})"|([^\s;"]{1,70}))/i.exec(contentType ?? '') ?? [];
   const boundary = quoted ?? plain;
   if (boundary === undefined)
-    throw refusal('This is no form with files. Send a file with: curl --upload-file FILE LINK');
+    throw refusal('The request must be multipart/form-data. To upload a file, run: curl --upload-file FILE LINK');
   return partsOf(new FormBody(body, boundary));
 }
 
@@ -55,7 +55,7 @@ class FormBody {
   readonly #delimiter: Buffer;
   /** A delimiter begins with CRLF. The first one lacks it, so the buffer starts with one. */
   #held: Buffer = Buffer.from('\r\n');
-  #place: 'content' | 'behind a delimiter' = 'content';
+  #place: 'content' | 'after-delimiter' = 'content';
 
   constructor(body: AsyncIterable<Uint8Array>, boundary: string) {
     this.#pieces = body[Symbol.asyncIterator]();
@@ -66,7 +66,7 @@ class FormBody {
   async *content(): AsyncGenerator<Uint8Array, void, undefined> {
     while (this.#place === 'content') {
       const end = this.#held.indexOf(this.#delimiter);
-      if (end >= 0) this.#place = 'behind a delimiter';
+      if (end >= 0) this.#place = 'after-delimiter';
       // The last bytes may be the beginning of a delimiter.
       const ready =
         end >= 0
@@ -92,7 +92,7 @@ class FormBody {
     for (;;) {
       const end = this.#held.indexOf('\r\n\r\n');
       if (end > limits.gatewayFormHeadBytesMax || (end < 0 && this.#held.length > limits.gatewayFormHeadBytesMax + 4)) {
-        throw refusal('The name of a file is too long');
+        throw refusal('The file name is too long');
       }
       if (end >= 0) {
         this.#place = 'content';
@@ -111,7 +111,7 @@ class FormBody {
 
   async #more(): Promise<void> {
     const next = await this.#pieces.next();
-    if (next.done === true) throw refusal('The form ended before its last file was there');
+    if (next.done === true) throw refusal('The upload was interrupted before the last file was complete');
     this.#held = Buffer.concat([this.#held, next.value]);
   }
 }

@@ -1,5 +1,5 @@
 // The path of every request from an outside client: admission, the service's response or error, release of what the
-// request held, metrics and the access log. One frame serves all interfaces of a process.
+// request held, metrics and the access log. One pipeline serves all interfaces of a process.
 
 import type { Clock } from '../base/clock.ts';
 import { withLastResultOf3 } from '../base/last-result.ts';

@@ -18,7 +18,7 @@ export function mustSendFile(header: Header): void {
       {},
       {
         message:
-          'This is a part of a file, and nothing is kept of an upload that broke off. Send the whole file (curl: without -C)',
+          'Partial and resumed uploads are not supported. Send the whole file (run curl without -C)',
       },
     );
   }

@@ -1,4 +1,4 @@
-// The contract between the frame and an interface (S3, WebDAV, the console, links).
+// The contract between the pipeline and an interface (S3, WebDAV, the console, links).
 
 import type { FairPool } from '../async/fair-pool.ts';
 import type { HttpReply } from './reply.ts';

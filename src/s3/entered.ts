@@ -84,7 +84,7 @@ export async function enterWays(
   if (key !== '') namesOf(key);
   const checkScopes = (scopes: readonly PathScope[]): void => {
     if (scopes.length > 0 && !keyAllows(scopes, wish.right, `${pathIn(bucket)}/${wish.prefix ?? key}`))
-      throw new S3Error('AccessDenied', 'The folders and rights of this key do not allow that');
+      throw new S3Error('AccessDenied', 'The scope of the access key does not allow this operation');
   };
   const query = {
     bucket,
@@ -199,15 +199,15 @@ export class Entered {
   readonly #call: Call;
   readonly #way: Way;
 
-  constructor(call: Call, way: Way) {
-    if (way.place.user === undefined) throw new S3Error('AccessDenied');
+  constructor(call: Call, authorization: Way) {
+    if (authorization.place.user === undefined) throw new S3Error('AccessDenied');
     this.#call = call;
-    this.#way = way;
-    this.client = way.client;
-    this.isOwner = way.isOwner;
-    this.storageClass = way.place.storageClass;
-    this.user = way.place.user;
-    this.state = this.#stateOf(way.place);
+    this.#way = authorization;
+    this.client = authorization.client;
+    this.isOwner = authorization.isOwner;
+    this.storageClass = authorization.place.storageClass;
+    this.user = authorization.place.user;
+    this.state = this.#stateOf(authorization.place);
   }
 
   get settings(): BucketRecord {

@@ -102,7 +102,7 @@ export function operationOf(request: S3Request): {
   if (bucket === '' && (method === 'POST' || query.has('Action')))
     throw new OtherServiceError(
       'NotImplemented',
-      'STS and IAM actions such as AssumeRole are not supported. For temporary credentials: offshore key add --s3 --expires 1h',
+      'STS and IAM actions such as AssumeRole are not supported. To create temporary credentials, run: offshore key add --s3 --expires 1h',
     );
   const chosen = [...query.keys()].filter((name) => name !== '' && choosing.has(name));
   if (chosen.length > 1)

@@ -18,27 +18,27 @@ export function readXml(bytes: Uint8Array, ...names: readonly string[]): Xml {
   const open: Open[] = [{ name: '', children: [], text: '' }];
   let elements = 0;
   const refuse = (reason: string): never => {
-    throw new S3Error('MalformedXML', `The XML is refused: ${reason}`);
+    throw new S3Error('MalformedXML', `Invalid XML: ${reason}`);
   };
   const addText = (text: string): void => {
     const inner = open.at(-1);
     if (inner !== undefined) inner.text += text;
   };
   parser.on('error', ({ message }) => refuse(message.slice(0, 200)));
-  parser.on('doctype', () => refuse('it has a DOCTYPE'));
+  parser.on('doctype', () => refuse('DOCTYPE declarations are not allowed'));
   parser.on('text', addText);
   parser.on('cdata', addText);
   parser.on('opentag', ({ name }) => {
     elements += 1;
-    if (open.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax) refuse('it has too many elements');
+    if (open.length > limits.s3XmlDepthMax || elements > limits.s3XmlElementsMax) refuse('too many elements, or nested too deeply');
     const local = name.slice(name.indexOf(':') + 1);
-    open.push({ name: /^\w{1,64}$/.test(local) ? local : refuse('an element is unknown'), children: [], text: '' });
+    open.push({ name: /^\w{1,64}$/.test(local) ? local : refuse('unknown element'), children: [], text: '' });
   });
   parser.on('closetag', () => {
     const { name, children, text } = open.pop() as Open;
     open.at(-1)?.children.push([name, children.length > 0 ? children : text]);
   });
-  parser.write(decodeUtf8(bytes) ?? refuse('it is not UTF-8')).close();
+  parser.write(decodeUtf8(bytes) ?? refuse('the encoding must be UTF-8')).close();
   const top = open[0]?.children[0];
-  return top !== undefined && names.includes(top[0]) ? top : refuse(`its outermost element is not ${names[0]}`);
+  return top !== undefined && names.includes(top[0]) ? top : refuse(`the root element must be ${names[0]}`);
 }

@@ -1,4 +1,4 @@
-// The S3 service of the HTTP framework. Routes each request to its operation, and renders errors as XML documents.
+// The S3 service of the HTTP pipeline. Routes each request to its operation, and renders errors as XML documents.
 
 import { AssertionError } from '../base/assert.ts';
 import type { Clock } from '../base/clock.ts';
@@ -125,7 +125,7 @@ export class S3Service implements HttpService {
 
 function preflight({ headers }: S3Request, cors: ReturnType<typeof corsHeaders>): HttpReply {
   if (!headers.has('origin') || !headers.has('access-control-request-method'))
-    throw new S3Error('BadRequest', 'A preflight request has Origin and Access-Control-Request-Method');
+    throw new S3Error('BadRequest', 'A preflight request requires the Origin and Access-Control-Request-Method headers');
   if (cors === undefined) throw new S3Error('AccessForbidden');
   return { status: 200 };
 }

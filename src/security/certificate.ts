@@ -34,8 +34,8 @@ const tags = {
   octets: 0x04,
   id: 0x06,
   text: 0x0c,
-  shortTime: 0x17,
-  longTime: 0x18,
+  utcTime: 0x17,
+  generalizedTime: 0x18,
   sequence: 0x30,
   set: 0x31,
   keyId: 0x80,
@@ -48,7 +48,7 @@ const ids = {
   unit: '55040b',
   commonName: '550403',
   basicConstraints: '551d13',
-  otherNames: '551d11',
+  subjectAltName: '551d11',
   subjectKeyId: '551d0e',
   authorityKeyId: '551d23',
   keyUsage: '551d0f',
@@ -73,7 +73,7 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
           extension(ids.basicConstraints, der(tags.sequence, yes), yes),
           extension(ids.keyUsage, der(tags.bits, signsCertificates), yes),
         ]
-      : [extension(ids.otherNames, der(tags.sequence, der(tags.hostName, Buffer.from(serverName))))]),
+      : [extension(ids.subjectAltName, der(tags.sequence, der(tags.hostName, Buffer.from(serverName))))]),
   ];
   const body = der(
     tags.sequence,
@@ -83,8 +83,8 @@ export function issueCertificate(subject: Subject, publicKey: KeyObject, issuer:
     nameOf(issuer.subject),
     der(
       tags.sequence,
-      der(tags.shortTime, Buffer.from('700101000000Z')),
-      der(tags.longTime, Buffer.from('99991231235959Z')),
+      der(tags.utcTime, Buffer.from('700101000000Z')),
+      der(tags.generalizedTime, Buffer.from('99991231235959Z')),
     ),
     nameOf(subject),
     publicKey.export({ type: 'spki', format: 'der' }),

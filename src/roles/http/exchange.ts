@@ -116,7 +116,7 @@ export async function readJson<const Schema extends GenericSchema>(c: Context, s
   try {
     value = decodeJson(body);
   } catch (cause) {
-    throw new OffshoreError('bad-request', { field: 'body', problem: cause instanceof SyntaxError ? 'is not JSON' : 'is not UTF-8' }, { cause });
+    throw new OffshoreError('bad-request', { field: 'body', problem: cause instanceof SyntaxError ? 'is not valid JSON' : 'is not valid UTF-8' }, { cause });
   }
   return mustFitSchema(value, schema);
 }
@@ -201,7 +201,7 @@ function tooLarge(bytesMax: number): OffshoreError {
 }
 
 function hungUp(cause: unknown): OffshoreError {
-  return new OffshoreError('aborted', { reason: 'the peer hung up' }, { cause });
+  return new OffshoreError('aborted', { reason: 'the peer closed the connection' }, { cause });
 }
 
 async function readWebBody(c: Context, bytesMax: number): Promise<Uint8Array> {

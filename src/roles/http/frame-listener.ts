@@ -1,4 +1,4 @@
-// Connects the HTTP frame to the server of a gateway or an S3 role.
+// Connects the HTTP pipeline to the server of a gateway or an S3 role.
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';

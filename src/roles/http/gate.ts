@@ -71,22 +71,22 @@ export function mustBe(party: Party, caller: Caller, gate: Gate): void {
 function needsKey(gate: Gate): OffshoreError {
   const message = gate.isClosed()
     ? 'Permission denied: this cluster is closed, and the request has no key'
-    : 'Permission denied: this needs a key, also in an open cluster';
+    : 'Permission denied: this operation requires a key, even in an open cluster';
   const hint = gate.isClosed()
-    ? 'People get in with an invitation from root: `offshore login`. A node needs one too: `offshore invite seeder NAME`.'
-    : 'To see how a cluster gets its first key: `offshore secure`.';
+    ? 'Ask root for an invitation, then run `offshore login`. To invite a node, run `offshore invite seeder NAME`.'
+    : 'Run `offshore secure` for instructions on creating the first key.';
   return new OffshoreError('permission-denied', { hint }, { message });
 }
 
 function notAllowed(who: readonly Party[]): OffshoreError {
-  if (who.includes('user')) return new OffshoreError('permission-denied', { hint: 'This needs the key of a user.' });
+  if (who.includes('user')) return new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
   if (who.includes('operator'))
     return new OffshoreError('permission-denied', {
-      hint: 'Only root and the group operators may do this, with a key that has no --path.',
+      hint: 'Only root and the operators group may do this, and the key must not be restricted with --path.',
     });
   return new OffshoreError('permission-denied', {
     hint: who.includes('root')
-      ? 'Only root may do this, with a key that has no --path.'
-      : 'Only nodes of the cluster may do this.',
+      ? 'Only root may do this, and the key must not be restricted with --path.'
+      : 'Only cluster nodes may do this.',
   });
 }

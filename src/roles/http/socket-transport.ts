@@ -1,4 +1,4 @@
-// One request of the HTTP frame on a Node socket. It bypasses Hono, because signatures need the target and the headers
+// One request of the HTTP pipeline on a Node socket. It bypasses Hono, because signatures need the target and the headers
 // exactly as they were sent.
 
 import { chunkBuffers } from '../../async/chunk-buffers.ts';
@@ -126,5 +126,5 @@ export class SocketTransport implements Transport {
 }
 
 function hungUp(cause?: unknown): OffshoreError {
-  return new OffshoreError('aborted', { reason: 'the peer hung up' }, { cause });
+  return new OffshoreError('aborted', { reason: 'the peer closed the connection' }, { cause });
 }

@@ -15,7 +15,7 @@ const browser: Headers = { host: '127.0.0.1:7001', 'accept-encoding': 'gzip, def
 function verdict(headers: Headers, { method = 'GET', path = '/v1/status' } = {}): string {
   try {
     refuseWebPages({ method, path, header: (name) => headers[name] });
-    return 'answered';
+    return 'allowed';
   } catch (error) {
     assert.ok(isOffshoreError(error, 'permission-denied'));
     return error.message;
@@ -23,7 +23,7 @@ function verdict(headers: Headers, { method = 'GET', path = '/v1/status' } = {})
 }
 
 test('requests from pages of other origins are rejected', () => {
-  const refused = 'Nodes answer no web pages';
+  const refused = 'Nodes do not accept requests from web pages';
   assert.is(verdict({ ...browser, origin: 'https://evil.example' }), refused);
   assert.is(
     verdict({ ...browser, origin: 'null' }, { method: 'POST', path: '/v1/batch' }),
@@ -39,20 +39,20 @@ test('requests from pages of other origins are rejected', () => {
 });
 
 test('typing the address or following a link is allowed', () => {
-  assert.is(verdict(browser), 'answered');
-  assert.is(verdict({ ...browser, 'sec-fetch-site': 'none', 'sec-fetch-dest': 'document' }), 'answered');
-  assert.is(verdict({ ...browser, 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }), 'answered');
+  assert.is(verdict(browser), 'allowed');
+  assert.is(verdict({ ...browser, 'sec-fetch-site': 'none', 'sec-fetch-dest': 'document' }), 'allowed');
+  assert.is(verdict({ ...browser, 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'document' }), 'allowed');
 });
 
 test('DNS rebinding is rejected with a message that explains how to allow the host name', () => {
   const rebound = { ...browser, host: 'evil.example:7001', 'offshore-protocol': '1' };
   const expectedMessage =
-    'Browsers may not ask this node as "evil.example". If that is its name, start it with --allowed-hosts=evil.example';
+    'Browser requests for host "evil.example" are not allowed. To allow them, start this node with --allowed-hosts=evil.example';
   assert.is(verdict(rebound), expectedMessage);
   assert.is(verdict({ ...rebound, 'accept-encoding': 'identity', range: 'bytes=0-' }), expectedMessage);
   learnHostNames(['http://Files.Example.org:7000', 'node.example.net']);
   for (const host of ['files.example.org', 'files.example.org:1', 'NODE.example.net.'])
-    assert.is(verdict({ ...browser, host }), 'answered', host);
+    assert.is(verdict({ ...browser, host }), 'allowed', host);
 });
 
 test('clients other than browsers may use any host name', () => {
@@ -63,15 +63,15 @@ test('clients other than browsers may use any host name', () => {
     Prometheus: { 'user-agent': 'Prometheus/2.53.0', accept: 'text/plain;version=0.0.4', 'accept-encoding': 'gzip' },
     wget: { 'user-agent': 'Wget/1.21', accept: '*/*', 'accept-encoding': 'identity' },
   };
-  for (const [name, headers] of Object.entries(programs)) assert.is(verdict({ host, ...headers }), 'answered', name);
+  for (const [name, headers] of Object.entries(programs)) assert.is(verdict({ host, ...headers }), 'allowed', name);
 });
 
 test('shared links and health checks are exempt', () => {
   const elsewhere = { ...browser, host: 'files.example.com', origin: 'https://blog.example' };
   for (const path of ['/shared/token/film.mp4', '/healthz', '/readyz', '/version'])
-    assert.is(verdict(elsewhere, { path }), 'answered', path);
+    assert.is(verdict(elsewhere, { path }), 'allowed', path);
   for (const path of ['/metrics', '/v1/logs', '/sharedness'])
-    assert.is.not(verdict(elsewhere, { path }), 'answered', path);
+    assert.is.not(verdict(elsewhere, { path }), 'allowed', path);
 });
 
 test('IP addresses, single-label names and local domains are allowed, because an outsider cannot register them', () => {

@@ -22,20 +22,20 @@ export function refuseWebPages({ method, path, header }: Asked): void {
   if (path.startsWith(linkPath) || openPaths.includes(path)) return;
   // Browsers send Origin with every request of a page, except plain same-site GET and HEAD, images and the like.
   const origin = header('origin');
-  if (origin !== undefined) throw refusal({ origin }, 'Nodes answer no web pages');
+  if (origin !== undefined) throw refusal({ origin }, 'Nodes do not accept requests from web pages');
   const site = header('sec-fetch-site');
   if (
     (site === 'cross-site' || site === 'same-site') &&
     !(method === 'GET' && header('sec-fetch-dest') === 'document')
   ) {
-    throw refusal({ site }, 'Nodes answer no web pages');
+    throw refusal({ site }, 'Nodes do not accept requests from web pages');
   }
   const host = header('host');
   if (host === undefined || !mayBeBrowser(header) || isHostName(host)) return;
   const name = host.replace(/:\d*$/, '');
   throw refusal(
     { host },
-    `Browsers may not ask this node as "${name}". If that is its name, start it with --allowed-hosts=${name}`,
+    `Browser requests for host "${name}" are not allowed. To allow them, start this node with --allowed-hosts=${name}`,
   );
 }
 

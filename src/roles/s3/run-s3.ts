@@ -27,8 +27,8 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
   const { id: name, data, invitation, domain } = options;
   const identity = NodeIdentity.open({ folder: data, role: 's3', name, invitation }, deps);
   if (identity === undefined) {
-    const hint = `Root makes one: offshore invite s3 ${name}. A cluster without users has no keys for S3: offshore secure`;
-    throw new OffshoreError('invitation-refused', { hint }, { message: 'An S3 role needs an invitation' });
+    const hint = `As root, run \`offshore invite s3 ${name}\`. If the cluster has no users yet, run \`offshore secure\` first.`;
+    throw new OffshoreError('invitation-refused', { hint }, { message: 'An S3 role requires an invitation' });
   }
   const lifecycle = new Lifecycle({ clock });
   const access = lifecycle.own('access', new NodeAccess(identity, options, deps), (each) => each.close());
@@ -51,7 +51,7 @@ export async function runS3(options: S3Options, deps: RoleDeps): Promise<Running
     role: 's3',
     live: [],
     ready: [
-      { name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('it has not joined the cluster yet')) },
+      { name: 'trackers', check: () => (identity.isListed ? healthy : unhealthy('this node has not joined the cluster yet')) },
     ],
   });
   const service = new S3Service({ domain }, { ...deps, cluster });

@@ -77,7 +77,7 @@ export function algorithmNamed(name: string | undefined): ChecksumAlgorithm | un
   if (name !== undefined && algorithm === undefined)
     throw new S3Error(
       'InvalidRequest',
-      `The checksum algorithm ${name} is not supported. These are: ${checksumAlgorithms.join(', ')}`,
+      `The checksum algorithm ${name} is not supported. Use one of: ${checksumAlgorithms.join(', ')}`,
     );
   return algorithm;
 }

@@ -67,7 +67,7 @@ export async function* unframed(
 }
 
 function broken(): S3Error {
-  return new S3Error('IncompleteBody', 'The frames of aws-chunked are broken, or end too early');
+  return new S3Error('IncompleteBody', 'The aws-chunked body is malformed or truncated');
 }
 
 class Reader {

@@ -43,7 +43,7 @@ export class Payload {
         sha256,
       )
     )
-      throw new S3Error('InvalidArgument', 'x-amz-content-sha256 is not understood');
+      throw new S3Error('InvalidArgument', 'The value of x-amz-content-sha256 is invalid or not supported');
     const decoded = countIn(headers.get('x-amz-decoded-content-length'), 'x-amz-decoded-content-length');
     this.#isFramed =
       sha256.startsWith('STREAMING-') ||
@@ -98,7 +98,7 @@ export class Payload {
     const name = algorithm && checksumHeader(algorithm);
     const unexpected = [...trailer.keys()].find((each) => each !== name);
     if (unexpected !== undefined)
-      throw new S3Error('InvalidRequest', `The trailer ${unexpected} is not named in x-amz-trailer`);
+      throw new S3Error('InvalidRequest', `The trailer ${unexpected} is not declared in x-amz-trailer`);
     if (algorithm === undefined || name === undefined || checksum === undefined) return;
     const value = checksum.digest().toString('base64');
     const claims = [

@@ -256,5 +256,5 @@ function removal({ path, node }: Version): GroupedOperation {
 }
 
 function obstacle(path: string): S3Error {
-  return new S3Error('InvalidArgument', `${path} is in the way of this key, and was not written by S3`);
+  return new S3Error('InvalidArgument', `The key conflicts with ${path}, which was not created through S3`);
 }

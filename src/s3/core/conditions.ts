@@ -8,18 +8,18 @@ type Headers = ReadonlyMap<string, string>;
 /**
  * `prefix`: `x-amz-copy-source-` for the source of a copy. An ETag condition takes precedence over a time condition.
  */
-export function judgeRead(headers: Headers, version: Version, prefix = ''): 'go' | 'unchanged' {
+export function judgeRead(headers: Headers, version: Version, prefix = ''): 'proceed' | 'unchanged' {
   const match = headers.get(`${prefix}if-match`);
   const noneMatch = headers.get(`${prefix}if-none-match`);
   const since = headers.get(`${prefix}if-modified-since`);
   const unmodified = headers.get(`${prefix}if-unmodified-since`);
-  if ((match ?? noneMatch ?? since ?? unmodified) === undefined) return 'go';
+  if ((match ?? noneMatch ?? since ?? unmodified) === undefined) return 'proceed';
   const modifiedMs = wholeSeconds(modifiedMsOf(version));
   if (match === undefined ? modifiedMs > Date.parse(unmodified ?? '') : !names(match, version))
     throw new S3Error('PreconditionFailed');
   return (noneMatch === undefined ? modifiedMs <= Date.parse(since ?? '') : names(noneMatch, version))
     ? 'unchanged'
-    : 'go';
+    : 'proceed';
 }
 
 export function isConditional(headers: Headers): boolean {

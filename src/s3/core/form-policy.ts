@@ -18,7 +18,7 @@ export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: numb
   const { expiration, conditions } = Object(parse(fields.get('policy') ?? '')) as Record<string, unknown>;
   const endsMs = typeof expiration === 'string' ? parseTime(expiration) : undefined;
   if (endsMs === undefined || !Array.isArray(conditions) || conditions.length === 0)
-    throw invalid('It needs an expiration in ISO 8601, and conditions');
+    throw invalid('An ISO 8601 expiration and at least one condition are required');
   const all = conditions.flatMap(toTriples);
   const ranges = all
     .filter(([kind]) => kind === 'content-length-range')
@@ -27,7 +27,7 @@ export function checkFormPolicy(fields: ReadonlyMap<string, string>, nowMs: numb
   const named = new Set<string>();
   for (const [kind, field, wanted] of all.filter((each) => each[0] !== 'content-length-range')) {
     if ((kind !== 'eq' && kind !== 'starts-with') || typeof field !== 'string' || !field.startsWith('$'))
-      throw invalid('A condition is not understood');
+      throw invalid('A condition is malformed or not supported');
     const name = field.slice(1).toLowerCase();
     const value = fields.get(name) ?? '';
     // A content type with commas is a list, and browsers use its last value.
@@ -51,12 +51,12 @@ function toTriples(condition: unknown): readonly (readonly unknown[])[] {
     triples.length === 0 ||
     triples.some((each) => each.length !== 3 || !each.every(isPlain))
   )
-    throw invalid('A condition is not understood');
+    throw invalid('A condition is malformed or not supported');
   return triples.map(([kind, ...rest]) => [String(kind).toLowerCase(), ...rest]);
 }
 
 function lengthIn(value: unknown): number {
-  if (!/^\d{1,15}$/.test(String(value))) throw invalid('content-length-range has two whole numbers');
+  if (!/^\d{1,15}$/.test(String(value))) throw invalid('content-length-range requires two non-negative integers');
   return Number(value);
 }
 
@@ -64,7 +64,7 @@ function parse(base64: string): unknown {
   try {
     return JSON.parse(decodeUtf8(fromBase64(base64) ?? new Uint8Array(0)) ?? '');
   } catch {
-    throw invalid('It is not JSON in base64');
+    throw invalid('The policy must be base64-encoded JSON');
   }
 }
 

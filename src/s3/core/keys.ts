@@ -23,7 +23,7 @@ function splitKey(key: string): readonly string[] {
     if (segment === '.' || segment === '..' || segment.includes('\0') || segment.startsWith(reservedPrefix))
       throw new S3Error(
         'InvalidArgument',
-        `A key has no NUL, and no part that is "." or "..", or begins with "${reservedPrefix}"`,
+        `A key cannot contain NUL, a "." or ".." segment, or a segment that begins with "${reservedPrefix}"`,
       );
     return segment === '' ? reserved.empty : segment;
   });

@@ -38,7 +38,7 @@ export function labelsIn(headers: ReadonlyMap<string, string>): ObjectLabels {
     return codings === '' ? [] : [[name, codings]];
   });
   if (kept.some(([name, value]) => !/^[a-z0-9!#$%&'*+.^_`|~-]+$/.test(name) || !isHeaderValue(value)))
-    throw new S3Error('InvalidArgument', 'The metadata do not fit into headers');
+    throw new S3Error('InvalidArgument', 'The metadata contains characters that are not allowed in HTTP headers');
   if (kept.flat().join('').length > limits.s3HeadersBytesMax) throw new S3Error('MetadataTooLarge');
   const tags = (headers.get('x-amz-tagging') ?? '')
     .split('&')
@@ -96,7 +96,7 @@ export function toTagXml(tags: Pairs = []): Element {
 function checked(tags: Pairs, countMax: number): Pairs | undefined {
   if (tags.length > countMax) throw new S3Error('InvalidTag', `There cannot be more than ${countMax} tags`);
   if (tags.some(([name, value]) => name === '' || name.length > 128 || value.length > 256))
-    throw new S3Error('InvalidTag', 'The key of a tag must have 1 to 128 characters, and its value at most 256');
-  if (new Map(tags).size < tags.length) throw new S3Error('InvalidTag', 'Two tags have the same key');
+    throw new S3Error('InvalidTag', 'A tag key must have 1 to 128 characters, and its value at most 256');
+  if (new Map(tags).size < tags.length) throw new S3Error('InvalidTag', 'Tag keys must be unique');
   return tags.length === 0 ? undefined : [...tags].sort(([left], [right]) => (left < right ? -1 : 1));
 }

@@ -36,7 +36,7 @@ export function readLifecycle(xml: Xml | undefined): readonly LifecycleRule[] {
   if (xml !== undefined && all.length === 0) throw new S3Error('MalformedXML');
   const rules = all.map(readRule);
   if (new Set(rules.map(({ id }) => id)).size < rules.length)
-    throw new S3Error('InvalidArgument', 'Two rules have the same ID');
+    throw new S3Error('InvalidArgument', 'Rule IDs must be unique');
   return rules.filter((_, at) => textOf(all[at], 'Status') === 'Enabled');
 }
 
@@ -48,7 +48,7 @@ export function checkLifecycle(xml: Xml): void {
     const problems: readonly (readonly [boolean, string])[] = [
       [
         prefix !== (textOf(element, 'Prefix') || prefix),
-        'A rule cannot have both a Prefix and a Filter with another Prefix',
+        'A rule cannot have both a Prefix and a Filter with a different Prefix',
       ],
       [days !== undefined && dateMs !== undefined, 'Expiration cannot have both Days and Date'],
       [olderKept > 0 && olderDays === undefined, 'NewerNoncurrentVersions requires NoncurrentDays'],
@@ -132,7 +132,7 @@ function readRule(rule: Xml): LifecycleRule {
   if ((childOf(rule, 'Transition') ?? childOf(rule, 'NoncurrentVersionTransition')) !== undefined)
     throw new S3Error(
       'InvalidStorageClass',
-      'Transitions are not supported. To store a folder by erasure codes: offshore policy',
+      'Transitions are not supported. To erasure-code a directory, use: offshore policy',
     );
   mustKnow(rule, [
     'ID',
@@ -146,7 +146,7 @@ function readRule(rule: Xml): LifecycleRule {
   if (!['Enabled', 'Disabled'].includes(textOf(rule, 'Status') ?? ''))
     throw new S3Error('MalformedXML', 'Status must be Enabled or Disabled');
   const id = textOf(rule, 'ID') ?? '';
-  if (id.length > 255) throw new S3Error('InvalidArgument', 'The ID of a rule cannot be longer than 255 characters');
+  if (id.length > 255) throw new S3Error('InvalidArgument', 'A rule ID cannot be longer than 255 characters');
   const outer = childOf(rule, 'Filter');
   mustKnow(outer, childOf(outer, 'And') === undefined ? filters : ['And']);
   const filter = childOf(outer, 'And') ?? outer;

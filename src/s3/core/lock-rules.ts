@@ -33,9 +33,9 @@ export function lockOfNew(headers: ReadonlyMap<string, string>, state: KeyState,
     headers.get(`x-amz-object-lock-${name}`),
   );
   if ((mode ?? until ?? hold) !== undefined) mustHaveLock(state);
-  if (hold !== undefined && !isHold(hold)) throw new S3Error('InvalidArgument', 'A legal hold is ON or OFF');
+  if (hold !== undefined && !isHold(hold)) throw new S3Error('InvalidArgument', 'The legal hold status must be ON or OFF');
   if ((mode ?? until) !== undefined && !isMode(mode))
-    throw new S3Error('InvalidArgument', 'The mode of a lock is GOVERNANCE or COMPLIANCE');
+    throw new S3Error('InvalidArgument', 'The retention mode must be GOVERNANCE or COMPLIANCE');
   const retention = isMode(mode)
     ? { mode, untilMs: mustBeLater(until, nowMs) }
     : defaultRetention(state.settings.lock, nowMs);
@@ -72,6 +72,6 @@ function isMode(text: string | undefined): text is 'GOVERNANCE' | 'COMPLIANCE' {
 function mustBeLater(text: string | undefined, nowMs: number): number {
   const ms = parseTime(text ?? '');
   if (ms === undefined || ms <= nowMs)
-    throw new S3Error('InvalidArgument', 'The retain-until date is a time in the future');
+    throw new S3Error('InvalidArgument', 'The retain-until date must be an ISO 8601 time in the future');
   return ms;
 }

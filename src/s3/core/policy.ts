@@ -113,7 +113,7 @@ export function contextOf(
 function check(statement: Statement, bucket: string, level: number): void {
   const { buckets, actions, onBucket, keyPatterns, exceptKeys } = statement;
   const other = buckets.find((name) => !matches(name, bucket));
-  if (other !== undefined) throw new PolicyError(`The resource arn:aws:s3:::${other} is not the bucket ${bucket}`);
+  if (other !== undefined) throw new PolicyError(`The resource arn:aws:s3:::${other} does not match the bucket ${bucket}`);
   if (!isDeny(statement)) return;
   if (level < denyLevel)
     throw new PolicyError(
@@ -121,6 +121,6 @@ function check(statement: Statement, bucket: string, level: number): void {
     );
   if (![...actions].some((action) => (isBucketAction(action) ? onBucket : exceptKeys || keyPatterns.length > 0)))
     throw new PolicyError(
-      `The actions of a Deny do not apply to its resources. Objects are arn:aws:s3:::${bucket}/*, the bucket is arn:aws:s3:::${bucket}`,
+      `The actions of a Deny do not apply to its resources. Use arn:aws:s3:::${bucket}/* for objects and arn:aws:s3:::${bucket} for the bucket`,
     );
 }

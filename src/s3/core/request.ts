@@ -40,7 +40,7 @@ export function readRequest(head: RequestHead, domain: string | undefined): S3Re
   // Signature version 2 treats repeated parameters differently from this map. MinIO's `events` repeats, and is refused
   // by name later.
   if (query.size < parameters.length && !query.has('events'))
-    throw new S3Error('InvalidArgument', 'A parameter is given twice');
+    throw new S3Error('InvalidArgument', 'A query parameter cannot be specified more than once');
   return {
     method,
     target,

@@ -30,7 +30,7 @@ export function claimOf(request: S3Request, sha256: Sha256Hex): Claim | undefine
   const { headers, query } = request;
   const header = headers.get('authorization');
   if (header !== undefined && (query.has('X-Amz-Algorithm') || query.has('Signature')))
-    throw new S3Error('InvalidArgument', 'A request has one signature');
+    throw new S3Error('InvalidArgument', 'A request cannot be signed in both the Authorization header and the query string');
   if (header?.startsWith(`${algorithm} `)) return byHeader(request, header, sha256);
   if (header?.startsWith('AWS ')) return byOldHeader(request, header);
   if (header !== undefined) throw new S3Error('InvalidArgument', 'Unsupported Authorization Type');
@@ -67,7 +67,7 @@ export function withQueryHeaders(request: S3Request): S3Request {
 export function readCredential(credential: string): Pick<Claim, 'id'> & { readonly day: NonNullable<Claim['day']> } {
   const [, id, date, region] = /^([^/]*)\/(\d{8})\/([ -.0-~]{0,64})\/s3\/aws4_request$/.exec(credential) ?? [];
   if (id === undefined || date === undefined || region === undefined)
-    throw new S3Error('AuthorizationHeaderMalformed', 'The credential is not KEY/DATE/REGION/s3/aws4_request');
+    throw new S3Error('AuthorizationHeaderMalformed', 'The credential must have the form KEY/DATE/REGION/s3/aws4_request');
   return { id, day: { date, region } };
 }
 
@@ -115,7 +115,7 @@ function byQuery(request: S3Request, sha256: Sha256Hex): Claim {
     : undefined;
   if (query.get('X-Amz-Algorithm') !== algorithm || timeMs === undefined || lastsMs === undefined)
     throw new S3Error('AuthorizationQueryParametersError');
-  if (lastsMs > limits.s3PresignedMsMax) throw new S3Error('AccessDenied', 'X-Amz-Expires is at most 604800 seconds');
+  if (lastsMs > limits.s3PresignedMsMax) throw new S3Error('AccessDenied', 'X-Amz-Expires must not exceed 604800 seconds');
   if (nowMs >= timeMs + lastsMs) throw new S3Error('AccessDenied', 'Request has expired');
   if (timeMs > nowMs + limits.s3ClockSkewMsMax) throw new S3Error('AccessDenied', 'Request is not valid yet');
   const payload = query.get('X-Amz-Content-Sha256') ?? 'UNSIGNED-PAYLOAD';
@@ -151,11 +151,11 @@ function claimV4(
   const { id, day } = lastCredential(credential);
   const time = signingTimeOf(timeMs);
   if (!time.startsWith(day.date))
-    throw new S3Error('AuthorizationHeaderMalformed', 'The date of the credential is not that of the request');
+    throw new S3Error('AuthorizationHeaderMalformed', 'The credential date does not match the request date');
   const names = signedNames(signed);
   // Otherwise the holder of a presigned URL could add an ACL or a copy source.
   const mustBeSigned = (name: string): void => {
-    if (!names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} is not signed`);
+    if (!names.includes(name)) throw new S3Error('AccessDenied', `The header ${name} must be signed`);
   };
   mustBeSigned('host');
   for (const name of headers.keys()) if (name.startsWith('x-amz-') && !mayBeUnsigned.includes(name)) mustBeSigned(name);
@@ -205,10 +205,10 @@ function byOldQuery(request: S3Request): Claim {
   const { query, nowMs } = request;
   const [id, signature, expires = ''] = ['AWSAccessKeyId', 'Signature', 'Expires'].map((name) => query.get(name));
   if (id === undefined || signature === undefined || !/^\d{1,12}$/.test(expires))
-    throw new S3Error('AccessDenied', 'The query needs Signature, Expires and AWSAccessKeyId');
+    throw new S3Error('AccessDenied', 'Query-string authentication requires the Signature, Expires and AWSAccessKeyId parameters');
   if (nowMs >= 1000 * Number(expires)) throw new S3Error('AccessDenied', 'Request has expired');
   if (1000 * Number(expires) > nowMs + limits.s3PresignedMsMax + limits.s3ClockSkewMsMax)
-    throw new S3Error('AccessDenied', 'A presigned URL lasts at most 7 days');
+    throw new S3Error('AccessDenied', 'A presigned URL must expire within 7 days');
   return { id, signature, texts: oldTexts(request, expires) };
 }
 

@@ -33,7 +33,7 @@ export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'he
     if (/^x-amz-(?:copy-source-)?server-side-encryption/.test(name))
       throw new S3Error(
         'NotImplemented',
-        'Server-side encryption is not supported. Encrypt the disks, or encrypt in the client',
+        'Server-side encryption is not supported. Encrypt the disks, or use client-side encryption',
       );
     if (unsupported.test(name) || unsupportedByMethod[method]?.includes(name) === true)
       throw new S3Error('NotImplemented', `The header ${name} is not supported`);
@@ -47,7 +47,7 @@ export function checkHeaders({ method, headers }: Pick<S3Request, 'method' | 'he
     if (name.startsWith('x-amz-checksum-') && !checksumWords.includes(name.slice('x-amz-checksum-'.length)))
       throw new S3Error(
         'InvalidRequest',
-        `The header ${name} is not supported. The checksums are ${checksumAlgorithms.join(', ')}`,
+        `The header ${name} is not supported. The supported checksums are ${checksumAlgorithms.join(', ')}`,
       );
   }
 }

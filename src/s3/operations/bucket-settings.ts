@@ -42,7 +42,7 @@ export const versioning: Methods = {
       if (textOf(xml, 'MfaDelete') === 'Enabled') throw new S3Error('NotImplemented', 'MFA delete is not supported');
       if (status !== 'Enabled' && status !== 'Suspended') throw new S3Error('MalformedXML');
       if (status === 'Suspended' && hasAttribute(place.bucket, s3Attributes.lock))
-        throw new S3Error('InvalidBucketState', 'A bucket with object lock keeps its versions');
+        throw new S3Error('InvalidBucketState', 'Versioning cannot be suspended on a bucket with Object Lock');
       return { versioning: { status, since: settings.versioning?.since ?? place.index } };
     },
   ),
@@ -60,7 +60,7 @@ export const objectLock: Methods = {
     (lock, { settings }) => {
       defaultRetention(lock, 0);
       if (settings.versioning?.status !== 'Enabled')
-        throw new S3Error('InvalidBucketState', 'Object lock needs versioning');
+        throw new S3Error('InvalidBucketState', 'Object Lock requires versioning to be enabled');
       return { lock };
     },
     [lockLabel],

@@ -109,7 +109,7 @@ export async function createBucket(call: Call): Promise<HttpReply> {
   if (outcome?.ok !== true) {
     const there = await statIfThere(files, path, 'none', signal);
     if (there === undefined && outcome === undefined)
-      throw new S3Error('AccessDenied', `Creating a bucket requires a key with the right write on ${bucketsPath}`);
+      throw new S3Error('AccessDenied', `Creating a bucket requires a key with write permission on ${bucketsPath}`);
     if (there === undefined) throw new S3Error('OperationAborted');
     const isSame =
       there.kind === 'directory' &&
@@ -175,7 +175,7 @@ async function removalsOf(call: Call, entered: Entered): Promise<Operation[]> {
   }
   const [kept] = [...entriesLeft].find(([, count]) => count > 0) ?? [];
   if (kept !== undefined)
-    throw new S3Error('BucketNotEmpty', `${kept} holds files that S3 cannot list. Remove them with the shell`);
+    throw new S3Error('BucketNotEmpty', `${kept} contains files that S3 cannot list. Remove them with the shell`);
   return removals;
 }
 

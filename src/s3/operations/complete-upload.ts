@@ -168,7 +168,7 @@ async function checksumsOf(
   const isComposite = !isCrc(algorithm) || claimedType === 'COMPOSITE' || claimed?.value.includes('-') === true;
   const type = planned?.type ?? (isComposite ? 'COMPOSITE' : 'FULL_OBJECT');
   if (algorithm !== (claimed?.algorithm ?? algorithm) || type !== (claimedType ?? type))
-    throw new S3Error('InvalidRequest', `The checksum of this upload must be ${algorithm} of the type ${type}`);
+    throw new S3Error('InvalidRequest', `The checksum of this upload must be ${algorithm} with type ${type}`);
   const values = [];
   for (const part of parts)
     values.push({ value: await checksumOf(part, algorithm, signal), bytes: part.file.node.bytes });

@@ -140,6 +140,6 @@ export function checksumElements(checksum: Checksum | undefined): readonly Eleme
 
 function isReplaced(directive = 'COPY'): boolean {
   if (directive !== 'COPY' && directive !== 'REPLACE')
-    throw new S3Error('InvalidArgument', 'A directive must be COPY or REPLACE');
+    throw new S3Error('InvalidArgument', 'The metadata and tagging directives must be COPY or REPLACE');
   return directive === 'REPLACE';
 }

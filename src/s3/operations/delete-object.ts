@@ -44,7 +44,7 @@ export async function deleteObjects(call: Call): Promise<HttpReply> {
   const list = await xmlBody(call, 'Delete');
   const deletions = childrenOf(list, 'Object').map(toDeletion);
   if (deletions.length === 0 || deletions.length > limits.s3PageMax)
-    throw new S3Error('MalformedXML', 'A request deletes 1 to 1,000 keys');
+    throw new S3Error('MalformedXML', 'A delete request must contain 1 to 1,000 keys');
   const isQuiet = textOf(list, 'Quiet')?.toLowerCase() === 'true';
   const gone = await removePlain(call, deletions);
   const tell = async (deletion: Deletion): Promise<Element | undefined> => {
@@ -92,7 +92,7 @@ async function removeKnown(call: Call): Promise<boolean> {
 /** Returns the name of the deleted version or of the new delete marker, or undefined in an unversioned bucket. */
 async function remove(call: Call, deletion: Deletion): Promise<string | undefined> {
   const id = mustVersionId(deletion.id);
-  if (deletion.key === '') throw new S3Error('InvalidArgument', 'The key is empty');
+  if (deletion.key === '') throw new S3Error('InvalidArgument', 'The key must not be empty');
   const entered = await enter(call, {
     key: deletion.key,
     version: id,

@@ -174,11 +174,11 @@ function wantedPart(
   const whole = { range: { start: 0, end: bytes }, headers: checksumHeaders(checksum) };
   const number = countIn(query.get('partNumber'), 'partNumber');
   if (number !== undefined) {
-    if (headers.has('range')) throw new S3Error('InvalidRequest', 'A request has a Range or a partNumber');
+    if (headers.has('range')) throw new S3Error('InvalidRequest', 'Cannot specify both a Range header and a partNumber parameter');
     const lengths = partLengths(record);
     if (number === 1 && lengths.length === 0) return whole;
     const length = lengths[number - 1];
-    if (length === undefined) throw new S3Error('InvalidPart', 'The object has no such part');
+    if (length === undefined) throw new S3Error('InvalidPart', 'The requested part does not exist');
     const start = lengths.slice(0, number - 1).reduce((sum, each) => sum + each, 0);
     const range = { start: Math.min(start, bytes), end: Math.min(start + length, bytes) };
     const value = record.partChecksums?.[number - 1];
@@ -214,6 +214,6 @@ function overridden({ request, ticket }: Call): Readonly<Record<string, string>>
   if (given.length > 0 && ticket === undefined)
     throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests');
   if (!given.every(([, value]) => isHeaderValue(value)))
-    throw new S3Error('InvalidArgument', 'A response header has a control character');
+    throw new S3Error('InvalidArgument', 'Response header overrides cannot contain control characters');
   return Object.fromEntries(given);
 }

@@ -159,7 +159,7 @@ async function changeLock(call: Call, action: Action, read: () => Promise<Partia
       throw new S3Error('AccessDenied', 'The object is locked');
     if (weakens || (before.hold === 'ON' && after.hold !== 'ON')) {
       // Checked here because trackers treat a caller whom the policy admits as the owner.
-      if (!entered.isOwner) throw new S3Error('AccessDenied', "Only the bucket's owner can lift a lock");
+      if (!entered.isOwner) throw new S3Error('AccessDenied', "Only the bucket's owner can remove or weaken a lock");
       mustHaveRight(entered, 'remove');
     }
     return relabel(state, version, {}, [toAttribute(s3Attributes.lock, formatLock(after))]);
@@ -167,5 +167,5 @@ async function changeLock(call: Call, action: Action, read: () => Promise<Partia
 }
 
 function mustHaveRight(entered: Entered, right: 'read' | 'remove'): void {
-  if (!entered.keyAllows(right)) throw new S3Error('AccessDenied', `This needs a key with the right ${right}`);
+  if (!entered.keyAllows(right)) throw new S3Error('AccessDenied', `This operation requires a key with ${right} permission`);
 }

@@ -35,7 +35,7 @@ export async function checkUploadShare(call: Call, entered: Entered, all: NodeIn
   if (own >= free)
     throw new S3Error(
       'QuotaExceeded',
-      `You have ${own} open uploads in this bucket and cannot start more. Complete or abort some`,
+      `Too many open uploads in this bucket (you have ${own}). Complete or abort some first`,
     );
 }
 

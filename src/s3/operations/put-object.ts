@@ -134,7 +134,7 @@ async function readFields({
     const parts = readForm(sent.headers.get('content-type'), sent.body);
     for (let next = await parts.next(); next.done !== true; next = await parts.next()) {
       const name = next.value.name.toLowerCase();
-      if (name === '') throw new S3Error('MalformedPOSTRequest', 'Every field of a form must have a name');
+      if (name === '') throw new S3Error('MalformedPOSTRequest', 'Every form field must have a name');
       if (name === 'file') return { fields, file: next.value };
       const pieces: Uint8Array[] = [];
       count(name.length + 1);

@@ -182,7 +182,7 @@ function isRepeat({ current }: KeyState, writer: string | undefined): boolean {
 async function markerBody(source: UploadSource): Promise<Buffer> {
   const tooLarge = new S3Error(
     'EntityTooLarge',
-    'A key that ends with a slash is a directory, and holds at most 1 KiB',
+    'A key that ends with a slash is a directory, and cannot hold more than 1 KiB',
   );
   if (source.kind === 'file' && source.bytes > limits.inlineBytesMax) throw tooLarge;
   let body = Buffer.alloc(0);

@@ -42,7 +42,7 @@ export async function createUpload(call: Call): Promise<HttpReply> {
   const checksum = checksumWish(headers);
   const entered = await enterToCreate(call, labels);
   if (isMarker(key))
-    throw new S3Error('InvalidArgument', 'A key that ends with a slash is a directory, and holds at most 1 KiB');
+    throw new S3Error('InvalidArgument', 'A multipart upload cannot use a key that ends with a slash');
   mustAllowAcl(entered.settings, labels.acl);
   // Some clients send their conditions only with this request, so they are stored and checked again on completion.
   const conditions = [...headers].filter(([name]) => name === 'if-match' || name === 'if-none-match');
@@ -122,7 +122,7 @@ export async function copyPart(call: Call): Promise<HttpReply> {
   const bytes = bytesOf(source.version);
   const [, first, last] = /^bytes=(\d{1,15})-(\d{1,15})$/.exec(headers.get('x-amz-copy-source-range') ?? '') ?? [];
   if (headers.has('x-amz-copy-source-range') && !(Number(first) <= Number(last)))
-    throw new S3Error('InvalidArgument', 'x-amz-copy-source-range is bytes=FIRST-LAST');
+    throw new S3Error('InvalidArgument', 'x-amz-copy-source-range must have the form bytes=FIRST-LAST');
   const range = first === undefined ? { start: 0, end: bytes } : { start: Number(first), end: Number(last) + 1 };
   if (range.end > bytes) throw new S3Error('InvalidRange');
   if (range.end - range.start > limits.s3PutBytesMax) throw new S3Error('EntityTooLarge');
