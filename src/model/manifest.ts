@@ -33,7 +33,7 @@ export function decodePage(bytes: Uint8Array): ManifestEntry[] {
   const reader = new ByteReader(bytes);
   if (reader.u8() !== pageVersion) throw new DecodeError('manifest page has an unknown version');
   const count = reader.count(2);
-  if (count === 0 || count > limits.pageEntriesMax) throw new DecodeError('manifest page has 1 to 256 entries');
+  if (count === 0 || count > limits.pageEntriesMax) throw new DecodeError('manifest page must have 1 to 256 entries');
   const entries: ManifestEntry[] = [];
   for (let i = 0; i < count; i += 1) entries.push(decodeEntry(reader));
   reader.end();

@@ -93,7 +93,7 @@ function toCondition(operatorName: string, keyName: string, values: readonly str
     throw new PolicyError(`The condition operator ${operatorName} is not supported`);
   const key = conditionKeys.find((each) => each.toLowerCase() === keyName.toLowerCase());
   if (key === undefined)
-    throw new PolicyError(`The condition key ${keyName} is not supported. These are: ${conditionKeys.join(', ')}`);
+    throw new PolicyError(`The condition key ${keyName} is not supported. Supported keys: ${conditionKeys.join(', ')}`);
   const tests = values.map(operator);
   return (context) => {
     if (context[key] === null) return undefined;

@@ -30,6 +30,6 @@ export async function claimFolder(folder: string, identity: StoreIdentity, io: F
     return;
   }
   const segments = (await io.list(segmentsFolder(folder))).filter((name) => slotOfName(name) !== undefined);
-  if (segments.length > 0) throw new OffshoreError('state-damaged', { folder, reason: 'segments without store.identity' });
+  if (segments.length > 0) throw new OffshoreError('state-damaged', { folder, reason: 'segments exist, but store.identity is missing' });
   await io.replaceFile(path, encodeUtf8(ours));
 }

@@ -6,7 +6,7 @@ export function toOpenError(error: unknown, folder: string): OffshoreError {
   const codes = codesOf(error);
   if (codes.includes('LEVEL_CORRUPTION')) return new OffshoreError('state-damaged', { folder }, { cause: error });
   if (codes.includes('LEVEL_LOCKED')) {
-    return new OffshoreError('busy', { folder, hint: 'Each node needs a data folder of its own (--data). If this one was started twice, stop the other process.' }, { cause: error, message: 'Another process uses this folder' });
+    return new OffshoreError('busy', { folder, hint: 'Each node needs its own data directory (--data). If this node was started twice, stop the other process.' }, { cause: error, message: 'The data directory is in use by another process' });
   }
   return new OffshoreError('local-io', { folder }, { cause: error });
 }

@@ -32,7 +32,7 @@ export interface PastView {
 /** Throws `pruned` when history does not reach back so far, `bad-request` for an entry that is still to come. */
 export function pastView(view: PinnedView, at: LogIndex): PastView {
   mustBeFounded(view);
-  if (at > view.index) throw new OffshoreError('bad-request', { index: at, newest: view.index }, { message: `The newest entry of the log is ${view.index}` });
+  if (at > view.index) throw new OffshoreError('bad-request', { index: at, newest: view.index }, { message: `The index cannot be later than the newest log entry (${view.index})` });
   if ((view.get(snapshotsFact, 'only') ?? []).some((snapshot) => snapshot.index === at)) return { view, at, memory: 'snapshot' };
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
   if (at < prunedThrough && !isPrunedUnevenly(view)) throw pruned(at, prunedThrough);

@@ -109,7 +109,7 @@ function mustSlices(view: PinnedView, classCode: ClassCode, partition: number, o
   const row = view.get(classTable, classCode);
   const partitions = of ?? row?.partitions ?? 0;
   if (row === undefined || partition >= partitions) throw new OffshoreError('not-found', { classCode, partition });
-  if (limits.slices % partitions !== 0) throw new OffshoreError('bad-request', { reason: 'a power of two up to the number of slices', of: partitions });
+  if (limits.slices % partitions !== 0) throw new OffshoreError('bad-request', { reason: 'the partition count must be a power of two, at most the number of slices', of: partitions });
   return slicesOf(partition, partitions);
 }
 

@@ -102,7 +102,7 @@ async function bodyOf(view: PinnedView, { ino, inode }: { readonly ino: Ino; rea
 
 export async function findContent(view: PinnedView, prefix: string, limit: number, isSeen?: (match: ContentMatch) => boolean): Promise<readonly ContentMatch[]> {
   mustBeFounded(view);
-  if (!/^[0-9a-f]{1,64}$/.test(prefix)) throw new OffshoreError('bad-request', { reason: 'hex digits', prefix });
+  if (!/^[0-9a-f]{1,64}$/.test(prefix)) throw new OffshoreError('bad-request', { reason: 'the prefix must be 1 to 64 lowercase hex digits', prefix });
   const even = prefix.length % 2 === 0;
   const to = bodyAfter(hex(even ? prefix : `${prefix}f`));
   let from = hex(even ? prefix : `${prefix}0`);

@@ -26,9 +26,9 @@ export async function planUndo(view: PinnedView, request: UndoRequest, rehearse:
   mustBeFounded(view);
   const operation = await operationOf(view, request);
   const row = view.get(operationTable, operation);
-  if (row === undefined) throw new OffshoreError('not-found', { operation }, { message: 'No such operation, or its history is pruned' });
+  if (row === undefined) throw new OffshoreError('not-found', { operation }, { message: 'No such operation, or its history has been pruned' });
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
-  if (row.pruned > 0) throw new OffshoreError('pruned', { index: row.first.index, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} can still be taken back.` });
+  if (row.pruned > 0) throw new OffshoreError('pruned', { index: row.first.index, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} can still be undone.` });
   const changes = await newestOf(view, operation);
   const conflicts = await conflictsOf(changes, rehearse);
   const [last] = changes;
@@ -81,8 +81,8 @@ async function at(view: PinnedView, index: LogIndex): Promise<OperationId> {
   const rows = await view.scan(changeTable, { from: u64(index), to: u64(index + 1) }, limits.entryCommandsMax);
   const operations = [...new Set(rows.map(({ row }) => row.operation))];
   const [only] = operations;
-  if (operations.length > 1) throw new OffshoreError('ambiguous', { index, operations, hint: `Name one of them: ${operations.join(', ')}` });
-  if (only === undefined) throw new OffshoreError('not-found', { index }, { message: `Entry ${index} changed no file, or its history is pruned` });
+  if (operations.length > 1) throw new OffshoreError('ambiguous', { index, operations, hint: `Specify one of these operations: ${operations.join(', ')}` });
+  if (only === undefined) throw new OffshoreError('not-found', { index }, { message: `Entry ${index} changed no file, or its history has been pruned` });
   return only;
 }
 
@@ -101,5 +101,5 @@ async function lastOf(view: PinnedView, { user, key }: Omit<UndoRequest, 'target
     to = rows.at(-1)?.body;
     if (to === undefined || rows.length < limits.listPageMax) break;
   }
-  throw new OffshoreError('not-found', { user, hint: '`log` shows what was done: name an operation by its index.' }, { message: 'Nothing to take back' });
+  throw new OffshoreError('not-found', { user, hint: 'Run `log` to list operations, then specify one by its index.' }, { message: 'Nothing to undo' });
 }

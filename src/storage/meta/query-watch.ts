@@ -25,7 +25,7 @@ export async function watched(view: PinnedView, request: WatchRequest): Promise<
   mustBeFounded(view);
   const { after } = request;
   const { prunedThrough } = view.get(collectionFact, 'only') ?? noCollection;
-  if (after < prunedThrough) throw new OffshoreError('pruned', { after, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} are still there.` });
+  if (after < prunedThrough) throw new OffshoreError('pruned', { after, oldest: prunedThrough, hint: `Changes after index ${prunedThrough} are still available.` });
   const rows = await view.scan(changeTable, { from: u64(after + 1) }, limits.listPageMax);
   const last = rows.at(-1);
   const isAll = last === undefined || rows.length < limits.listPageMax;

@@ -67,7 +67,7 @@ export class MetaStaging implements StateStaging {
     let { last, bytes } = this.#bookmark;
     for (const { key, value } of entries) {
       if (last !== undefined && compareBytes(key, last) <= 0) throw damaged('rows out of order');
-      if (!hasTable(key)) throw damaged('a row of no table');
+      if (!hasTable(key)) throw damaged('a row belongs to an unknown table');
       last = key;
       bytes += key.length + value.length;
     }
@@ -80,7 +80,7 @@ export class MetaStaging implements StateStaging {
   async seal(expected: StateProgress): Promise<void> {
     const { kv, syncName } = this.#deps;
     const wrong = differing(this.#bookmark.sums, await loadSums(kv, this.#group));
-    if (wrong.length > 0) throw damaged(`${wrong.length} ranges differ from their hash`);
+    if (wrong.length > 0) throw damaged(`hash mismatch in ${wrong.length} of the key ranges`);
     this.#checkProgress(expected);
     await kv.flush();
     await kv.close();
@@ -99,14 +99,14 @@ export class MetaStaging implements StateStaging {
 
   #checkProgress(expected: StateProgress): void {
     const bytes = this.#deps.kv.get(toBytes(keyHeads(this.#group)[progressTable.number] as string));
-    if (bytes === undefined) throw damaged('no progress');
+    if (bytes === undefined) throw damaged('the progress row is missing');
     try {
       const found = progressTable.decode(bytes);
       if (found.index === expected.index && found.term === expected.term && equalBytes(found.confState, expected.confState)) return;
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
     }
-    throw damaged('progress is not what was announced');
+    throw damaged('the progress row does not match the announced log position');
   }
 }
 

@@ -159,7 +159,7 @@ function readMark(reader: ByteReader): Mark {
   if (tag === 0) return { kind: 'fresh' };
   if (tag === 1) return { kind: 'live' };
   if (tag === 2) return { kind: 'condemned', at: reader.varint() as LogIndex };
-  throw new DecodeError('mark is unknown');
+  throw new DecodeError('unknown mark');
 }
 
 export function encodeQuarantineRow(row: QuarantineRow): Uint8Array {

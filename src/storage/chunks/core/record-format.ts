@@ -162,7 +162,7 @@ function readPutMeta(reader: ByteReader, bytes: number): PutRecord {
 /** One a block of a body of `bytes`. A damaged length must not make room for checksums that are not there. */
 export function readBlockCrcs(reader: ByteReader, bytes: number): Uint32Array {
   const count = blocksOf(bytes);
-  if (count * 4 > reader.remaining) throw new DecodeError('checksums of blocks are missing');
+  if (count * 4 > reader.remaining) throw new DecodeError('block checksums are missing');
   const crcs = new Uint32Array(count);
   for (let at = 0; at < count; at += 1) crcs[at] = reader.u32();
   return crcs;

@@ -46,7 +46,7 @@ export function encodeChainRow(row: ChainRow): Uint8Array {
 /** Throws DecodeError. */
 export function decodeChainRow(bytes: Uint8Array): ChainRow {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== rowVersion) throw new DecodeError('chain row of an unknown version');
+  if (reader.u8() !== rowVersion) throw new DecodeError('chain row has an unknown version');
   const row = { n: reader.u64(), batchCrc: reader.u32(), previousLink: reader.u32() };
   reader.end();
   return row;

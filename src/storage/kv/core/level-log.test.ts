@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkLog, readLog, writeLog } from './level-log.ts';
+import { writeLog } from '../../../../test/support/level-damage.ts';
+import { checkLog, readLog } from './level-log.ts';
 
 const block = 32 * 1024;
 

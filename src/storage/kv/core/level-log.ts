@@ -1,12 +1,11 @@
 // LevelDB's write-ahead log (doc/log_format.md): blocks of 32 KiB with checksummed fragments of records. LevelDB drops what it
 // cannot read and goes on (src/storage/kv/DESIGN.md, L2); this file tells such damage from a tail that was never completely written.
 
-import { ByteWriter } from '../../../base/codec.ts';
 import { concatBytes } from '../../../base/bytes.ts';
 import { maskedCrc, readU32 } from './level-checksum.ts';
 
-const blockBytes = 32 * 1024;
-const headerBytes = 7;
+export const blockBytes = 32 * 1024;
+export const headerBytes = 7;
 const fragmentKinds = { 1: 'full', 2: 'first', 3: 'middle', 4: 'last' } as const;
 type FragmentKind = (typeof fragmentKinds)[keyof typeof fragmentKinds];
 
@@ -54,29 +53,6 @@ export function readLog(bytes: Uint8Array): readonly Uint8Array[] {
     }
   }
   return records;
-}
-
-/** A log with these records, as LevelDB writes it. */
-export function writeLog(records: readonly Uint8Array[]): Uint8Array {
-  const log = new ByteWriter(blockBytes);
-  for (const record of records) {
-    let at = 0;
-    let fragments = 0;
-    do {
-      if (blockBytes - (log.length % blockBytes) < headerBytes) log.raw(new Uint8Array(blockBytes - (log.length % blockBytes)));
-      const room = blockBytes - (log.length % blockBytes) - headerBytes;
-      const payload = record.subarray(at, at + room);
-      const ends = at + payload.length === record.length;
-      // A first fragment may be empty: when the block has room for a header only.
-      const kind = fragments === 0 ? (ends ? 1 : 2) : ends ? 4 : 3;
-      const crc = maskedCrc(concatBytes([Uint8Array.of(kind), payload]));
-      for (const value of [crc & 255, (crc >>> 8) & 255, (crc >>> 16) & 255, crc >>> 24]) log.u8(value);
-      log.u8(payload.length & 255).u8(payload.length >>> 8).u8(kind).raw(payload);
-      at += payload.length;
-      fragments += 1;
-    } while (at < record.length);
-  }
-  return log.finish();
 }
 
 type Place =

@@ -32,6 +32,6 @@ function readField(reader: ByteReader, live: Set<number>): void {
       reader.bytes();
       reader.bytes();
       return;
-    default: throw new DecodeError('unknown field in an edit of the manifest');
+    default: throw new DecodeError('unknown field in a manifest edit');
   }
 }

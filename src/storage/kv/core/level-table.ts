@@ -32,8 +32,8 @@ function readFooter(footer: Uint8Array): { metaIndex: BlockHandle; index: BlockH
   const metaIndex = readHandle(reader);
   const index = readHandle(reader);
   const padding = reader.raw(reader.remaining - magic.length);
-  if (padding.some((byte) => byte !== 0)) throw new DecodeError('padding of the footer is not zero');
-  if (magic.some((byte) => byte !== reader.u8())) throw new DecodeError('table does not end as tables do');
+  if (padding.some((byte) => byte !== 0)) throw new DecodeError('footer padding is not zero');
+  if (magic.some((byte) => byte !== reader.u8())) throw new DecodeError('table has a bad magic number');
   return { metaIndex, index };
 }
 
@@ -44,8 +44,8 @@ function readHandle(reader: ByteReader): BlockHandle {
 /** Checks one block; returns it with its trailer. */
 function mustCheckBlock(file: Uint8Array, { offset, bytes }: BlockHandle): Uint8Array {
   const end = offset + bytes + trailerBytes;
-  if (end > file.length - footerBytes) throw new DecodeError('block lies outside the table');
-  if (readU32(file, end - 4) !== maskedCrc(file.subarray(offset, end - 4))) throw new DecodeError('checksum of a block differs');
+  if (end > file.length - footerBytes) throw new DecodeError('block extends past the end of the table');
+  if (readU32(file, end - 4) !== maskedCrc(file.subarray(offset, end - 4))) throw new DecodeError('block checksum mismatch');
   return file.subarray(offset, end);
 }
 
@@ -55,7 +55,7 @@ function mustReadBlock(file: Uint8Array, handle: BlockHandle): Uint8Array {
   const compression = block[handle.bytes];
   if (compression === 0) return contents;
   if (compression === 1) return snappyDecompress(contents, GiB);
-  throw new DecodeError('block is compressed in an unknown way');
+  throw new DecodeError('unknown block compression type');
 }
 
 /** The values of an index block are handles of other blocks. */
@@ -63,7 +63,7 @@ function handlesIn(block: Uint8Array): readonly BlockHandle[] {
   if (block.length < 4) throw new DecodeError('index block is too short');
   const restarts = readU32(block, block.length - 4);
   const end = block.length - 4 * (restarts + 1);
-  if (end < 0) throw new DecodeError('index block has more restarts than bytes');
+  if (end < 0) throw new DecodeError('index block is too short for its restart points');
   const reader = new ByteReader(block.subarray(0, end));
   const handles: BlockHandle[] = [];
   while (reader.remaining > 0) {

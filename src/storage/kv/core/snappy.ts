@@ -13,14 +13,14 @@ export function snappyDecompress(compressed: Uint8Array, bytesMax: number): Uint
     const tag = reader.u8();
     if ((tag & 3) === 0) {
       const bytes = reader.raw(literalLength(tag, reader));
-      if (at + bytes.length > length) throw new DecodeError('compressed block is longer than it says');
+      if (at + bytes.length > length) throw new DecodeError('decompressed block is longer than its declared length');
       output.set(bytes, at);
       at += bytes.length;
     } else {
       at = copyBack(output, at, copyOf(tag, reader));
     }
   }
-  if (at !== length) throw new DecodeError('compressed block is shorter than it says');
+  if (at !== length) throw new DecodeError('decompressed block is shorter than its declared length');
   return output;
 }
 
@@ -42,7 +42,7 @@ function copyOf(tag: number, reader: ByteReader): Copy {
 
 /** Byte by byte: a copy may reach into what it writes itself. */
 function copyBack(output: Uint8Array, at: number, { offset, length }: Copy): number {
-  if (offset === 0 || offset > at || at + length > output.length) throw new DecodeError('compressed block copies from outside');
+  if (offset === 0 || offset > at || at + length > output.length) throw new DecodeError('compressed block has an out-of-range back-reference');
   for (let i = at; i < at + length; i += 1) output[i] = output[i - offset] as number;
   return at + length;
 }

@@ -19,6 +19,7 @@ import { foundedFact } from '../core/records/records-facts.ts';
 import type { Rows } from '../core/records/tables.ts';
 import { bodyBehind, type PinnedView } from '../pinned-view.ts';
 import { pathOf } from '../query-names.ts';
+import { toDisplayedText } from '../core/stored-texts.ts';
 
 export function trustOf(rows: Rows, { changed, access, chunks, authority }: AccessFact): Trust {
   return { changed, access, chunks, authority, nodes: rows.get(nodesFact, 'only') ?? [] };
@@ -84,5 +85,5 @@ export async function deeds(
     { ...(before === undefined ? {} : { to: u64(before) }), order: 'descending' },
     limits.listPageDefault,
   );
-  return rows.map(({ body, row }) => ({ number: readU64(body, 0), ...row }));
+  return rows.map(({ body, row }) => ({ number: readU64(body, 0), ...row, what: toDisplayedText(row.what) }));
 }

@@ -281,7 +281,7 @@ export class UserQueries {
           return row !== undefined && sight.seesChange(row);
         });
       if (!isSeen)
-        throw new OffshoreError('permission-denied', { hint: 'Only root takes back what another user did.' });
+        throw new OffshoreError('permission-denied', { hint: 'Only root can undo the operations of other users.' });
       return plan;
     });
   }

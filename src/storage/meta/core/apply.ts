@@ -88,7 +88,7 @@ function* attempt(context: Context, command: SystemCommand, ordinal: number): St
   if (needed > context.level) return { kind: 'refused', code: 'version-unsupported', details: { level: context.level, needed } };
   try {
     const result = command.kind === 'relocate' ? yield* relocate(context, command) : applySystem(context, command, ordinal);
-    return context.draft.seal() === 'sealed' ? result : { kind: 'refused', code: 'bad-request', details: { reason: 'cannot be stored', command: command.kind } };
+    return context.draft.seal() === 'sealed' ? result : { kind: 'refused', code: 'bad-request', details: { reason: 'the command contains a value that cannot be stored', command: command.kind } };
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     return { kind: 'refused', code: error.code, details: error.details };

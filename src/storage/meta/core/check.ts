@@ -39,7 +39,7 @@ export function checkBatch(batch: BatchCommand): void {
   const { session } = batch;
   must(isHex(batch.operation, 32), 'operation id');
   must(isWellFormed(batch.user), 'user');
-  must(batch.holder === undefined || isHex(batch.holder, 32), 'holder of leases');
+  must(batch.holder === undefined || isHex(batch.holder, 32), 'lease holder');
   if (session !== undefined) {
     must(isCount(session.id) && isCount(session.firstSequence + batch.operations.length) && isCount(session.firstUnacked), 'session');
     must(isCount(session.firstSequence) && session.firstUnacked >= 1 && session.firstUnacked <= session.firstSequence, 'sequence numbers');
@@ -97,15 +97,15 @@ function checkOperation(operation: Operation): void {
     case 'take-back': return must(isChangeName(operation.change), 'change');
     case 'copy-node': {
       const { source, into } = operation;
-      must(isCount(source.ino) && isCount(source.version) && (source.until === undefined || isChangeName(source.until)), 'version of a node');
-      return must(into === undefined || (isCount(into.directory) && isWellFormed(into.name)), 'place of a node');
+      must(isCount(source.ino) && isCount(source.version) && (source.until === undefined || isChangeName(source.until)), 'inode version');
+      return must(into === undefined || (isCount(into.directory) && isWellFormed(into.name)), 'target directory or name');
     }
     case 'make-snapshot': return must(isWellFormed(operation.name) && isCount((operation.at ?? 0) + 1), 'snapshot');
     case 'drop-snapshot': return must(isWellFormed(operation.name), 'snapshot');
     case 'together':
-      must(operation.operations.length >= 1 && operation.operations.length <= limits.togetherOperationsMax, 'number of operations together');
-      must(operation.operations.every(isGrouped), 'operation that stands for itself');
-      must(operation.done === undefined || (operation.done.length === operation.operations.length && operation.done.every(isDone)), 'what was done before');
+      must(operation.operations.length >= 1 && operation.operations.length <= limits.togetherOperationsMax, 'number of operations in a transaction');
+      must(operation.operations.every(isGrouped), 'kind of operation in a transaction');
+      must(operation.done === undefined || (operation.done.length === operation.operations.length && operation.done.every(isDone)), 'write-back times or inode numbers');
       return operation.operations.forEach(checkOperation);
     case 'attach': return must(isCount(operation.ino) && isWellFormed(operation.path), 'attach');
     default: return unreachable(operation);
@@ -115,7 +115,7 @@ function checkOperation(operation: Operation): void {
 function checkContent(content: FileContent): void {
   if (content.kind === 'inline') return;
   must(isCount(content.bytes) && isCount(content.chunkBytes) && isCount(content.stamp) && isWellFormed(content.storageClass), 'content');
-  if (content.kind === 'bundled') return must(isHex(content.contentId, 64) && isHex(content.bundle.chunk, 64) && isCount(content.bundle.bytes) && isCount(content.offset), 'place in a bundle');
+  if (content.kind === 'bundled') return must(isHex(content.contentId, 64) && isHex(content.bundle.chunk, 64) && isCount(content.bundle.bytes) && isCount(content.offset), 'bundle location');
   must(isHex(content.contentId, 64) && (content.upload === undefined || isHex(content.upload, 32)), 'content id');
   for (const page of content.pages) {
     if (page.kind === 'carried') checkEntries(page.entries);
@@ -124,7 +124,7 @@ function checkContent(content: FileContent): void {
 }
 
 function checkEntries(entries: readonly ManifestEntry[]): void {
-  must(entries.length <= limits.pageEntriesMax, 'entries of a page');
+  must(entries.length <= limits.pageEntriesMax, 'number of entries in a manifest page');
   for (const entry of entries) must(isCount(entry.bytes) && (entry.kind === 'hole' || isHex(entry.chunk, 64)), 'manifest entry');
 }
 
@@ -149,5 +149,5 @@ function isCount(value: number): boolean {
 }
 
 function must(condition: boolean, what: string): void {
-  if (!condition) throw refusal('bad-request', { reason: what });
+  if (!condition) throw refusal('bad-request', { reason: `invalid ${what}` });
 }

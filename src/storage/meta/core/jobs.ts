@@ -91,7 +91,7 @@ export function noteJob(context: Context, command: Extract<Command, { kind: 'not
   const job = mustJob(context, id);
   // Somebody steered it since the leader looked.
   if (job.state !== 'running') throw refusal('precondition-failed', { job: id, state: job.state });
-  if (progress.cursor.length > limits.jobTextBytesMax || (problem ?? '').length > limits.jobTextBytesMax) throw refusal('bad-request', { reason: 'text of a job' });
+  if (progress.cursor.length > limits.jobTextBytesMax || (problem ?? '').length > limits.jobTextBytesMax) throw refusal('bad-request', { reason: 'the cursor or error message of the job is too long' });
   const { problem: _, ...rest } = job;
   const next: Job = { ...rest, ...progress, state, ...(problem === undefined ? {} : { problem }), ...(isOver(state) ? { endedMs: context.wallMs } : {}) };
   context.draft.put(jobTable, id, next);

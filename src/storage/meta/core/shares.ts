@@ -18,7 +18,7 @@ export const shareKeyFact = factTable<ShareKey>(
   (writer, row) => writeHex(writer.varint(row.number), row.secret),
   (reader) => {
     const number = reader.varint();
-    if (number === 0) throw new DecodeError('keys are counted from 1');
+    if (number === 0) throw new DecodeError('key number must be at least 1');
     return { number, secret: readHexField(reader, 32) };
   },
 );

@@ -12,6 +12,7 @@ import { leasesOf, TreesLeased } from './leases/tree-leases.ts';
 import { treesChanged } from './leases/tree-reach.ts';
 import { actorOfBatch } from './access/batch-user.ts';
 import { mayRestore, rebindKeys } from './access/restored-keys.ts';
+import { toDisplayedOutcomes } from './stored-texts.ts';
 
 export const noTrees: ReadonlySet<Ino> = new Set();
 
@@ -29,7 +30,7 @@ export function* applyBatch(context: Context, batch: BatchCommand): Steps<Comman
   const leased = context.level < 3 ? noTrees : leasedToOthers(context, batch);
   const result: CommandResult =
     leased.size === 0
-      ? { kind: 'batch', outcomes: yield* runBatch(context, batch) }
+      ? { kind: 'batch', outcomes: toDisplayedOutcomes(yield* runBatch(context, batch)) }
       : yield* applyWhole(context, batch, leased);
   context.draft.follower = undefined;
   if (result.kind === 'batch' && mayRestore(context, batch)) yield* rebindKeys(context);
@@ -44,7 +45,7 @@ function* applyWhole(context: Context, batch: BatchCommand, leased: ReadonlySet<
   draft.hold();
   context.leased = leased;
   try {
-    return { kind: 'batch', outcomes: yield* runBatch(context, batch) };
+    return { kind: 'batch', outcomes: toDisplayedOutcomes(yield* runBatch(context, batch)) };
   } catch (error) {
     if (!(error instanceof TreesLeased)) throw error;
     draft.rollbackHeld();

@@ -26,7 +26,7 @@ import { s3Actor } from '../s3/actor.ts';
 export function actorOf(rows: Rows, asker: Asker | undefined, now: Moment, level = Infinity): Actor | undefined {
   if (asker !== undefined) return mustActor(rows, asker, now, level);
   if (rows.get(accessFact, 'only')?.access === 'closed')
-    throw refusal('permission-denied', { reason: 'the cluster is closed' });
+    throw refusal('permission-denied', { reason: 'the cluster is closed and requires a key' });
   return undefined;
 }
 
@@ -41,7 +41,7 @@ export function mustActor(rows: Rows, asker: Asker, now: Moment, level = Infinit
   if (actor === undefined) throw refusal('key-refused', { key: asker.id });
   if (asker.as === undefined) return actor;
   if (!isAlmighty(actor))
-    throw refusal('permission-denied', { reason: 'only the key of root may ask for another user' });
+    throw refusal('permission-denied', { reason: 'acting as another user requires an unrestricted root key' });
   return actorWithUid(rows, asker.as === 0 ? nobody.uid : asker.as);
 }
 

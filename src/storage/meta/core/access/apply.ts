@@ -187,7 +187,7 @@ function setChunks(context: Context, { chunks }: ChangeOf<'set-chunks'>): void {
   if (chunks === 'local' && far !== undefined)
     throw refusal('unsafe-change', {
       node: far.name,
-      hint: `${far.name} is at ${far.url}: chunks=local is for nodes on 127.0.0.1.`,
+      hint: `chunks=local requires all trackers and seeders to be on 127.0.0.1, but ${far.name} is at ${far.url}.`,
     });
   changeFact(context, { chunks, changed: context.index });
 }

@@ -61,7 +61,7 @@ export function mustTrustSymlinks(rows: Rows, path: string, trusted: readonly nu
     if (inode?.kind !== 'symlink' || inode.uid === 0 || trusted.includes(inode.uid)) return;
     throw refusal('permission-denied', {
       path,
-      hint: `${lastPathOf(rows, ino) ?? path} is another user's symbolic link. Check where it leads, and name that path instead.`,
+      hint: `${lastPathOf(rows, ino) ?? path} is another user's symbolic link. Check its target, and use that path instead.`,
     });
   });
 }

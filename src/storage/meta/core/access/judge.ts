@@ -276,7 +276,7 @@ function judgeAttributes(
   if (level >= 5 && !may.canExpose(placeOf(found), node) && widensAccess(node, { ...node, ...change }))
     throw refusal('permission-denied', {
       path: operation.path,
-      hint: 'A key must have the rights read and list to open a file or directory to other users.',
+      hint: 'Giving other users access to a file or directory requires a key with read and list rights.',
     });
   const { gid = node.gid } = change;
   // chown(2) clears the set-id bits of a file, even for root, and even if the owner is unchanged.

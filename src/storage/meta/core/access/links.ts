@@ -30,8 +30,8 @@ export function addLink(
   if (user.links >= linksMax)
     throw refusal('too-many', {
       hint: isLimited
-        ? `A limited key cannot create links while its user has ${linksMax}. To see them: share --list`
-        : `A user has at most ${linksMax} links. To see them: share --list`,
+        ? `A limited key cannot create links while its user has ${linksMax} or more. To list them: share --list`
+        : `A user cannot have more than ${linksMax} links. To list them: share --list`,
     });
   const key =
     by.id === mustFact(context).firstKey || draft.get(keyTable, by.id)?.use === 'browser' ? {} : { key: by.id };

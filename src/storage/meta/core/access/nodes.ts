@@ -24,7 +24,7 @@ export function join(context: Context, { admission, node }: ChangeOf<'join'>): v
   admit(context, admission, node);
   mustFitTransport(context, node);
   if (nodes.filter(isPresent).length >= limits.nodesMax)
-    throw refusal('too-many', { hint: `A cluster has at most ${limits.nodesMax} nodes.` });
+    throw refusal('too-many', { hint: `A cluster cannot have more than ${limits.nodesMax} nodes.` });
   const others = nodes.map((other): TrustedNode => {
     const isNamesake = other.role === node.role && other.name === node.name;
     // A node that lost its key, or a gateway that lost its data directory, replaces its old entry.
@@ -110,14 +110,14 @@ function isUp({ draft }: Context, { name }: TrustedNode): boolean {
 
 /** A retryable error, because the other node may be about to leave. */
 function addressTaken({ name, url }: TrustedNode): Error {
-  return refusal('starting', { name, hint: `${name} has the address ${url}.` });
+  return refusal('starting', { name, hint: `The address ${url} is in use by ${name}.` });
 }
 
 function mustFitTransport(context: Context, { role, url }: TrustedNode): void {
   if (mustFact(context).chunks !== 'local' || isFront(role) || isLoopbackUrl(url)) return;
   throw refusal('unsafe-change', {
     url,
-    hint: 'Chunks of this cluster travel unencrypted, on 127.0.0.1 only. First: offshore config set chunks tls',
+    hint: 'This cluster sends chunks unencrypted, so nodes must be on 127.0.0.1. To allow other addresses: offshore config set chunks tls',
   });
 }
 

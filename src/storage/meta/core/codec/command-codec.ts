@@ -86,7 +86,7 @@ export function encodeCommand(command: Command): Uint8Array {
 export function decodeCommand(bytes: Uint8Array): Command {
   const reader = new ByteReader(bytes);
   const kind = commandKinds[reader.u8()];
-  if (kind === undefined) throw new OffshoreError('version-unsupported', { what: 'command of the log' });
+  if (kind === undefined) throw new OffshoreError('version-unsupported', { what: 'log command' });
   const command = readCommand(reader, kind);
   reader.end();
   return command;
@@ -96,7 +96,7 @@ function readCommand(reader: ByteReader, kind: (typeof commandKinds)[number]): C
   if (kind === 'batch-of-user') {
     const by = askerShape.read(reader);
     const inner = commandKinds[reader.u8()];
-    if (inner !== 'batch' && inner !== 'batch-of-holder') throw new DecodeError('a user is named before a batch only');
+    if (inner !== 'batch' && inner !== 'batch-of-holder') throw new DecodeError('a credential must be followed by a batch');
     return { by, ...(readCommand(reader, inner) as BatchCommand) };
   }
   if (kind === 'batch-of-holder') return { holder: readHexField(reader, 16), ...readBatch(reader) };
@@ -250,7 +250,7 @@ function readSystem(reader: ByteReader, kind: SystemCommand['kind']): SystemComm
 
 function readPresentState(reader: ByteReader): Extract<SystemCommand, { kind: 'seeder-state' }>['state'] {
   const state = readSeederState(reader);
-  if (state === 'removed') throw new DecodeError('removing a seeder takes a command of its own');
+  if (state === 'removed') throw new DecodeError('removing a seeder requires the remove-seeder command');
   return state;
 }
 
@@ -277,7 +277,7 @@ function readTree(reader: ByteReader): RemovedTree {
 
 function readChunked(reader: ByteReader): Extract<FileContent, { kind: 'chunked' }> {
   const content = readContent(reader);
-  if (content.kind !== 'chunked') throw new DecodeError('only chunks have a class');
+  if (content.kind !== 'chunked') throw new DecodeError('converted content must be chunked');
   return content;
 }
 
@@ -293,7 +293,7 @@ function writeSetting(writer: ByteWriter, setting: ConfigSetting): void {
 function readSetting(reader: ByteReader): ConfigSetting {
   const name = reader.text();
   const value = reader.text();
-  if (!isConfigName(name)) throw new OffshoreError('version-unsupported', { what: 'setting of the log', name });
+  if (!isConfigName(name)) throw new OffshoreError('version-unsupported', { what: 'setting in the log', name });
   return { name, value };
 }
 

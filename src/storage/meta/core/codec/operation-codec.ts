@@ -175,7 +175,7 @@ function storedFollow({ follow }: { readonly follow: Follow }): (typeof followMo
 /** `depth`: an operation of `together` that refuses links is the deepest there is. */
 export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operation {
   const kind = operationTags[reader.u8()];
-  if (kind === undefined) throw new OffshoreError('version-unsupported', { what: 'operation of the log' });
+  if (kind === undefined) throw new OffshoreError('version-unsupported', { what: 'log operation' });
   switch (kind) {
     case 'make-directory': return { kind, path: reader.text(), mode: reader.varint(), parents: readVariant(reader, parentModes) };
     case 'make-inheriting-directory': return { kind: 'make-directory', path: reader.text(), mode: reader.varint(), parents: readVariant(reader, parentModes), inherit: 'group' };
@@ -193,7 +193,7 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
     }
     case 'without-links': {
       const operation = readNested(reader, depth);
-      if (!isResolving(operation)) throw new DecodeError('an operation without a path');
+      if (!isResolving(operation)) throw new DecodeError('the no-follow option requires an operation with a path');
       return { ...operation, follow: 'none' };
     }
     case 'open-upload':
@@ -253,13 +253,13 @@ export function readOperation(reader: ByteReader, depth: 0 | 1 | 2 = 0): Operati
 }
 
 function readNested(reader: ByteReader, depth: 0 | 1 | 2): Operation {
-  if (depth === 2) throw new DecodeError('operations lie too deep in each other');
+  if (depth === 2) throw new DecodeError('operations are nested too deeply');
   return readOperation(reader, depth === 0 ? 1 : 2);
 }
 
 function readGrouped(reader: ByteReader, depth: 0 | 1 | 2): GroupedOperation {
   const operation = readNested(reader, depth);
-  if (!isGrouped(operation)) throw new DecodeError('an operation that stands for itself');
+  if (!isGrouped(operation)) throw new DecodeError('operation cannot be part of a transaction');
   return operation;
 }
 

@@ -56,7 +56,7 @@ function readOutcome(reader: ByteReader): Outcome {
     if (!isErrorCode(code)) throw new DecodeError('unknown error code');
     return { ok: false, code, details: readDetails(reader) };
   }
-  if (flags >= 32) throw new DecodeError('unknown flags of an outcome');
+  if (flags >= 32) throw new DecodeError('unknown outcome flags');
   return {
     ok: true,
     index: reader.varint() as LogIndex,
@@ -87,7 +87,7 @@ function writeTexts(writer: ByteWriter, texts: readonly string[]): void {
 function readDetails(reader: ByteReader): ErrorDetails {
   const read = reader.list(2, () => [reader.text(), readDetail(reader)] as const);
   const details = Object.fromEntries(read);
-  if (Object.keys(details).length < read.length) throw new DecodeError('a detail is there twice');
+  if (Object.keys(details).length < read.length) throw new DecodeError('duplicate error detail');
   return details;
 }
 

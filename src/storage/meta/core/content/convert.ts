@@ -12,7 +12,7 @@ export function convert(context: Context, { ino, version, content }: Extract<Com
   if (inode === undefined) throw refusal('not-found', { ino });
   if (inode.kind !== 'file' || inode.body.kind !== 'chunked') throw refusal('not-a-file', { ino });
   if (inode.since.index !== version) throw refusal('precondition-failed', { ino, version: inode.since.index });
-  if (inode.contentId !== content.contentId || inode.bytes !== content.bytes) throw refusal('bad-request', { reason: 'not the content of the file', ino });
+  if (inode.contentId !== content.contentId || inode.bytes !== content.bytes) throw refusal('bad-request', { reason: 'the converted content does not match the file', ino });
   const { body } = prepareContent(context, content);
   releaseContent(context, inode.body);
   draft.put(inodeTable, ino, { ...inode, body });

@@ -72,7 +72,7 @@ function relocateOne(
     row === undefined || row.kind === 'inline' || row.classCode !== classCode ? undefined : bytesIn(context, row, from);
   if (row === undefined || bytes === undefined) return undefined;
   if (offset + bytes > bundle.bytes)
-    throw refusal('bad-request', { reason: 'a file ends behind its bundle', offset, bytes });
+    throw refusal('bad-request', { reason: 'a file extends past the end of its bundle', offset, bytes });
   const entries = [{ kind: 'chunk', ...bundle } as const];
   const { page } = holdPage(context, { classCode, entries, chunkBytes: limits.chunkBytesMax, stamp });
   draft.put(contentTable, content, { kind: 'bundled', classCode, page, offset, bytes });

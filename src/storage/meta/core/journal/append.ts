@@ -29,9 +29,9 @@ export function appendToJournal(context: Context, operation: JournalOperation, b
   }
   // At most one of several nested leases may have records, so that no other replay runs in the same tree.
   if (lease.recalled !== undefined || (leases.length > 1 && nestedWith(draft, top).length > 1))
-    throw refusal('busy', { reason: 'the lease is ending' });
+    throw refusal('busy', { reason: 'the lease has been recalled or overlaps another lease' });
   const { streams: before = [], witnessed = [] } = draft.get(journalTable, top) ?? {};
-  if (witnessed.some((mark) => mark.file === file)) throw refusal('busy', { reason: 'witnesses have the stream' });
+  if (witnessed.some((mark) => mark.file === file)) throw refusal('busy', { reason: 'the records of this stream must be sent to witnesses' });
   const { records = 0, bytes = 0 } = before.find((each) => each.file === file) ?? {};
   const streams = [
     ...before.filter((each) => each.file !== file),

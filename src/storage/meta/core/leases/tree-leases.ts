@@ -36,7 +36,7 @@ export class TreesLeased extends Error {
   readonly trees: ReadonlySet<Ino>;
 
   constructor(trees: ReadonlySet<Ino>) {
-    super('another client has a lease there');
+    super('the tree is leased to another client');
     this.trees = trees;
   }
 }
@@ -62,7 +62,7 @@ export function takeLease(
     throw refusal('locked', { path, reason: 'a quota counts there' });
   if (isNearLocks(context, top)) throw refusal('locked', { path, reason: 'a bucket has object lock' });
   if (isSharedWithOthers(context, top))
-    throw refusal('locked', { path, reason: 'other users have private files there' });
+    throw refusal('locked', { path, reason: 'a sticky directory can only be leased by its owner' });
   const left = makeRoom(context, { top, holder, path });
   if (
     isOverShare(

@@ -80,7 +80,7 @@ export function resolve(rows: Rows, path: string, follow: Follow, passing?: (ino
 /** Throws `permission-denied` for another user's symbolic link in a sticky directory that everyone may write. */
 export function mustFollow({ follower }: Rows, step: { readonly directory: Owned; readonly link: Owned; readonly path: string }): void {
   if (follower === undefined || mayFollow(follower, step)) return;
-  throw refusal('permission-denied', { path: step.path, hint: "The path passes another user's symbolic link in a directory that everyone may write. Such links are not followed." });
+  throw refusal('permission-denied', { path: step.path, hint: "The path contains another user's symbolic link in a world-writable sticky directory. Such links are not followed." });
 }
 
 /** For what is about a file or directory: a link as the last name is followed, or refused where no link may be. */

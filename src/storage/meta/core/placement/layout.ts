@@ -30,10 +30,10 @@ function createLayout(context: Context, command: SetLayout): CommandResult {
   const { draft } = context;
   const { classCode, partitions, moves } = command;
   const fits = partitions >= 1 && partitions <= limits.partitionsMax && limits.slices % partitions === 0 && moves.length === partitions;
-  if (!fits) throw refusal('bad-request', { reason: 'a first layout names every partition', partitions, moves: moves.length });
+  if (!fits) throw refusal('bad-request', { reason: 'the initial layout must have a valid number of partitions and list them all', partitions, moves: moves.length });
   draft.put(classTable, classCode, { partitions, chunks: 0, bytes: 0 });
   moves.forEach((move, i) => {
-    if (move.partition !== i || !isList(context, classCode, move.now)) throw refusal('bad-request', { reason: 'lists of a first layout', partition: move.partition });
+    if (move.partition !== i || !isList(context, classCode, move.now)) throw refusal('bad-request', { reason: 'invalid seeder list in the initial layout', partition: move.partition });
     draft.put(partitionTable, { classCode, partition: i }, { now: move.now, since: context.index, before: [] });
   });
   const fact = mustExist(draft.get(layoutFact, 'only'), 'a founded state has a layout');
@@ -49,7 +49,7 @@ export function split(context: Context, { classCode, partitions }: Extract<Comma
   const { draft } = context;
   const row = draft.get(classTable, classCode);
   if (row?.partitions !== partitions) throw refusal('layout-changed', { partitions: row?.partitions });
-  if (partitions * 2 > limits.partitionsMax) throw refusal('bad-request', { reason: 'as many partitions as there may be', partitions });
+  if (partitions * 2 > limits.partitionsMax) throw refusal('bad-request', { reason: 'the maximum number of partitions has been reached', partitions });
   // From the end, so that no row is written over before it was read.
   for (let partition = partitions - 1; partition >= 0; partition -= 1) {
     const lists = { ...mustExist(draft.get(partitionTable, { classCode, partition }), 'a class has all of its partitions'), since: context.index };

@@ -17,7 +17,7 @@ type RegisterSeeder = Extract<Command, { kind: 'register-seeder' }>;
 
 /** First arrival gets a number; a known one updates its address and counts as up. A known name with an empty disk is refused. */
 export function registerSeeder(context: Context, command: RegisterSeeder): CommandResult {
-  if (!isAcceptable(command)) throw refusal('bad-request', { reason: 'seeder', name: command.name });
+  if (!isAcceptable(command)) throw refusal('bad-request', { reason: 'invalid seeder registration', name: command.name });
   noteAddress(context, command);
   const known = context.draft.get(seederNameTable, command.name);
   const old = known === undefined ? undefined : context.draft.get(seederTable, known);
@@ -53,7 +53,7 @@ export function removeSeeder(context: Context, { seeder, data }: Extract<Command
 }
 
 export function labelSeeder(context: Context, { seeder, label }: Extract<Command, { kind: 'label-seeder' }>): CommandResult {
-  if (label !== undefined && (label === '' || label.length > limits.nameBytesMax)) throw refusal('bad-request', { reason: 'label', seeder });
+  if (label !== undefined && (label === '' || label.length > limits.nameBytesMax)) throw refusal('bad-request', { reason: 'the label is empty or too long', seeder });
   const { label: _, ...rest } = mustBePresent(context, seeder);
   store(context, { ...rest, ...(label === undefined ? {} : { label }) });
   return { kind: 'seeder', seeder };

@@ -80,7 +80,7 @@ function copyInto(bytes: Uint8Array, key: string): Uint8Array {
 }
 
 export function readU16(key: string, at: number): number {
-  if (at + 2 > key.length) throw new DecodeError('key ends too early');
+  if (at + 2 > key.length) throw new DecodeError('key is truncated');
   return key.charCodeAt(at) * 256 + key.charCodeAt(at + 1);
 }
 
@@ -90,13 +90,13 @@ export function readU32(key: string, at: number): number {
 
 export function readU64(key: string, at: number): number {
   const value = readU32(key, at) * 0x1_0000_0000 + readU32(key, at + 4);
-  if (!Number.isSafeInteger(value)) throw new DecodeError('number in a key is beyond 2^53');
+  if (!Number.isSafeInteger(value)) throw new DecodeError('number in a key exceeds 2^53');
   return value;
 }
 
 /** `length` bytes of a key as hex. */
 export function readHex(key: string, at: number, length: number): string {
-  if (at + length > key.length) throw new DecodeError('key ends too early');
+  if (at + length > key.length) throw new DecodeError('key is truncated');
   return toHex(toBytes(key.slice(at, at + length)));
 }
 

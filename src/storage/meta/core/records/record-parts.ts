@@ -56,10 +56,10 @@ export function writeSigned(writer: ByteWriter, value: number): void {
 
 export function readSigned(reader: ByteReader): number {
   const sign = reader.u8();
-  if (sign > 1) throw new DecodeError('sign is 0 or 1');
+  if (sign > 1) throw new DecodeError('sign must be 0 or 1');
   const magnitude = reader.varint();
   if (sign === 0) return magnitude;
-  if (magnitude === 0) throw new DecodeError('0 has no sign');
+  if (magnitude === 0) throw new DecodeError('zero cannot be negative');
   return -magnitude;
 }
 

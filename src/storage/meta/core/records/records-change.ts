@@ -63,7 +63,7 @@ export const operationTable: Table<OperationId, OperationRow> = {
     const reader = openRecord(bytes);
     const head = { first: readSince(reader), last: readSince(reader), changes: reader.varint(), pruned: reader.varint() };
     const parts = reader.u8();
-    if (parts > 3) throw new DecodeError('unknown part of an operation');
+    if (parts > 3) throw new DecodeError('unknown flags in an operation row');
     const row = {
       ...head, ...((parts & 1) === 0 ? {} : { undoes: readHexField(reader, 16) as OperationId }), ...((parts & 2) === 0 ? {} : { undoneBy: readHexField(reader, 16) as OperationId }),
     };
@@ -96,7 +96,7 @@ function decodeChange(bytes: Uint8Array): ChangeRow {
   const paths = reader.list(1, () => reader.text());
   const records = reader.list(2, () => readRecordName(reader));
   const parts = reader.u8();
-  if (parts > 3) throw new DecodeError('unknown part of a change');
+  if (parts > 3) throw new DecodeError('unknown flags in a change row');
   const undoes = (parts & 1) === 0 ? {} : { undoes: readSince(reader) };
   const key = (parts & 2) === 0 ? {} : { key: reader.text() };
   reader.end();
@@ -106,7 +106,7 @@ function decodeChange(bytes: Uint8Array): ChangeRow {
 function readWhat(reader: ByteReader): Pick<ChangeRow, 'what' | 'exchanged'> {
   const what = readVariant(reader, operationTags);
   if (what === 'exchange') return { what: 'rename', exchanged: true };
-  if (isFormTag(what)) throw new DecodeError('a change is one operation, named without its options');
+  if (isFormTag(what)) throw new DecodeError('a change must have the tag of a single operation without options');
   return { what };
 }
 

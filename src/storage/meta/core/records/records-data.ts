@@ -25,7 +25,7 @@ export const classTable: Table<ClassCode, ClassRow> = {
     const reader = openRecord(bytes);
     const row = { partitions: reader.varint(), chunks: reader.varint(), bytes: reader.varint() };
     reader.end();
-    if (row.partitions === 0 || row.partitions > limits.partitionsMax || limits.slices % row.partitions !== 0) throw new DecodeError('partitions are a power of two');
+    if (row.partitions === 0 || row.partitions > limits.partitionsMax || limits.slices % row.partitions !== 0) throw new DecodeError('partition count must be a power of two within the limit');
     return row;
   },
 };

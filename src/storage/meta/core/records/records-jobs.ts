@@ -67,7 +67,7 @@ export function writeMaybe(writer: ByteWriter, text: string | undefined): ByteWr
 
 export function readMaybe(reader: ByteReader): string | undefined {
   const tag = reader.u8();
-  if (tag > 1) throw new DecodeError('a text is there or not');
+  if (tag > 1) throw new DecodeError('invalid presence flag for an optional string');
   return tag === 0 ? undefined : reader.text();
 }
 

@@ -34,7 +34,7 @@ export const hashTable: Table<number, Uint8Array> = {
   key: (range) => u16(range),
   encode: (row) => row,
   decode: (bytes) => {
-    if (bytes.length !== 16) throw new DecodeError('a range hash has 16 bytes');
+    if (bytes.length !== 16) throw new DecodeError('range hash must be 16 bytes long');
     return bytes;
   },
 };

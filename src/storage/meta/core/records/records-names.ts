@@ -121,7 +121,7 @@ export const direntTable: Table<DirentName, Dirent> = {
 
 function readDirentParts(reader: ByteReader): Pick<Dirent, 'movedUnread' | 'arrivedMs'> {
   const parts = reader.u8();
-  if (parts === 0 || parts > 3) throw new DecodeError('unknown part of a directory entry');
+  if (parts === 0 || parts > 3) throw new DecodeError('unknown flags in a directory entry');
   return { ...((parts & 1) === 0 ? {} : { movedUnread: true }), ...((parts & 2) === 0 ? {} : { arrivedMs: readSigned(reader) as WallMillis }) };
 }
 
@@ -149,7 +149,7 @@ export const standingTable: Table<Ino, Standing> = {
     const parent = reader.varint();
     const name = reader.text();
     const parts = reader.u8();
-    if (parts > 3) throw new DecodeError('unknown part of a standing');
+    if (parts > 3) throw new DecodeError('unknown flags in an inode location row');
     const removed = (parts & 2) === 0 ? {} : { removed: readSince(reader) };
     const tally = (parts & 1) === 0 ? undefined : {
       children: reader.varint(), treeBytes: reader.varint(), treeInodes: reader.varint(), changed: reader.varint() as LogIndex,
@@ -329,7 +329,7 @@ function readBody(reader: ByteReader): FileBodyRef {
   const kind = readVariant(reader, bodyKinds);
   if (kind === 'empty' || kind === 'given-up') return { kind };
   const content = reader.varint();
-  if (content === 0) throw new DecodeError('content numbers start at 1');
+  if (content === 0) throw new DecodeError('content number must be at least 1');
   if (kind === 'inline') return { kind, content };
   return { kind, content, chunkBytes: reader.varint(), classCode: readClassCode(reader) };
 }

@@ -45,6 +45,6 @@ function recordIn(body: string, end: number): RecordName {
   switch (body.charCodeAt(8)) {
     case tableNumbers.inode: return { kind: 'inode', ino: owner };
     case tableNumbers.dirent: return { kind: 'dirent', parent: owner, name: readUtf8(body, 17, end - 1) };
-    default: throw new DecodeError('history of an unknown record');
+    default: throw new DecodeError('unknown kind of history record');
   }
 }

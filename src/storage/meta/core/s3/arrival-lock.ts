@@ -47,13 +47,13 @@ export function lockArrival(context: Context, operation: SingleOperation, { ino,
   if (usual !== undefined && operation.kind !== 'make-directory' && !isWrite && hasEntries(context, ino, inode))
     throw locked(
       name.name,
-      'A folder cannot be moved into a bucket with a default retention. Copy its files with `sync` or `put -r`.',
+      'A directory cannot be moved into a bucket with a default retention. Copy its files with `sync` or `put -r`.',
     );
   if (inode.kind !== 'file') return;
   if (!isWrite && linksOf(draft, ino, inode) > 1)
     throw locked(
       name.name,
-      'A file with several names cannot be linked or moved into a bucket with object lock. Copy it instead.',
+      'A file with multiple hard links cannot be linked or moved into a bucket with object lock. Copy it instead.',
     );
   const names = (attribute: string): boolean =>
     operation.kind === 'publish' &&
@@ -105,7 +105,7 @@ export function checkNewOlderVersion(context: Context, ino: Ino, name: DirentNam
   )
     throw locked(
       name.name,
-      'A folder cannot be moved among the older versions of a bucket with object lock. Copy its files with `sync`.',
+      'A directory cannot be moved into the older versions of a bucket with object lock. Copy its files with `sync`.',
     );
   let current: Ino | undefined = bucket;
   for (const segment of [...namesBelow(draft, bucket, name).slice(1, -2), reserved.self])
@@ -125,7 +125,7 @@ export function checkStaysReadable(context: Context, ino: Ino, { name }: DirentN
   const inode = mustInode(context, ino);
   const needed = isHeld(context, inode) ? 0o400 : hasEntries(context, ino, inode) ? 0o500 : 0;
   if ((inode.mode & needed) !== needed && hasLock(mustInode(context, bucket)))
-    throw locked(name, `${name} must stay readable for its owner, because its bucket has object lock.`);
+    throw locked(name, `${name} must remain readable by its owner, because its bucket has object lock.`);
 }
 
 function hasEntries({ draft }: Context, ino: Ino, inode: Inode): boolean {
