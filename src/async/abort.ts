@@ -4,7 +4,7 @@ import { Canceller } from './canceller.ts';
 import { OffshoreError } from '../base/errors.ts';
 
 /** The reason to end what nobody waits for any more: without one, every `abort` makes an exception with its stack, dearer than a short request. */
-export const notNeeded = 'not needed any more';
+export const notNeeded = 'no longer needed';
 
 /** Calls `call` once when `signal` aborts, at once when it has already. Returns how to take the listener off. */
 export function onAbort(signal: AbortSignal, call: () => void): () => void {

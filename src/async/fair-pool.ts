@@ -62,8 +62,8 @@ export class FairPool {
     if (release !== undefined) return release;
     throw new OffshoreError(
       'overloaded',
-      { resource: this.#resource, hint: 'Try again when some of them have finished.' },
-      { message: 'Too many requests at once' },
+      { resource: this.#resource, hint: 'Wait for other requests to finish, then try again.' },
+      { message: 'Too many concurrent requests' },
     );
   }
 

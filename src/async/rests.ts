@@ -1,4 +1,4 @@
-// Sleeps that end early when a condition becomes true. Code that may have changed a condition calls `look`. A missed
+// Sleeps that end early when a condition becomes true. Code that may have changed a condition calls `notify`. A missed
 // notification only costs time, because every sleep also has a timeout.
 
 import type { Clock } from '../base/clock.ts';
@@ -28,7 +28,7 @@ export class Rests {
     for (const rest of [...this.#rests]) if (rest.isOver()) rest.end();
   }
 
-  /** Resolves when `look` finds `isOver` true, or after `ms` at the latest. */
+  /** Resolves when `notify` finds `isMet` true, or after `ms` at the latest. */
   async rest(ms: number, isOver: () => boolean, signal: AbortSignal): Promise<void> {
     mustNotBeAborted(signal);
     if (ms <= 0 || isOver()) return;

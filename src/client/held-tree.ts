@@ -76,7 +76,7 @@ export interface HeldTree {
   release(): Promise<void>;
 }
 
-/** The leader replays its records when the lease ends, unless they are superseded: those of a file by its next publish, any others by the next `tell`. The stream must not be used after that. */
+/** The leader replays its records when the lease ends, unless they are superseded: those of a file by its next publish, any others by the next `commit`. The stream must not be used after that. */
 export interface JournalStream {
   /** Makes a record durable (`protocol/journal-record.ts`), one call at a time. If this throws, the record may have been appended all the same, and no other one may follow. */
   append(record: Uint8Array, signal: AbortSignal, file?: JournaledFile): Promise<void>;

@@ -135,7 +135,7 @@ class OffshoreClient implements ServingFiles {
     const retries = options.retries ?? limits.retriesDefault;
     const chunkBytes = options.chunkBytes ?? limits.chunkBytesDefault;
     assert(chunkBytes > 0 && chunkBytes <= limits.chunkBytesMax, 'chunks are at most 4 MiB');
-    if (options.trackers.length === 0) throw new OffshoreError('bad-option', { option: 'tracker' }, { message: 'No tracker is named' });
+    if (options.trackers.length === 0) throw new OffshoreError('bad-option', { option: 'tracker' }, { message: 'No tracker specified' });
     this.#options = options;
     this.#deps = deps;
     this.#trackers = new TrackerClient({ trackers: options.trackers, timeoutMs, ...(options.at === undefined ? {} : { at: options.at }) }, { identity, send, clock, rng });
@@ -203,7 +203,7 @@ class OffshoreClient implements ServingFiles {
 
   async *find(path: string, question: FindQuestion, signal: AbortSignal): AsyncGenerator<FoundNode, void, undefined> {
     const text = JSON.stringify(question);
-    if (encodeUtf8(text).length > limits.findQuestionBytesMax) throw new OffshoreError('bad-request', { bytesMax: limits.findQuestionBytesMax }, { message: 'The tests are too long' });
+    if (encodeUtf8(text).length > limits.findQuestionBytesMax) throw new OffshoreError('bad-request', { bytesMax: limits.findQuestionBytesMax }, { message: 'The search expression is too long' });
     const ask = (after: string | undefined, reading: AbortSignal): Promise<FindAnswer> =>
       this.#while(reading, (inner) => this.#trackers.read('find', { path, question: text, after }, findAnswer, inner));
     for await (const { matches } of pagesAhead(ask, signal)) yield* matches;

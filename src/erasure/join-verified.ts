@@ -44,7 +44,7 @@ export async function joinVerified(task: JoinTask, deps: { readonly hasher: Chun
   for (;;) {
     const known = new Set<number>();
     const alternatives = task.sources.filter((source) => !wrong.has(source)).map((source) => async (inner: AbortSignal): Promise<Given> => {
-      if (source.shard !== undefined && known.has(source.shard)) throw new OffshoreError('chunk-missing', { chunk, shard: source.shard, problem: 'known from another seeder' });
+      if (source.shard !== undefined && known.has(source.shard)) throw new OffshoreError('chunk-missing', { chunk, shard: source.shard, problem: 'shard already received from another seeder' });
       const shard = await source.ask(inner);
       known.add(shard.shard);
       return { source, shard };
@@ -60,7 +60,7 @@ export async function joinVerified(task: JoinTask, deps: { readonly hasher: Chun
       if (hashed.chunk === chunk) return { ...hashed, bytes };
       for (const given of answers) if (await deps.hasher.name(given.shard.data) !== given.shard.sha256) liars.push(given);
     }
-    if (liars.length === 0) throw new OffshoreError('chunk-corrupt', { chunk, problem: 'its shards do not belong together' });
+    if (liars.length === 0) throw new OffshoreError('chunk-corrupt', { chunk, problem: 'the shards are inconsistent' });
     for (const { source } of liars) {
       wrong.add(source);
       source.onWrong();

@@ -22,7 +22,7 @@ export async function followChanges(context: MountContext, signal: AbortSignal):
       }
     } catch (error) {
       if (signal.aborted) return;
-      if (context.hearing === 'well') warn(`changes of others are not heard of for now: ${messageOf(error)}`);
+      if (context.hearing === 'well') warn(`cannot watch for changes by other clients, retrying: ${messageOf(error)}`);
       context.hearing = 'deaf';
       // What was missed ends with the time that the kernel believes it.
       if (isOffshoreError(error, 'pruned')) after = undefined;

@@ -199,7 +199,7 @@ export class ClusterLease {
         try {
           await this.#use.publish();
         } catch (error) {
-          this.#deps.warn(`a lock is kept until its file can be saved: ${messageOf(error)}`);
+          this.#deps.warn(`cannot release a lock until its file is saved: ${messageOf(error)}`);
           this.#isWanted = false;
           this.#held = held.lock.lost.aborted ? undefined : held;
           return false;

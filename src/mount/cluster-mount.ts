@@ -129,7 +129,7 @@ export class ClusterMount {
     if (error.code === 'aborted' || nowMs < this.#explainedMs + limits.mountFailureToldMs) return;
     this.#explainedMs = nowMs;
     const known = table.get(node);
-    deps.warn(`a program got an I/O error (${call.kind}, ${(known && table.pathOf(known)) ?? 'a removed file'}): ${error.message}`);
+    deps.warn(`returned an I/O error to a program (${call.kind}, ${(known && table.pathOf(known)) ?? 'deleted file'}): ${error.message}`);
   }
 
   /** Only calls that can be given up have their own. */

@@ -218,7 +218,7 @@ export class FileCalls {
   /** Publishes everything that is open; what cannot be is told. */
   async save(): Promise<void> {
     for (const file of this.#files.values()) {
-      await file.publish().catch((error: unknown) => this.#context.deps.warn(`${this.#context.table.pathOf(file.node) ?? 'a file'} could not be saved: ${messageOf(error)}`));
+      await file.publish().catch((error: unknown) => this.#context.deps.warn(`could not save ${this.#context.table.pathOf(file.node) ?? 'a file'}: ${messageOf(error)}`));
     }
   }
 

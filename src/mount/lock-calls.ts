@@ -226,7 +226,7 @@ export class LockCalls {
 
   /** Unpublished writes made under the lock must not overwrite what other clients have written since. */
   #lose(file: LockedFile): void {
-    this.#context.deps.warn(`locks of ${this.#pathOf(file)} are lost: the cluster did not answer for too long`);
+    this.#context.deps.warn(`lost the locks on ${this.#pathOf(file)}: they could not be renewed in time`);
     file.lost = file.locks;
     file.locks = new RangeLocks();
     for (const node of file.nodes) {

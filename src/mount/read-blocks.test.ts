@@ -49,7 +49,7 @@ test('random reads fetch only their blocks, and sequential reads prefetch whole 
   assert.equal(requested.splice(0), ['18-40', '41-64', '64-128', '128-192', '192-193']);
   await read(6 * blockBytes, bytes.length);
   await read(0, bytes.length + 10);
-  assert.equal(requested, [], 'nothing travels twice');
+  assert.equal(requested, [], 'no block is fetched twice');
   assert.equal(await blocks.read(file, { start: bytes.length, end: bytes.length + 10 }, signal), []);
 });
 

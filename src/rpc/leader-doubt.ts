@@ -49,7 +49,7 @@ export class LeaderDoubt {
     for (let isFirst = true; ; isFirst = false) {
       const leader = await this.#asking.run(asked, signal, (inner) => this.#leaderBesides(asked, inner));
       if (leader !== undefined && isFirst && needs === 'any-tracker') return;
-      if (leader !== undefined) throw new OffshoreError('unreachable', { node: asked, leader, reason: 'another tracker leads' });
+      if (leader !== undefined) throw new OffshoreError('unreachable', { node: asked, leader, reason: 'another tracker is the leader' });
       await sleep(limits.leaderDoubtMs, this.#deps.clock, signal);
     }
   }

@@ -121,7 +121,7 @@ export class TrackerClient {
 
   /** A mutation at the leader. Throws `outcome-unknown` when time is up and a try may have taken effect. */
   async mutate<Of extends Schema>(route: RouteName, body: unknown, schema: Of, signal: AbortSignal): Promise<Mutated<TypeOf<Of>>> {
-    if (this.#at !== undefined) throw new OffshoreError('permission-denied', { index: this.#at }, { message: 'The past cannot be changed' });
+    if (this.#at !== undefined) throw new OffshoreError('permission-denied', { index: this.#at }, { message: 'History is read-only' });
     const ask: Ask<Of> = { purpose: 'lead', route, query: {}, body: [encodeJson(body)], schema, tried: new Set(), unsure: false };
     try {
       return { value: await this.#run(ask, signal), unsure: ask.unsure };
@@ -162,7 +162,7 @@ export class TrackerClient {
   #lastWord(error: unknown): unknown {
     if (!isOffshoreError(error) || (error.code !== 'unreachable' && error.code !== 'timeout') || this.#view.trackers.length < 2) return error;
     const { node: _, ...details } = error.details;
-    return new OffshoreError(error.code, details, { cause: error, message: 'The cluster did not answer in time' });
+    return new OffshoreError(error.code, details, { cause: error, message: 'The cluster did not respond in time' });
   }
 
   async #attempt<Of extends Schema>(ask: Ask<Of>, attempt: Attempt): Promise<TypeOf<Of>> {
@@ -193,7 +193,7 @@ export class TrackerClient {
     if (url !== undefined) return url;
     ask.tried.clear();
     const again = pick();
-    if (again === undefined) throw new OffshoreError('bad-option', { option: 'tracker' }, { message: 'No tracker is named' });
+    if (again === undefined) throw new OffshoreError('bad-option', { option: 'tracker' }, { message: 'No tracker specified' });
     return again;
   }
 

@@ -43,7 +43,7 @@ export class ClusterJobs implements JobAdmin {
   async follow(id: JobId, { signal, onProgress }: Parameters<JobAdmin['follow']>[1]): Promise<JobStatus> {
     for (;;) {
       const job = (await this.list(signal)).find((each) => each.id === id);
-      if (job === undefined) throw new OffshoreError('not-found', { job: id }, { message: `There is no job ${id}` });
+      if (job === undefined) throw new OffshoreError('not-found', { job: id }, { message: `Job ${id} does not exist` });
       if (isOver(job.state)) return job;
       await onProgress?.(job);
       await sleep(limits.jobPollMs, this.#clock, signal);

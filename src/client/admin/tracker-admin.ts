@@ -40,7 +40,7 @@ export class ClusterTrackers implements TrackerAdmin {
       const nowMs = this.#clock.monotonicMs();
       const has = (value.match ?? 0) + (value.receiving?.entries ?? 0);
       if (has > reached) movedMs = nowMs;
-      else if (nowMs - movedMs > limits.catchUpStillMsMax) throw new OffshoreError('timeout', { hint: 'It stays a learner, which harms nobody. See its log; then repeat the command.' }, { message: 'The new tracker does not catch up' });
+      else if (nowMs - movedMs > limits.catchUpStillMsMax) throw new OffshoreError('timeout', { hint: 'It remains a learner, which is harmless. Check its log, then run the command again.' }, { message: 'The new tracker is not catching up' });
       reached = has;
       await sleep(limits.changePollMs, this.#clock, signal);
     }

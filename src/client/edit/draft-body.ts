@@ -49,7 +49,7 @@ export class DraftBody {
   #bytes: number;
   #failure: { readonly error: unknown } | undefined;
 
-  /** `before`: the body of the version that was published as `base`. */
+  /** `previous`: the body of the version that was published as `base`. */
   constructor(path: string, base: FileBase, deps: DraftBodyDeps, before?: DraftBody) {
     this.path = path;
     this.#base = base;

@@ -133,14 +133,14 @@ export class EditPublisher {
 
   #receipt(outcome: Outcome, { content, reach, bytesSent }: NewContent): Receipt {
     const { index, contentId } = mustBeDone(outcome, { path: this.#path });
-    if (contentId === undefined) throw new OffshoreError('bad-answer', { path: this.#path, reason: 'no content id' });
+    if (contentId === undefined) throw new OffshoreError('bad-answer', { path: this.#path, reason: 'missing content id' });
     const bytes = content.kind === 'inline' ? content.bytes.length : content.bytes;
     return { path: this.#path, bytes, contentId, index, ...reach, bytesShared: Math.max(0, bytes - bytesSent) };
   }
 
   #versionOf(outcome: Outcome): { readonly version: LogIndex; readonly ino: Ino } {
     const { version, ino } = mustBeDone(outcome, { path: this.#path });
-    if (version === undefined || ino === undefined) throw new OffshoreError('bad-answer', { path: this.#path, reason: 'no version' });
+    if (version === undefined || ino === undefined) throw new OffshoreError('bad-answer', { path: this.#path, reason: 'missing version or inode' });
     return { version, ino };
   }
 }

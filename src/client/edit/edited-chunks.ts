@@ -190,7 +190,7 @@ export class EditedChunks {
       },
       signal,
     );
-    for (const number of missing) entries[number] = mustExist(this.#written.get(number), 'what was missing is stored');
+    for (const number of missing) entries[number] = mustExist(this.#written.get(number), 'every missing chunk has been stored');
     return entries;
   }
 

@@ -82,18 +82,18 @@ async function allEntries(
   for (const pages of [content.pages, ...rest]) {
     if (pages === undefined) return undefined;
     for (const each of pages) {
-      if (!isRegularPage(each, { page, fileBytes: node.bytes, chunkBytes: content.chunkBytes })) throw new OffshoreError('bad-answer', { path, page, reason: 'irregular manifest' });
+      if (!isRegularPage(each, { page, fileBytes: node.bytes, chunkBytes: content.chunkBytes })) throw new OffshoreError('bad-answer', { path, page, reason: 'malformed manifest page' });
       entries.push(...each);
       page += 1;
     }
   }
-  if (page !== content.pageCount) throw new OffshoreError('bad-answer', { path, page, reason: 'pages are missing' });
+  if (page !== content.pageCount) throw new OffshoreError('bad-answer', { path, page, reason: 'missing manifest pages' });
   return entries;
 }
 
 function inlineBytes({ node, content }: ManifestAnswer, path: string): Uint8Array {
   const bytes = content.kind === 'inline' ? fromBase64(content.base64) : undefined;
-  if (bytes?.length !== node.bytes) throw new OffshoreError('bad-answer', { path, reason: 'inline bytes' });
+  if (bytes?.length !== node.bytes) throw new OffshoreError('bad-answer', { path, reason: 'invalid inline content' });
   return bytes;
 }
 

@@ -160,7 +160,7 @@ export class ClusterDraft implements FileDraft {
   }
 
   drop(): void {
-    this.#ending.abort(new OffshoreError('aborted', { reason: 'draft dropped' }));
+    this.#ending.abort(new OffshoreError('aborted', { reason: 'draft discarded' }));
     this.#body.drop();
     void this.#body.abandon();
   }

@@ -122,7 +122,7 @@ function whoIsMeant(lose: readonly string[], { layout, status }: World): { reado
     const zone = /^zone=(.+)$/.exec(name)?.[1];
     const found = seeders.filter((each) => (zone === undefined ? each.name === name : zoneOf(each) === zone));
     const tracker = status.trackers.find((each) => each.name === name);
-    if (found.length === 0 && tracker === undefined) throw new OffshoreError('not-found', { node: name }, { message: `There is no ${zone === undefined ? 'node' : 'seeder in'} ${name}` });
+    if (found.length === 0 && tracker === undefined) throw new OffshoreError('not-found', { node: name }, { message: zone === undefined ? `Node ${name} does not exist` : `Zone ${zone} has no seeders` });
     for (const each of found) meant.set(each.id, each);
     if (tracker !== undefined) trackers.add(tracker.name);
   }

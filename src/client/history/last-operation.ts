@@ -40,8 +40,8 @@ export async function planLast(history: FileHistory, last: LastOf, signal: Abort
   if (ofMachine !== undefined) return ofMachine;
   throw new OffshoreError(
     'not-found',
-    { hint: '`log` shows what others did: undo INDEX takes back one of these.' },
-    { message: 'Nothing to take back: no command of yours on this machine changed a file lately' },
+    { hint: 'To undo another operation, find its index with `log` and run `undo INDEX`.' },
+    { message: 'Nothing to undo: you have no recent changes from this machine' },
   );
 }
 

@@ -17,7 +17,7 @@ export async function runWhole(
     if (!outcome.ok) {
       const { refused = 0, ...details } = outcome.details;
       const stuck = group[Number(refused)];
-      const partial = `${done} of ${operations.length} changes were made before this one. To take them back: undo`;
+      const partial = `Applied ${done} of ${operations.length} changes before this error. To revert, run: undo`;
       throw new OffshoreError(outcome.code, {
         ...(stuck !== undefined && 'path' in stuck ? { path: stuck.path } : {}),
         ...details,

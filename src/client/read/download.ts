@@ -99,7 +99,7 @@ export function placeIn(
 function mustDecode(path: string, base64: string, node: NodeInfo): Uint8Array {
   const bytes = fromBase64(base64);
   if (bytes === undefined || bytes.length !== node.bytes)
-    throw new OffshoreError('bad-answer', { path, reason: 'inline bytes' });
+    throw new OffshoreError('bad-answer', { path, reason: 'invalid inline content' });
   return bytes;
 }
 

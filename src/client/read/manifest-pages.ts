@@ -81,7 +81,7 @@ export class ManifestPages {
   async entry(number: number, signal: AbortSignal): Promise<ManifestEntry> {
     const { page: pageNumber, entry } = pageOfChunk(number);
     const page = await this.#page(pageNumber, signal);
-    return mustExist(page[entry], 'a regular page has the entry');
+    return mustExist(page[entry], 'a well-formed page contains the entry');
   }
 
   /**
@@ -142,7 +142,7 @@ export class ManifestPages {
       const number = content.firstPage + i;
       const at = { page: number, fileBytes: this.#node.bytes, chunkBytes: this.#content.chunkBytes };
       if (!isRegularPage(page, at))
-        throw new OffshoreError('bad-answer', { path: this.#path, page: number, reason: 'irregular manifest' });
+        throw new OffshoreError('bad-answer', { path: this.#path, page: number, reason: 'malformed manifest page' });
       this.#kept.set(number, page);
     });
     for (const number of this.#kept.keys()) {

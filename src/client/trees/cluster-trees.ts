@@ -30,7 +30,7 @@ export interface ClusterTreesDeps {
 export class ClusterTrees implements TreeLeases {
   readonly #deps: ClusterTreesDeps;
   /** By path, from before the lease is requested until the trackers know that it was released. */
-  readonly #held = new Map<string, ClusterTree | 'asked-for'>();
+  readonly #held = new Map<string, ClusterTree | 'requested'>();
   readonly #witnesses: Witnesses;
   #holder: string | undefined;
 
@@ -44,9 +44,9 @@ export class ClusterTrees implements TreeLeases {
     if (trackers.showsPast || !(await level.reaches(3, signal))) return undefined;
     if (!(await this.#untilGivenBack(signal))) return undefined;
     if (this.#held.has(path)) {
-      throw new OffshoreError('busy', { path }, { message: 'This client has a lease on that directory already' });
+      throw new OffshoreError('busy', { path }, { message: 'This client already holds a lease on the directory' });
     }
-    this.#held.set(path, 'asked-for');
+    this.#held.set(path, 'requested');
     let tree: ClusterTree | undefined;
     try {
       tree = await this.#ask(path, signal);
@@ -108,6 +108,6 @@ export class ClusterTrees implements TreeLeases {
   }
 
   #trees(): readonly ClusterTree[] {
-    return [...this.#held.values()].filter((each) => each !== 'asked-for');
+    return [...this.#held.values()].filter((each) => each !== 'requested');
   }
 }

@@ -37,16 +37,16 @@ export class Witnesses {
     const stored = new Map<number, string>();
     const failures: unknown[] = [];
     let pending = 0;
-    let phase: 'winners' | 'all' | 'over' = request.number === 1 ? 'all' : 'winners';
+    let phase: 'winners' | 'all' | 'done' = request.number === 1 ? 'all' : 'winners';
     return new Promise((resolve, reject) => {
       const finish = (settle: () => void): void => {
-        phase = 'over';
+        phase = 'done';
         cancelTimer();
         settle();
       };
       const onStored = (url: string, { id, voters }: WitnessAnswer): void => {
         pending -= 1;
-        if (phase === 'over') return;
+        if (phase === 'done') return;
         this.#voters = voters;
         if (2 * stored.set(id, url).size > voters.length) {
           this.#winners = [...stored.values()];
@@ -57,7 +57,7 @@ export class Witnesses {
         pending -= 1;
         failures.push(error);
         if (!isOffshoreError(error)) finish(() => reject(error));
-        else if (phase !== 'over') askAll();
+        else if (phase !== 'done') askAll();
       };
       const ask = (url: string): void => {
         if (asked.has(url)) return;

@@ -9,20 +9,20 @@ import { ClusterLevel } from './cluster-level.ts';
 const { signal } = new AbortController();
 
 test('an operation that needs a higher format level succeeds as soon as the level is raised', async () => {
-  const cluster = { level: 1, asked: 0 };
+  const cluster = { level: 1, requests: 0 };
   const layouts = {
     level: 1,
     refresh: async () => {
-      cluster.asked += 1;
+      cluster.requests += 1;
       layouts.level = cluster.level;
     },
   };
   const level = new ClusterLevel({ layouts, clock: new ManualClock() } as never);
   const refusal: unknown = await level.mustReach(2, signal).catch((error: unknown) => error);
   assert.ok(isOffshoreError(refusal, 'version-unsupported'));
-  const { asked } = cluster;
+  const { requests } = cluster;
   assert.is(await level.reaches(2, signal), false);
-  assert.is(cluster.asked, asked, 'what was told just now is believed');
+  assert.is(cluster.requests, requests, 'the level is cached');
 
   cluster.level = 2;
   await level.mustReach(2, signal);

@@ -41,8 +41,8 @@ export class ClusterLevel {
     await this.#layouts.refresh(signal);
     const { level } = this.#layouts;
     if (level >= wanted) return;
-    const hint = `When every tracker runs a new program, raise the level: offshore config set format-level ${wanted}`;
-    const message = `This needs format level ${wanted}, and the cluster has level ${level}`;
+    const hint = `After upgrading all trackers, raise the level: offshore config set format-level ${wanted}`;
+    const message = `This operation requires format level ${wanted}, but the cluster is at level ${level}`;
     throw new OffshoreError('version-unsupported', { level, needed: wanted, hint }, { message });
   }
 

@@ -87,7 +87,7 @@ test('files are bundled by storage class, which they inherit from the nearest ex
   assert.equal(classes, [...Array.from({ length: 8 }, () => 'copies=2'), 'copies=3', 'copies=3']);
   const bundles = contents.map((each) => (each.kind === 'bundled' ? `${each.storageClass} ${each.bundle.chunk}` : ''));
   assert.is(new Set(bundles).size, 2);
-  assert.is(world.cluster.count('GET /v1/node') - before, 5, 'nothing is asked below a name that is not known');
+  assert.is(world.cluster.count('GET /v1/node') - before, 5, 'nothing below an unknown directory is queried');
 });
 
 test('storing files again after a `reupload` outcome resends no packs', async () => {

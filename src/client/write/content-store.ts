@@ -41,8 +41,8 @@ export class ClusterContents implements ContentStore {
     const { chunkBytes } = this.#context;
     const long = files.find(({ bytes }) => bytes.length > chunkBytes);
     if (long !== undefined) {
-      const message = `Only files of at most ${chunkBytes} bytes can be stored before they are published`;
-      throw new OffshoreError('file-too-large', { path: long.path, hint: 'Upload it.' }, { message });
+      const message = `Cannot store a file larger than ${chunkBytes} bytes without publishing it`;
+      throw new OffshoreError('file-too-large', { path: long.path, hint: 'Use a regular upload instead.' }, { message });
     }
     const groups = planPacks(files, () => 'all', groupBounds);
     const contents = await mapLimit(
@@ -92,7 +92,7 @@ export class ClusterContents implements ContentStore {
         if ('error' in attempted) throw attempted.error;
         contents.set(attempted.loaded, attempted.content);
       }
-      return named.map((each) => mustExist(contents.get(each), 'every file has a content'));
+      return named.map((each) => mustExist(contents.get(each), 'every file has content'));
     } finally {
       budget[Symbol.dispose]();
     }

@@ -115,7 +115,7 @@ function toTreeOutcome(
   if (!known.ok) return { path, ok: false, error: new OffshoreError(known.code, { path, ...known.details }) };
   const contentId = stored.content.kind === 'inline' ? known.contentId : stored.content.contentId;
   if (contentId === undefined)
-    return { path, ok: false, error: new OffshoreError('bad-answer', { path, reason: 'no content id' }) };
+    return { path, ok: false, error: new OffshoreError('bad-answer', { path, reason: 'missing content id' }) };
   const bytesShared = stored.shared ? bytes.length : 0;
   options.onProgress?.({
     path,

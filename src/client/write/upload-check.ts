@@ -60,7 +60,7 @@ export class UploadCheck {
   /** Call after `mustAllow`. Throws `disk-full` if the seeders have no space for this many new bytes. */
   mustFit(bytes: number): void {
     if (bytes <= this.#roomBytes) return;
-    const message = 'No space left on device: the file is larger than the free space of the seeders';
+    const message = 'No space left on device: the file is larger than the free space on the seeders';
     throw new OffshoreError('disk-full', { path: this.#options.path, roomBytes: this.#roomBytes }, { message });
   }
 

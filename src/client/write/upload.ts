@@ -117,7 +117,7 @@ export function publishOperation(
 async function publishInline(bytes: Uint8Array, path: string, options: UploadOptions, context: UploadContext): Promise<Receipt> {
   const outcome = await publishOnce({ kind: 'inline', bytes }, path, options, context);
   const { index, contentId } = mustBeDone(outcome, { path });
-  if (contentId === undefined) throw new OffshoreError('bad-answer', { path, reason: 'no content id' });
+  if (contentId === undefined) throw new OffshoreError('bad-answer', { path, reason: 'missing content id' });
   options.onProgress?.({ path, bytesTotal: bytes.length, bytesDone: bytes.length, bytesShared: 0, chunksDone: 0 });
   return { path, bytes: bytes.length, contentId, index, ...context.trackerReach(), bytesShared: 0 };
 }

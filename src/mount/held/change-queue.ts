@@ -72,7 +72,7 @@ export class ChangeQueue {
   #turns = 0;
   /** How many nodes each recent command has removed. */
   readonly #removals = new Map<string | undefined, number>();
-  #standing: 'well' | 'lost' = 'well';
+  #standing: 'active' | 'lost' = 'active';
 
   constructor(deps: QueueDeps) {
     this.#deps = deps;
@@ -216,7 +216,7 @@ export class ChangeQueue {
       storing: Promise.resolve(),
       partSize: limits.togetherOperationsMax,
     };
-    // `#tell` stores the content again and reports a failure.
+    // `#flushGroup` stores the content again and reports a failure.
     closed.storing = this.#store(closed, allShortcuts).catch(() => undefined);
     this.#closed.push(closed);
     if (!this.#telling) void this.#tellAll();

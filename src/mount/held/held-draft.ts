@@ -12,9 +12,9 @@ export interface DraftHome {
   /** The memory that all drafts use. */
   readonly memory: { bytes: number };
   contentOf(bytes: Uint8Array): Promise<ContentId>;
-  /** `elsewhere`: other clients work in the tree, or have changed the file. */
-  publish(path: string, content: HeldContent, options: DraftPublishOptions): Promise<Receipt | 'elsewhere'>;
-  /** The fast path of `contentOf` and `publish`. Undefined means that nothing was changed. */
+  /** `remote`: other clients work in the tree, or have changed the file. */
+  publish(path: string, content: HeldContent, options: DraftPublishOptions): Promise<Receipt | 'remote'>;
+  /** The fast path of `contentIdOf` and `publish`. Undefined means that nothing was changed. */
   maybePublishAtOnce(draft: HeldStart, options: PlainPublishOptions): Receipt | undefined;
   /**
    * Starts a draft at the cluster. It has the file's current content, or is empty if the file is unlinked or its
@@ -40,8 +40,8 @@ export class HeldDraft implements MountDraft {
   readonly #home: DraftHome;
   #buffer: Uint8Array;
   #length: number;
-  /** `shown`: the buffer is shared, so it must be copied before a write. */
-  #standing: 'own' | 'shown' = 'shown';
+  /** A `shared` buffer must be copied before a write. */
+  #standing: 'owned' | 'shared' = 'shared';
   #over: ContentId | undefined;
   #written: WrittenPart = nothingWritten;
   /** The last known path of the file. */
@@ -119,7 +119,7 @@ export class HeldDraft implements MountDraft {
     const { doneMs, ...plain } = options;
     const content = { body: bytes, contentId, ino: this.#ino, over: this.#over, doneMs };
     const receipt = await this.#home.publish(path, content, plain);
-    if (receipt === 'elsewhere') return this.#publishThere(await this.#leave(), path, options);
+    if (receipt === 'remote') return this.#publishThere(await this.#leave(), path, options);
     this.#over = contentId;
     this.#written = nothingWritten;
     return receipt;
@@ -155,7 +155,7 @@ export class HeldDraft implements MountDraft {
 
   /** Ensures that the buffer is writable and holds at least `bytes`. */
   #own(bytes: number): void {
-    if (this.#standing === 'own' && bytes <= this.#buffer.length) return;
+    if (this.#standing === 'owned' && bytes <= this.#buffer.length) return;
     const room =
       bytes <= this.#buffer.length
         ? this.#buffer.length
@@ -165,12 +165,12 @@ export class HeldDraft implements MountDraft {
     this.#free();
     this.#home.memory.bytes += buffer.length;
     this.#buffer = buffer;
-    this.#standing = 'own';
+    this.#standing = 'owned';
   }
 
   #free(): void {
-    if (this.#standing === 'own') this.#home.memory.bytes -= this.#buffer.length;
-    this.#standing = 'shown';
+    if (this.#standing === 'owned') this.#home.memory.bytes -= this.#buffer.length;
+    this.#standing = 'shared';
   }
 
   async #leave(): Promise<MountDraft> {

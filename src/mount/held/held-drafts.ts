@@ -60,9 +60,9 @@ export class HeldDrafts {
   async start(path: string, start: DraftStart, signal: AbortSignal): Promise<MountDraft> {
     for (;;) {
       const tree = await this.#deps.trees.toChange([path]);
-      const draft = tree === undefined ? 'elsewhere' : await this.#heldDraft(tree, path, start, signal);
-      if (draft === 'over') continue;
-      return draft === 'elsewhere' ? this.#clusterDraft(path, start, signal) : draft;
+      const draft = tree === undefined ? 'remote' : await this.#heldDraft(tree, path, start, signal);
+      if (draft === 'closed') continue;
+      return draft === 'remote' ? this.#clusterDraft(path, start, signal) : draft;
     }
   }
 
@@ -95,14 +95,14 @@ export class HeldDrafts {
     path: string,
     { ino, from }: DraftStart,
     signal: AbortSignal,
-  ): Promise<MountDraft | 'elsewhere' | 'over'> {
+  ): Promise<MountDraft | 'remote' | 'closed'> {
     const node = await tree.look(path, signal);
     if (typeof node === 'string') return node;
     if (node.ino !== ino || node.info.kind !== 'file') throw new OffshoreError('changed', { path });
     if (from.kind === 'nothing') return new HeldDraft({ ino, path, bytes: emptyBytes }, this.#home);
     const bytes = this.#deps.recent.maybeBytesOf(node);
-    if (bytes !== undefined) return this.#maybeDraftHere(path, node, bytes) ?? 'elsewhere';
-    if (node.info.bytes > limits.mountHeldEditBytesMax) return 'elsewhere';
+    if (bytes !== undefined) return this.#maybeDraftHere(path, node, bytes) ?? 'remote';
+    if (node.info.bytes > limits.mountHeldEditBytesMax) return 'remote';
     const file = await this.#deps.files.open(path, signal);
     const parts: Uint8Array[] = [];
     for await (const part of file.read({ start: 0, end: file.node.bytes }, { signal })) parts.push(part);
@@ -113,17 +113,17 @@ export class HeldDrafts {
     path: string,
     content: HeldContent,
     { attributes = {}, extended, expect }: DraftPublishOptions,
-  ): Promise<Receipt | 'elsewhere'> {
+  ): Promise<Receipt | 'remote'> {
     const { body, contentId, ino, over } = content;
     const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
     const isEdit = ino !== undefined && over !== undefined && over !== this.#empty?.contentId;
-    if (isEdit && !this.#deps.wholeStores.allowsAnother({ ino, bytes })) return 'elsewhere';
+    if (isEdit && !this.#deps.wholeStores.allowsAnother({ ino, bytes })) return 'remote';
     const plain = { kind: 'publish', path, content: contentOf(body), attributes, parents: 'must-exist' } as const;
     const operation = expect === undefined ? plain : { ...plain, expect };
     const labels = await extended;
     for (;;) {
       const tree = await this.#deps.trees.toChange([path]);
-      if (tree === undefined || (ino !== undefined && tree.files.has(ino))) return 'elsewhere';
+      if (tree === undefined || (ino !== undefined && tree.files.has(ino))) return 'remote';
       let outcome = await tree.change(
         labels === undefined ? operation : { ...operation, extended: labels },
         { signal: this.#forever },
@@ -132,9 +132,9 @@ export class HeldDrafts {
       // The labels are optional, and must not make the publish fail.
       if (typeof outcome !== 'string' && !outcome.ok && outcome.code === 'attributes-full')
         outcome = await tree.change(operation, { signal: this.#forever }, content);
-      if (outcome === 'over') continue;
-      if (outcome === 'elsewhere') return outcome;
-      if (!outcome.ok && outcome.code === 'precondition-failed') return 'elsewhere';
+      if (outcome === 'closed') continue;
+      if (outcome === 'remote') return outcome;
+      if (!outcome.ok && outcome.code === 'precondition-failed') return 'remote';
       if (!outcome.ok) throw toError(outcome);
       if (body instanceof Uint8Array) this.#deps.recent.keepBytes(contentId, body);
       else if (ino !== undefined) this.#deps.recent.keepManifest(ino, body);

@@ -227,7 +227,7 @@ test('a flush uploads content again after `reupload`, and one rejected change do
     ['/w/a', '/w/c'],
   );
   assert.equal(lost, ['/w/b']);
-  assert.match(warnings.join(), /^a change of \/w\/b could not be stored: Permission denied$/);
+  assert.match(warnings.join(), /^could not save a change to \/w\/b: Permission denied$/);
 });
 
 test('a draft that outgrows memory spills to the cluster without losing data', async () => {

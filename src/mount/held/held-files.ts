@@ -101,9 +101,9 @@ export class HeldFiles implements MountFiles {
   async stat(path: string, follow: 'never', signal: AbortSignal): Promise<NodeInfo> {
     for (;;) {
       const tree = this.#trees.over(path);
-      const node = tree === undefined ? 'elsewhere' : await tree.look(path, signal);
-      if (node === 'over') continue;
-      if (tree !== undefined && node !== 'elsewhere') return tree.show(node);
+      const node = tree === undefined ? 'remote' : await tree.look(path, signal);
+      if (node === 'closed') continue;
+      if (tree !== undefined && node !== 'remote') return tree.show(node);
       await tree?.settle(signal);
       const info = await this.#deps.remote.stat(path, follow, signal).catch(async (error: unknown) => {
         if (isOffshoreError(error, 'not-found')) await this.#trees.noteMissing(path);
@@ -159,9 +159,9 @@ export class HeldFiles implements MountFiles {
   async entries(path: string, signal: AbortSignal): Promise<Entries> {
     for (;;) {
       const tree = this.#trees.over(path);
-      const entries = tree === undefined ? 'elsewhere' : await tree.entries(path, signal);
-      if (entries === 'over') continue;
-      if (entries !== 'elsewhere') return entries;
+      const entries = tree === undefined ? 'remote' : await tree.entries(path, signal);
+      if (entries === 'closed') continue;
+      if (entries !== 'remote') return entries;
       await tree?.settle(signal);
       return this.#listRemote(path, signal);
     }
@@ -177,8 +177,8 @@ export class HeldFiles implements MountFiles {
     const outcomes: Outcome[] = [];
     for (const operation of operations) {
       const outcome = await tree.change(operation, options, await this.#drafts.contentIn(operation));
-      if (outcome === 'over') return [...outcomes, ...(await this.run(operations.slice(outcomes.length), options))];
-      if (outcome === 'elsewhere') outcomes.push(...(await this.#pass([operation], options)));
+      if (outcome === 'closed') return [...outcomes, ...(await this.run(operations.slice(outcomes.length), options))];
+      if (outcome === 'remote') outcomes.push(...(await this.#pass([operation], options)));
       else outcomes.push(outcome);
     }
     return outcomes;
@@ -189,17 +189,17 @@ export class HeldFiles implements MountFiles {
       const tree = this.#trees.over(path);
       if (tree === undefined) return this.#deps.remote.open(path, signal);
       const node = await tree.look(path, signal);
-      if (node === 'over') continue;
-      const here = node === 'elsewhere' ? undefined : this.#maybeOpenHere(path, node);
+      if (node === 'closed') continue;
+      const here = node === 'remote' ? undefined : this.#maybeOpenHere(path, node);
       if (here !== undefined) return here;
-      if (node !== 'elsewhere' && !hasReadAhead && path !== tree.path) {
+      if (node !== 'remote' && !hasReadAhead && path !== tree.path) {
         hasReadAhead = true;
         await this.#readSiblings(tree, path, signal);
         continue;
       }
-      await (node === 'elsewhere' ? tree.settle(signal) : tree.settlePath(path, signal));
+      await (node === 'remote' ? tree.settle(signal) : tree.settlePath(path, signal));
       const file = await this.#deps.remote.open(path, signal);
-      if (node === 'elsewhere') return file;
+      if (node === 'remote') return file;
       // The file was changed locally while the request was in flight.
       if (node.body !== undefined) continue;
       if (file.node.ino === node.ino && file.node.contentId === node.info.contentId) {
@@ -286,11 +286,11 @@ export class HeldFiles implements MountFiles {
   }
 
   /**
-   * A lease does not cover the parent of its top, and the trackers' listing of that parent has a stale size and time
-   * for the top.
+   * A lease does not cover the parent of its root, and the trackers' listing of that parent has a stale size and time
+   * for the root.
    */
   #topOf(ino: Ino): NodeInfo | undefined {
-    for (const { top, standing } of this.#trees.all) if (top.ino === ino && standing !== 'over') return top;
+    for (const { top, standing } of this.#trees.all) if (top.ino === ino && standing !== 'closed') return top;
     return undefined;
   }
 

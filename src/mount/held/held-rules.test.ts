@@ -24,7 +24,7 @@ const name = fc.constantFrom('a', 'b', 'c');
 const path = fc.array(name, { minLength: 1, maxLength: 3 }).map((names) => `/w/${names.join('/')}`);
 const mode = fc.constantFrom(0o600, 0o644, 0o755);
 const labels = fc.constantFrom('user.x', 'user.y');
-type Step = Operation | 'tell' | 'give back' | 'wait';
+type Step = Operation | 'flush' | 'release' | 'wait';
 const operation: fc.Arbitrary<Operation> = fc.oneof(
   {
     weight: 3,
@@ -70,7 +70,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
 );
 const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 12, arbitrary: operation },
-  fc.constantFrom('tell' as const, 'give back' as const, 'wait' as const),
+  fc.constantFrom('flush' as const, 'release' as const, 'wait' as const),
 );
 
 test('operations in a leased tree match the model, and the trackers have the same tree after the flush', async () => {
@@ -81,8 +81,8 @@ test('operations in a leased tree match the model, and the trackers have the sam
       const model = new NamespaceModel();
       model.perform(mkdir('/w'), 1);
       for (const [i, each] of steps.entries()) {
-        if (each === 'tell') await files.settle();
-        else if (each === 'give back') await files.end();
+        if (each === 'flush') await files.settle();
+        else if (each === 'release') await files.end();
         else if (each === 'wait') await clock.advance(300);
         else {
           const [outcome] = await files.run([each], { signal });

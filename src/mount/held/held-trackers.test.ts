@@ -22,7 +22,7 @@ test('a recall flushes all changes and releases the lease, and the mount backs o
   await must(files, publish('/w/h'));
   assert.is(remote.trees.held.size, 1);
   await clock.advance(limits.mountLeaseIdleMs);
-  assert.is(remote.trees.held.size, 0, 'one that no program needs is given back');
+  assert.is(remote.trees.held.size, 0, 'an idle lease is released');
 });
 
 test('losing a lease discards unflushed changes, and fsync reports the loss once', async () => {
@@ -33,7 +33,7 @@ test('losing a lease discards unflushed changes, and fsync reports the loss once
   remote.trees.held.get('/w')?.lose();
   await settle();
   assert.is(warnings.length, 1);
-  assert.match(warnings[0] ?? '', /^the last change below \/w could not be stored: /);
+  assert.match(warnings[0] ?? '', /^could not save the last change in \/w: /);
   assert.equal(lost, ['/w/gone']);
   const sync = (node: Ino | undefined): Promise<unknown> =>
     files.sync(node as Ino).then(
@@ -100,13 +100,13 @@ test('a mount exits even if the trackers are unreachable, and warns about unflus
   remote.trees.held.get('/w')?.silence();
   let state = 'ending';
   void files.end().then(() => {
-    state = 'over';
+    state = 'done';
   });
   await clock.advance(limits.requestTimeoutMs / 2);
   assert.is(state, 'ending');
   await clock.advance(limits.requestTimeoutMs);
-  assert.is(state, 'over');
-  assert.match(warnings.join(), /^the last change below \/w could not be stored: /);
+  assert.is(state, 'done');
+  assert.match(warnings.join(), /^could not save the last change in \/w: /);
 });
 
 test('a transient flush error is reported to the waiting fsync, and the flush is retried', async () => {

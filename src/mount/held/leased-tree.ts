@@ -1,5 +1,5 @@
 // One tree that this mount has leased. Requests are served from memory, and cache misses go to the trackers. Once the
-// release has begun, changes are rejected with `over`, and the caller waits and retries. Unreachable trackers may grant
+// release has begun, changes are rejected with `closed`, and the caller waits and retries. Unreachable trackers may grant
 // another client access, so nothing is read or changed locally until they respond again.
 
 import { anySignal, onAbort } from '../../async/abort.ts';
@@ -49,8 +49,8 @@ export interface ToldChange {
   readonly before: LogIndex;
 }
 
-/** `telling`: new changes are rejected, and the rest are being flushed. `over`: others may change the tree. */
-type Standing = 'held' | 'telling' | 'over';
+/** `flushing`: new changes are rejected, and the rest are being flushed. `closed`: others may change the tree. */
+type Standing = 'held' | 'flushing' | 'closed';
 
 export class LeasedTree {
   readonly path: string;
@@ -63,7 +63,7 @@ export class LeasedTree {
   readonly #abandoned = new AbortController();
   readonly #lost: AbortSignal;
   #standing: Standing = 'held';
-  #patience: 'as-long-as-it-takes' | 'one-request' = 'as-long-as-it-takes';
+  #patience: 'unlimited' | 'one-request' = 'unlimited';
   #ending: Promise<void> | undefined;
   #number = 0;
   #nextIno: Ino | undefined;
@@ -100,7 +100,7 @@ export class LeasedTree {
     });
     this.files = new SyncedFiles({ lease, clock: deps.clock, lost: this.#lost, settle: () => this.settle(this.#lost) });
     onAbort(this.#lost, () => {
-      this.#standing = 'over';
+      this.#standing = 'closed';
     });
   }
 
@@ -135,17 +135,17 @@ export class LeasedTree {
     return this.#known.classDirectoryOf(path);
   }
 
-  /** Looks up a path. `elsewhere`: only the trackers can resolve it. */
-  async look(path: string, signal: AbortSignal): Promise<KnownNode | 'elsewhere' | 'over'> {
+  /** Looks up a path. `remote`: only the trackers can resolve it. */
+  async look(path: string, signal: AbortSignal): Promise<KnownNode | 'remote' | 'closed'> {
     if (path === this.path) {
       if (this.lease.isSilent) await this.#while(() => this.#heard(signal));
-      return this.#standing === 'over' ? 'over' : this.#known.top;
+      return this.#standing === 'closed' ? 'closed' : this.#known.top;
     }
     const spot = await this.#find(path, signal);
     if (typeof spot === 'string') return spot;
     if (spot.node === undefined) throw new OffshoreError('not-found', { path });
     // For a file with hard links elsewhere, the trackers are authoritative once local changes are flushed.
-    return isShared(spot.node) ? 'elsewhere' : spot.node;
+    return isShared(spot.node) ? 'remote' : spot.node;
   }
 
   /** Whether the path is known not to exist, without a request or a wait. */
@@ -154,20 +154,20 @@ export class LeasedTree {
     return spot !== undefined && spot.node === undefined;
   }
 
-  /** The node that `look` would find without a request or a wait. */
+  /** The node that `lookup` would find without a request or a wait. */
   maybeKnown(path: string): KnownNode | undefined {
     const node = this.#maybeKnownSpot(path)?.node;
     return node === undefined || isShared(node) ? undefined : node;
   }
 
-  /** Applies a change locally and flushes it later. `elsewhere`: it must be sent to the trackers directly. */
+  /** Applies a change locally and flushes it later. `remote`: it must be sent to the trackers directly. */
   async change(
     operation: Operation,
     { signal, operationId }: { readonly signal: AbortSignal; readonly operationId?: string },
     content?: HeldContent,
-  ): Promise<Outcome | 'elsewhere' | 'over'> {
+  ): Promise<Outcome | 'remote' | 'closed'> {
     for (let asked = 0; ; asked += 1) {
-      if (!this.#is('held')) return 'over';
+      if (!this.#is('held')) return 'closed';
       const claimed = this.#deps.claimed(operation);
       if (claimed !== undefined || this.#queue.isFull) {
         await (claimed ?? this.#while(() => this.#queue.room(signal)));
@@ -181,7 +181,7 @@ export class LeasedTree {
       const performed = this.#perform(operation, operationId, content);
       if ('ok' in performed) return performed;
       const isKnown = asked < limits.mountQuestionsMax && (await this.#while(() => this.#learn(performed, signal)));
-      if (!isKnown) return this.#is('over') ? 'over' : 'elsewhere';
+      if (!isKnown) return this.#is('closed') ? 'closed' : 'remote';
     }
   }
 
@@ -192,8 +192,8 @@ export class LeasedTree {
     return performed && 'ok' in performed ? performed : undefined;
   }
 
-  /** A directory's entries, each evaluated as it is iterated. `elsewhere`: only the trackers can list it. */
-  async entries(path: string, signal: AbortSignal): Promise<Iterable<DirectoryEntry> | 'elsewhere' | 'over'> {
+  /** A directory's entries, each evaluated as it is iterated. `remote`: only the trackers can list it. */
+  async entries(path: string, signal: AbortSignal): Promise<Iterable<DirectoryEntry> | 'remote' | 'closed'> {
     const node = await this.look(path, signal);
     if (typeof node === 'string') return node;
     if (node.info.kind !== 'directory') throw new OffshoreError('not-a-directory', { path });
@@ -202,8 +202,8 @@ export class LeasedTree {
     for (let asked = 0; !isWhole(node) && !hasShared(node) && asked < limits.mountQuestionsMax; asked += 1) {
       await this.#while(() => this.#learn({ unknown: 'names', directory: node, path, name: '', changed }, signal));
     }
-    if (this.#is('over')) return 'over';
-    return isWhole(node) && !hasShared(node) ? entriesOf(node, (each) => this.show(each)) : 'elsewhere';
+    if (this.#is('closed')) return 'closed';
+    return isWhole(node) && !hasShared(node) ? entriesOf(node, (each) => this.show(each)) : 'remote';
   }
 
   /** Waits until all local changes are committed, so that the trackers can serve requests for the tree. */
@@ -223,7 +223,7 @@ export class LeasedTree {
   /** Commits the changes of a node and its path. Undefined if this lease does not cover the node. */
   async committed(path: string, signal: AbortSignal): Promise<NodeInfo | undefined> {
     // After the deadline of a recall the lease stays silent, and its files must still be published.
-    const known = this.#is('over') ? undefined : this.#nodeAt(path);
+    const known = this.#is('closed') ? undefined : this.#nodeAt(path);
     const node = known !== undefined && this.lease.isSilent ? known : await this.look(path, signal);
     if (typeof node === 'string') return undefined;
     await this.#queue.settle(Math.max(node.changed, this.#changedOn(path)), signal);
@@ -252,20 +252,20 @@ export class LeasedTree {
     return this.#ending;
   }
 
-  /** Like `end`, for unmounting: changes are lost if the trackers stay unreachable for one request timeout. */
+  /** Like `release`, for unmounting: changes are lost if the trackers stay unreachable for one request timeout. */
   endForGood(): Promise<void> {
     this.#patience = 'one-request';
     return this.end();
   }
 
   async #end(): Promise<void> {
-    if (this.#standing === 'held') this.#standing = 'telling';
-    while (this.#standing === 'telling') {
+    if (this.#standing === 'held') this.#standing = 'flushing';
+    while (this.#standing === 'flushing') {
       try {
         await this.files.flush();
         await this.settle(this.lost);
         if (this.files.isForfeited) await this.#heard(this.lost);
-        this.#standing = 'over';
+        this.#standing = 'closed';
       } catch (error) {
         // Retry until the lease is lost.
         if (!isOffshoreError(error)) throw error;
@@ -289,7 +289,7 @@ export class LeasedTree {
     try {
       return (await work()) !== false;
     } catch (error) {
-      if (this.#is('over') && isOffshoreError(error)) return false;
+      if (this.#is('closed') && isOffshoreError(error)) return false;
       throw error;
     }
   }
@@ -308,7 +308,7 @@ export class LeasedTree {
     const turn = this.#turn(operationId, content?.doneMs);
     const performed = perform(this.#known, this.#deps.versions.known(operation), turn, content);
     if (!('outcome' in performed)) return performed;
-    if (performed.change?.what === 'makes') [this.#lastIno, this.#nextIno] = [performed.change.node.ino, undefined];
+    if (performed.change?.what === 'creates') [this.#lastIno, this.#nextIno] = [performed.change.node.ino, undefined];
     if (performed.change !== undefined) {
       this.#number = turn.number;
       this.#queue.add(performed.change, turn);
@@ -329,15 +329,15 @@ export class LeasedTree {
   }
 
   #maybeKnownSpot(path: string): Spot | undefined {
-    if (path === this.path || this.#is('over') || this.lease.isSilent) return undefined;
+    if (path === this.path || this.#is('closed') || this.lease.isSilent) return undefined;
     this.#use();
     const found = this.#known.find(path);
     return isSpot(found) ? found : undefined;
   }
 
-  async #find(path: string, signal: AbortSignal): Promise<Spot | 'elsewhere' | 'over'> {
+  async #find(path: string, signal: AbortSignal): Promise<Spot | 'remote' | 'closed'> {
     for (let asked = 0; ; asked += 1) {
-      if (this.#is('over')) return 'over';
+      if (this.#is('closed')) return 'closed';
       if (this.lease.isSilent) {
         await this.#while(() => this.#heard(signal));
         continue;
@@ -347,7 +347,7 @@ export class LeasedTree {
       if ('ok' in found) throw toError(found);
       if (!('unknown' in found)) return found;
       const isKnown = asked < limits.mountQuestionsMax && (await this.#while(() => this.#learn(found, signal)));
-      if (!isKnown) return this.#is('over') ? 'over' : 'elsewhere';
+      if (!isKnown) return this.#is('closed') ? 'closed' : 'remote';
     }
   }
 
@@ -363,7 +363,7 @@ export class LeasedTree {
 
   /** Fetches the missing information. Returns false if only the trackers can handle the request. */
   async #learn(unknown: Unknown, signal: AbortSignal): Promise<boolean> {
-    if (unknown.unknown === 'elsewhere') return false;
+    if (unknown.unknown === 'remote') return false;
     if (!('directory' in unknown)) {
       const drawn = await this.lease.nextIno(signal);
       // Inode numbers must increase in creation order, so one that arrives after a larger one is skipped.

@@ -54,11 +54,11 @@ export class OwnTrees {
 
   /** The leased tree that covers a path. */
   over(path: string): LeasedTree | undefined {
-    for (const tree of this.#trees) if (tree.standing !== 'over' && isWithin(path, tree.path)) return tree;
+    for (const tree of this.#trees) if (tree.standing !== 'closed' && isWithin(path, tree.path)) return tree;
     return undefined;
   }
 
-  /** Like `over`, but undefined for the top of a tree, which only the trackers can change. */
+  /** Like `covering`, but undefined for the root of a tree, which only the trackers can change. */
   above(path: string): LeasedTree | undefined {
     const tree = this.over(path);
     return tree?.path === path ? undefined : tree;
@@ -115,7 +115,7 @@ export class OwnTrees {
       if (part !== 'nothing') for (const tree of this.#trees) for (const path of paths) tree.doubt(path, part);
       this.#claims.delete(claim);
       settle();
-      // A lease that was acquired meanwhile may have cached stale attributes of its top.
+      // A lease that was acquired meanwhile may have cached stale attributes of its root.
       for (const tree of [...this.#trees]) if (changesTop(tree)) await this.#end(tree);
     }
   }
@@ -126,7 +126,7 @@ export class OwnTrees {
   }
 
   /**
-   * Like `settle`, but skips the journaled writes of large files, so the caller may be in the middle of writing one.
+   * Like `flush`, but skips the journaled writes of large files, so the caller may be in the middle of writing one.
    */
   async settleGroups(): Promise<void> {
     await Promise.all([...this.#trees].map((tree) => this.#settle(tree)));
@@ -237,7 +237,7 @@ export class OwnTrees {
     void this.#end(tree);
     if (changes.length === 0) return;
     const count = changes.length === 1 ? 'the last change' : `the last ${changes.length} changes`;
-    this.#deps.warn(`${count} below ${tree.path} could not be stored: ${messageOf(tree.lost.reason)}`);
+    this.#deps.warn(`could not save ${count} in ${tree.path}: ${messageOf(tree.lost.reason)}`);
     this.#forget(changes);
   }
 
@@ -247,7 +247,7 @@ export class OwnTrees {
    */
   #refuse(tree: LeasedTree, change: GroupedChange, error: OffshoreError): void {
     const [path] = pathsOf(change.operation);
-    this.#deps.warn(`a change of ${path ?? tree.path} could not be stored: ${messageOf(error)}`);
+    this.#deps.warn(`could not save a change to ${path ?? tree.path}: ${messageOf(error)}`);
     this.#forget([change]);
     void this.#end(tree);
   }

@@ -38,7 +38,7 @@ export class SiblingReads {
     { path, name, lost }: { readonly path: string; readonly name: string; readonly lost: AbortSignal },
     signal: AbortSignal,
   ): Promise<void> {
-    if (directory.standing !== 'whole') return;
+    if (directory.standing !== 'complete') return;
     const walk: Walk = this.#walks.get(directory) ?? { rest: directory.entries.entries(), batch: new Map(), opened: 0 };
     this.#walks.set(directory, walk);
     this.#fill(walk);

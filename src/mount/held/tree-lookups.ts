@@ -46,7 +46,7 @@ export class TreeLookups {
     const { children = 0 } = directory.info;
     const isAll =
       unknown.unknown === 'names' ||
-      (children <= limits.mountNamesAskedMax * (directory.asked + 1) && directory.standing === 'part');
+      (children <= limits.mountNamesAskedMax * (directory.asked + 1) && directory.standing === 'partial');
     if (isAll && children <= limits.mountListedMax) await this.#all(directory, path, signal);
     else if (unknown.unknown === 'names') return false;
     else await this.#one(unknown, signal);
@@ -68,7 +68,7 @@ export class TreeLookups {
 
   #prefetch(path: string): void {
     const spot = this.#deps.known.find(path);
-    if (!isSpot(spot) || spot.node?.info.kind !== 'directory' || spot.node.standing === 'whole') return;
+    if (!isSpot(spot) || spot.node?.info.kind !== 'directory' || spot.node.standing === 'complete') return;
     const { node } = spot;
     const isCommitted = Math.max(spot.changed, node.changed) <= this.#deps.committed();
     if (!isCommitted || this.#listing.has(node) || (node.info.children ?? 0) > limits.listPageDefault) return;
@@ -96,7 +96,7 @@ export class TreeLookups {
       this.#deps.versions.heard(node.version);
       this.#deps.known.learn(directory, name, node);
     }
-    directory.standing = 'whole';
+    directory.standing = 'complete';
     this.#walk.learn(
       directory,
       entries.flatMap(({ name, node }) => (node.kind === 'directory' ? [name] : [])),

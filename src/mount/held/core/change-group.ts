@@ -143,13 +143,13 @@ export class ChangeGroup {
   }
 
   hasMade(node: KnownNode): boolean {
-    return this.#own.get(node)?.[0]?.what === 'makes';
+    return this.#own.get(node)?.[0]?.what === 'creates';
   }
 
   /** Whether the operation removes a node that no other client can have seen. */
   isUnmade({ kind }: GroupedOperation, node: KnownNode): boolean {
     const first = this.#own.get(node)?.[0];
-    const isUnseen = first?.what === 'makes' && !this.#pinned.has(first);
+    const isUnseen = first?.what === 'creates' && !this.#pinned.has(first);
     return kind === 'remove' && isUnseen && node.names === 0 && this.#tiesOf(node) === 0;
   }
 
@@ -201,7 +201,7 @@ export class ChangeGroup {
 }
 
 export function doneBefore({ node, what, wallMs }: GroupedChange): DoneBefore {
-  return what === 'makes' ? { wallMs, ino: node.ino } : { wallMs };
+  return what === 'creates' ? { wallMs, ino: node.ino } : { wallMs };
 }
 
 function timesAfter(
@@ -211,7 +211,7 @@ function timesAfter(
   for (const { operation, node, what, directories, wallMs } of changes) {
     for (const directory of directories) times.set(directory, wallMs);
     if (node.info.kind !== 'directory') continue;
-    if (what === 'makes') times.set(node, wallMs);
+    if (what === 'creates') times.set(node, wallMs);
     if (operation.kind === 'set-attributes' && operation.change.mtimeMs !== undefined)
       times.set(node, operation.change.mtimeMs);
   }

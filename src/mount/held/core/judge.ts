@@ -26,7 +26,7 @@ export interface Change {
   /** The node that it creates, writes or moves. */
   readonly node: KnownNode;
   /** `writes`: changes the attributes or content of an existing node. `names`: changes only directory entries. */
-  readonly what: 'makes' | 'writes' | 'names';
+  readonly what: 'creates' | 'writes' | 'names';
   /** The directory entries that it changes. */
   readonly spots: readonly Spot[];
   /** The previous modification times of their directories. */
@@ -46,7 +46,7 @@ export type Of<K extends Operation['kind']> = Extract<Operation, { kind: K }>;
 
 export type TakenSpot = Spot & { readonly node: KnownNode };
 
-export const elsewhere = { unknown: 'elsewhere' } as const;
+export const elsewhere = { unknown: 'remote' } as const;
 
 export function isSpot<S extends Spot>(found: S | Refused | Unknown): found is S {
   return !('ok' in found) && !('unknown' in found);
@@ -66,7 +66,7 @@ export function thereAt(tree: KnownTree, path: string): TakenSpot | Refused | Un
 
 export function namesIn(directory: KnownNode, path: string, { name, changed }: Spot): 'none' | 'some' | Unknown {
   for (const { node } of directory.entries.values()) if (node !== undefined) return 'some';
-  if (directory.standing === 'whole') return 'none';
+  if (directory.standing === 'complete') return 'none';
   return { unknown: 'names', directory, path, name, changed: Math.max(changed, directory.changed) };
 }
 

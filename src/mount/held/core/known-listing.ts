@@ -6,7 +6,7 @@ import { isDoubtful, isShared, type KnownNode } from './known-tree.ts';
 
 /** Whether all entries and their attributes are cached. */
 export function isWhole({ standing, entries }: KnownNode): boolean {
-  return standing === 'whole' && ![...entries.values()].some(({ node }) => isDoubtful(node));
+  return standing === 'complete' && ![...entries.values()].some(({ node }) => isDoubtful(node));
 }
 
 /** Whether a file has hard links that the cache does not cover. Only the trackers know its current state. */

@@ -23,7 +23,7 @@ const top: NodeInfo = {
 /** Returns a fully cached tree, and a function that applies operations to it with consecutive numbers. */
 function newTree(): { readonly tree: KnownTree; readonly apply: (operation: Operation) => string } {
   const tree = new KnownTree('/w', top);
-  tree.top.standing = 'whole';
+  tree.top.standing = 'complete';
   let number = 0;
   const apply = (operation: Operation): string => {
     number += 1;
@@ -50,7 +50,7 @@ test('eviction drops flushed entries and keeps unflushed entries', () => {
     ['/w/a', '/w/c', '/w/c/d', '/w/c/d/e', '/w/f'].map((path) => isKnown(tree, path)),
     [false, true, true, true, true],
   );
-  assert.is(apply(mkdir('/w/c/new')), 'name', 'whether that name is taken has to be asked');
+  assert.is(apply(mkdir('/w/c/new')), 'name', 'the name must be looked up at the trackers');
   tree.forgetTold(7);
   assert.is(tree.names, 0);
 });

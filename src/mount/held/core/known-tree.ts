@@ -30,10 +30,10 @@ export interface KnownNode {
   /** For a directory: its cached entries. */
   readonly entries: Map<string, KnownEntry>;
   /**
-   * In a `whole` directory, a name that is not cached does not exist. The attributes of a file that is not `whole` must
+   * In a `complete` directory, a name that is not cached does not exist. The attributes of a `partial` file must
    * be fetched again.
    */
-  standing: 'part' | 'whole';
+  standing: 'partial' | 'complete';
   /** How many names have been looked up individually at the trackers. */
   asked: number;
 }
@@ -60,7 +60,7 @@ export type Refused = Extract<Outcome, { ok: false }>;
 
 /**
  * What must be fetched before the tree can respond: one name, all names of a directory, or an inode number.
- * `elsewhere`: only the trackers can handle the request.
+ * `remote`: only the trackers can handle the request.
  */
 export type Unknown =
   | {
@@ -70,7 +70,7 @@ export type Unknown =
       readonly name: string;
       readonly changed: number;
     }
-  | { readonly unknown: 'number' | 'elsewhere' };
+  | { readonly unknown: 'number' | 'remote' };
 
 export class KnownTree {
   readonly top: KnownNode;
@@ -86,7 +86,7 @@ export class KnownTree {
   constructor(path: string, top: NodeInfo, user?: User) {
     this.user = user;
     this.path = path;
-    this.top = newNode(top, 'part');
+    this.top = newNode(top, 'partial');
     this.top.names = 1;
     this.#byIno.set(top.ino, this.top);
   }
@@ -105,35 +105,35 @@ export class KnownTree {
     return this.#byIno.get(ino);
   }
 
-  /** Resolves a path below the top. */
+  /** Resolves a path below the root. */
   find(path: string): Spot | Refused | Unknown {
     const names = this.#namesTo(path);
     const last = names.at(-1);
-    assert(last !== undefined, 'a place is below the top');
+    assert(last !== undefined, 'the path is below the root of the tree');
     let directory = this.top;
     let changed = 0;
     for (let depth = 0; depth < names.length - 1; depth += 1) {
       const name = names[depth] as string;
       const entry = directory.entries.get(name);
-      if (entry === undefined && directory.standing === 'part')
+      if (entry === undefined && directory.standing === 'partial')
         return { unknown: 'name', directory, path: this.#pathTo(names, depth), name, changed };
       if (entry?.node === undefined) return refused('not-found', path);
       const { node } = entry;
       // A program's path never goes through a symbolic link: the kernel resolves those.
-      if (node.info.kind === 'symlink') return { unknown: 'elsewhere' };
+      if (node.info.kind === 'symlink') return { unknown: 'remote' };
       if (node.info.kind !== 'directory') return refused('not-a-directory', path);
       changed = Math.max(changed, entry.changed);
       directory = node;
     }
     const entry = directory.entries.get(last);
-    const isKnown = entry === undefined ? directory.standing === 'whole' : !isDoubtful(entry.node);
+    const isKnown = entry === undefined ? directory.standing === 'complete' : !isDoubtful(entry.node);
     changed = Math.max(changed, entry?.changed ?? 0);
     if (!isKnown)
       return { unknown: 'name', directory, path: this.#pathTo(names, names.length - 1), name: last, changed };
     return { directory, name: last, node: entry?.node, changed };
   }
 
-  /** The top, if no directory between it and the file has its own storage class; otherwise the file's directory. */
+  /** The root, if no directory between it and the file has its own storage class; otherwise the file's directory. */
   classDirectoryOf(path: string): string {
     let directory: KnownNode | undefined = this.top;
     for (const name of this.#namesTo(path).slice(0, -1)) {
@@ -151,10 +151,10 @@ export class KnownTree {
     // For a file with hard links elsewhere, the trackers' attributes are authoritative, especially the link count.
     if (known !== undefined && info !== undefined && (isDoubtful(known) || isShared(known))) {
       known.info = info;
-      known.standing = 'whole';
+      known.standing = 'complete';
     }
     const node =
-      info === undefined ? undefined : (known ?? this.make(info, info.kind === 'directory' ? 'part' : 'whole'));
+      info === undefined ? undefined : (known ?? this.make(info, info.kind === 'directory' ? 'partial' : 'complete'));
     this.put(directory, name, node, entry?.changed ?? 0);
   }
 
@@ -194,17 +194,17 @@ export class KnownTree {
     if (spot === undefined || !('directory' in spot)) return;
     const { directory, name } = spot;
     const node = directory.entries.get(name)?.node;
-    if (node !== undefined && node.info.kind !== 'directory') node.standing = 'part';
+    if (node !== undefined && node.info.kind !== 'directory') node.standing = 'partial';
     // A name that did not exist may have been created. A directory gets new attributes only from another lookup.
     if (what === 'node' && isDoubtful(node)) return;
-    directory.standing = 'part';
+    directory.standing = 'partial';
     this.#drop(directory, name);
   }
 
   /** Drops a negative entry once it is committed, if its directory is cached completely. */
   settle(directory: KnownNode, name: string, told: number): void {
     const entry = directory.entries.get(name);
-    if (entry === undefined || entry.node !== undefined || entry.changed > told || directory.standing === 'part')
+    if (entry === undefined || entry.node !== undefined || entry.changed > told || directory.standing === 'partial')
       return;
     this.#drop(directory, name);
   }
@@ -237,7 +237,7 @@ export class KnownTree {
 
   /** Returns true if all of the directory's entries were evicted. */
   #forgetIn(directory: KnownNode, told: number): boolean {
-    directory.standing = 'part';
+    directory.standing = 'partial';
     for (const [name, { node, changed }] of directory.entries) {
       const isTold = changed <= told && (node === undefined || node.changed <= told);
       const isEmpty = node === undefined || node.info.kind !== 'directory' || this.#forgetIn(node, told);
@@ -275,7 +275,7 @@ export function isShared({ info, names }: KnownNode): boolean {
 
 /** Whether the file was changed at the trackers and has not been fetched since. */
 export function isDoubtful(node: KnownNode | undefined): boolean {
-  return node !== undefined && node.info.kind !== 'directory' && node.standing === 'part';
+  return node !== undefined && node.info.kind !== 'directory' && node.standing === 'partial';
 }
 
 export function refused(code: ErrorCodeName, path: string): Refused {

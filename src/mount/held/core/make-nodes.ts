@@ -43,10 +43,10 @@ export function makeSymlink(tree: KnownTree, operation: Of<'symlink'>, turn: Tur
 export function makeNode(tree: KnownTree, spot: Spot, { operation, info }: NewNode, turn: Turn): Done | Unknown {
   const { ino, version, wallMs, number } = turn;
   if (ino === undefined) return { unknown: 'number' };
-  const node = tree.make({ ino, version, links: 1, ctimeMs: wallMs, mtimeMs: wallMs, ...info }, 'whole');
+  const node = tree.make({ ino, version, links: 1, ctimeMs: wallMs, mtimeMs: wallMs, ...info }, 'complete');
   node.changed = number;
   tree.put(spot.directory, spot.name, node, number);
-  const change = { operation, node, what: 'makes', spots: [spot], times: touch([spot.directory], turn) } as const;
+  const change = { operation, node, what: 'creates', spots: [spot], times: touch([spot.directory], turn) } as const;
   return { outcome: { ok: true, index: version, ino, version }, change };
 }
 

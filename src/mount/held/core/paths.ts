@@ -9,7 +9,7 @@ export function parentOf(path: string): string {
   return end <= 0 ? '/' : path.slice(0, end);
 }
 
-/** Whether `path` equals `top` or is below it. */
+/** Whether `path` equals `ancestor` or is below it. */
 export function isWithin(path: string, top: string): boolean {
   return top === '/' || (path.startsWith(top) && (path.length === top.length || path[top.length] === '/'));
 }

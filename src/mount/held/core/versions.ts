@@ -11,7 +11,7 @@ export class Versions {
   #last = 0;
   /** The log index at which each provisional version was committed. */
   readonly #told = new Map<LogIndex, LogIndex>();
-  /** The base version of each open draft. These are never evicted from `#told`. */
+  /** The base version of each open draft. These are never evicted from `#committed`. */
   readonly #bases = new Map<object, LogIndex>();
 
   heard(index: LogIndex): void {

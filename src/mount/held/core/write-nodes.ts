@@ -63,7 +63,7 @@ export function publish(tree: KnownTree, operation: Of<'publish'>, turn: Turn, c
   const before = node?.info ?? { mode: newMode, ...ownerIn(tree, spot.directory) };
   const { mode = before.mode, uid = before.uid, gid = before.gid, mtimeMs } = facts;
   const bytes = body instanceof Uint8Array ? body.length : body.content.bytes;
-  // The fields are listed, in the order that `makeNode` gives them, because spreading large objects is slow.
+  // The fields are listed, in the order that `createNode` gives them, because spreading large objects is slow.
   const info = { mtimeMs, kind: 'file', mode, uid, gid, bytes, contentId, ...after } as const;
   const done = node === undefined ? makeNode(tree, spot, { operation: told, info }, turn) : written(node, told, turn);
   if (!('outcome' in done)) return done;

@@ -12,7 +12,7 @@ export interface WrittenPart {
   /** The size set by the last resize. The file must be at least this long. */
   readonly bytesMin: number;
   /** `end`: all writes were appends. */
-  readonly at: 'nowhere' | 'end' | 'places';
+  readonly at: 'nowhere' | 'end' | 'offsets';
 }
 
 export const nothingWritten: WrittenPart = { spans: [], bytesMin: 0, at: 'nowhere' };
@@ -29,16 +29,16 @@ export function afterWrite(before: WrittenPart, span: ByteSpan, at: number | 'en
     cutTo: before.cutTo,
     bytesMin: before.bytesMin,
     spans: spans.length > spansMax ? [joined(spans)] : spans,
-    at: at === 'end' && before.at !== 'places' ? 'end' : 'places',
+    at: at === 'end' && before.at !== 'offsets' ? 'end' : 'offsets',
   };
 }
 
 export function afterResize(before: WrittenPart, from: number, to: number): WrittenPart {
-  if (to >= from) return { ...before, bytesMin: to, at: 'places' };
+  if (to >= from) return { ...before, bytesMin: to, at: 'offsets' };
   const spans = before.spans
     .filter(({ start }) => start < to)
     .map(({ start, end }) => ({ start, end: Math.min(end, to) }));
-  return { spans, cutTo: Math.min(before.cutTo ?? to, to), bytesMin: to, at: 'places' };
+  return { spans, cutTo: Math.min(before.cutTo ?? to, to), bytesMin: to, at: 'offsets' };
 }
 
 function joined(spans: readonly ByteSpan[]): ByteSpan {

@@ -154,7 +154,7 @@ export class JournaledDraft implements MountDraft {
     const queue: QueueVersion = async (body, expect) => {
       const content = { body, contentId: body.content.contentId, ino: this.#ino, doneMs };
       const receipt = await publishHere(path, content, { ...options, expect });
-      return receipt === 'elsewhere' ? undefined : receipt.index;
+      return receipt === 'remote' ? undefined : receipt.index;
     };
     return this.#draft.handOver?.(path, queue, options.signal);
   }
