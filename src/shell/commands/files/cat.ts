@@ -9,16 +9,16 @@ export class Cat extends LookCommand {
   static override readonly names = ['cat'];
   static readonly help = {
     category: 'Look',
-    description: 'Print files',
-    details: `\`-\`, or no path at all, is standard input: \`cat < notes.txt\`, \`cat /a | cat - /b\`.`,
+    description: 'Concatenate files to standard output',
+    details: `With no PATH, or when PATH is \`-\`, reads standard input: \`cat < notes.txt\`, \`cat /a | cat - /b\`.`,
     examples: [
-      ['to a local file', 'cat /a > a.txt'],
+      ['save to a local file', 'cat /a > a.txt'],
       ['join two files', 'cat /1 /2 > offshore:/both'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  numbers = Option.Boolean('-n,--number', false, { description: 'Number the lines' });
+  numbers = Option.Boolean('-n,--number', false, { description: 'Number all output lines' });
 
   #line = 0;
 

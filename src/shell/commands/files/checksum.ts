@@ -24,20 +24,20 @@ export class Checksum extends LookCommand {
     category: 'Look',
     description: 'Print or check SHA-256, MD5, CRC-32C or content ids of files',
     examples: [
-      ['as sha256sum does', 'checksum /a'],
-      ['check a list', 'checksum -c /SHA256SUMS'],
-      ['without reading the file', 'checksum --content-id /a'],
+      ['print the SHA-256, like sha256sum', 'checksum /a'],
+      ['verify the files in a checksum list', 'checksum -c /SHA256SUMS'],
+      ['print the content id', 'checksum --content-id /a'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  algorithm = Option.String('-a,--algorithm', { description: 'sha256 (default), md5 or crc32c' });
-  check = Option.Boolean('-c,--check', false, { description: 'Read lists of checksums, and check the files in them' });
-  contentId = Option.Boolean('--content-id', false, { description: 'Print the content id, which the cluster knows without reading the file' });
+  algorithm = Option.String('-a,--algorithm', { description: 'Hash algorithm: sha256 (default), md5 or crc32c' });
+  check = Option.Boolean('-c,--check', false, { description: 'Read checksums from each PATH and verify the listed files' });
+  contentId = Option.Boolean('--content-id', false, { description: 'Print the stored content id without reading the file' });
 
   async execute(): Promise<number> {
     const algorithm = algorithms.find((each) => each === (this.algorithm ?? 'sha256'));
-    if (algorithm === undefined) throw new UsageProblem(`-a takes ${algorithms.join(', ')}`);
+    if (algorithm === undefined) throw new UsageProblem(`-a must be one of ${algorithms.join(', ')}`);
     const given = this.operands.length === 0 ? ['-'] : this.operands;
     await this.each(await this.remoteOperands(given), 'cannot read', (operand) => (this.check ? this.#compare(operand) : this.#print(operand, algorithm)));
     return this.statusFor(given.length);
@@ -69,7 +69,7 @@ export class Checksum extends LookCommand {
       else if (!this.quiet || verdict !== 'OK') await this.line(`${this.safe(name)}: ${verdict}`);
       if (verdict !== 'OK') await this.fail(`${quoteName(name)} ${verdict === 'MISSING' ? 'does not exist' : 'does not match its checksum'}`, { path: name, exit: verdict === 'MISSING' ? exitStatus.notFound : exitStatus.damaged });
     }
-    if (lines === 0) throw new UsageProblem(`${quoteName(list.typed)} has no checksums: each line needs a checksum and a name`);
+    if (lines === 0) throw new UsageProblem(`${quoteName(list.typed)} has no checksums: each line must contain a checksum and a file name`);
     if (malformed > 0) await this.warn(`${counted(malformed, 'line', 'lines')} of ${quoteName(list.typed)} could not be parsed`);
   }
 

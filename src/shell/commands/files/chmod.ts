@@ -21,8 +21,8 @@ interface Planned {
 
 /** What chmod and chown share: a change per node, -R, and batches. */
 abstract class AttributeCommand extends ShellCommand {
-  recursive = Option.Boolean('-R,--recursive', false, { description: 'Include everything below' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  recursive = Option.Boolean('-R,--recursive', false, { description: 'Change files and directories recursively' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   protected abstract change(node: NodeInfo): AttributeChange;
 
@@ -78,10 +78,10 @@ export class Chmod extends AttributeCommand {
   static override readonly names = ['chmod'];
   static readonly help = {
     category: 'Change',
-    description: 'Set modes',
+    description: 'Change file permissions',
     examples: [
-      ['readable for all', 'chmod a+rX -R /public'],
-      ['octal', 'chmod 640 /a'],
+      ['make a tree readable by everyone', 'chmod a+rX -R /public'],
+      ['set an octal mode', 'chmod 640 /a'],
     ],
   } as const;
 
@@ -103,12 +103,12 @@ export class Chown extends AttributeCommand {
   static override readonly names = ['chown', 'chgrp'];
   static readonly help = {
     category: 'Change',
-    description: 'Set owner and group',
-    details: `Names are those of this machine; the cluster keeps their numbers. \`ann:\` is ann and her own group.`,
+    description: 'Change file owner and group',
+    details: `OWNER and GROUP are numeric ids, or names of users and groups in the cluster or on this machine. Files store only the numeric ids. \`ann:\` sets the owner to ann and the group to her primary group.`,
     examples: [
-      ['both', 'chown ann:staff /a'],
-      ['as numbers', 'chown 1000:100 /a'],
-      ['group only', 'chgrp staff /a'],
+      ['change owner and group', 'chown ann:staff /a'],
+      ['use numeric ids', 'chown 1000:100 /a'],
+      ['change only the group', 'chgrp staff /a'],
     ],
   } as const;
 

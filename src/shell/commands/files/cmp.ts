@@ -11,15 +11,15 @@ export class Cmp extends ComparingCommand {
   static readonly help = {
     category: 'Look',
     description: 'Compare two files byte by byte',
-    details: `Files with one content id are equal, and are not read. local:PATH is a file on this machine.
-Exit 0: equal. 1: different.`,
+    details: `Files with the same content id are identical and are not read. Use local:PATH for a local file.
+The exit status is 0 if the files are identical and 1 if they differ.`,
     examples: [
-      ['two in the cluster', 'cmp /a /b'],
-      ['one here', 'cmp local:a /a'],
+      ['compare two files in the cluster', 'cmp /a /b'],
+      ['compare with a local file', 'cmp local:a /a'],
     ],
   } as const;
 
-  silent = Option.Boolean('-s,--silent', false, { description: 'Print nothing; the exit status tells' });
+  silent = Option.Boolean('-s,--silent', false, { description: 'Print nothing; only set the exit status' });
 
   protected override async compare(): Promise<number> {
     const remote = await this.remote();

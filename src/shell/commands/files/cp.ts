@@ -22,18 +22,18 @@ export class Cp extends PlacingCommand {
   static override readonly names = ['cp', 'copy'];
   static readonly help = {
     category: 'Change',
-    description: 'Copy files, also to and from this machine',
-    details: `A copy in the cluster shares the chunks: whatever its size, it takes no space and no time.
-local:PATH (or file:///PATH) is on this machine. Such a copy is made as put and get do it.`,
+    description: 'Copy files within, to or from the cluster',
+    details: `A copy within the cluster shares its chunks with the original, so no file data is transferred or stored again.
+Use local:PATH or file:///PATH for a local path. cp then uploads like put, or downloads like get.`,
     examples: [
-      ['a tree', 'cp -r /a /b'],
-      ['from this machine', 'cp local:notes.txt /notes'],
-      ['to this machine', 'cp -r /photos local:.'],
+      ['copy a directory', 'cp -r /a /b'],
+      ['upload a file', 'cp local:notes.txt /notes'],
+      ['download a directory', 'cp -r /photos local:.'],
     ],
   } as const;
 
-  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Include directories and everything below them' });
-  preserve = Option.Boolean('-p,--preserve', false, { description: 'Keep mode, owner and time, as copies to and from here always do' });
+  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Copy directories recursively' });
+  preserve = Option.Boolean('-p,--preserve', false, { description: 'Preserve mode, owner and modification time (implied for uploads and downloads)' });
 
   readonly #fresh = new FreshNames();
   readonly #copied = new Set<string>();
@@ -63,7 +63,7 @@ local:PATH (or file:///PATH) is on this machine. Such a copy is made as put and 
     const node = await remote.stat(source.path, this.recursive && !saysDirectory(source.typed) ? 'never' : 'final-symlink', this.signal);
     mustTake(place, node.kind);
     if (node.kind === 'directory') {
-      if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. To include everything below it, add -r' });
+      if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. Use -r to copy it recursively' });
       // The target itself may be a link that was named; in it, a link is in the way.
       const there = await statIfThere(remote, to, place.kind === 'into' && to === place.directory ? 'final-symlink' : 'never', this.signal);
       const real = { from: await realRemote(remote, source.path, this.signal), to: await realRemote(remote, there?.kind === 'directory' ? to : parentOf(to), this.signal) };
@@ -74,7 +74,7 @@ local:PATH (or file:///PATH) is on this machine. Such a copy is made as put and 
       return this.#tree(remote, { ...source, path: real.from }, to);
     }
     // GNU warns of the one, and refuses the other.
-    if (this.#copied.has(source.path)) return this.note(`source file ${quoteName(source.typed)} is given more than once`);
+    if (this.#copied.has(source.path)) return this.note(`source file ${quoteName(source.typed)} specified more than once`);
     this.#copied.add(source.path);
     if (place.kind === 'into') this.#fresh.add(to, source.typed);
     // -n replaces nothing, itself neither.
@@ -93,7 +93,7 @@ local:PATH (or file:///PATH) is on this machine. Such a copy is made as put and 
 
   /** A copy goes through a link that is there; where that leads nowhere, it would be made wherever the link says. */
   async #mustLeadOn(remote: RemoteFiles, link: string): Promise<void> {
-    if (await statIfThere(remote, link, 'final-symlink', this.signal) === undefined) throw new OffshoreError('not-found', {}, { message: `Not writing through the link ${quoteName(link)}, which leads nowhere` });
+    if (await statIfThere(remote, link, 'final-symlink', this.signal) === undefined) throw new OffshoreError('not-found', {}, { message: `Not writing through dangling symlink ${quoteName(link)}` });
   }
 
   /** The path of the file that a chain of links ends at: the tracker copies a link as a link. */
@@ -127,8 +127,8 @@ local:PATH (or file:///PATH) is on this machine. Such a copy is made as put and 
     const walk = walkRemote(remote, source.path, { signal: this.signal, onError: (path, error) => this.failWith(`cannot open directory ${quoteName(path)}`, path, error) });
     for await (const { path, below, node } of walk) {
       const target = below === '' ? to : joinPath(to, below);
-      const way = below === '' ? 'there' : await merging.wayTo(target, node.kind);
-      if (way === 'below-refused') continue;
+      const way = below === '' ? 'exists' : await merging.wayTo(target, node.kind);
+      if (way === 'parent-conflict') continue;
       if (way instanceof OffshoreError) {
         await this.failWith(`cannot copy ${quoteName(path)} to ${quoteName(target)}`, path, way);
         continue;

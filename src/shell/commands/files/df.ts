@@ -3,7 +3,7 @@
 import { historyBytes, usableSpace } from '../../../client/admin/usable-space.ts';
 import { defaultClass, parseStorageClass } from '../../../model/storage-class.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
-import { formatSize, toTable, type SizeStyle } from '../../core/format.ts';
+import { counted, formatSize, toTable, type SizeStyle } from '../../core/format.ts';
 import { size } from '../../reports/health-text.ts';
 import { historyNote, isMuch } from '../../reports/history-note.ts';
 import { percentUsed } from '../../reports/quota-text.ts';
@@ -14,21 +14,20 @@ export class Df extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Look',
-    description: 'Show free and used space of the cluster',
-    details: `Sizes are what files can take: the free space of the disks, divided by what the copies of the root's storage class need. A mounted cluster shows the same.
+    description: 'Show free and used space in the cluster',
+    details: `Sizes are usable space: raw disk space divided by the redundancy factor of the root directory's storage class. A mount reports the same figures.
 Removed files and older versions count as used. The cluster deletes them when new files need the space.
-Each directory with a quota has a row too.
--v shows every seeder with the raw bytes of its disk, -i shows numbers of files instead of bytes.`,
+Each directory with a quota is listed on its own row. With -v, so is each seeder, with its raw disk space.`,
     examples: [
-      ['for people', 'df -h'],
-      ['every seeder', 'df -hv'],
+      ['print human-readable sizes', 'df -h'],
+      ['list every seeder', 'df -hv'],
     ],
   } as const;
 
-  human = Option.Boolean('--human-readable', false, { description: 'Sizes as 1.5K, 20M' });
-  si = Option.Boolean('--si', false, { description: 'Sizes in powers of 1000' });
-  exact = Option.Boolean('-b,--bytes', false, { description: 'Exact bytes (default: units of 1,024)' });
-  inodes = Option.Boolean('-i,--inodes', false, { description: 'Files and directories' });
+  human = Option.Boolean('--human-readable', false, { description: 'Print sizes like 1.5K and 20M' });
+  si = Option.Boolean('--si', false, { description: 'Print human-readable sizes in powers of 1000' });
+  exact = Option.Boolean('-b,--bytes', false, { description: 'Print sizes in bytes instead of 1K blocks' });
+  inodes = Option.Boolean('-i,--inodes', false, { description: 'Show inode counts instead of space' });
 
   async execute(): Promise<number> {
     const remote = await this.remote();
@@ -61,7 +60,7 @@ Each directory with a quota has a row too.
       if (quota.bytes !== undefined) table.push([this.safe(path), this.#size(quota.bytes), this.#size(bytes), this.#size(Math.max(0, quota.bytes - bytes)), percentUsed(bytes, quota.bytes)]);
     }
     for (const line of toTable([['Name', this.human || this.si ? 'Size' : this.exact ? 'Bytes' : '1K-blocks', 'Used', 'Free', 'Use%'], ...table], ['left', 'right', 'right', 'right', 'right'])) await this.line(line);
-    if (this.verbose === 0 && !this.quiet) await this.note(`${size(status.bytes)} in ${status.inodes} files and directories`);
+    if (this.verbose === 0 && !this.quiet) await this.note(`${size(status.bytes)} in ${counted(status.inodes, 'file or directory', 'files and directories')}`);
     if (!this.quiet && isMuch(kept)) await this.note(historyNote(kept));
     return 0;
   }

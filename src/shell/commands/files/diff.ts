@@ -24,18 +24,18 @@ export class Diff extends ComparingCommand {
   static override readonly names = ['diff'];
   static readonly help = {
     category: 'Look',
-    description: 'Show how two files or trees differ',
-    details: `Text files are compared line by line, as with diff -u. Of other files, and of trees, it says which differ. local:PATH is a path on this machine.
-A local copy of /, of /s3 or of a bucket must also have the same S3 metadata.
-Exit 0: equal. 1: different.`,
+    description: 'Compare two files or directory trees',
+    details: `Text files are compared line by line, as with diff -u. For binary files and directories, only the names of files that differ are printed. Use local:PATH for a local path.
+When /, /s3 or a bucket is compared with its local copy, S3 metadata is compared too.
+The exit status is 0 if the inputs are identical and 1 if they differ.`,
     examples: [
-      ['two versions', 'diff /etc/old.conf /etc/new.conf'],
-      ['a backup with the original here', 'diff local:photos /photos'],
+      ['compare two text files', 'diff /etc/old.conf /etc/new.conf'],
+      ['compare a local directory with its backup', 'diff local:photos /photos'],
     ],
   } as const;
 
-  brief = Option.Boolean('--brief', false, { description: 'Only name the files that differ (also -q)' });
-  recursive = Option.Boolean('-r,--recursive', false, { description: 'Accepted for scripts; directories are always compared whole' });
+  brief = Option.Boolean('--brief', false, { description: 'Report only whether files differ (same as -q)' });
+  recursive = Option.Boolean('-r,--recursive', false, { description: 'Ignored; directories are always compared recursively' });
 
   #comparesS3 = false;
 

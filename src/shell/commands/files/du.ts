@@ -16,27 +16,27 @@ export class Du extends LookCommand {
   static override readonly shorts = 'd';
   static readonly help = {
     category: 'Look',
-    description: 'Show how much space files and directories take',
-    details: `Counts the length of each file. With --physical it counts what all copies or shards take on the disks, as if no two files shared a chunk.`,
+    description: 'Show the space used by files and directories',
+    details: `Adds up file sizes. With --physical, reports the disk space used by all copies or shards, ignoring deduplication.`,
     examples: [
-      ['one total', 'du -sh /'],
-      ['first level', 'du -h -d 1 /'],
+      ['print only the total', 'du -sh /'],
+      ['list each top-level directory', 'du -h -d 1 /'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  summarise = Option.Boolean('-s,--summarize', false, { description: 'Only the total of each path' });
-  human = Option.Boolean('--human-readable', false, { description: 'Sizes as 1.5K, 20M' });
-  si = Option.Boolean('--si', false, { description: 'Sizes in powers of 1000' });
-  exact = Option.Boolean('-b,--bytes', false, { description: 'Exact bytes (default: units of 1,024)' });
-  depth = Option.String('-d,--max-depth', { description: 'Show directories down to this many levels' });
-  all = Option.Boolean('-a,--all', false, { description: 'Include files' });
-  apparent = Option.Boolean('--apparent-size', false, { description: 'Lengths of files (the default)' });
-  physical = Option.Boolean('--physical', false, { description: 'Space that all copies or shards take' });
+  summarise = Option.Boolean('-s,--summarize', false, { description: 'Print only a total for each path' });
+  human = Option.Boolean('--human-readable', false, { description: 'Print sizes like 1.5K and 20M' });
+  si = Option.Boolean('--si', false, { description: 'Print human-readable sizes in powers of 1000' });
+  exact = Option.Boolean('-b,--bytes', false, { description: 'Print sizes in bytes instead of 1K blocks' });
+  depth = Option.String('-d,--max-depth', { description: 'List directories at most N levels deep' });
+  all = Option.Boolean('-a,--all', false, { description: 'List files as well as directories' });
+  apparent = Option.Boolean('--apparent-size', false, { description: 'Count file sizes (default)' });
+  physical = Option.Boolean('--physical', false, { description: 'Count the disk space used by all copies or shards' });
   total = Option.Boolean('-c,--total', false, { description: 'Print a grand total' });
 
   async execute(): Promise<number> {
-    if (this.depth !== undefined && !/^\d{1,6}$/.test(this.depth)) throw new UsageProblem('-d takes a number');
+    if (this.depth !== undefined && !/^\d{1,6}$/.test(this.depth)) throw new UsageProblem('-d must be a non-negative integer');
     if (this.apparent && this.physical) throw new UsageProblem('--apparent-size and --physical cannot be used together');
     const given = this.operands.length === 0 ? ['.'] : this.operands;
     let sum = 0;

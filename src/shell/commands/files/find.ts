@@ -28,15 +28,16 @@ export class Find extends LookCommand {
   static readonly help = {
     category: 'Look',
     description: 'Find files by name, type, size or age',
-    details: `Tests: -name -iname -path -ipath PATTERN, -type f|d|l, -size [+-]N[ckMGT], -mtime [+-]DAYS, -mmin [+-]MINUTES, -links [+-]N, -newer PATH, -empty. Tests side by side, or with -a, must all hold; -o is or, ! is not, ( ) group.
--maxdepth N and -mindepth N bound how far down it looks.
-Actions: -print (default), -print0, -delete (with --dry-run it only lists), -exec COMMAND {} \\; runs the command for each file, -exec COMMAND {} + once for all.
---at TIME looks at the tree as it was then.`,
+    details: `Tests: -name, -iname, -path or -ipath PATTERN, -type f|d|l, -size [+-]N[ckMGT], -mtime [+-]DAYS, -mmin [+-]MINUTES, -links [+-]N, -newer PATH, -empty.
+Operators: -a (and, implied between tests), -o (or), ! (not), and ( ) for grouping.
+Actions: -print (default), -print0, -delete and -exec. -exec COMMAND {} \\; runs the command once per file, and -exec COMMAND {} + passes it many files at once. With --dry-run, matches are only listed.
+-maxdepth N and -mindepth N limit the depth of the search.
+--at TIME searches the tree as it was at that time.`,
     examples: [
-      ['big files', 'find / -type f -size +100M'],
-      ['by name', "find -name '*.log'"],
+      ['find large files', 'find / -type f -size +100M'],
+      ['find files by name', "find -name '*.log'"],
       ['remove empty files', 'find /tmp -empty -type f -delete'],
-      ['a command for each', "find /logs -name '*.old' -exec mv {} /attic \\;"],
+      ['run a command on each match', "find /logs -name '*.old' -exec mv {} /attic \\;"],
     ],
   } as const;
 
@@ -93,7 +94,7 @@ Actions: -print (default), -print0, -delete (with --dry-run it only lists), -exe
     const word = words[place];
     if (word === undefined) return words;
     this.at = word === '--at' ? words[place + 1] : word.slice('--at='.length);
-    if (this.at === undefined) throw new UsageProblem('--at takes a time');
+    if (this.at === undefined) throw new UsageProblem('--at requires a time');
     return words.filter((_, i) => i !== place && (word !== '--at' || i !== place + 1));
   }
 

@@ -15,14 +15,14 @@ export class Head extends LookCommand {
     category: 'Look',
     description: 'Print the beginning of files',
     examples: [
-      ['first five lines', 'head -5 /log'],
-      ['first KiB', 'head -c 1K /log'],
+      ['print the first five lines', 'head -5 /log'],
+      ['print the first KiB', 'head -c 1K /log'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  lines = Option.String('-n,--lines', { description: 'How many lines (10); -N: all but the last N' });
-  bytes = Option.String('-c,--bytes', { description: 'How many bytes; -N: all but the last N' });
+  lines = Option.String('-n,--lines', { description: 'Print the first N lines (default: 10); with -N, all but the last N' });
+  bytes = Option.String('-c,--bytes', { description: 'Print the first N bytes; with -N, all but the last N' });
 
   async execute(): Promise<number> {
     const limit = toLimit(this.bytes ?? this.lines ?? '10');

@@ -14,20 +14,21 @@ export class Ln extends ShellCommand {
   static override readonly names = ['ln'];
   static readonly help = {
     category: 'Change',
-    description: 'Give a file another name, or make a symbolic link',
-    details: `Without -s both names are the same file: writing to one changes the other, and the file is removed with its last name. Each name counts in sums and quotas.`,
+    description: 'Create hard or symbolic links',
+    details: `Creates a hard link by default. Both names then refer to the same file, which exists until its last name is removed. Each name counts towards directory totals and quotas.
+With -sf, an existing symbolic link to a directory is replaced rather than followed, as with GNU ln -sfn.`,
     examples: [
-      ['another name', 'ln /data/big /mine/big'],
-      ['a symbolic link', 'ln -s /releases/7 /current'],
-      ['change a link', 'ln -sf /releases/8 /current'],
+      ['create a hard link', 'ln /data/big /mine/big'],
+      ['create a symbolic link', 'ln -s /releases/7 /current'],
+      ['replace a symbolic link', 'ln -sf /releases/8 /current'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'TARGET… [LINK]', required: 1 });
-  symbolic = Option.Boolean('-s,--symbolic', false, { description: 'Make a symbolic link' });
-  force = Option.Boolean('-f,--force', false, { description: 'Replace a file that has the name' });
-  noDereference = Option.Boolean('-T,--no-target-directory', false, { description: 'The link is the new name, never a directory to put it into' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  symbolic = Option.Boolean('-s,--symbolic', false, { description: 'Create a symbolic link instead of a hard link' });
+  force = Option.Boolean('-f,--force', false, { description: 'Replace an existing file' });
+  noDereference = Option.Boolean('-T,--no-target-directory', false, { description: 'Treat LINK as the new name, even if it is a directory' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   readonly #fresh = new FreshNames();
 
@@ -48,7 +49,7 @@ export class Ln extends ShellCommand {
   }
 
   async #link(remote: RemoteFiles, { target, path, place }: { readonly target: Operand; readonly path: string; readonly place: RemoteTarget }): Promise<void> {
-    if (target.typed === '') throw new UsageProblem('ln needs a target for the link');
+    if (target.typed === '') throw new UsageProblem('the link target must not be empty');
     mustTake(place, 'file');
     if (!this.symbolic) await mustBeAsTyped(remote, target, { follow: 'final-symlink', missing: 'refused' }, this.signal);
     if (place.kind === 'into') this.#fresh.add(path, target.typed);
@@ -65,7 +66,7 @@ export class Ln extends ShellCommand {
   }
 
   async #place(remote: RemoteFiles, link: Operand, targets: number): Promise<RemoteTarget> {
-    if (targets > 1 && this.noDereference) throw new UsageProblem('-T takes one target and its new name');
+    if (targets > 1 && this.noDereference) throw new UsageProblem('-T cannot be used with more than one target');
     if (targets > 1) return remoteTarget(remote, { ...link, mode: 'must-be-directory' }, this.signal);
     // With -f a link to a directory is replaced, not followed: that is what `ln -sf new current` is for.
     const isMoved = this.symbolic && this.force && !link.typed.endsWith('/') && (await statIfThere(remote, link.path, 'never', this.signal))?.kind === 'symlink';
@@ -82,7 +83,7 @@ export class Ln extends ShellCommand {
 
   async #makeHard(remote: RemoteFiles, path: string, target: Operand): Promise<void> {
     const [outcome] = await remote.run([{ kind: 'link', from: target.path, to: path, replace: this.force ? 'allowed' : 'never' }], { signal: this.signal, operationId: this.run.operationId });
-    if (outcome?.ok === false && outcome.code === 'is-a-directory') throw new OffshoreError(outcome.code, outcome.details, { message: 'A directory cannot have a second name: use ln -s' });
+    if (outcome?.ok === false && outcome.code === 'is-a-directory') throw new OffshoreError(outcome.code, outcome.details, { message: 'Cannot create a hard link to a directory: use ln -s' });
     // Two names of one file already are what was asked for (GNU).
     if (outcome?.ok === false && outcome.code === 'same-file' && target.path !== path) return;
     mustOk(outcome);

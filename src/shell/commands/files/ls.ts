@@ -26,35 +26,35 @@ export class Ls extends LookCommand {
   static override readonly humanShort = true;
   static readonly help = {
     category: 'Look',
-    description: 'List a directory',
-    details: `With -l each line has: mode, links, owner, group, size, time, the first digits of the content id, name. Owners have the names of this machine.
-The digits name the file too: \`get 3fa9c\`, \`preview 3fa9c\`.`,
+    description: 'List directory contents',
+    details: `With -l, the columns are mode, link count, owner, group, size, modification time, abbreviated content id and name. Owners and groups are shown by their names in the cluster or on this machine.
+An abbreviated content id can be used in place of a path: \`get 3fa9c\`, \`preview 3fa9c\`.`,
     examples: [
-      ['long list, human sizes', 'ls -lh /'],
-      ['newest last', 'ls -ltr'],
-      ['for scripts', 'ls --json /logs'],
+      ['use the long format with human-readable sizes', 'ls -lh /'],
+      ['list the newest files last', 'ls -ltr'],
+      ['print JSON for scripts', 'ls --json /logs'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  long = Option.Boolean('-l,--long', false, { description: 'One entry a line, with mode, owner, size, time, content id' });
+  long = Option.Boolean('-l,--long', false, { description: 'Use the long listing format' });
   all = Option.Boolean('-a,--all', false, { description: 'Include names that begin with a dot, and . and ..' });
-  almostAll = Option.Boolean('-A,--almost-all', false, { description: 'As -a without . and ..' });
-  numeric = Option.Boolean('-n,--numeric-uid-gid', false, { description: 'As -l, with numbers of owner and group' });
-  human = Option.Boolean('--human-readable', false, { description: 'Sizes as 1.5K, 20M' });
-  si = Option.Boolean('--si', false, { description: 'Sizes in powers of 1000' });
-  exact = Option.Boolean('-b,--bytes', false, { description: 'Exact sizes' });
-  recursive = Option.Boolean('-R,--recursive', false, { description: 'Include the directories below' });
-  directory = Option.Boolean('-d,--directory', false, { description: 'Show the directory itself, not its entries' });
-  byTime = Option.Boolean('-t', false, { description: 'Newest first' });
-  bySize = Option.Boolean('-S', false, { description: 'Largest first' });
-  sort = Option.String('--sort', { description: 'name, size, time or none' });
+  almostAll = Option.Boolean('-A,--almost-all', false, { description: 'Like -a, but omit . and ..' });
+  numeric = Option.Boolean('-n,--numeric-uid-gid', false, { description: 'Like -l, but print numeric user and group ids' });
+  human = Option.Boolean('--human-readable', false, { description: 'Print sizes like 1.5K and 20M' });
+  si = Option.Boolean('--si', false, { description: 'Print human-readable sizes in powers of 1000' });
+  exact = Option.Boolean('-b,--bytes', false, { description: 'Print sizes in bytes' });
+  recursive = Option.Boolean('-R,--recursive', false, { description: 'List subdirectories recursively' });
+  directory = Option.Boolean('-d,--directory', false, { description: 'List directories themselves, not their contents' });
+  byTime = Option.Boolean('-t', false, { description: 'Sort by modification time, newest first' });
+  bySize = Option.Boolean('-S', false, { description: 'Sort by size, largest first' });
+  sort = Option.String('--sort', { description: 'Sort by name (default), size, time or none' });
   reverse = Option.Boolean('-r,--reverse', false, { description: 'Reverse the order' });
-  single = Option.Boolean('-1', false, { description: 'One name a line' });
-  inode = Option.Boolean('-i,--inode', false, { description: 'Inode numbers' });
+  single = Option.Boolean('-1', false, { description: 'List one name per line' });
+  inode = Option.Boolean('-i,--inode', false, { description: 'Print the inode number of each file' });
   classify = Option.Boolean('-F,--classify', false, { description: 'Mark directories with /, links with @, executables with *' });
-  timeStyle = Option.String('--time-style', { description: 'long-iso (default), full-iso, iso, locale or unix' });
-  limit = Option.String('--limit', { description: 'At most this many entries of each directory' });
+  timeStyle = Option.String('--time-style', { description: 'Time format: long-iso (default), full-iso, iso, locale or unix' });
+  limit = Option.String('--limit', { description: 'List at most N entries per directory' });
 
   #sort: (typeof sorts)[number] = 'name';
   #style: TimeStyle = 'long-iso';
@@ -90,13 +90,13 @@ The digits name the file too: \`get 3fa9c\`, \`preview 3fa9c\`.`,
     this.long ||= this.numeric;
     const sort = this.sort ?? (this.byTime ? 'time' : this.bySize ? 'size' : 'name');
     const known = sorts.find((each) => each === sort);
-    if (known === undefined) throw new UsageProblem(`--sort is one of ${sorts.join(', ')}`);
+    if (known === undefined) throw new UsageProblem(`--sort must be one of ${sorts.join(', ')}`);
     this.#sort = known;
     const style = timeStyles.find((each) => each === (this.timeStyle ?? 'long-iso'));
-    if (style === undefined) throw new UsageProblem(`--time-style is one of ${timeStyles.join(', ')}`);
+    if (style === undefined) throw new UsageProblem(`--time-style must be one of ${timeStyles.join(', ')}`);
     this.#style = style;
     if (this.limit !== undefined) {
-      if (!/^\d{1,9}$/.test(this.limit)) throw new UsageProblem('--limit is a number');
+      if (!/^\d{1,9}$/.test(this.limit)) throw new UsageProblem('--limit must be a non-negative integer');
       this.#limit = Number(this.limit);
     }
   }

@@ -10,8 +10,8 @@ import type { NodeKind } from '../../../model/node-info.ts';
 import { isWithin, parentOf } from '../../core/remote-path.ts';
 import { quoteName } from '../../failure.ts';
 
-/** `free`: the path can be created. `there`: a directory to merge into, or a file to overwrite. */
-export type Way = 'free' | 'there' | 'below-refused' | OffshoreError;
+/** `free`: the path can be created. `exists`: a directory to merge into, or a file to overwrite. */
+export type Way = 'free' | 'exists' | 'parent-conflict' | OffshoreError;
 
 export class MergedTree {
   readonly #files: RemoteFiles;
@@ -28,12 +28,12 @@ export class MergedTree {
   }
 
   async wayTo(path: string, kind: NodeKind): Promise<Way> {
-    if (this.#refused.some((top) => isWithin(top, path))) return 'below-refused';
+    if (this.#refused.some((top) => isWithin(top, path))) return 'parent-conflict';
     const directory = parentOf(path);
     const there = this.#fresh.has(directory) ? undefined : (await this.#kindsIn(directory)).get(baseName(path));
     if (kind === 'directory') {
       if (there === undefined) this.#fresh.add(path);
-      if (there === undefined || there === 'directory') return there === undefined ? 'free' : 'there';
+      if (there === undefined || there === 'directory') return there === undefined ? 'free' : 'exists';
       this.#refused.push(path);
       return new OffshoreError('not-a-directory', {}, { message: `${quoteName(path)} exists and is not a directory` });
     }
@@ -41,10 +41,10 @@ export class MergedTree {
       return new OffshoreError(
         'not-found',
         {},
-        { message: `Not writing through the link ${quoteName(path)}, which leads nowhere` },
+        { message: `Not writing through dangling symlink ${quoteName(path)}` },
       );
     }
-    return there === undefined ? 'free' : 'there';
+    return there === undefined ? 'free' : 'exists';
   }
 
   async #kindsIn(directory: string): Promise<ReadonlyMap<string, NodeKind>> {

@@ -11,16 +11,16 @@ export class Mkdir extends ShellCommand {
   static override readonly shorts = 'm';
   static readonly help = {
     category: 'Change',
-    description: 'Make directories',
+    description: 'Create directories',
     examples: [
-      ['with its parents', 'mkdir -p /a/b/c'],
+      ['create a directory and its parents', 'mkdir -p /a/b/c'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
-  parents = Option.Boolean('-p,--parents', false, { description: 'Make missing parents; an existing directory is no error' });
-  mode = Option.String('-m,--mode', { description: 'Mode, such as 750 or u=rwx,go=' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  parents = Option.Boolean('-p,--parents', false, { description: 'Create missing parents; do not fail if the directory exists' });
+  mode = Option.String('-m,--mode', { description: 'Set the mode, such as 750 or u=rwx,go=' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const mode = this.mode === undefined ? 0o755 : parseMode(this.mode, { current: 0o777, kind: 'directory' });
@@ -41,7 +41,7 @@ export class Mkdir extends ShellCommand {
   }
 
   #mustBeMade(outcome: Outcome | undefined): void {
-    if (outcome?.ok === false && outcome.code === 'not-found' && !this.parents) throw new OffshoreError('not-found', { ...outcome.details, hint: 'To make its parents too: mkdir -p' });
+    if (outcome?.ok === false && outcome.code === 'not-found' && !this.parents) throw new OffshoreError('not-found', { ...outcome.details, hint: 'To create missing parent directories: mkdir -p' });
     mustOk(outcome);
   }
 

@@ -19,13 +19,13 @@ export class Mv extends PlacingCommand {
   static override readonly names = ['mv', 'rename', 'move'];
   static readonly help = {
     category: 'Change',
-    description: 'Rename or move files, also to and from this machine',
-    details: `local:PATH (or file:///PATH) is on this machine. Such a file is copied as put and get do it, compared with its copy, and only then removed.`,
+    description: 'Rename files, or move them within, to or from the cluster',
+    details: `Use local:PATH or file:///PATH for a local path. mv then uploads like put, or downloads like get, and removes each source file only after verifying its copy.`,
     examples: [
-      ['into a directory', 'mv *.log /old/'],
-      ['never replace a file', 'mv -n a b'],
-      ['from this machine', 'mv local:project /archive'],
-      ['to this machine', 'mv /archive/project local:.'],
+      ['move files into a directory', 'mv *.log /old/'],
+      ['rename without overwriting', 'mv -n a b'],
+      ['move a local directory into the cluster', 'mv local:project /archive'],
+      ['move a directory out of the cluster', 'mv /archive/project local:.'],
     ],
   } as const;
 
@@ -47,7 +47,7 @@ export class Mv extends PlacingCommand {
       const to = placeIn(place, baseName(path));
       // -n replaces nothing, whatever it is.
       if (this.noClobber && (endsInDots(typed) || path === to) && await this.#exists(to)) return;
-      if (endsInDots(typed)) throw new OffshoreError('busy', {}, { message: 'Name the directory itself' });
+      if (endsInDots(typed)) throw new OffshoreError('busy', {}, { message: "The path must not end in '.' or '..'" });
       await mustBeAsTyped(remote, { path, typed }, { follow: 'never', missing: 'fine' }, this.signal);
       // The root is refused whatever the target is.
       if (place.kind === 'at' && path !== '/') await this.#mustFit(remote, { path, typed }, place);

@@ -13,23 +13,23 @@ export abstract class PlacingCommand extends ShellCommand {
   static override readonly shorts = 't';
 
   operands = Option.Rest({ name: 'SOURCE… TARGET' });
-  force = Option.Boolean('-f,--force', false, { description: 'Do not ask' });
-  interactive = Option.Boolean('-i,--interactive', false, { description: 'Ask before replacing' });
-  noClobber = Option.Boolean('-n,--no-clobber', false, { description: 'Never replace a file' });
-  noTargetDirectory = Option.Boolean('-T,--no-target-directory', false, { description: 'The target is the new name, never a directory to put it into' });
-  targetDirectory = Option.String('-t,--target-directory', { description: 'Put everything into this directory' });
-  dryRun = Option.Boolean('--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  checksum = Option.Boolean('--checksum', false, { description: 'To or from this machine: skip files whose content is equal' });
-  transfers = Option.String('--transfers', { description: 'To or from this machine: how many files at once (4)' });
-  bwlimit = Option.String('--bwlimit', { description: 'To or from this machine: at most this many bytes a second, such as 10M' });
-  progress = Option.String('--progress', { description: 'To or from this machine: bars, plain, json or none' });
+  force = Option.Boolean('-f,--force', false, { description: 'Never prompt' });
+  interactive = Option.Boolean('-i,--interactive', false, { description: 'Prompt before overwriting' });
+  noClobber = Option.Boolean('-n,--no-clobber', false, { description: 'Do not overwrite existing files' });
+  noTargetDirectory = Option.Boolean('-T,--no-target-directory', false, { description: 'Treat TARGET as the new name, even if it is a directory' });
+  targetDirectory = Option.String('-t,--target-directory', { description: 'Place every SOURCE in DIRECTORY' });
+  dryRun = Option.Boolean('--dry-run', false, { description: 'Show what would be done without changing anything' });
+  checksum = Option.Boolean('--checksum', false, { description: 'Skip uploading or downloading files with identical content' });
+  transfers = Option.String('--transfers', { description: 'Upload or download N files in parallel (default: 4)' });
+  bwlimit = Option.String('--bwlimit', { description: 'Limit uploads and downloads to SIZE bytes per second, such as 10M' });
+  progress = Option.String('--progress', { description: 'Progress format for uploads and downloads: bars, plain, json or none' });
 
   /** What is given, sources first; `offshore:` is taken off. */
   protected get words(): { readonly sources: readonly TypedPath[]; readonly target: TypedPath } {
     const all = [...this.operands, ...(this.targetDirectory === undefined ? [] : [`${this.targetDirectory.replace(/\/+$/, '')}/`])].map(sideOf);
     const target = all.at(-1);
-    if (target === undefined || all.length < 2) throw new UsageProblem('name a source and a target');
-    if (this.noTargetDirectory && all.length > 2) throw new UsageProblem('-T takes one source and its new name');
+    if (target === undefined || all.length < 2) throw new UsageProblem('a source and a target are required');
+    if (this.noTargetDirectory && all.length > 2) throw new UsageProblem('-T cannot be used with more than one source');
     return { sources: all.slice(0, -1), target };
   }
 
@@ -38,8 +38,8 @@ export abstract class PlacingCommand extends ShellCommand {
     const { sources, target } = this.words;
     const isHere = ({ side }: TypedPath): boolean => side === 'local';
     if (![...sources, target].some(isHere)) return undefined;
-    if (isHere(target) && sources.some(isHere)) throw new UsageProblem('source and target are both on this machine: use cp or mv of your own shell');
-    if (!isHere(target) && !sources.every(isHere)) throw new UsageProblem('some sources are on this machine and some in the cluster: use two commands');
+    if (isHere(target) && sources.some(isHere)) throw new UsageProblem('source and target are both local: use the system\'s cp or mv');
+    if (!isHere(target) && !sources.every(isHere)) throw new UsageProblem('cannot mix local and cluster sources: use two commands');
     const argv = [...this.#flags(), ...flags, '--', ...[...sources, target].map(({ typed }) => (typed === '-' ? './-' : typed))];
     return this.#runAs(isHere(target) ? Get : Put, argv);
   }

@@ -16,20 +16,20 @@ export class Preview extends LookCommand {
   static readonly help = {
     category: 'Look',
     description: 'Show the first 256 bytes of a file',
-    details: `Takes a path, or the first five or more digits of a content id.`,
+    details: `PATH can also be the first five or more digits of a content id. Binary data is shown as a hex dump.`,
     examples: [
-      ['by content id', 'pv 3fa9c'],
-      ['as hex', 'preview --hex /a'],
+      ['select a file by content id', 'pv 3fa9c'],
+      ['print a hex dump', 'preview --hex /a'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
-  hex = Option.Boolean('--hex', false, { description: 'Always a hex dump, with offsets and ASCII' });
-  count = Option.String('-n,--bytes', { description: 'How many bytes (256)' });
+  hex = Option.Boolean('--hex', false, { description: 'Always print a hex dump, with offsets and ASCII' });
+  count = Option.String('-n,--bytes', { description: 'Show the first N bytes (default: 256)' });
 
   async execute(): Promise<number> {
     const count = this.count === undefined ? limits.previewBytes : parseSize(this.count);
-    if (count === undefined || count > limits.pipeBytesMax) throw new UsageProblem('-n takes a number of bytes up to 1M');
+    if (count === undefined || count > limits.pipeBytesMax) throw new UsageProblem('-n must be a size of at most 1M');
     const operands = await this.remoteOperands(this.operands);
     await this.each(operands, 'cannot read', async (operand) => {
       const file = await openNamed(await this.remote(), { typed: operand.typed, cwd: this.session.cwd }, this.signal);

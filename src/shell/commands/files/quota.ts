@@ -17,30 +17,31 @@ export class Quota extends ShellCommand {
   static override readonly humanShort = true;
   static readonly help = {
     category: 'Look',
-    description: 'Show or set how much a directory may hold',
+    description: 'Show or set directory quotas',
     details: `quota  lists all quotas
-quota PATH  the quotas that apply to PATH, the nearest first
-quota set PATH --space SIZE --inodes N  sets a quota, or one of the two
+quota PATH  lists the quotas that apply to PATH, nearest first
+quota set PATH --space SIZE --inodes N  sets either limit, or both
 quota rm PATH  removes the quota
-A quota counts the lengths of all files below the directory, not their copies. A write that would exceed it is refused (exit 8); files that exist stay.`,
+A quota limits the total size or number of files in a directory tree; redundant copies do not count. A write that would exceed it fails with exit status 8. Existing files are never removed.
+In a closed cluster, only root can set or remove a quota.`,
     examples: [
-      ['at most ten gigabytes', 'quota set /projects --space 10G'],
-      ['no limit any more', 'quota rm /projects'],
-      ['quotas that apply to a file', 'quota /projects/a/b'],
+      ['limit a directory to 10 GiB', 'quota set /projects --space 10G'],
+      ['remove the quota', 'quota rm /projects'],
+      ['list the quotas that apply to a file', 'quota /projects/a/b'],
     ],
   } as const;
 
   words = Option.Rest({ name: '[set|rm] [PATH]' });
-  space = Option.String('--space', { description: 'set: most bytes below the directory, such as 500M, or none' });
-  inodes = Option.String('--inodes', { description: 'set: most files and directories below it, or none' });
-  human = Option.Boolean('--human-readable', false, { description: 'Sizes as 1.5K, 20M' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  space = Option.String('--space', { description: 'set: maximum total size, such as 500M, or none' });
+  inodes = Option.String('--inodes', { description: 'set: maximum number of files and directories, or none' });
+  human = Option.Boolean('--human-readable', false, { description: 'Print sizes like 1.5K and 20M' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words;
     const change = verb === 'set' ? this.#wish() : {};
     if (verb === 'set' || (verb === 'rm' && rest.length > 0)) return this.#set(verb, change, rest);
-    if (this.space !== undefined || this.inodes !== undefined) throw new UsageProblem('--space and --inodes need a path to set them for: quota set PATH …');
+    if (this.space !== undefined || this.inodes !== undefined) throw new UsageProblem('--space and --inodes can only be used with quota set');
     if (this.words.length === 0) {
       await this.#show(await (await this.remote()).quotas(undefined, this.signal));
       return 0;
@@ -49,7 +50,7 @@ A quota counts the lengths of all files below the directory, not their copies. A
   }
 
   #wish(): Wish {
-    if (this.space === undefined && this.inodes === undefined) throw new UsageProblem('quota set needs --space or --inodes');
+    if (this.space === undefined && this.inodes === undefined) throw new UsageProblem('quota set requires --space or --inodes');
     const bytes = this.space === 'none' ? 'none' : parseSize(this.space ?? '0');
     const inodes = this.inodes === 'none' ? 'none' : parseSize(this.inodes ?? '0');
     if (bytes === undefined || inodes === undefined) throw new UsageProblem(bytes === undefined ? `invalid size: '${this.space}' (use 500M or none)` : `invalid number: '${this.inodes}' (use 10000 or none)`);
@@ -57,7 +58,7 @@ A quota counts the lengths of all files below the directory, not their copies. A
   }
 
   async #set(verb: 'set' | 'rm', wish: Wish, given: readonly string[]): Promise<number> {
-    if (given.length === 0) throw new UsageProblem('name a path');
+    if (given.length === 0) throw new UsageProblem('missing path operand');
     const remote = await this.remote();
     return this.each(await this.remoteOperands(given), 'cannot set quota of', async ({ path }) => {
       const { quota: old, version, ino } = await remote.stat(path, 'final-symlink', this.signal);

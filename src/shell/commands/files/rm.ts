@@ -12,20 +12,20 @@ export class Rm extends ShellCommand {
   static override readonly names = ['rm', 'delete'];
   static readonly help = {
     category: 'Change',
-    description: 'Remove files, and trees with -r',
-    details: `\`undo\` and \`trash restore\` bring them back.`,
+    description: 'Remove files or directories',
+    details: `Removed files can be recovered with \`undo\` or \`trash restore\`.`,
     examples: [
-      ['a tree, asking first', 'rm -ri /old'],
-      ['what would be removed', 'rm -rn /old/*'],
+      ['remove a directory after confirmation', 'rm -ri /old'],
+      ['show what would be removed', 'rm -rn /old/*'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Include directories and everything below them' });
-  force = Option.Boolean('-f,--force', false, { description: 'Ignore missing files; never ask' });
+  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Remove directories and their contents recursively' });
+  force = Option.Boolean('-f,--force', false, { description: 'Ignore missing files and never prompt' });
   directories = Option.Boolean('-d,--dir', false, { description: 'Remove empty directories too' });
-  interactive = Option.Boolean('-i,--interactive', false, { description: 'Ask before each' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  interactive = Option.Boolean('-i,--interactive', false, { description: 'Prompt before removing each PATH' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
   preserveRoot = Option.Boolean('--preserve-root', true, { description: 'Refuse to remove everything in / (the default; --no-preserve-root allows it)' });
 
   async execute(): Promise<number> {
@@ -39,7 +39,7 @@ export class Rm extends ShellCommand {
   }
 
   async #missing(): Promise<number> {
-    await this.fail('name a file or directory to remove', { code: 'EINVAL', exit: 2, hint: 'Try \'rm --help\'.' });
+    await this.fail('missing operand', { code: 'EINVAL', exit: 2, hint: 'Try \'rm --help\'.' });
     return 2;
   }
 
@@ -55,12 +55,12 @@ export class Rm extends ShellCommand {
       return false;
     }
     if (operand.path === '/' && (this.preserveRoot || !this.recursive)) {
-      const reason = this.recursive ? 'refusing to remove everything in /. To do it all the same: --no-preserve-root' : `cannot remove ${quoteName(operand.typed)}: Is a directory`;
+      const reason = this.recursive ? 'refusing to remove everything in /. Use --no-preserve-root to override' : `cannot remove ${quoteName(operand.typed)}: Is a directory`;
       await this.fail(reason, { path: '/', code: 'EINVAL', exit: 1 });
       return false;
     }
     if (!this.interactive || this.force || this.dryRun) return true;
-    return this.confirm(`remove ${this.recursive ? '(with everything below) ' : ''}${quoteName(operand.typed)}?`);
+    return this.confirm(`${this.recursive ? 'recursively ' : ''}remove ${quoteName(operand.typed)}?`);
   }
 
   /** With -f what is not there is no error; nothing is below a file either. */
@@ -92,7 +92,7 @@ export class Rm extends ShellCommand {
             outcome = (await remote.run([{ kind: 'remove', path: operand.path, what: 'empty-directory' }], { signal: this.signal, operationId: this.run.operationId }))[0];
           }
           if (outcome?.ok === false && this.#isAbsent(outcome)) return;
-          if (outcome?.ok === false && outcome.code === 'is-a-directory') throw new OffshoreError(outcome.code, { ...outcome.details, hint: 'To remove it with everything in it: rm -r' });
+          if (outcome?.ok === false && outcome.code === 'is-a-directory') throw new OffshoreError(outcome.code, { ...outcome.details, hint: 'To remove it and its contents: rm -r' });
           mustOk(outcome);
         }
         const removed = outcome?.ok === true ? outcome.removed : undefined;

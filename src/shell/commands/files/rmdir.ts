@@ -14,13 +14,13 @@ export class Rmdir extends ShellCommand {
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
-  parents = Option.Boolean('-p,--parents', false, { description: 'Remove its parents too, if they become empty' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  parents = Option.Boolean('-p,--parents', false, { description: 'Also remove parent directories that become empty' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const remote = await this.remote();
     await this.each(await this.remoteOperands(this.operands), 'failed to remove', async (operand) => {
-      if (endsInDots(operand.typed)) throw new OffshoreError('bad-request', {}, { message: 'Name the directory itself' });
+      if (endsInDots(operand.typed)) throw new OffshoreError('bad-request', {}, { message: "The path must not end in '.' or '..'" });
       await mustBeAsTyped(remote, operand, { follow: 'never', missing: 'fine' }, this.signal);
       const top = operand.typed.startsWith('/') ? '/' : this.session.cwd;
       for (let path = operand.path; ; path = parentOf(path)) {

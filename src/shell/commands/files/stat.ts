@@ -4,6 +4,7 @@ import { usersAttributes } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { Option } from '../../framework/base-command.ts';
 import { nameOf, parseAccounts } from '../../core/accounts.ts';
+import { counted } from '../../core/format.ts';
 import { LookCommand } from '../../framework/look-command.ts';
 import { mustBeAsTyped } from '../../files/remote-typed.ts';
 import { modeText, nodeJson } from '../../reports/node-view.ts';
@@ -16,15 +17,29 @@ export class Stat extends LookCommand {
   static readonly help = {
     category: 'Look',
     description: 'Show size, times, mode, storage class and content id of a path',
-    details: `--format takes %n name, %s bytes, %F kind, %a mode in octal, %A mode, %u %g owner and group, %U %G their names, %i inode, %h links, %Y time in seconds, %y time for people, %C content id, %S storage class, %v version, %N target of a link, %% a percent sign.`,
+    details: `--format accepts these sequences:
+%n  file name
+%N  target of a symbolic link
+%F  file type
+%s  size in bytes
+%a, %A  mode, in octal and in symbolic form
+%u, %U  user id and name of the owner
+%g, %G  group id and name
+%i  inode number
+%h  number of hard links
+%y, %Y  modification time, human-readable and in seconds since the epoch
+%C  content id
+%S  storage class
+%v  version
+%%  a percent sign`,
     examples: [
-      ['bytes of a file', 'stat -c %s /a'],
+      ['print the size in bytes', 'stat -c %s /a'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
-  format = Option.String('-c,--format', { description: 'Print in this form' });
-  dereference = Option.Boolean('-L,--dereference', false, { description: 'Follow a link' });
+  format = Option.String('-c,--format', { description: 'Use FORMAT instead of the default output' });
+  dereference = Option.Boolean('-L,--dereference', false, { description: 'Follow symbolic links' });
 
   #accounts = parseAccounts('', '');
 
@@ -45,10 +60,10 @@ export class Stat extends LookCommand {
     const row = (label: string, value: string | number | undefined): string[] => (value === undefined ? [] : [`${label.padStart(12)}: ${value}`]);
     return [
       ...row('Path', this.safe(path)), ...row('Kind', node.kind), ...row('Target', node.target === undefined ? undefined : this.safe(node.target)),
-      ...row('Size', `${node.bytes} bytes`), ...row('Mode', `${(node.mode & 0o7777).toString(8).padStart(4, '0')} (${modeText(node)})`),
+      ...row('Size', counted(node.bytes, 'byte', 'bytes')), ...row('Mode', `${(node.mode & 0o7777).toString(8).padStart(4, '0')} (${modeText(node)})`),
       ...row('Owner', `${node.uid}:${node.gid} (${nameOf(this.#accounts.users, node.uid)}:${nameOf(this.#accounts.groups, node.gid)})`), ...row('Modified', this.#time(node.mtimeMs)), ...row('Changed', this.#time(node.ctimeMs)),
       ...row('Inode', node.ino), ...row('Links', node.links), ...row('Version', node.version), ...row('Class', node.storageClass), ...row('Content id', node.contentId),
-      ...row('Entries', node.children), ...row('Tree', node.treeBytes === undefined ? undefined : `${node.treeBytes} bytes in ${node.treeInodes ?? 0} inodes`),
+      ...row('Entries', node.children), ...row('Tree', node.treeBytes === undefined ? undefined : `${counted(node.treeBytes, 'byte', 'bytes')} in ${counted(node.treeInodes ?? 0, 'inode', 'inodes')}`),
       ...row('Attributes', usersAttributes(node.extended)?.map(({ name }) => this.safe(name)).join(', ')),
       ...row('Quota', node.quota && quotaText(node.quota)), ...row('Retention', node.retention && retentionText(node.retention)),
     ];

@@ -27,18 +27,18 @@ export class Tail extends LookCommand {
   static readonly help = {
     category: 'Look',
     description: 'Print the end of files',
-    details: `With -f it goes on printing what is added to the file, until Ctrl-C. A file that becomes shorter is printed from its start.`,
+    details: `With -f, prints data as it is appended, until interrupted with Ctrl-C. A file that is truncated is printed again from the beginning.`,
     examples: [
-      ['last five lines', 'tail -5 /log'],
-      ['from line 10 on', 'tail -n +10 /log'],
+      ['print the last five lines', 'tail -5 /log'],
+      ['start at line 10', 'tail -n +10 /log'],
       ['follow a log', 'tail -f /log'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  lines = Option.String('-n,--lines', { description: 'How many lines (10); +N: from line N on' });
-  bytes = Option.String('-c,--bytes', { description: 'How many bytes; +N: from byte N on' });
-  follow = Option.Boolean('-f,--follow', false, { description: 'Go on printing when the file grows' });
+  lines = Option.String('-n,--lines', { description: 'Print the last N lines (default: 10); with +N, start at line N' });
+  bytes = Option.String('-c,--bytes', { description: 'Print the last N bytes; with +N, start at byte N' });
+  follow = Option.Boolean('-f,--follow', false, { description: 'Print appended data as the file grows' });
 
   /** The file whose lines were printed last. */
   #headed: string | undefined;
@@ -48,7 +48,7 @@ export class Tail extends LookCommand {
     const count = parseSize(text.replace(/^[-+]/, ''));
     if (count === undefined) throw new UsageProblem(`invalid number: '${text}'`);
     const from = text.startsWith('+') ? 'start' : 'end';
-    if (this.follow && this.at !== undefined) throw new UsageProblem('--at and -f cannot be used together: the past does not grow');
+    if (this.follow && this.at !== undefined) throw new UsageProblem('--at and -f cannot be used together');
     const given = this.operands.length === 0 ? ['-'] : this.operands;
     const operands = await this.remoteOperands(given);
     const followed: Followed[] = [];
@@ -111,7 +111,7 @@ export class Tail extends LookCommand {
 
   /** A stream has no end to start from: the last lines (or bytes) are held while it runs. */
   async #stdin(count: number, from: 'start' | 'end'): Promise<void> {
-    if (from === 'start') throw new UsageProblem('+N works with files, not with a pipe');
+    if (from === 'start') throw new UsageProblem('+N is not supported for standard input');
     let held: Uint8Array[] = [];
     for await (const bytes of this.run.stdin.bytes(this.signal)) {
       held.push(bytes);

@@ -13,18 +13,18 @@ export class Touch extends ShellCommand {
   static override readonly shorts = 'drt';
   static readonly help = {
     category: 'Change',
-    description: 'Set times; make empty files',
+    description: 'Update modification times, or create empty files',
     examples: [
-      ['a given time', 'touch -d 2026-01-31T12:00 /a'],
+      ['set a specific time', 'touch -d 2026-01-31T12:00 /a'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
-  noCreate = Option.Boolean('-c,--no-create', false, { description: 'Do not make missing files' });
-  date = Option.String('-d,--date', { description: 'This time: 2026-01-31, 2026-01-31T12:00:00Z or @seconds' });
-  stamp = Option.String('-t', { description: 'This time, as [[CC]YY]MMDDhhmm[.ss]' });
-  reference = Option.String('-r,--reference', { description: 'Use the time of this path' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  noCreate = Option.Boolean('-c,--no-create', false, { description: 'Do not create missing files' });
+  date = Option.String('-d,--date', { description: 'Use TIME instead of now: 2026-01-31, 2026-01-31T12:00:00Z or @SECONDS' });
+  stamp = Option.String('-t', { description: 'Like -d, in the format [[CC]YY]MMDDhhmm[.ss]' });
+  reference = Option.String('-r,--reference', { description: 'Use the modification time of PATH' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const remote = await this.remote();

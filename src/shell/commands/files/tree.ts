@@ -19,21 +19,21 @@ export class Tree extends LookCommand {
   static override readonly shorts = 'L';
   static readonly help = {
     category: 'Look',
-    description: 'Draw a tree of directories',
+    description: 'List directory contents as a tree',
     examples: [
-      ['two levels', 'tree -L 2 /'],
+      ['show two levels', 'tree -L 2 /'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  level = Option.String('-L,--level', { description: 'Go down at most this many levels' });
-  directories = Option.Boolean('-d', false, { description: 'Directories only' });
+  level = Option.String('-L,--level', { description: 'Descend at most this many levels' });
+  directories = Option.Boolean('-d', false, { description: 'List directories only' });
   all = Option.Boolean('-a,--all', false, { description: 'Include names that begin with a dot' });
 
   #counts = { directories: 0, files: 0 };
 
   async execute(): Promise<number> {
-    if (this.level !== undefined && !/^[1-9]\d{0,5}$/.test(this.level)) throw new UsageProblem('-L takes a number above 0');
+    if (this.level !== undefined && !/^[1-9]\d{0,5}$/.test(this.level)) throw new UsageProblem('-L must be a positive integer');
     const given = this.operands.length === 0 ? ['.'] : this.operands;
     const status = await this.each(await this.remoteOperands(given), 'cannot access', async (operand) => {
       await mustBeAsTyped(await this.remote(), operand, { follow: 'final-symlink', missing: 'refused' }, this.signal);

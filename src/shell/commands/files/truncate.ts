@@ -13,19 +13,19 @@ export class Truncate extends ShellCommand {
   static override readonly shorts = 's';
   static readonly help = {
     category: 'Change',
-    description: 'Set the length of files',
-    details: `SIZE is a length such as 0, 4K or 1.5G; +SIZE makes the file longer, -SIZE shorter. A missing file is made. New bytes are zeros that take no space.`,
+    description: 'Shrink or extend files to a given size',
+    details: `SIZE is a size such as 0, 4K or 1.5G. +SIZE extends the file by that amount, and -SIZE shrinks it. A missing file is created. The extended part is a hole, which reads as zeros and uses no space.`,
     examples: [
       ['empty a file', 'truncate -s 0 /log'],
-      ['a sparse file', 'truncate -s 10G /disk'],
-      ['drop the last bytes', 'truncate -s -512 /a'],
+      ['create a sparse file', 'truncate -s 10G /disk'],
+      ['remove the last 512 bytes', 'truncate -s -512 /a'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
-  size = Option.String('-s,--size', { required: true, description: 'The length, or +SIZE, -SIZE' });
-  noCreate = Option.Boolean('-c,--no-create', false, { description: 'Do not make missing files' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  size = Option.String('-s,--size', { required: true, description: 'Set the size, or adjust it with +SIZE or -SIZE' });
+  noCreate = Option.Boolean('-c,--no-create', false, { description: 'Do not create missing files' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const edit = this.#edit();

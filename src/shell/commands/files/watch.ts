@@ -9,25 +9,25 @@ export class Watch extends ShellCommand {
   static override readonly names = ['watch'];
   static readonly help = {
     category: 'Look',
-    description: 'Print each change at a path, until Ctrl-C',
-    details: `Each line has time, index, operation and path. For a directory it shows changes of its own entries, with -R of everything below.
-To go on after an interruption, use --after with the last index that you saw. Changes are kept as long as history is.`,
+    description: 'Print changes to a path as they happen',
+    details: `Runs until interrupted with Ctrl-C. Each line shows the time, log index, operation and path. For a directory, changes to its entries are shown; -R includes subdirectories.
+To resume after an interruption, pass the last printed index to --after. Past changes are available for as long as history is retained.`,
     examples: [
-      ['a tree', 'watch -R /projects'],
-      ['go on after an index', 'watch -R --after 4711 /projects'],
+      ['watch a directory tree', 'watch -R /projects'],
+      ['resume after an index', 'watch -R --after 4711 /projects'],
       ['wait for a file', 'watch --count 1 /ready'],
     ],
   } as const;
 
   pathOperand = Option.String({ name: 'path', required: false });
-  recursive = Option.Boolean('-R,-r,--recursive', false, { description: 'Include everything below' });
-  after = Option.String('--after', { description: 'Begin with the changes after this index' });
-  count = Option.String('--count', { description: 'End after this many changes' });
+  recursive = Option.Boolean('-R,-r,--recursive', false, { description: 'Watch subdirectories recursively' });
+  after = Option.String('--after', { description: 'Start with the first change after INDEX' });
+  count = Option.String('--count', { description: 'Exit after N changes' });
 
   async execute(): Promise<number> {
     const after = wholeNumber(this.after, '--after');
     let left = wholeNumber(this.count, '--count') ?? Number.POSITIVE_INFINITY;
-    if (left < 1) throw new UsageProblem('--count is at least 1');
+    if (left < 1) throw new UsageProblem('--count must be at least 1');
     const { path } = await this.oneRemote(this.pathOperand ?? '.');
     const remote = await this.remote();
     const options = { scope: this.recursive ? 'below' : 'itself', signal: this.signal, ...(after === undefined ? {} : { after: after as LogIndex }) } as const;
@@ -50,6 +50,6 @@ To go on after an interruption, use --after with the last index that you saw. Ch
 }
 
 function wholeNumber(text: string | undefined, option: string): number | undefined {
-  if (text !== undefined && !/^\d{1,15}$/.test(text)) throw new UsageProblem(`${option} is a whole number`);
+  if (text !== undefined && !/^\d{1,15}$/.test(text)) throw new UsageProblem(`${option} must be a non-negative integer`);
   return text === undefined ? undefined : Number(text);
 }

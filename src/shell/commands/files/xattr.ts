@@ -15,22 +15,22 @@ export class Xattr extends ShellCommand {
   static readonly help = {
     category: 'Change',
     description: 'List, read, set and remove extended attributes',
-    details: `xattr ls PATH…  lists names
-xattr get PATH NAME  prints a value
-xattr set PATH NAME VALUE  sets it; \`-\` is standard input
+    details: `xattr ls PATH…  lists attribute names
+xattr get PATH NAME  prints the value of an attribute
+xattr set PATH NAME VALUE  sets an attribute; if VALUE is \`-\`, reads standard input
 xattr rm PATH NAME…  removes attributes
-Names and values of one file take at most 16 KiB together (4 KiB before format level 2). They stay when the file is copied or written to.`,
+Names and values are limited to a total of 16 KiB per file (4 KiB before format level 2). Attributes are preserved when the file is copied or modified.`,
     examples: [
-      ['a note', 'xattr set /report user.author Ann'],
-      ['read it', 'xattr get /report user.author'],
-      ['all of them', 'xattr ls -l /report'],
+      ['set an attribute', 'xattr set /report user.author Ann'],
+      ['print its value', 'xattr get /report user.author'],
+      ['list all names and values', 'xattr ls -l /report'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'ls|get|set|rm PATH …', required: 2 });
   long = Option.Boolean('-l,--long', false, { description: 'ls: print values too' });
-  noDereference = Option.Boolean('-P,--no-dereference', false, { description: 'Use a link itself, not the file that it leads to' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  noDereference = Option.Boolean('-P,--no-dereference', false, { description: 'Do not follow symbolic links' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const [verb, path = '', ...rest] = this.words;
@@ -38,18 +38,18 @@ Names and values of one file take at most 16 KiB together (4 KiB before format l
     const operand = await this.oneRemote(path);
     const names = rest.map((word) => this.literal(word));
     const [name, value] = names;
-    if (name === undefined) throw new UsageProblem(`xattr ${verb ?? ''} needs the name of an attribute`);
+    if (name === undefined) throw new UsageProblem(`xattr ${verb ?? ''} requires an attribute name`);
     switch (verb) {
       case 'get':
-        if (names.length > 1) throw new UsageProblem('xattr get takes one name');
+        if (names.length > 1) throw new UsageProblem('xattr get requires exactly one attribute name');
         return this.each([operand], `cannot read attribute ${quoteName(name)} of`, async ({ path: at }) => this.#show(at, name));
       case 'set': {
-        if (value === undefined || names.length > 2) throw new UsageProblem('xattr set takes a path, a name and a value');
+        if (value === undefined || names.length > 2) throw new UsageProblem('xattr set requires a path, a name and a value');
         const bytes = value === '-' ? await this.#stdin() : encodeUtf8(value);
         return this.each([operand], `cannot set attribute ${quoteName(name)} of`, async ({ path: at }) => this.#set(at, name, toBase64(bytes)));
       }
       case 'rm': return this.each([operand], 'cannot remove attribute of', async ({ path: at }) => { for (const each of names) await this.#set(at, each, undefined); });
-      default: throw new UsageProblem('xattr is followed by ls, get, set or rm');
+      default: throw new UsageProblem('xattr requires a subcommand: ls, get, set or rm');
     }
   }
 

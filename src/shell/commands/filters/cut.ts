@@ -10,24 +10,24 @@ export class Cut extends FilterCommand {
   static override readonly shorts = 'dfc';
   static readonly help = {
     category: 'Look',
-    description: 'Print some fields or characters of each line',
+    description: 'Print selected fields or characters of each line',
     examples: [
-      ['two fields', 'cut -d : -f 1,3 /etc/passwd'],
-      ['from the tenth character on', 'cut -c 10- /log'],
+      ['print the first and third fields', 'cut -d : -f 1,3 /etc/passwd'],
+      ['print from the tenth character onwards', 'cut -c 10- /log'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  fields = Option.String('-f,--fields', { description: 'These fields: 1,3-5,7-' });
-  characters = Option.String('-c,--characters', { description: 'These characters' });
-  delimiter = Option.String('-d,--delimiter', { description: 'The character between fields (tab)' });
+  fields = Option.String('-f,--fields', { description: 'Select these fields, such as 1,3-5,7-' });
+  characters = Option.String('-c,--characters', { description: 'Select these character positions' });
+  delimiter = Option.String('-d,--delimiter', { description: 'Field delimiter (default: tab)' });
 
   async execute(): Promise<number> {
     const list = parseFieldList(this.fields ?? this.characters ?? '');
     const delimiter = new TextEncoder().encode(this.delimiter ?? '\t');
     const [between] = delimiter;
-    if (list === undefined || (this.fields === undefined) === (this.characters === undefined)) throw new UsageProblem('-f or -c takes a list such as 1,3-5,7-');
-    if (delimiter.length !== 1 || between === undefined) throw new UsageProblem('-d takes one ASCII character');
+    if (list === undefined || (this.fields === undefined) === (this.characters === undefined)) throw new UsageProblem('exactly one of -f and -c is required, with a list such as 1,3-5,7-');
+    if (delimiter.length !== 1 || between === undefined) throw new UsageProblem('-d must be a single ASCII character');
     return this.eachInput(this.operands, async ({ bytes }) => {
       for await (const line of this.lines(bytes)) await this.printLine(this.fields === undefined ? someCharacters(line, list) : someFields(line, list, between));
     });

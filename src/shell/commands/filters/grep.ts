@@ -14,33 +14,33 @@ export class Grep extends FilterCommand {
   static readonly help = {
     category: 'Look',
     description: 'Print lines that match a pattern',
-    details: `The pattern is an extended regular expression: . [a-z] [^x] * + ? {2,5} | ( ) ^ $ and \\w \\d \\s \\b. With -F it is plain text.
-Exit 0: found. 1: nothing found.`,
+    details: `The pattern is an extended regular expression: . [a-z] [^x] * + ? {2,5} | ( ) ^ $ and \\w \\d \\s \\b. With -F it is a fixed string.
+The exit status is 0 if a line matches and 1 if none does.`,
     examples: [
-      ['in a pipe', "ls -l | grep -i '\\.jpe?g$'"],
-      ['in a tree', 'grep -rn timeout /etc'],
+      ['filter the output of a command', "ls -l | grep -i '\\.jpe?g$'"],
+      ['search a directory tree', 'grep -rn timeout /etc'],
     ],
   } as const;
 
   patternOperand = Option.String({ name: 'pattern', required: true });
   operands = Option.Rest({ name: 'path' });
-  override verbose = Option.Counter('--verbose', 0, { description: 'Print each thing that is done' });
-  invert = Option.Boolean('-v,--invert-match', false, { description: 'Lines that do not match' });
-  anyCase = Option.Boolean('-i,--ignore-case', false, { description: 'Ignore upper and lower case' });
-  fixed = Option.Boolean('-F,--fixed-strings', false, { description: 'The pattern is plain text' });
-  extended = Option.Boolean('-E,--extended-regexp', false, { description: 'Accepted for scripts; this is the default' });
-  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Search all files below directories' });
+  override verbose = Option.Counter('--verbose', 0, { description: 'Explain what is being done' });
+  invert = Option.Boolean('-v,--invert-match', false, { description: 'Select lines that do not match' });
+  anyCase = Option.Boolean('-i,--ignore-case', false, { description: 'Ignore case' });
+  fixed = Option.Boolean('-F,--fixed-strings', false, { description: 'Treat PATTERN as a fixed string' });
+  extended = Option.Boolean('-E,--extended-regexp', false, { description: 'Treat PATTERN as an extended regular expression (default)' });
+  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Search directories recursively' });
   numbers = Option.Boolean('-n,--line-number', false, { description: 'Print line numbers' });
   names = Option.Boolean('-l,--files-with-matches', false, { description: 'Print only the names of files with matches' });
-  count = Option.Boolean('-c,--count', false, { description: 'Print only how many lines match' });
-  bare = Option.Boolean('--no-filename', false, { description: 'Print no file names before lines' });
-  most = Option.String('-m,--max-count', { description: 'Stop each file after this many matches' });
+  count = Option.Boolean('-c,--count', false, { description: 'Print only the number of matching lines' });
+  bare = Option.Boolean('--no-filename', false, { description: 'Do not prefix lines with the file name' });
+  most = Option.String('-m,--max-count', { description: 'Stop reading a file after N matching lines' });
 
   #found = false;
 
   async execute(): Promise<number> {
     const test = this.#test(this.literal(this.patternOperand));
-    if (this.most !== undefined && !/^\d{1,9}$/.test(this.most)) throw new UsageProblem('-m takes a number');
+    if (this.most !== undefined && !/^\d{1,9}$/.test(this.most)) throw new UsageProblem('-m must be a non-negative integer');
     const given = this.recursive ? await this.#files(this.operands.length === 0 ? ['.'] : this.operands) : this.operands;
     const status = this.recursive && given.length === 0
       ? this.statusFor(this.operands.length)

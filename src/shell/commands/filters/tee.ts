@@ -9,15 +9,15 @@ export class Tee extends ShellCommand {
   static override readonly side = 'local';
   static readonly help = {
     category: 'Look',
-    description: 'Write a pipe into files, and pass it on',
-    details: `Files are local. offshore:/path is a file in the cluster, which appears when the pipe ends.`,
+    description: 'Copy standard input to files and to standard output',
+    details: `Each FILE is local by default. Use offshore:/path for a file in the cluster, which becomes visible at the end of the input.`,
     examples: [
-      ['keep a list', 'find / -mtime -1 | tee changed.txt | wc -l'],
+      ['save a list and count its lines', 'find / -mtime -1 | tee changed.txt | wc -l'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'file' });
-  append = Option.Boolean('-a,--append', false, { description: 'Add to the end of the files' });
+  append = Option.Boolean('-a,--append', false, { description: 'Append to the files instead of overwriting them' });
 
   async execute(): Promise<number> {
     const files: OutputFile[] = [];

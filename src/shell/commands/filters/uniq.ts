@@ -8,16 +8,16 @@ export class Uniq extends FilterCommand {
   static override readonly names = ['uniq'];
   static readonly help = {
     category: 'Look',
-    description: 'Drop lines that are equal to the one before',
+    description: 'Omit adjacent duplicate lines',
     examples: [
-      ['how often each occurs', 'cut -d : -f 1 /log | sort | uniq -c'],
+      ['count the occurrences of each value', 'cut -d : -f 1 /log | sort | uniq -c'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  count = Option.Boolean('-c,--count', false, { description: 'Print how often each line occurs' });
-  repeated = Option.Boolean('-d,--repeated', false, { description: 'Only lines that occur more than once' });
-  single = Option.Boolean('-u,--unique', false, { description: 'Only lines that occur once' });
+  count = Option.Boolean('-c,--count', false, { description: 'Prefix each line with its number of occurrences' });
+  repeated = Option.Boolean('-d,--repeated', false, { description: 'Print only repeated lines' });
+  single = Option.Boolean('-u,--unique', false, { description: 'Print only lines that are not repeated' });
 
   async execute(): Promise<number> {
     return this.eachInput(this.operands, async ({ bytes }) => {

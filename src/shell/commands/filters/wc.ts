@@ -19,15 +19,15 @@ export class Wc extends FilterCommand {
     category: 'Look',
     description: 'Count lines, words and bytes',
     examples: [
-      ['names in a directory', 'ls | wc -l'],
+      ['count the entries of a directory', 'ls | wc -l'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  onlyLines = Option.Boolean('-l,--lines', false, { description: 'Lines' });
-  onlyWords = Option.Boolean('-w,--words', false, { description: 'Words' });
-  onlyCharacters = Option.Boolean('-m,--chars', false, { description: 'Characters' });
-  onlyBytes = Option.Boolean('-c,--bytes', false, { description: 'Bytes' });
+  onlyLines = Option.Boolean('-l,--lines', false, { description: 'Print the line count' });
+  onlyWords = Option.Boolean('-w,--words', false, { description: 'Print the word count' });
+  onlyCharacters = Option.Boolean('-m,--chars', false, { description: 'Print the character count' });
+  onlyBytes = Option.Boolean('-c,--bytes', false, { description: 'Print the byte count' });
 
   async execute(): Promise<number> {
     const rows: { readonly name: string; readonly counts: Counts }[] = [];

@@ -10,22 +10,22 @@ export class Log extends ShellCommand {
   static readonly help = {
     category: 'Look',
     description: 'Show who changed what, newest first',
-    details: `The number in front is the index: \`ls --at INDEX\` shows the tree right after that command, \`undo INDEX\` takes the command back.
-With a path it shows changes of the path, of everything below it, and of the directories above. With -v it names the key of each user.`,
+    details: `Each line begins with a log index. \`ls --at INDEX\` shows the tree immediately after that command, and \`undo INDEX\` reverts the command.
+With PATH, shows only changes to that path, its contents and its parent directories. With -v, also shows the key that was used.`,
     examples: [
-      ['the last five', 'log -n 5'],
-      ['of one file', 'log /a'],
-      ['for scripts', 'log --json /logs'],
+      ['show the last five commands', 'log -n 5'],
+      ['show the changes to one file', 'log /a'],
+      ['print JSON for scripts', 'log --json /logs'],
     ],
   } as const;
 
   pathOperand = Option.String({ name: 'path', required: false });
-  count = Option.String('-n,--limit', { description: 'At most this many lines' });
-  all = Option.Boolean('-a,--all', false, { description: 'A line for every change, not one for each command' });
-  admin = Option.Boolean('--admin', false, { description: 'Commands of administrators instead of changes of files' });
+  count = Option.String('-n,--limit', { description: 'Print at most N entries' });
+  all = Option.Boolean('-a,--all', false, { description: 'Print one line per change instead of one per command' });
+  admin = Option.Boolean('--admin', false, { description: 'Show the audit log of administrative commands instead' });
 
   async execute(): Promise<number> {
-    if (this.count !== undefined && !/^\d{1,9}$/.test(this.count)) throw new UsageProblem('-n takes a number');
+    if (this.count !== undefined && !/^\d{1,9}$/.test(this.count)) throw new UsageProblem('-n must be a non-negative integer');
     let left = this.count === undefined ? Number.POSITIVE_INFINITY : Number(this.count);
     if (this.admin) return this.#deeds(left);
     const { history } = await this.remote();
@@ -42,7 +42,7 @@ With a path it shows changes of the path, of everything below it, and of the dir
   }
 
   async #deeds(most: number): Promise<number> {
-    if (this.pathOperand !== undefined) throw new UsageProblem('--admin takes no path');
+    if (this.pathOperand !== undefined) throw new UsageProblem('--admin cannot be used with a path');
     let left = most;
     for await (const deed of (await this.remote()).access.deeds(this.signal)) {
       if (left === 0) break;

@@ -17,10 +17,10 @@ export abstract class RestoreCommand extends ShellCommand {
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
     const { nodes } = await remote.history.copy({ path, when }, target, {
       signal: this.signal, times: 'kept', replace: 'allowed', operationId: this.run.operationId,
-      onProgress: async (count) => { if (!this.quiet) await line.show(`${count} files and directories`); },
+      onProgress: async (count) => { if (!this.quiet) await line.show(counted(count, 'file or directory', 'files and directories')); },
     }).finally(() => line.clear());
     if (this.json) await this.jsonLine({ type: 'restore', path, target, nodes });
-    else await this.note(`Restored ${quoteName(target)}: ${counted(nodes, 'file or directory', 'files and directories')}. To take that back: undo`);
+    else await this.note(`Restored ${quoteName(target)}: ${counted(nodes, 'file or directory', 'files and directories')}. To revert: undo`);
     return exitStatus.ok;
   }
 
@@ -29,7 +29,7 @@ export abstract class RestoreCommand extends ShellCommand {
     await (await remote.asOf(when, this.signal)).stat(path, 'never', this.signal);
     const replaces = await remote.stat(target, 'never', this.signal).then(() => true, (error: unknown) => (isOffshoreError(error, 'not-found') ? false : Promise.reject(error)));
     if (this.json) await this.jsonLine({ type: 'restore', dryRun: true, path, target, replaces });
-    else await this.line(`Would restore ${quoteName(path)} as ${quoteName(target)}${replaces ? ', and remove what is there' : ''}`);
+    else await this.line(`Would restore ${quoteName(path)} as ${quoteName(target)}${replaces ? ', replacing its current contents' : ''}`);
     return exitStatus.ok;
   }
 

@@ -9,23 +9,23 @@ export class Restore extends RestoreCommand {
   static override readonly names = ['restore'];
   static readonly help = {
     category: 'Change',
-    description: 'Bring back an earlier version of a file or tree',
-    details: `With TARGET the earlier version goes there, and PATH stays as it is. A tree comes back whole, at once, and no data is sent.
-\`undo\` takes a restore back.`,
+    description: 'Restore an earlier version of a file or directory',
+    details: `Replaces PATH with its version at the time given by --at. With TARGET, restores to TARGET and leaves PATH unchanged. A directory is restored atomically, and no file data is transferred.
+Use \`undo\` to revert a restore.`,
     examples: [
-      ['a file as it was this morning', 'restore /a --at 2026-01-31T08:00'],
-      ['beside the present one', "restore /a /a.old --at '1 day ago'"],
-      ['what would change', 'restore /d --at 4711 --dry-run'],
+      ['restore a file to a given time', 'restore /a --at 2026-01-31T08:00'],
+      ['restore under another name', "restore /a /a.old --at '1 day ago'"],
+      ['show what would change', 'restore /d --at 4711 --dry-run'],
     ],
   } as const;
 
   pathOperand = Option.String({ name: 'path', required: true });
   targetOperand = Option.String({ name: 'target', required: false });
-  at = Option.String('--at', { description: 'The moment: \'10 min ago\', 2026-01-31T12:00, an index of the log, or a snapshot' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would change, and change nothing' });
+  at = Option.String('--at', { description: 'Point in time: \'10 min ago\', 2026-01-31T12:00, a log index or a snapshot name' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be restored without changing anything' });
 
   async execute(): Promise<number> {
-    if (this.at === undefined) throw new UsageProblem('restore needs --at TIME. `versions PATH` lists the versions');
+    if (this.at === undefined) throw new UsageProblem('restore requires --at TIME. `versions PATH` lists the versions');
     const path = this.remotePath(this.literal(this.pathOperand));
     const target = this.targetOperand === undefined ? path : this.remotePath(this.literal(this.targetOperand));
     return this.restore({ path, target, when: await resolveWhen(this.at, this.session, this.signal), mode: this.dryRun ? 'plan' : 'run' });

@@ -16,33 +16,33 @@ export class Retention extends ShellCommand {
   static readonly help = {
     category: 'Look',
     description: 'Show or set how long removed and replaced files are kept',
-    details: `retention  lists all directories with a setting of their own
-retention PATH  what applies to PATH, and where it was set
-retention set PATH --age TIME --versions N  sets both, or one of the two
+    details: `retention  lists all directories with their own retention
+retention PATH  shows the retention of PATH and where it is set
+retention set PATH --age TIME --versions N  sets either limit, or both
 retention rm PATH  removes the setting
-A setting applies to everything below the directory, until another directory has its own. The settings history-age and history-versions apply to all others.
-Versions beyond it cannot be brought back; their space is free after collect-grace. Versions in a snapshot stay.
-Only root can shorten a setting. A terminal asks first, and a script gets a warning. Files that are moved elsewhere keep the longer retention.`,
+Subdirectories inherit a directory's retention unless they override it. The cluster settings history-age and history-versions are the defaults.
+Versions that exceed either limit cannot be restored, and their space is freed after collect-grace. Versions in a snapshot are kept.
+Only root can shorten retention. Doing so prompts for confirmation on a terminal, and prints a warning in a script. Files that are moved to another directory keep the longer retention.`,
     examples: [
-      ['a month, at most a hundred versions', 'retention set /projects --age 30d --versions 100'],
-      ['hardly any history', 'retention set /scratch --age 1h --dry-run'],
-      ['what applies to a file', 'retention /projects/a/b'],
-      ['as the directory above again', 'retention rm /projects'],
+      ['keep up to 100 versions for 30 days', 'retention set /projects --age 30d --versions 100'],
+      ['preview the effect of a shorter retention', 'retention set /scratch --age 1h --dry-run'],
+      ['show the retention of a file', 'retention /projects/a/b'],
+      ['inherit from the parent directory', 'retention rm /projects'],
     ],
   } as const;
 
   words = Option.Rest({ name: '[set|rm] [PATH]' });
-  age = Option.String('--age', { description: 'set: how long versions are kept, such as 12h or 30d; none: as the directory above' });
-  versions = Option.String('--versions', { description: 'set: how many versions of a file are kept, with the present one; none: as the directory above' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before history is shortened' });
+  age = Option.String('--age', { description: 'set: how long to keep versions, such as 12h or 30d, or none to inherit' });
+  versions = Option.String('--versions', { description: 'set: versions to keep per file, including the current one, or none to inherit' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not prompt before shortening retention' });
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words;
     const wish = verb === 'set' ? this.#wish() : {};
-    if (verb === 'rm' && (this.age ?? this.versions) !== undefined) throw new UsageProblem('retention rm removes both parts. To remove one: retention set PATH --age none');
+    if (verb === 'rm' && (this.age ?? this.versions) !== undefined) throw new UsageProblem('retention rm does not accept --age or --versions. To remove one limit: retention set PATH --age none');
     if (verb === 'set' || (verb === 'rm' && rest.length > 0)) return this.#set(verb, wish, rest);
-    if (this.age !== undefined || this.versions !== undefined) throw new UsageProblem('--age and --versions need a path to set them for: retention set PATH …');
+    if (this.age !== undefined || this.versions !== undefined) throw new UsageProblem('--age and --versions can only be used with retention set');
     if (this.words.length === 0) return this.#list(await (await this.remote()).retentions(undefined, this.signal));
     return this.each(await this.remoteOperands(this.words), 'cannot read retention of', async ({ path, typed }) => {
       await this.#show({ path, typed }, await (await this.remote()).retentions(path, this.signal));
@@ -50,25 +50,25 @@ Only root can shorten a setting. A terminal asks first, and a script gets a warn
   }
 
   #wish(): Wish {
-    if (this.age === undefined && this.versions === undefined) throw new UsageProblem('retention set needs --age or --versions');
+    if (this.age === undefined && this.versions === undefined) throw new UsageProblem('retention set requires --age or --versions');
     // A person who types `--age 30` means days, and would lose files after 30 seconds. Programs have always told seconds so.
     if (this.run.stderr.isTerminal && this.age !== undefined && this.age !== '0' && isBareNumber(this.age)) throw new UsageProblem(`--age ${this.age}: add a unit, such as ${this.age}h or ${this.age}d`);
     const ageMs = this.age === 'none' ? 'none' : parseMillis(this.age ?? '0s');
-    if (ageMs === undefined) throw new UsageProblem(`invalid time: '${this.age}' (12h or 30d)`);
+    if (ageMs === undefined) throw new UsageProblem(`invalid duration: '${this.age}' (use 12h or 30d)`);
     const versions = this.versions === 'none' ? 'none' : Number(this.versions ?? 1);
-    if (versions !== 'none' && !(Number.isSafeInteger(versions) && versions >= 1)) throw new UsageProblem(`invalid number of versions: '${this.versions}' (1: only the present version)`);
+    if (versions !== 'none' && !(Number.isSafeInteger(versions) && versions >= 1)) throw new UsageProblem(`invalid number of versions: '${this.versions}' (must be a positive integer; 1 keeps only the current version)`);
     return { ...(this.age === undefined ? {} : { ageMs }), ...(this.versions === undefined ? {} : { versions }) };
   }
 
   async #set(verb: 'set' | 'rm', wish: Wish, given: readonly string[]): Promise<number> {
-    if (given.length === 0) throw new UsageProblem('name a path');
+    if (given.length === 0) throw new UsageProblem('missing path operand');
     const remote = await this.remote();
     return this.each(await this.remoteOperands(given), 'cannot set retention of', async ({ path }) => {
       const { retention: old, version, ino } = await remote.stat(path, 'final-symlink', this.signal);
       const retention = verb === 'rm' ? undefined : merged(old, wish);
       const loss = await remote.history.lossOf(path, retention, this.signal);
       if (loss !== undefined) {
-        const what = `the retention of ${quoteName(path)} to ${retention === undefined ? 'that of the directory above' : retentionText(retention)}`;
+        const what = `the retention of ${quoteName(path)} to ${retention === undefined ? 'the inherited value' : retentionText(retention)}`;
         const mode = this.session.options.stdin.isTerminal && !this.yes && !this.dryRun ? 'ask' : 'warn';
         const dialogue = { confirm: (question: string) => this.confirm(question), warn: (text: string) => this.warn(text) };
         if (!(await mayShorten({ what, loss, mode }, dialogue))) return this.fail(`the retention of ${quoteName(path)} was not changed`, { path });
@@ -78,7 +78,7 @@ Only root can shorten a setting. A terminal asks first, and a script gets a warn
         mustOk((await remote.run([operation], { signal: this.signal, operationId: this.run.operationId }))[0]);
       }
       if (this.json) await this.jsonLine({ type: 'set-retention', path, retention, dryRun: this.dryRun, expires: loss });
-      else if (this.verbose > 0 || this.dryRun) await this.line(`${quoteName(path)}: ${retention === undefined ? 'as above it' : retentionText(retention)}`);
+      else if (this.verbose > 0 || this.dryRun) await this.line(`${quoteName(path)}: ${retention === undefined ? 'inherited' : retentionText(retention)}`);
     });
   }
 

@@ -20,7 +20,7 @@ export async function mayShorten({ what, loss, mode }: Shortening, dialogue: Dia
   const deletes = loss.versions + loss.files > 0 || loss.more;
   const text = deletes
     ? `changing ${what} permanently deletes ${lossText(loss)} within the hour`
-    : `changing ${what} shortens the time in which removed and replaced data can be recovered`;
+    : `changing ${what} reduces how much removed and replaced data can be recovered`;
   if (mode === 'ask') return dialogue.confirm(`${text}. Continue? (y/N)`);
   await dialogue.warn(text);
   return true;

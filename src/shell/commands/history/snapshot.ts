@@ -10,24 +10,25 @@ export class Snapshot extends RestoreCommand {
   static override readonly names = ['snapshot'];
   static readonly help = {
     category: 'Cluster',
-    description: 'Keep the whole tree as it is now, under a name',
-    details: `snapshot create NAME  keeps the tree as it is now
+    description: 'Manage named snapshots of the whole file system',
+    details: `snapshot create NAME  creates a snapshot
 snapshot ls  lists snapshots
 snapshot rm NAME…  deletes snapshots
-snapshot diff A [B] [PATH]  changes from A to B, or until now: + new, - removed, M other content, a other mode, owner or time
-snapshot restore NAME [PATH]  brings everything back, or only PATH
-A new snapshot takes no space. Files that are removed or replaced later keep their space as long as a snapshot has them. Every option --at takes the name of a snapshot.`,
+snapshot diff A [B] [PATH]  lists changes from A to B (default: now), marked + (added), - (removed), M (content changed) or a (mode, owner or time changed)
+snapshot restore NAME [PATH]  restores PATH (default: /) from a snapshot
+A new snapshot uses no space. Files that are later removed or replaced use space for as long as a snapshot contains them. Every --at option accepts a snapshot name.
+In a closed cluster, root and operators can create snapshots, and only root can delete them.`,
     examples: [
-      ['before something dangerous', 'snapshot create before-cleanup'],
-      ['what changed since', 'snapshot diff before-cleanup'],
-      ['one directory as it was', 'snapshot restore before-cleanup /d'],
-      ['look into it', 'ls --at before-cleanup /d'],
+      ['create a snapshot before a risky change', 'snapshot create before-cleanup'],
+      ['show what has changed since', 'snapshot diff before-cleanup'],
+      ['restore one directory', 'snapshot restore before-cleanup /d'],
+      ['browse the snapshot', 'ls --at before-cleanup /d'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'create|ls|rm|diff|restore …', required: 1 });
-  at = Option.String('--at', { description: 'create: the tree as it was then' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  at = Option.String('--at', { description: 'create: snapshot an earlier point in time' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words.map((word) => this.literal(word));
@@ -39,23 +40,23 @@ A new snapshot takes no space. Files that are removed or replaced later keep the
       case 'diff': return this.#diff(rest);
       case 'restore': {
         const [name, given = '/'] = rest;
-        if (name === undefined || rest.length > 2) throw new UsageProblem('snapshot restore takes a name and a path');
+        if (name === undefined || rest.length > 2) throw new UsageProblem('snapshot restore requires a snapshot name and at most one path');
         const path = this.remotePath(given);
         return this.restore({ path, target: path, when: { kind: 'snapshot', name }, mode: this.dryRun ? 'plan' : 'run' });
       }
-      default: throw new UsageProblem('snapshot is followed by create, ls, rm, diff or restore');
+      default: throw new UsageProblem('snapshot requires a subcommand: create, ls, rm, diff or restore');
     }
   }
 
   async #create([name, ...more]: readonly string[]): Promise<number> {
-    if (name === undefined || more.length > 0) throw new UsageProblem('snapshot create takes one name');
+    if (name === undefined || more.length > 0) throw new UsageProblem('snapshot create requires exactly one name');
     const remote = await this.remote();
     const at = this.at === undefined ? undefined : await remote.history.indexOf(await resolveWhen(this.at, this.session, this.signal), this.signal);
     if (this.dryRun) return exitStatus.ok;
     const [outcome] = await remote.run([{ kind: 'make-snapshot', name, ...(at === undefined ? {} : { at }) }], { signal: this.signal, operationId: this.run.operationId });
     const { version } = mustOk(outcome);
     if (this.json) await this.jsonLine({ type: 'snapshot', name, index: version });
-    else await this.note(`Snapshot ${name} keeps the tree as of index ${version}`);
+    else await this.note(`Created snapshot ${name} at index ${version}`);
     return exitStatus.ok;
   }
 
@@ -68,7 +69,7 @@ A new snapshot takes no space. Files that are removed or replaced later keep the
   }
 
   async #remove(names: readonly string[]): Promise<number> {
-    if (names.length === 0) throw new UsageProblem('snapshot rm needs the name of a snapshot');
+    if (names.length === 0) throw new UsageProblem('snapshot rm requires a snapshot name');
     const remote = await this.remote();
     for (const name of names) {
       await this.attempt(`cannot remove snapshot ${quoteName(name)}`, name, async () => {
@@ -83,11 +84,11 @@ A new snapshot takes no space. Files that are removed or replaced later keep the
 
   async #diff(words: readonly string[]): Promise<number> {
     const [first, ...rest] = words;
-    if (first === undefined) throw new UsageProblem('snapshot diff takes one or two snapshots or times, and a path');
+    if (first === undefined) throw new UsageProblem('snapshot diff requires one or two snapshots or times, and at most one path');
     // Moments have no slash in them.
     const second = rest[0] === undefined || rest[0].startsWith('/') ? undefined : rest.shift();
     const [path = '/', ...more] = rest;
-    if (more.length > 0) throw new UsageProblem('snapshot diff takes one or two snapshots or times, and a path');
+    if (more.length > 0) throw new UsageProblem('snapshot diff requires one or two snapshots or times, and at most one path');
     return this.differences(this.remotePath(path), { before: await resolveWhen(first, this.session, this.signal), after: second === undefined ? { kind: 'now' } : await resolveWhen(second, this.session, this.signal) });
   }
 }

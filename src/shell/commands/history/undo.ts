@@ -8,7 +8,7 @@ import type { UndoConflict, UndoPlan, UndoTarget } from '../../../model/history.
 import type { OperationId } from '../../../model/operation.ts';
 import { Option, ShellCommand } from '../../framework/base-command.ts';
 import { changeText } from '../../reports/change-text.ts';
-import { escapeControls } from '../../core/format.ts';
+import { counted, escapeControls } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
@@ -19,22 +19,22 @@ export class Undo extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Change',
-    description: 'Take back a command',
-    details: `Removed trees and replaced files come back, new files are removed, and moved files return.
-Without INDEX it takes back your last command that still holds: of this shell, else of your user on this machine. Everything that a program removed or moved on a mount counts as one command. \`log\` shows the indexes of all commands, also of other users.
-If another user or program changed the same files since, undo does nothing. --force takes the command back all the same; their changes can be brought back too.
-An undo is a command itself, so \`undo INDEX\` takes it back.`,
+    description: 'Revert the changes made by a command',
+    details: `Restores removed and replaced files, removes new files, and reverses moves.
+Without INDEX, reverts the last command of this shell that has not been undone or, if there is none, your last such command on this machine. Everything that a program removed or moved on a mount counts as one command. \`log\` shows the index of each command, including other users' commands.
+If the same files have been changed since, undo fails without changing anything. --force overrides this; the later changes can still be restored from history.
+An undo is itself a command, and can be reverted with \`undo INDEX\`.`,
     examples: [
-      ['the last command', 'undo'],
-      ['what would happen', 'undo --dry-run'],
-      ['an older one, in a script', 'undo 4711 --yes'],
+      ['undo the last command', 'undo'],
+      ['show what would be undone', 'undo --dry-run'],
+      ['undo an earlier command without prompting', 'undo 4711 --yes'],
     ],
   } as const;
 
   target = Option.String({ name: 'index', required: false });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be taken back, and change nothing' });
-  force = Option.Boolean('-f,--force', false, { description: 'Also take back what others changed since' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not prompt for confirmation (required in scripts)' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be undone without changing anything' });
+  force = Option.Boolean('-f,--force', false, { description: 'Undo even if the files have been changed since' });
 
   async execute(): Promise<number> {
     const { history } = await this.remote();
@@ -49,13 +49,13 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
       return this.statusFor(1);
     }
     if (isBlocked) {
-      await this.fail(`${plan.conflicting} of ${plan.checked} changes cannot be taken back, because the same files were changed again later`, { code: 'precondition-failed', exit: exitStatus.exists, hint: 'To take it back all the same: undo --force. The later changes can be brought back too.' });
+      await this.fail(`${plan.conflicting} of ${counted(plan.checked, 'change', 'changes')} cannot be undone because the same files were changed again later`, { code: 'precondition-failed', exit: exitStatus.exists, hint: 'To undo anyway: undo --force. The later changes can still be restored from history.' });
       return this.statusFor(1);
     }
     if (this.dryRun) return exitStatus.ok;
     if (!this.yes) {
-      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('undo needs --yes in a script');
-      if (!(await this.confirm('Take it back? (y/N)'))) return exitStatus.failed;
+      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('undo requires --yes in a script');
+      if (!(await this.confirm('Undo this command? (y/N)'))) return exitStatus.failed;
     }
     return this.#run(plan);
   }
@@ -64,21 +64,21 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
     if (this.target === undefined) return undefined;
     if (/^\d{1,15}$/.test(this.target)) return { kind: 'index', index: Number(this.target) as LogIndex };
     if (/^[0-9a-f]{32}$/.test(this.target)) return { kind: 'operation', operation: this.target as OperationId };
-    throw new UsageProblem('undo takes an index. `log` lists them');
+    throw new UsageProblem('INDEX must be a log index, as shown by `log`');
   }
 
   async #tell(plan: UndoPlan): Promise<void> {
     const time = this.timeText(plan.wallMs);
-    await this.note(`${plan.last}  ${time}  ${plan.user}${plan.state === 'undone' ? '  (already taken back)' : ''}`);
+    await this.note(`${plan.last}  ${time}  ${plan.user}${plan.state === 'undone' ? '  (already undone)' : ''}`);
     const shown = this.verbose > 0 ? plan.changes : plan.changes.slice(0, shownMax);
-    for (const change of shown) await this.line(`  take back: ${changeText(change, (name) => this.safe(name))}`);
+    for (const change of shown) await this.line(`  undo: ${changeText(change, (name) => this.safe(name))}`);
     if (plan.total > shown.length) await this.line(`  and ${(plan.total - shown.length).toLocaleString('en')} more`);
-    for (const { path, reason, code } of plan.conflicts.slice(0, this.verbose > 0 ? undefined : shownMax)) await this.note(`${this.force && code === undefined ? 'overruled' : 'in the way'}: ${escapeControls(path)}: ${reason}`);
+    for (const { path, reason, code } of plan.conflicts.slice(0, this.verbose > 0 ? undefined : shownMax)) await this.note(`${this.force && code === undefined ? 'overridden' : 'conflict'}: ${escapeControls(path)}: ${reason}`);
   }
 
   #refuse({ path, reason, code = 'precondition-failed' }: UndoConflict): Promise<void> {
     const exit = code !== 'precondition-failed' && isErrorCode(code) ? new OffshoreError(code).row.exit : exitStatus.exists;
-    return this.fail(`cannot take back '${escapeControls(path)}': ${reason}`, { path, code, exit });
+    return this.fail(`cannot undo the change to '${escapeControls(path)}': ${reason}`, { path, code, exit });
   }
 
   async #run(plan: UndoPlan): Promise<number> {
@@ -86,11 +86,11 @@ An undo is a command itself, so \`undo INDEX\` takes it back.`,
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
     const result = await history.undo(plan, {
       signal: this.signal, conflicts: this.force ? 'overrule' : 'refuse', operationId: this.run.operationId,
-      onProgress: async (done) => { if (!this.quiet) await line.show(`taken back ${done} of ${plan.total}`); },
+      onProgress: async (done) => { if (!this.quiet) await line.show(`reverted ${done} of ${plan.total}`); },
     }).finally(() => line.clear());
     for (const conflict of result.refused) await this.#refuse(conflict);
     if (this.json) await this.jsonLine({ type: 'undo', dryRun: false, operation: plan.operation, ...result });
-    else await this.note(`Took back ${result.taken.toLocaleString('en')} ${result.taken === 1 ? 'change' : 'changes'}`);
+    else await this.note(`Reverted ${result.taken.toLocaleString('en')} ${result.taken === 1 ? 'change' : 'changes'}`);
     return this.statusFor(1);
   }
 }

@@ -9,10 +9,10 @@ export class Versions extends ShellCommand {
   static readonly help = {
     category: 'Look',
     description: 'List the versions of a file, newest first',
-    details: `The number in front is the version: \`cat --at NUMBER PATH\` shows it, \`restore --at NUMBER PATH\` brings it back.`,
+    details: `Each line begins with a version number. \`cat --at NUMBER PATH\` prints that version, and \`restore --at NUMBER PATH\` restores it.`,
     examples: [
-      ['of a file', 'versions /a'],
-      ['an older version', 'cat --at 4711 /a'],
+      ['list the versions of a file', 'versions /a'],
+      ['print an earlier version', 'cat --at 4711 /a'],
     ],
   } as const;
 
@@ -32,7 +32,7 @@ export class Versions extends ShellCommand {
       const end = gone === undefined ? '' : `  until ${gone}`;
       await this.line(`${this.paint(String(index).padStart(7), 'yellow')}  ${time}  ${modeText(node)}  ${formatSize(node.bytes, 'binary').padStart(6)}  ${shortId(node)}${end}`);
     }
-    if (count === 0) await this.fail(`no versions are kept of '${this.safe(path)}'`, { path, code: 'ENOENT', exit: 4 });
+    if (count === 0) await this.fail(`no versions found for '${this.safe(path)}'`, { path, code: 'ENOENT', exit: 4 });
     return this.statusFor(1);
   }
 }

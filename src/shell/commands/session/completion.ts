@@ -8,7 +8,7 @@ import { UsageProblem } from '../../failure.ts';
 
 /** bash counts COMP_POINT in characters or bytes, as its locale has it: only bash itself can cut the line there. */
 const scripts = {
-  bash: `# bash completion of offshore: source <(offshore completion bash)
+  bash: `# bash completion for offshore: source <(offshore completion bash)
 _offshore() {
   local line
   COMPREPLY=()
@@ -17,7 +17,7 @@ _offshore() {
 complete -o nospace -F _offshore offshore
 `,
   zsh: `#compdef offshore
-# zsh completion of offshore: source <(offshore completion zsh), or this text as _offshore in a folder of fpath
+# zsh completion for offshore: source <(offshore completion zsh), or save this script as _offshore in a directory on fpath
 _offshore() {
   local line
   local -a directories others
@@ -29,7 +29,7 @@ _offshore() {
 }
 if [[ "\${funcstack[1]}" == _offshore ]]; then _offshore "$@"; else compdef _offshore offshore; fi
 `,
-  fish: `# fish completion of offshore: offshore completion fish | source
+  fish: `# fish completion for offshore: offshore completion fish | source
 function __offshore_complete
   set -l words (commandline -opc)
   set -l typed (commandline -ct)
@@ -44,22 +44,22 @@ export class Completion extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Print a script that makes TAB in bash, zsh or fish complete commands, paths and nodes',
-    details: `TAB waits for the cluster for 300 ms at most. If yours is far away, use --deadline 1s.`,
+    description: 'Print a tab completion script for bash, zsh or fish',
+    details: `The script completes commands, options, paths and node names. It waits at most 300 ms for the cluster; on a high-latency connection, use --deadline 1s.`,
     examples: [
       ['bash, in ~/.bashrc', 'source <(offshore completion bash)'],
-      ['zsh, in ~/.zshrc', 'source <(offshore completion zsh)'],
+      ['zsh, in ~/.zshrc after compinit', 'source <(offshore completion zsh)'],
       ['fish', 'offshore completion fish | source'],
     ],
   } as const;
 
   shellOperand = Option.String({ name: 'bash|zsh|fish', required: true });
-  deadline = Option.String('--deadline', { description: 'How long TAB may wait for the cluster' });
+  deadline = Option.String('--deadline', { description: 'Maximum time that completion waits for the cluster' });
 
   async execute(): Promise<void> {
     const name = this.literal(this.shellOperand);
-    if (!Object.hasOwn(scripts, name)) throw new UsageProblem('completion is followed by bash, zsh or fish');
-    if (this.deadline !== undefined && parseDuration(this.deadline) === undefined) throw new UsageProblem('--deadline is a time such as 1s');
+    if (!Object.hasOwn(scripts, name)) throw new UsageProblem('the shell must be bash, zsh or fish');
+    if (this.deadline !== undefined && parseDuration(this.deadline) === undefined) throw new UsageProblem('--deadline must be a duration such as 1s');
     // A variable that is set later on still counts when the script was made without one.
     await this.print(scripts[name as keyof typeof scripts].replace('DEADLINE', this.deadline === undefined ? '' : `env ${variableOf('deadline', 'completion')}=${this.deadline} `));
   }

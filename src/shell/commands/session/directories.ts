@@ -24,14 +24,14 @@ export class Cd extends ShellCommand {
   static readonly help = {
     category: 'Session',
     description: 'Change the current directory in the cluster',
-    details: `Without DIRECTORY: to /. With \`-\`: to the directory before. A link is followed by name: \`cd link/..\` is the directory that has the link.`,
+    details: `DIRECTORY defaults to /, and \`-\` is the previous directory. \`..\` is resolved before symbolic links, so \`cd link/..\` changes to the directory that contains the link.`,
   } as const;
 
   directoryOperand = Option.String({ name: 'directory', required: false });
 
   async execute(): Promise<number> {
     const isBack = this.directoryOperand === '-';
-    if (isBack && this.session.previousCwd === undefined) throw new UsageProblem('there is no earlier directory');
+    if (isBack && this.session.previousCwd === undefined) throw new UsageProblem('there is no previous directory');
     const operand = isBack ? { typed: '-', path: this.session.previousCwd ?? '/' } : await this.oneRemote(this.directoryOperand ?? '/');
     return this.each([operand], 'cannot change to', async ({ path }) => {
       const node = await (await this.remote()).stat(path, 'final-symlink', this.signal);
@@ -63,7 +63,7 @@ export class Lcd extends ShellCommand {
   static readonly help = {
     category: 'Session',
     description: 'Change the current local directory',
-    details: `Without DIRECTORY: to your home directory.`,
+    details: `DIRECTORY defaults to your home directory.`,
   } as const;
 
   directoryOperand = Option.String({ name: 'directory', required: false });

@@ -11,58 +11,59 @@ import { exitStatus, quoteName } from '../../failure.ts';
 const categories: readonly Category[] = ['Look', 'Transfer', 'Change', 'Cluster', 'Access', 'Session'];
 
 const topics: Readonly<Record<string, string>> = {
-  'quoting': `Spaces separate words. 'Single quotes' keep everything as it is; "double quotes" keep everything but $ and \\; a backslash keeps the next character. # begins a comment.
-;  separates commands, as the end of a line does
-&&  runs the next command if the one before succeeded, || if it failed
-|  sends the output to the next command
-> FILE  writes a local file, >> FILE adds to it, < FILE reads it
-> offshore:/path  writes a file in the cluster, whole, when the command succeeds
-$NAME, \${NAME}, \${NAME:-default}, $?  stand for values; NAME=value sets one. A value is never split into words.
-There are no background jobs (&), no $(…), no if and for.`,
+  'quoting': `Spaces separate words. 'Single quotes' preserve every character literally, and "double quotes" every character except $ and \\. A backslash escapes the next character. # begins a comment.
+;  separates commands, like a newline
+&&  runs the next command if the previous one succeeded, || if it failed
+|  pipes the output to the next command
+> FILE  writes a local file, >> FILE appends to it, < FILE reads it
+> offshore:/path  writes a file in the cluster atomically, if the command succeeds
+$NAME, \${NAME}, \${NAME:-default}, $?  expand variables; NAME=value sets one. Values are never split into words.
+Background jobs (&), command substitution with $(…), if and for are not supported.`,
   'pipes': `ls | grep txt | wc -l
-Filters are grep, wc, sort, uniq, cut, tee, head, tail, cat and checksum.
-With offshore --allow-local-shell, programs of this machine work too: cat /log | ! less
-From your own shell: tar c dir | offshore put - /dir.tar, and offshore cat /dir.tar | tar x
-All commands of a pipe run at once; $? is the status of the last one. On a terminal, control characters at the end of a pipe are shown as \\x1b.`,
-  'scripts': `Run commands from a file with offshore shell -f FILE, from the line with offshore shell -c COMMAND, or from standard input.
+The built-in filters are grep, wc, sort, uniq, cut, tee, head, tail, cat and checksum.
+With offshore --allow-local-shell, a pipeline can include local programs: cat /log | ! less
+From the system shell: tar c dir | offshore put - /dir.tar, and offshore cat /dir.tar | tar x
+All commands in a pipeline run concurrently, and $? is the exit status of the last one. On a terminal, control characters in the final output are escaped, as in \\x1b.`,
+  'scripts': `Run commands from a file with offshore shell -f FILE, from the command line with offshore shell -c COMMAND, or from standard input.
   test -d /backup || mkdir /backup
   put -r notes /backup && echo done || exit 1
--e, or set -e in the script, stops at the first failure; otherwise the exit status is that of the last command.
---json prints JSON lines, and errors as JSON lines on standard error. --dry-run prints what a command would do. A question takes the next line of the script as its answer.
-The cluster matches patterns, so rm '/old/*' works from any shell.`,
-  'sides': `Paths are those of the cluster. Commands that begin with l (lls, lcd, lpwd) work on this machine. put takes a path here and then one in the cluster, get the other way round.
-cp, mv, sync, diff and cmp take both: local:PATH or file:///PATH is on this machine, offshore:PATH in the cluster.
+-e, or set -e in the script, exits at the first failure. Otherwise, the script exits with the status of its last command.
+--json prints JSON lines, with errors on standard error. Commands that list --dry-run in their help can show what they would do.
+The prompts of -i read their answer from standard input, which may be the next line of the script. Commands such as undo do not prompt without a terminal, and require --yes instead.
+Patterns are matched against paths in the cluster, so rm '/old/*' works from any shell.`,
+  'sides': `Paths refer to the cluster by default. lls, lcd and lpwd operate on the local file system. put takes a local path followed by a cluster path, and get takes them in the opposite order.
+cp, mv, sync, diff and cmp accept both kinds: local:PATH and file:///PATH are local, and offshore:PATH is in the cluster.
   cp local:notes.txt /notes
   mv /logs/old local:archive
   sync --delete local:photos /photos
   cmp local:a /a
-A move between the two removes a file only after it was compared with its durable copy.`,
-  'observing': `status  how safe the data is, and which nodes are up
-explain PATH  where a file is stored
-what-if --lose NODE  what would happen without a node
-fsck  whether every file has all its copies
-events -f  what happens in the cluster
-logs --level warn  what nodes report
-top, metrics  what nodes do now, and what they count
-trace COMMAND  where the time of a command goes
-doctor  why the cluster does not work from this machine
-log, versions, watch  who changed which files`,
-  'globbing': `*  any characters
-?  one character
-[a-z]  one of these, [!a-z] none of these
-**  any directories
-{a,b}  makes two words
-A leading dot must be written out. Paths in the cluster are matched there, local paths (put, lcd, lls) here.
-A pattern without a match is an error; after set +o failglob it stays as it is. Quote a pattern to keep it: find -name '*.log'`,
+A move to or from the cluster removes each source file only after its copy is durable and verified.`,
+  'observing': `status  shows data redundancy and which nodes are up
+explain PATH  shows where a file is stored
+what-if --lose NODE  predicts the effect of losing a node
+fsck  checks that every file has all its copies
+events -f  follows cluster events
+logs --level warn  prints warnings and errors from node logs
+top, metrics  show current node activity and metrics
+trace COMMAND  shows where a command spends its time
+doctor  diagnoses problems with using the cluster from this machine
+log, versions, watch  show who changed which files`,
+  'globbing': `*  matches any sequence of characters
+?  matches any single character
+[a-z]  matches one character in the set, [!a-z] one character not in it
+**  matches any number of directory levels
+{a,b}  expands to two words
+A leading dot must be matched explicitly. Patterns match cluster paths, except where a command expects a local path (put, lcd, lls).
+A pattern that matches nothing is an error; after set +o failglob, it is passed on unchanged. Quote a pattern to prevent its expansion: find -name '*.log'`,
   'cluster': `offshore cluster up --detach  starts a cluster on this machine
-offshore cluster --help  tells what else it does: stop nodes, end them as a crash would, start them again`,
-  'config': `An option that is not given comes from a variable, else from the profile in use.
-Variables: --transfers is OFFSHORE_TRANSFERS, or for one command OFFSHORE_PUT_TRANSFERS. Dangerous options (--force, --yes, --recursive) need the command's name: OFFSHORE_RM_FORCE.
-Profiles are in $XDG_CONFIG_HOME/offshore/config.json. Use config local set OPTION VALUE, config profiles, config path and config edit. The profile in use is --profile, else OFFSHORE_PROFILE, else default.
-Trackers: --tracker URL,URL, else OFFSHORE_TRACKER, else tracker of the profile, else the cluster.json in OFFSHORE_DISKS (default .disks), else http://127.0.0.1:7001, :7002 and :7003.
-OFFSHORE_CWD is the first directory in the cluster.
-The history is in $XDG_STATE_HOME/offshore/history (default ~/.local/state); only you can read it.
-NO_COLOR, FORCE_COLOR and --color=auto|always|never switch colours.`,
+offshore cluster --help  lists the other subcommands, which stop, kill and restart nodes`,
+  'config': `An option that is not on the command line is read from an environment variable or, failing that, from the active profile.
+Variables: OFFSHORE_TRANSFERS sets --transfers for all commands, and OFFSHORE_PUT_TRANSFERS for put only. Some options, including --force, --yes, --recursive and --delete, can only be set per command, as in OFFSHORE_RM_FORCE.
+Profiles are stored in $XDG_CONFIG_HOME/offshore/config.json. Manage them with config local set OPTION VALUE, config profiles, config path and config edit. Select a profile with --profile or OFFSHORE_PROFILE; otherwise the profile named default is used.
+Tracker addresses are taken from the first of these that is set: --tracker URL,URL, OFFSHORE_TRACKER, the profile's tracker option, and cluster.json in OFFSHORE_DISKS (default: .disks). The fallback is http://127.0.0.1:7001, :7002 and :7003.
+OFFSHORE_CWD sets the initial working directory in the cluster.
+Command history is saved in $XDG_STATE_HOME/offshore/history, which only you can read. XDG_STATE_HOME defaults to ~/.local/state.
+NO_COLOR, FORCE_COLOR and --color=auto|always|never control coloured output.`,
 };
 
 export const topicNames = ['exit-codes', 'options', ...Object.keys(topics), 'admin'];
@@ -74,7 +75,7 @@ export function helpClass(classes: () => readonly ShellCommandClass[]): ShellCom
   return class Help extends ShellCommand {
     static override readonly names = ['help', 'h', '?'];
     static override readonly side = 'command';
-    static readonly help = { category: 'Session', description: 'List all commands, or explain one command or topic', details: `Topics: ${topicNames.join(', ')}` } as const;
+    static readonly help = { category: 'Session', description: 'List all commands, or show help for a command or topic', details: `Topics: ${topicNames.join(', ')}` } as const;
 
     topicOperand = Option.String({ name: 'COMMAND|TOPIC', required: false });
     all = Option.Boolean('--all', false, { description: 'Include all aliases' });
@@ -115,7 +116,7 @@ export function helpClass(classes: () => readonly ShellCommandClass[]): ShellCom
         for (const line of wrapRows(rows, this.#width)) await this.line(line);
       }
       await this.line('');
-      for (const line of wrapText(`help COMMAND explains a command. Topics: ${topicNames.join(', ')}`, this.#width)) await this.line(line);
+      for (const line of wrapText(`Run help COMMAND or help TOPIC for details. Topics: ${topicNames.join(', ')}`, this.#width)) await this.line(line);
       return exitStatus.ok;
     }
   };
@@ -128,15 +129,15 @@ function shownNames(commandClass: ShellCommandClass): string {
 
 export function topicText(name: string, width: number): string | undefined {
   if (name === 'exit-codes') return exitCodes(width);
-  const lines = name === 'options' ? ['Every command takes these, except where its help says otherwise:', ...wrapRows(commonOptions, width)] : Object.hasOwn(topics, name) ? wrapText(topics[name] ?? '', width) : undefined;
+  const lines = name === 'options' ? ['Every command accepts these options, unless its help says otherwise:', ...wrapRows(commonOptions, width)] : Object.hasOwn(topics, name) ? wrapText(topics[name] ?? '', width) : undefined;
   return lines === undefined ? undefined : `${lines.join('\n')}\n`;
 }
 
 function exitCodes(width: number): string {
   const meanings: readonly (readonly [number, string])[] = [
-    [0, 'success'], [1, 'failed, or some of several files failed'], [2, 'wrong usage'], [3, 'not a directory, or is one'],
-    [4, 'not found'], [5, 'not available now: no leader, no quorum, time-out; try again later'], [6, 'permission denied'], [7, 'exists already, or changed in the meantime'],
-    [8, 'no space or quota left'], [9, 'damaged data detected'], [126, 'cannot run'], [127, 'command not found'], [130, 'interrupted by Ctrl-C'], [141, 'the reader of a pipe ended'], [143, 'terminated'],
+    [0, 'success'], [1, 'general failure, or some of the files failed'], [2, 'usage error'], [3, 'not a directory, or is a directory'],
+    [4, 'not found'], [5, 'temporarily unavailable (no leader, no quorum or timeout); try again later'], [6, 'permission denied'], [7, 'already exists, or modified concurrently'],
+    [8, 'no space left, or quota exceeded'], [9, 'damaged data detected'], [126, 'command cannot be executed'], [127, 'command not found'], [130, 'interrupted by Ctrl-C'], [141, 'broken pipe'], [143, 'terminated'],
   ];
   return meanings.map(([exit, meaning]) => {
     const codes = exit >= 3 && exit <= 9 ? Object.entries(errorCodes).filter(([, row]) => row.exit === exit).map(([code]) => code) : [];

@@ -19,10 +19,10 @@ export class Lls extends ShellCommand {
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  long = Option.Boolean('-l,--long', false, { description: 'One entry a line, with mode, size, time' });
+  long = Option.Boolean('-l,--long', false, { description: 'Use the long listing format' });
   all = Option.Boolean('-a,-A,--all', false, { description: 'Include names that begin with a dot' });
-  human = Option.Boolean('--human-readable', false, { description: 'Sizes as 1.5K, 20M' });
-  single = Option.Boolean('-1', false, { description: 'One name a line' });
+  human = Option.Boolean('--human-readable', false, { description: 'Print sizes like 1.5K and 20M' });
+  single = Option.Boolean('-1', false, { description: 'List one name per line' });
 
   async execute(): Promise<number> {
     const given = this.operands.length === 0 ? ['.'] : this.operands;

@@ -10,11 +10,11 @@ export class LocalShell extends ShellCommand {
   static override readonly side = 'local';
   static readonly help = {
     category: 'Session',
-    description: 'Run a program of this machine (with --allow-local-shell)',
-    details: `The system's shell matches patterns, in the local directory. Without --allow-local-shell the command is refused, so that scripts from elsewhere touch only the cluster.`,
+    description: 'Run a local program (requires --allow-local-shell)',
+    details: `COMMAND is run by the system shell, which expands patterns in the current local directory. It is disabled without --allow-local-shell, so that an untrusted script cannot run local programs.`,
     examples: [
-      ['local files', '! ls -l *.txt'],
-      ['in a pipe', 'cat /log | ! less'],
+      ['list local files', '! ls -l *.txt'],
+      ['pipe to a local program', 'cat /log | ! less'],
     ],
   } as const;
 
@@ -22,9 +22,9 @@ export class LocalShell extends ShellCommand {
 
   async execute(): Promise<number> {
     if (this.session.options.localShell === 'refused') {
-      throw new OffshoreError('permission-denied', { hint: 'Start the shell with --allow-local-shell.' }, { message: 'This shell may not run programs of this machine' });
+      throw new OffshoreError('permission-denied', { hint: 'Start the shell with --allow-local-shell.' }, { message: 'Running local programs is disabled' });
     }
-    if (this.words.length === 0) throw new UsageProblem('name a program to run');
+    if (this.words.length === 0) throw new UsageProblem('missing program to run');
     const { stdin, stdout } = this.run;
     // What the shell itself reads next is not for the program, unless both share a terminal.
     const isOwnInput = stdin === this.session.options.stdin;

@@ -17,37 +17,37 @@ export class Lock extends ShellCommand {
   static readonly help = {
     category: 'Session',
     description: 'Run a command while holding a lock',
-    details: `lock PATH -- COMMAND…  runs the command while it holds the lock
-lock PATH  holds the lock until standard input ends
-lock  lists all locks and who holds them
-lock --break PATH  ends the WebDAV locks of a file whose editor has crashed; for the file's owner
-A lock is only a name: the path need not exist, and programs that do not ask for the lock are not stopped. Several commands may hold a --shared lock at once.
-The lock is released when the command ends, or half a minute after this process dies or loses the cluster. A command that loses its lock is stopped.`,
+    details: `lock PATH -- COMMAND…  runs the command while holding the lock
+lock PATH  holds the lock until standard input is closed
+lock  lists all locks and their holders
+lock --break PATH  releases the WebDAV locks on a file that you own, as after an editor crash
+Locks are advisory: they do not block programs that do not request them, and PATH need not exist. Several commands can hold a --shared lock at the same time.
+The lock is released when the command exits. It expires 30 seconds after this process dies or loses its connection to the cluster. A command that loses its lock is stopped.`,
     examples: [
-      ['one at a time', 'lock /jobs/nightly -- source nightly.ofs'],
-      ['give up if it is taken', 'lock --wait 0 /jobs/nightly -- rm -r /tmp'],
-      ['several readers', 'lock --shared /data -- get -r /data'],
+      ['prevent concurrent runs', 'lock /jobs/nightly -- source nightly.ofs'],
+      ['fail if the lock is held', 'lock --wait 0 /jobs/nightly -- rm -r /tmp'],
+      ['allow concurrent readers', 'lock --shared /data -- get -r /data'],
     ],
   } as const;
 
   words = Option.Rest({ name: '[PATH [-- COMMAND]]' });
-  shared = Option.Boolean('-s,--shared', false, { description: 'Share the lock with others that ask for a shared one' });
-  wait = Option.String('-w,--wait', { description: 'How long to wait for the lock (1h); 0: not at all' });
-  break = Option.Boolean('--break', false, { description: 'End the WebDAV locks on the path' });
+  shared = Option.Boolean('-s,--shared', false, { description: 'Acquire a shared lock instead of an exclusive one' });
+  wait = Option.String('-w,--wait', { description: 'Maximum time to wait for the lock (default: 1h); 0 does not wait' });
+  break = Option.Boolean('--break', false, { description: 'Release the WebDAV locks on PATH' });
 
   async execute(): Promise<number> {
     const [given, ...command] = this.words;
     if (this.break) return this.#break();
     if (given === undefined) return this.#list();
     const waitMs = this.wait === undefined ? waitMsUsual : parseDuration(this.wait);
-    if (waitMs === undefined) throw new UsageProblem(`invalid time: '${this.wait ?? ''}'`);
+    if (waitMs === undefined) throw new UsageProblem(`invalid duration: '${this.wait ?? ''}'`);
     if (this.run.interpreter.depth > 100) throw new UsageProblem('commands are nested too deeply');
     const typed = this.literal(given);
     const path = this.remotePath(typed);
     let status: number = exitStatus.ok;
     const failed = await this.each([{ typed, path }], 'cannot lock', async () => {
       const held = await (await this.remote()).locks.take(path, { mode: this.shared ? 'shared' : 'exclusive', waitMs, signal: this.signal });
-      if (this.verbose > 0) await this.note(`holds ${path} since index ${held.taken}`);
+      if (this.verbose > 0) await this.note(`locked ${path} at index ${held.taken}`);
       try {
         status = await this.#while(held, (signal) => (command.length > 0 ? this.run.interpreter.runArguments(fromArgv(command), { ...this.run, signal }) : this.#untilInputEnds(signal)));
       } finally {
@@ -79,10 +79,10 @@ The lock is released when the command ends, or half a minute after this process 
 
   #break(): Promise<number> {
     const [given, ...more] = this.words;
-    if (given === undefined || more.length > 0) throw new UsageProblem('--break takes one path');
+    if (given === undefined || more.length > 0) throw new UsageProblem('--break requires exactly one path');
     const typed = this.literal(given);
     const path = this.remotePath(typed);
-    return this.each([{ typed, path }], 'cannot break the locks of', async () => {
+    return this.each([{ typed, path }], 'cannot break the locks on', async () => {
       const [outcome] = await (await this.remote()).run([{ kind: 'edit-lock', path, step: { kind: 'break' } }], { signal: this.signal });
       mustBeDone(outcome, { path });
     });

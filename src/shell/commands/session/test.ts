@@ -10,14 +10,15 @@ export class Test extends ShellCommand {
   static override readonly names = ['test', '['];
   static readonly help = {
     category: 'Session',
-    description: 'Test a path, a text or a number',
-    details: `Paths in the cluster: -e exists, -f is a file, -d is a directory, -s is not empty, -L is a link, A -nt B: A is newer, A -ot B: A is older.
-Texts: A = B, A != B, -n TEXT (not empty), -z TEXT (empty). Numbers: -eq -ne -lt -le -gt -ge.
-! is not, -a and, -o or; ( ) group.
-Exit 0: true. 1: false.`,
+    description: 'Check file types and compare values',
+    details: `Cluster paths: -e (exists), -f (is a file), -d (is a directory), -s (is not empty), -L (is a symbolic link), A -nt B (A is newer), A -ot B (A is older).
+Strings: A = B, A != B, -n STRING (not empty), -z STRING (empty).
+Integers: -eq, -ne, -lt, -le, -gt, -ge.
+Operators: ! (not), -a (and), -o (or), and ( ) for grouping.
+The exit status is 0 if the expression is true and 1 if it is false.`,
     examples: [
-      ['make it once', 'test -d /new || mkdir /new'],
-      ['the same', '[ -d /new ] || mkdir /new'],
+      ['create a directory unless it exists', 'test -d /new || mkdir /new'],
+      ['do the same with brackets', '[ -d /new ] || mkdir /new'],
     ],
   } as const;
 

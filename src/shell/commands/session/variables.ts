@@ -14,11 +14,12 @@ export class SetCommand extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Set variables and options of the shell',
-    details: `set NAME=VALUE …  sets variables, as NAME=VALUE alone does
-set -e  stop at the first failure; set +e: go on
-set -v  a script prints each line before it runs; set +v: it does not
-set +o failglob  a pattern without a match stays as it is; set -o failglob: it is an error`,
+    description: 'Set shell variables and options',
+    details: `set NAME=VALUE …  sets variables; the word set is optional
+set -e  exits at the first failure
+set -v  prints each line of a script before running it
+set -o failglob  treats a pattern that matches nothing as an error (default)
+Use + instead of - to turn an option off.`,
   } as const;
 
   words = Option.Proxy({ name: '[SETTING]…' });
@@ -39,14 +40,14 @@ set +o failglob  a pattern without a match stays as it is; set -o failglob: it i
         at += 1;
         this.#option(words[at] ?? '', word === '-o' ? 'on' : 'off');
       } else if (assignment !== null && variableName.test(assignment[1] ?? '')) this.session.assign(assignment[1] ?? '', assignment[2] ?? '');
-      else throw new UsageProblem(`cannot set '${word}': set takes NAME=VALUE, -e, -v or -o OPTION, or these with +`);
+      else throw new UsageProblem(`cannot set '${word}': expected NAME=VALUE, -e, +e, -v, +v, -o OPTION or +o OPTION`);
     }
   }
 
   #option(name: string, state: 'on' | 'off'): void {
     if (name === 'failglob') this.session.failGlob = state;
     else if (name === 'errexit') this.session.failFast = state;
-    else throw new UsageProblem(`unknown option '${name}': the options are errexit and failglob`);
+    else throw new UsageProblem(`unknown option '${name}': valid options are errexit and failglob`);
   }
 }
 
@@ -55,7 +56,7 @@ export class Unset extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Forget variables',
+    description: 'Remove shell variables',
   } as const;
   operands = Option.Rest({ name: 'name' });
 
@@ -85,10 +86,10 @@ export class Alias extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Give a command another name',
+    description: 'Define or list command aliases',
     examples: [
-      ['a short name', "alias l='ls -lh'"],
-      ['forget it', 'unalias l'],
+      ['define an alias', "alias l='ls -lh'"],
+      ['remove it', 'unalias l'],
     ],
   } as const;
   operands = Option.Rest({ name: '[NAME[=COMMAND]]…' });
@@ -115,7 +116,7 @@ export class Unalias extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Forget aliases',
+    description: 'Remove aliases',
   } as const;
   operands = Option.Rest({ name: 'name', required: 1 });
 
@@ -130,11 +131,11 @@ export class History extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Show the lines that you typed',
-    details: `COUNT: only so many of the last. \`!!\` and \`!n\` are not supported: use the arrow keys or Ctrl-R.`,
+    description: 'Show the command history',
+    details: `With COUNT, shows only the last COUNT lines. \`!!\` and \`!n\` are not supported: use the arrow keys or Ctrl-R.`,
   } as const;
   countOperand = Option.String({ name: 'count', required: false });
-  forget = Option.Boolean('-c', false, { description: 'Forget all lines' });
+  forget = Option.Boolean('-c', false, { description: 'Clear the command history' });
 
   async execute(): Promise<void> {
     if (this.forget) {
@@ -144,7 +145,7 @@ export class History extends ShellCommand {
     }
     const lines = this.session.history;
     const count = this.countOperand === undefined ? lines.length : Number(this.literal(this.countOperand));
-    if (!Number.isSafeInteger(count) || count < 0) throw new UsageProblem('history takes a number');
+    if (!Number.isSafeInteger(count) || count < 0) throw new UsageProblem('COUNT must be a non-negative integer');
     for (const [at, line] of lines.entries()) if (at >= lines.length - count) await this.line(`${String(at + 1).padStart(5)}  ${this.safe(line)}`);
   }
 }

@@ -11,8 +11,8 @@ export class Echo extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Print words',
-    details: `-n prints no newline. Patterns are printed as they are.`,
+    description: 'Print arguments to standard output',
+    details: `-n omits the trailing newline. Patterns are not expanded.`,
   } as const;
 
   words = Option.Proxy({ name: '[WORD]…' });
@@ -56,10 +56,10 @@ export class Sleep extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Wait',
+    description: 'Pause for a given time',
     examples: [
-      ['half a second', 'sleep 0.5'],
-      ['two minutes', 'sleep 2m'],
+      ['wait half a second', 'sleep 0.5'],
+      ['wait two minutes', 'sleep 2m'],
     ],
   } as const;
 
@@ -67,7 +67,7 @@ export class Sleep extends ShellCommand {
 
   async execute(): Promise<void> {
     const ms = parseDuration(this.literal(this.durationOperand));
-    if (ms === undefined) throw new UsageProblem(`invalid time: '${this.literal(this.durationOperand)}'`);
+    if (ms === undefined) throw new UsageProblem(`invalid duration: '${this.literal(this.durationOperand)}'`);
     await this.session.sleep(ms, this.signal);
   }
 }
@@ -77,13 +77,13 @@ export class Time extends ShellCommand {
   static override readonly side = 'command';
   static readonly help = {
     category: 'Session',
-    description: 'Run a command and say how long it took',
+    description: 'Run a command and report the elapsed time',
   } as const;
 
   words = Option.Proxy({ name: 'COMMAND' });
 
   async execute(): Promise<number> {
-    if (this.words.length === 0) throw new UsageProblem('name a command to time');
+    if (this.words.length === 0) throw new UsageProblem('missing command to time');
     const startMs = this.session.deps.clock.monotonicMs();
     if (this.run.interpreter.depth > 100) throw new UsageProblem('commands are nested too deeply');
     const status = await this.run.interpreter.runArguments(fromArgv(this.words), this.run);
@@ -97,8 +97,8 @@ export class Exit extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Session',
-    description: 'Leave the shell',
-    details: `STATUS is the exit status; without it, that of the last command.`,
+    description: 'Exit the shell',
+    details: `STATUS defaults to the exit status of the last command.`,
   } as const;
 
   statusOperand = Option.String({ name: 'status', required: false });

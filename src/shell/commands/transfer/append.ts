@@ -10,19 +10,19 @@ export class Append extends ShellCommand {
   static override readonly side = 'put';
   static readonly help = {
     category: 'Transfer',
-    description: 'Add to the end of a file in the cluster',
-    details: `\`-\` is standard input. A missing file is made. Readers see all of the new part or nothing, and only the new part is sent.`,
+    description: 'Append to a file in the cluster',
+    details: `If LOCAL is \`-\`, reads standard input. REMOTE is created if it does not exist. The append is atomic, and only the new data is uploaded.`,
     examples: [
-      ['a local file', 'append today.log /logs/all'],
-      ['from a pipe', 'echo done | append - /logs/all'],
-      ['the same', 'echo done >> offshore:/logs/all'],
+      ['append a local file', 'append today.log /logs/all'],
+      ['append from a pipe', 'echo done | append - /logs/all'],
+      ['do the same with a redirection', 'echo done >> offshore:/logs/all'],
     ],
   } as const;
 
   localOperand = Option.String({ name: 'local', required: true });
   remoteOperand = Option.String({ name: 'remote', required: true });
-  parents = Option.Boolean('-p,--parents', false, { description: 'Make missing directories of the target' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  parents = Option.Boolean('-p,--parents', false, { description: 'Create missing parent directories of the target' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const [source] = await this.localOperands([this.localOperand]);

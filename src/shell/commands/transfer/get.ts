@@ -8,7 +8,7 @@ import type { RemoteFiles } from '../../../client/remote-files.ts';
 import { usersAttributes } from '../../../model/extended-attribute.ts';
 import type { NodeInfo } from '../../../model/node-info.ts';
 import { Option, type Operand } from '../../framework/base-command.ts';
-import { escapeControls, formatSize } from '../../core/format.ts';
+import { escapeControls } from '../../core/format.ts';
 import { parentOf } from '../../core/remote-path.ts';
 import { quoteName, UsageProblem } from '../../failure.ts';
 import { size } from '../../reports/health-text.ts';
@@ -45,25 +45,25 @@ export class Get extends TransferCommand {
   static override readonly side = 'get';
   static readonly help = {
     category: 'Transfer',
-    description: 'Download files and trees',
-    details: `REMOTE may be the first five or more digits of a content id. \`-\` as LOCAL is standard output.
-With LOCAL a file there is replaced, as with cp. Without it the file comes into the current directory; if another file has its name, it becomes name(1).ext.
-Repeat a get that was interrupted: it fetches only what is missing here, also in the middle of a large file. With -c it does not even read files whose size and time are equal.`,
+    description: 'Download files and directories',
+    details: `REMOTE is a path, or the first five or more digits of a content id. If LOCAL is \`-\`, writes to standard output.
+With LOCAL, an existing file is overwritten, as with cp. Without LOCAL, the file is saved in the current local directory, as name(1).ext if a different file already has its name.
+To resume an interrupted download, run the command again. Only missing data is fetched, even within a large file. With -c, files whose size and modification time match are skipped without being read.`,
     examples: [
-      ['to a name', 'get /a out-a'],
-      ['by content id', 'get 3fa9c'],
-      ['a tree', 'get -r /backup/project .'],
-      ['go on after an interruption', 'get -rc /backup/project .'],
-      ['to a pipe', 'offshore get /all.tar - | tar x'],
+      ['save under another name', 'get /a out-a'],
+      ['select a file by content id', 'get 3fa9c'],
+      ['download a directory', 'get -r /backup/project .'],
+      ['resume an interrupted download', 'get -rc /backup/project .'],
+      ['write to a pipe', 'offshore get /all.tar - | tar x'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'REMOTE… [LOCAL]', required: 1 });
-  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Include directories and everything below them' });
-  continue = Option.Boolean('-c,--continue', false, { description: 'Skip files that have equal size and time here' });
-  noClobber = Option.Boolean('--no-clobber', false, { description: 'Never replace a file: use name(1).ext' });
-  noTargetDirectory = Option.Boolean('-T,--no-target-directory', false, { description: 'LOCAL is the new name, never a directory to put it into' });
-  removeSource = Option.Boolean('--remove-source', false, { description: 'Remove files from the cluster once their copies here are verified' });
+  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Download directories recursively' });
+  continue = Option.Boolean('-c,--continue', false, { description: 'Skip files whose size and modification time match' });
+  noClobber = Option.Boolean('--no-clobber', false, { description: 'Do not overwrite existing files; save as name(1).ext instead' });
+  noTargetDirectory = Option.Boolean('-T,--no-target-directory', false, { description: 'Treat LOCAL as the new name, even if it is a directory' });
+  removeSource = Option.Boolean('--remove-source', false, { description: 'Remove files from the cluster after verifying their local copies' });
   at = Option.String('--at', atHelp);
 
   readonly #fresh = new FreshNames();
@@ -77,12 +77,12 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
 
   async execute(): Promise<number> {
     const transfers = this.transfersAtOnce;
-    if (this.removeSource && this.at !== undefined) throw new UsageProblem('--remove-source and --at cannot be used together: the past cannot be changed');
+    if (this.removeSource && this.at !== undefined) throw new UsageProblem('--remove-source and --at cannot be used together: history is read-only');
     const given = this.operands.length === 1 ? this.operands : this.operands.slice(0, -1);
     const sources = await this.remoteOperands(given);
     if (sources.length === 0) return this.statusFor(given.length);
     const target = await this.#target(sources.length);
-    if (this.removeSource && target.kind === 'stdout') throw new UsageProblem('--remove-source needs a local file, not standard output');
+    if (this.removeSource && target.kind === 'stdout') throw new UsageProblem('--remove-source cannot be used when writing to standard output');
     const left = new LeftPartials();
     await this.transferring('get', target.kind === 'stdout' && this.run.stdout.isTerminal ? 'hidden' : 'shown', async (remote) => {
       await this.each(sources, 'cannot download', (source) => this.#one(remote, { source, target, transfers, left }));
@@ -102,7 +102,7 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
     const there = await findLocal(path, 'final-symlink');
     const parent = parentOf(path);
     if (there === undefined && (await findLocal(parent, 'final-symlink')) === undefined) {
-      throw new OffshoreError('not-found', { path: parent, hint: `Make it first: mkdir -p ${shellWord(parent)}` }, { message: `There is no directory ${quoteName(parent)} on this machine to put the file into` });
+      throw new OffshoreError('not-found', { path: parent, hint: `Create it first: mkdir -p ${shellWord(parent)}` }, { message: `Local directory ${quoteName(parent)} does not exist` });
     }
     const existing = this.noClobber ? 'number' : 'replace';
     if (there?.kind === 'directory' && !(this.noTargetDirectory && sources === 1)) return { kind: 'into', directory: path.replace(/\/+$/, '') || '/', existing };
@@ -122,7 +122,7 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
     const node = await remote.stat(path, 'final-symlink', this.signal);
     if (this.removeSource && (await remote.stat(path, 'never', this.signal)).kind === 'symlink') throw namedLink();
     if (node.kind === 'directory') {
-      if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. To include everything below it, add -r' });
+      if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. Use -r to copy it recursively' });
       if (target.kind === 'stdout') throw new OffshoreError('is-a-directory', {}, { message: 'A directory cannot be written to standard output' });
       // What is in `a/.` comes into the target itself, as with cp.
       if (this.operands.length > 1 && endsInDots(job.source.typed)) return void await this.#tree(remote, { ...job, path, to: target.kind === 'into' ? target.directory : target.path, topLink: 'follow' });
@@ -182,7 +182,7 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
     if (target === undefined) return false;
     if (target.kind !== 'file' || !await isSameFile({ below: '', source: node, target }, sides, { compare, signal: this.signal })) return existing === 'replace' && !await this.mayReplace(to);
     if (this.json) await this.jsonLine({ type: 'unchanged', path, to, bytes: target.bytes, contentId: node.contentId });
-    else await this.note(`${escapeControls(to)}: is here already`);
+    else await this.note(`${escapeControls(to)}: already up to date`);
     return true;
   }
 
@@ -221,7 +221,7 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
   #fetchDeps(files: RemoteFiles, left: LeftPartials): Omit<FetchDeps, 'onProgress' | 'left'> & { readonly left: LeftPartials } {
     return {
       files, left, rng: this.session.deps.rng, signal: this.signal,
-      onKept: (path, bytes) => this.note(`${escapeControls(path)}: ${formatSize(bytes, 'binary')} were saved. Repeat the command to go on`),
+      onKept: (path, bytes) => this.note(`${escapeControls(path)}: ${size(bytes)} saved so far. Run the command again to resume`),
     };
   }
 }
@@ -229,7 +229,7 @@ Repeat a get that was interrupted: it fetches only what is missing here, also in
 /** `dog.jpg: 40K, from /photos/dog.jpg`. */
 function receipt({ to, node, how }: Fetched, asked: { readonly path: string; readonly to: string; readonly shown: string }): string {
   const name = escapeControls(asked.shown);
-  if (how === 'kept') return `${name}: is here already, with the same content`;
-  const why = to === asked.to ? '' : ` (${escapeControls(baseName(asked.to))} is another file here)`;
+  if (how === 'kept') return `${name}: already exists with the same content`;
+  const why = to === asked.to ? '' : ` (${escapeControls(baseName(asked.to))} already exists and is different)`;
   return `${name}: ${size(node.bytes)}, from ${escapeControls(asked.path)}${why}`;
 }

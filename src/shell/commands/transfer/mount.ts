@@ -13,31 +13,31 @@ export class Mount extends ShellCommand {
   static override readonly side = 'local';
   static readonly help = {
     category: 'Transfer',
-    description: 'Make the cluster a directory of this machine',
-    details: `Needs root, Linux and /dev/fuse. Runs until Ctrl-C or umount; with --detach in the background.
--o takes, with commas between them:
-ro  nothing can be changed
-allow_other  all users may use it, not only root
-cache=TIME  how long names and attributes are used without asking the cluster (30s; 0: never)
-suid, dev  set-id programs run as their owners, device nodes work; only where you trust every machine that reaches the cluster
-locks=here  file locks hold among the programs of this machine only, not between mounts
-sync  a program waits until the cluster has each of its changes; otherwise that is so within a second, and after fsync
-as=caller  with root's key: the cluster judges each program as the user with its uid, and root as nobody
-cache-dir=DIR  keep what was read in a folder of this machine, also for later mounts
-cache-size=SIZE  how much that folder takes at most (10G)
-With the key of another user, programs act as that user, whose files are shown as the mounter's own.
-With --timeout a program that needs the cluster gets an error after that time (30s).`,
+    description: 'Mount the cluster on a local directory',
+    details: `Requires root, Linux and /dev/fuse. Runs until Ctrl-C or umount, in the foreground unless --detach is given.
+-o accepts a comma-separated list of these options:
+ro  mount read-only
+allow_other  allow access by users other than root
+cache=TIME  cache names and attributes for TIME (default: 30s; 0 disables the cache)
+suid, dev  enable set-id bits and device nodes; use only if you trust every machine that can access the cluster
+locks=here  keep file locks local to this mount instead of cluster-wide
+sync  commit each change before its system call returns; by default, changes are committed within a second, or on fsync
+as=caller  authorize each process as the cluster user with its uid, and root as nobody; requires root's key and implies allow_other
+cache-dir=DIR  cache file data in a local directory, which persists across mounts
+cache-size=SIZE  limit the size of that cache (default: 10G)
+With a key other than root's, all processes act as the key's user, whose files appear to belong to the user who ran mount.
+--timeout sets how long a system call waits for the cluster before it fails (default: 30s).`,
     examples: [
-      ['in the background', 'mount --detach /mnt/cluster'],
-      ['for all users, to read', 'mount -o ro,allow_other /mnt/cluster'],
-      ['far from the cluster', 'mount -o cache-dir=/var/cache/sea /mnt/cluster'],
-      ['end it', 'umount /mnt/cluster'],
+      ['mount in the background', 'mount --detach /mnt/cluster'],
+      ['mount read-only for all users', 'mount -o ro,allow_other /mnt/cluster'],
+      ['cache data on the local disk', 'mount -o cache-dir=/var/cache/sea /mnt/cluster'],
+      ['unmount', 'umount /mnt/cluster'],
     ],
   } as const;
 
   directoryOperand = Option.String({ name: 'directory', required: true });
-  options = Option.Array('-o,--options', [], { description: 'Options as above, several with commas' });
-  detach = Option.Boolean('-d,--detach', false, { description: 'Return when the directory is mounted, and go on in the background' });
+  options = Option.Array('-o,--options', [], { description: 'Comma-separated mount options (see above)' });
+  detach = Option.Boolean('-d,--detach', false, { description: 'Continue in the background once the directory is mounted' });
 
   /** It runs for as long as the directory is needed; the time is for each request. */
   override get timeLimit(): undefined {
@@ -70,7 +70,7 @@ With --timeout a program that needs the cluster gets an error after that time (3
   async #detach(wish: MountWish, trackers: readonly string[]): Promise<void> {
     const { lookup } = this.session;
     const log = ownPath({ XDG_STATE_HOME: lookup('XDG_STATE_HOME'), HOME: lookup('HOME') }, 'state', `mount${wish.directory.replaceAll('/', '-')}.log`);
-    if (log === undefined) throw new OffshoreError('local-io', {}, { message: 'HOME is not set, so there is no folder for the log' });
+    if (log === undefined) throw new OffshoreError('local-io', {}, { message: 'Cannot choose a log directory because HOME is not set' });
     // `--no-detach`: the profile may say `mount.detach`.
     const words = [`--tracker=${trackers.join(',')}`, `--profile=${this.session.options.configuration.profile}`, 'mount', '--no-detach', ...this.#words.map((each) => `--options=${each}`), ...(wish.kept === undefined ? [] : [`--options=cache-dir=${wish.kept.folder}`]), ...(this.timeout === undefined ? [] : [`--timeout=${this.timeout}`]), '--', wish.directory];
     const { pid } = await this.session.deps.mounts.detach(words, { directory: wish.directory, log }, this.signal);
@@ -84,12 +84,12 @@ export class Umount extends ShellCommand {
   static override readonly side = 'local';
   static readonly help = {
     category: 'Transfer',
-    description: 'End a mount of the cluster',
-    details: `Refused while a program uses the directory. With --lazy the directory disappears at once, and the mount ends with the last program that uses it.`,
+    description: 'Unmount the cluster',
+    details: `Fails if the mount is busy. With --lazy, the mount is detached immediately and shuts down once it is no longer in use.`,
   } as const;
 
   operands = Option.Rest({ name: 'directory', required: 1 });
-  lazy = Option.Boolean('-l,--lazy', false, { description: 'Also while a program uses it' });
+  lazy = Option.Boolean('-l,--lazy', false, { description: 'Detach the mount even if it is busy' });
 
   async execute(): Promise<number> {
     const operands = await this.localOperands(this.operands);
@@ -114,22 +114,22 @@ function toWish(given: readonly string[], localPath: (typed: string) => string):
     else if (name === 'cache' && value !== undefined) wish = { ...wish, cacheMs: value === '0' ? 0 : mustDuration(value, '-o cache') };
     else if (name === 'cache-dir' && value !== undefined && value !== '') folder = localPath(value);
     else if (name === 'cache-size' && value !== undefined) bytesMax = mustCacheSize(value);
-    else throw new UsageProblem(`-o takes ro, rw, allow_other, suid, dev, cache=TIME, locks=here, sync, as=caller, cache-dir=DIR and cache-size=SIZE, not ${quoteName(option)}`);
+    else throw new UsageProblem(`invalid mount option ${quoteName(option)}: valid options are ro, rw, allow_other, suid, dev, cache=TIME, locks=here, sync, as=caller, cache-dir=DIR and cache-size=SIZE`);
   }
   if (folder !== undefined) return { ...wish, kept: { folder, bytesMax: bytesMax ?? limits.diskCacheBytesDefault } };
-  if (bytesMax !== undefined) throw new UsageProblem('-o cache-size needs cache-dir=DIR');
+  if (bytesMax !== undefined) throw new UsageProblem('-o cache-size requires cache-dir=DIR');
   return wish;
 }
 
 function mustCacheSize(text: string): number {
   const bytes = parseSize(text);
-  if (bytes === undefined) throw new UsageProblem('-o cache-size is a size such as 500M or 10G');
-  if (bytes < limits.diskCacheBytesMin) throw new UsageProblem(`-o cache-size is at least ${formatSize(limits.diskCacheBytesMin, 'binary')}`);
+  if (bytes === undefined) throw new UsageProblem('-o cache-size must be a size such as 500M or 10G');
+  if (bytes < limits.diskCacheBytesMin) throw new UsageProblem(`-o cache-size must be at least ${formatSize(limits.diskCacheBytesMin, 'binary')}`);
   return bytes;
 }
 
 function mustDuration(text: string, option: string): number {
   const ms = parseDuration(text);
-  if (ms === undefined) throw new UsageProblem(`${option} is a time such as 30s or 5m`);
+  if (ms === undefined) throw new UsageProblem(`${option} must be a duration such as 30s or 5m`);
   return ms;
 }

@@ -28,26 +28,27 @@ export class Put extends TransferCommand {
   static override readonly side = 'put';
   static readonly help = {
     category: 'Transfer',
-    description: 'Upload files and trees',
-    details: `Without REMOTE a single file or tree goes into the current directory of the cluster. \`-\` is standard input. Mode, owner, time and extended attributes are kept.
-Repeat a put that was interrupted: it sends only what the cluster lacks. With -c it does not even read files whose size and time are equal.
-When a file is stored, a line on standard error says how many copies it has.`,
+    description: 'Upload files and directories',
+    details: `Without REMOTE, a single file or directory is uploaded to the current directory in the cluster. If LOCAL is \`-\`, reads standard input.
+Mode, owner, modification time and extended attributes are preserved. In a closed cluster, only root can preserve the owner.
+To resume an interrupted upload, run the command again. Only missing data is sent. With -c, files whose size and modification time match are skipped without being read.
+After uploading a file, put reports the number of stored copies on standard error.`,
     examples: [
-      ['one file', 'put notes.txt /notes'],
-      ['a tree', 'put -r project /backup/'],
-      ['go on after an interruption', 'put -rc project /backup/'],
-      ['from a pipe', 'tar c . | offshore put - /all.tar'],
+      ['upload a file', 'put notes.txt /notes'],
+      ['upload a directory', 'put -r project /backup/'],
+      ['resume an interrupted upload', 'put -rc project /backup/'],
+      ['upload from a pipe', 'tar c . | offshore put - /all.tar'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'LOCAL… [REMOTE]', required: 1 });
-  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Include directories and everything below them' });
-  continue = Option.Boolean('-c,--continue', false, { description: 'Skip files that have equal size and time in the cluster' });
-  parents = Option.Boolean('-p,--parents', false, { description: 'Make missing directories of the target' });
-  noClobber = Option.Boolean('--no-clobber', false, { description: 'Never replace a file' });
-  noTargetDirectory = Option.Boolean('-T,--no-target-directory', false, { description: 'REMOTE is the new name, never a directory to put it into' });
-  removeSource = Option.Boolean('--remove-source', false, { description: 'Remove local files once their copies in the cluster are verified' });
-  durability = Option.String('--durability', { description: 'Wait until every chunk has this many durable copies' });
+  recursive = Option.Boolean('-r,-R,--recursive', false, { description: 'Upload directories recursively' });
+  continue = Option.Boolean('-c,--continue', false, { description: 'Skip files whose size and modification time match' });
+  parents = Option.Boolean('-p,--parents', false, { description: 'Create missing parent directories of the target' });
+  noClobber = Option.Boolean('--no-clobber', false, { description: 'Do not overwrite existing files' });
+  noTargetDirectory = Option.Boolean('-T,--no-target-directory', false, { description: 'Treat REMOTE as the new name, even if it is a directory' });
+  removeSource = Option.Boolean('--remove-source', false, { description: 'Remove local files after verifying their copies in the cluster' });
+  durability = Option.String('--durability', { description: 'Wait until every chunk has N durable copies' });
 
   readonly #fresh = new FreshNames();
 
@@ -73,7 +74,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
           const isSpilled = this.operands.length > 1 && endsInDots(source.typed);
           const to = isSpilled ? placeOf(place, source) : placeIn(place, await this.#nameOf(source));
           if (node.kind === 'directory') {
-            if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. To include everything below it, add -r' });
+            if (!this.recursive) throw new OffshoreError('is-a-directory', {}, { message: 'Is a directory. Use -r to copy it recursively' });
             if (isSpilled) return void await this.#tree(remote, { source, to, topLink: 'follow', transfers, journals });
             const where = place.kind === 'at' ? { at: to } : { directory: place.directory, into: to };
             return this.placedTree(await realLocal(source.path), where, (top) => this.#tree(remote, { source, to: top, topLink: 'stay', transfers, journals }));
@@ -96,7 +97,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
     if (place.kind === 'at' && !this.parents) {
       await remote.stat(parentOf(place.path), 'final-symlink', this.signal).catch((error: unknown) => {
         if (!isOffshoreError(error, 'not-found')) throw error;
-        throw new OffshoreError('not-found', { ...error.details, hint: 'To make missing directories: put -p' });
+        throw new OffshoreError('not-found', { ...error.details, hint: 'To create missing parent directories: put -p' });
       });
     }
     return place;
@@ -104,7 +105,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
 
   #wish(): { readonly durability?: number } {
     if (this.durability === undefined) return {};
-    if (!/^([1-9]|1\d|20)$/.test(this.durability)) throw new UsageProblem('--durability is a number of copies, from 1 to 20');
+    if (!/^([1-9]|1\d|20)$/.test(this.durability)) throw new UsageProblem('--durability must be an integer from 1 to 20');
     return { durability: Number(this.durability) };
   }
 
@@ -116,8 +117,8 @@ When a file is stored, a line on standard error says how many copies it has.`,
   async #tellShortfall({ path, copies }: Receipt): Promise<void> {
     const { durability = 0 } = this.#wish();
     if (copies >= durability) return;
-    await this.fail(`${quoteName(path)} is stored, with ${copies} durable ${copies === 1 ? 'copy' : 'copies'} and not ${durability}`, {
-      path, code: 'too-few-copies', exit: exitStatus.unavailable, hint: 'Its storage class may keep fewer copies (`policy show`), or a seeder is down (`status`).',
+    await this.fail(`${quoteName(path)} was stored with only ${copies} durable ${copies === 1 ? 'copy' : 'copies'} instead of ${durability}`, {
+      path, code: 'too-few-copies', exit: exitStatus.unavailable, hint: 'Its storage class may keep fewer copies (`policy show`), or a seeder may be down (`status`).',
     });
   }
 
@@ -125,7 +126,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
   async #sort(): Promise<{ readonly sources: Operand[]; readonly target: Operand }> {
     const given = this.operands.length === 1 ? this.operands : this.operands.slice(0, -1);
     const last = this.operands.length === 1 ? '.' : this.literal(this.operands.at(-1) ?? '.');
-    if (this.operands.length === 1 && given[0] === '-') throw new UsageProblem('put - needs a name in the cluster: put - /file');
+    if (this.operands.length === 1 && given[0] === '-') throw new UsageProblem('uploading standard input requires a target path: put - /file');
     return { sources: await this.localOperands(given), target: { typed: last, path: this.remotePath(last) } };
   }
 
@@ -150,7 +151,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
     const reading = this.labels.read([await realLocal(source.path)]).then(([found]) => usersAttributes(found) ?? []);
     this.view.expect({ bytes: opened.bytes, files: 1 });
     const receipt = await this.#upload(remote, { opened, to, node }, reading).catch(async (error: unknown) => {
-      if (this.signal.aborted && opened.memory !== undefined) await this.note(`${escapeControls(to)}: interrupted. Repeat the command to go on`);
+      if (this.signal.aborted && opened.memory !== undefined) await this.note(`${escapeControls(to)}: interrupted. Run the command again to resume`);
       throw error;
     });
     await journals.done(source.path);
@@ -183,7 +184,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
     if (target === undefined) return false;
     if (target.kind !== 'file' || !await isSameFile({ below: '', source: node, target }, sides, { compare, signal: this.signal })) return !await this.mayReplace(to);
     if (this.json) await this.jsonLine({ type: 'unchanged', path: to, bytes: target.bytes, contentId: target.contentId });
-    else await this.note(`${escapeControls(to)}: is in the cluster already`);
+    else await this.note(`${escapeControls(to)}: already up to date`);
     return true;
   }
 
@@ -201,7 +202,7 @@ When a file is stored, a line on standard error says how many copies it has.`,
       // More than one is needed of what is cut.
       const unit = receipt.copies - receipt.lossesSurvived > 1 ? 'shards' : receipt.copies === 1 ? 'copy' : 'copies';
       const shared = receipt.bytesShared > 0 ? `, ${formatSize(receipt.bytesShared, 'binary')} shared` : '';
-      await this.note(`${escapeControls(receipt.path)}: ${formatSize(receipt.bytes, 'binary')}${receipt.bytes < 1024 ? ' bytes' : ''}, content ${receipt.contentId.slice(0, 5)}, index ${receipt.index}, `
+      await this.note(`${escapeControls(receipt.path)}: ${formatSize(receipt.bytes, 'binary')}${receipt.bytes === 1 ? ' byte' : receipt.bytes < 1024 ? ' bytes' : ''}, content ${receipt.contentId.slice(0, 5)}, index ${receipt.index}, `
         + `${receipt.copies} ${unit}, survives ${receipt.lossesSurvived} ${receipt.lossesSurvived === 1 ? 'loss' : 'losses'}${shared}`);
     }
     await this.#tellShortfall(receipt);

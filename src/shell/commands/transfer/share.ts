@@ -16,42 +16,42 @@ export class ShareCommand extends ShellCommand {
   static override readonly names = ['share'];
   static readonly help = {
     category: 'Transfer',
-    description: 'Make a link for people without this program',
-    details: `Everyone who has the link can use it until it ends, with a browser or with curl. Give it only to people you trust with it.
---method GET: download a file, or see a directory and everything in it. --method PUT: upload a file once (curl -T FILE LINK), or new files into a directory.
-Links need a gateway (offshore --role=gateway).`,
+    description: 'Create, list or revoke download and upload links',
+    details: `Anyone who has the link can use it with a browser or curl until it expires or is revoked, so share it only with people you trust.
+A GET link allows downloading a file, or browsing a directory tree. A PUT link allows uploading a file once (curl -T FILE LINK), or adding new files to a directory.
+Links require a gateway (offshore --role=gateway).`,
     examples: [
-      ['for an hour', 'share /report.pdf'],
-      ['a directory, for a week', 'share /photos --expires 7d'],
-      ['let a friend send a file', 'share --method PUT /inbox/x.zip'],
-      ['only this version', 'share --pin /release.tar'],
-      ['end one link', 'share --revoke 6c0e42a1b37d9f58'],
-      ['end all links', 'share --revoke-all'],
+      ['share a file for an hour', 'share /report.pdf'],
+      ['share a directory for a week', 'share /photos --expires 7d'],
+      ['let someone upload a file', 'share --method PUT /inbox/x.zip'],
+      ['share only the current version', 'share --pin /release.tar'],
+      ['revoke one link', 'share --revoke 6c0e42a1b37d9f58'],
+      ['revoke all links', 'share --revoke-all'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  expires = Option.String('--expires', { description: `How long it works: 10m, 2d (${exactMillis(limits.shareMsDefault)}; at most ${exactMillis(limits.shareMsMax)})` });
-  method = Option.String('--method', 'GET', { description: 'GET for downloads, PUT for uploads' });
-  pin = Option.Boolean('--pin', false, { description: 'GET: the link ends when the file changes' });
-  revokeAll = Option.Boolean('--revoke-all', false, { description: 'End all links, also those of other users' });
-  list = Option.Boolean('--list', false, { description: 'List your links, with their end and last use; root sees all' });
-  revoke = Option.String('--revoke', { description: 'End the link with this id' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'revoke-all: do not ask; scripts need it' });
+  expires = Option.String('--expires', { description: `Lifetime of the link, such as 10m or 2d (default: ${exactMillis(limits.shareMsDefault)}; maximum: ${exactMillis(limits.shareMsMax)})` });
+  method = Option.String('--method', 'GET', { description: 'GET for downloads (default), or PUT for uploads' });
+  pin = Option.Boolean('--pin', false, { description: 'Invalidate the link when the file changes (GET only)' });
+  revokeAll = Option.Boolean('--revoke-all', false, { description: 'Revoke all links of all users' });
+  list = Option.Boolean('--list', false, { description: 'List your links with their expiry and last use; root sees all links' });
+  revoke = Option.String('--revoke', { description: 'Revoke the link with this id' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not prompt for --revoke-all (required in scripts)' });
 
   async execute(): Promise<number> {
     if (this.revokeAll) return this.#revokeAll();
-    if ((this.list || this.revoke !== undefined) && this.operands.length > 0) throw new UsageProblem('--list and --revoke take no path');
+    if ((this.list || this.revoke !== undefined) && this.operands.length > 0) throw new UsageProblem('--list and --revoke cannot be used with a path');
     if (this.list) return this.#list();
     if (this.revoke !== undefined) return this.#revoke(this.revoke);
-    if (this.operands.length === 0) throw new UsageProblem('share needs a path, or --revoke-all');
+    if (this.operands.length === 0) throw new UsageProblem('share requires a path, --list, --revoke or --revoke-all');
     const lastsMs = this.expires === undefined ? limits.shareMsDefault : parseDuration(this.expires);
     // Days are meant as often as hours: a link that ends after seven seconds serves nobody.
     if (this.expires !== undefined && isBareNumber(this.expires)) throw new UsageProblem(`--expires ${this.expires}: add a unit, such as ${this.expires}m, ${this.expires}h or ${this.expires}d`);
-    if (lastsMs === undefined || lastsMs < 1 || lastsMs > limits.shareMsMax) throw new UsageProblem(`--expires is a time up to ${exactMillis(limits.shareMsMax)}, such as 10m or 2d`);
+    if (lastsMs === undefined || lastsMs < 1 || lastsMs > limits.shareMsMax) throw new UsageProblem(`--expires must be a duration of at most ${exactMillis(limits.shareMsMax)}, such as 10m or 2d`);
     const method = this.method.toUpperCase();
-    if (method !== 'GET' && method !== 'PUT') throw new UsageProblem('--method is GET or PUT');
-    if (this.pin && method === 'PUT') throw new UsageProblem('--pin is for downloads. A link for uploads never replaces a version that is newer than the link');
+    if (method !== 'GET' && method !== 'PUT') throw new UsageProblem('--method must be GET or PUT');
+    if (this.pin && method === 'PUT') throw new UsageProblem('--pin cannot be used with --method PUT. An upload link never overwrites a version that is newer than the link');
     return this.each(await this.remoteOperands(this.operands), 'cannot share', async ({ path }) => {
       const { shares } = await this.remote();
       const { share, name } = method === 'GET' ? await this.#toRead(path) : await this.#toWrite(path);
@@ -61,13 +61,13 @@ Links need a gateway (offshore --role=gateway).`,
       if (this.json) await this.jsonLine({ type: 'share', path, method, url, id, ends: new Date(endsMs).toISOString() });
       else await this.line(url);
       // Beside the link, which is the output alone.
-      if (!this.json) await this.note(`The link works until ${this.timeText(endsMs)}`);
+      if (!this.json) await this.note(`The link is valid until ${this.timeText(endsMs)}`);
     });
   }
 
   async #toRead(path: string): Promise<{ readonly share: Share; readonly name: string }> {
     const node = await (await this.remote()).stat(path, 'final-symlink', this.signal);
-    if (node.kind === 'directory' && this.pin) throw new OffshoreError('is-a-directory', { path, hint: '--pin is for files.' });
+    if (node.kind === 'directory' && this.pin) throw new OffshoreError('is-a-directory', { path, hint: '--pin can only be used with a file.' });
     return { share: { kind: 'read', path, ...(this.pin && node.contentId !== undefined ? { contentId: node.contentId } : {}) }, name: node.kind === 'directory' ? '' : baseName(path) };
   }
 
@@ -99,22 +99,22 @@ Links need a gateway (offshore --role=gateway).`,
   }
 
   async #revoke(id: string): Promise<number> {
-    if (!/^[0-9a-f]{16}$/.test(id)) throw new UsageProblem('--revoke takes the id of a link: see share --list');
+    if (!/^[0-9a-f]{16}$/.test(id)) throw new UsageProblem('--revoke requires a link id: see share --list');
     await (await this.remote()).access.removeLink(id, this.signal);
     if (this.json) await this.jsonLine({ type: 'share-revoked', id });
-    else await this.note('The link has ended');
+    else await this.note('Revoked the link');
     return exitStatus.ok;
   }
 
   async #revokeAll(): Promise<number> {
-    if (this.operands.length > 0) throw new UsageProblem('--revoke-all ends all links: it takes no path');
+    if (this.operands.length > 0) throw new UsageProblem('--revoke-all cannot be used with a path');
     if (!this.yes) {
-      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('--revoke-all needs --yes in a script');
-      if (!(await this.confirm('End all links, also those of other users? (y/N)'))) return exitStatus.failed;
+      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('--revoke-all requires --yes in a script');
+      if (!(await this.confirm('Revoke all links of all users? (y/N)'))) return exitStatus.failed;
     }
     await (await this.remote()).shares.revokeAll(this.signal);
     if (this.json) await this.jsonLine({ type: 'shares-revoked' });
-    else await this.note('All links have ended');
+    else await this.note('Revoked all links');
     return exitStatus.ok;
   }
 }

@@ -21,21 +21,22 @@ export class Sync extends TransferCommand {
   static override readonly names = ['sync'];
   static readonly help = {
     category: 'Transfer',
-    description: 'Make one tree like another',
-    details: `Copies what is in SOURCE into TARGET, and makes TARGET if it is missing. local:PATH is on this machine, offshore:PATH in the cluster; a path without either is on the side where it exists.
-Files of equal size and time are skipped. Only with --delete does it remove files that SOURCE does not have, and only if everything else worked.`,
+    description: 'Synchronize a target directory with a source directory',
+    details: `Copies the contents of SOURCE into TARGET, creating TARGET if necessary. Files whose size and modification time match are skipped.
+local:PATH is a local path, and offshore:PATH is in the cluster. If SOURCE is local, TARGET is always in the cluster. Any other path requires a prefix unless it exists in exactly one of the two places.
+With --delete, files that are not in SOURCE are removed from TARGET, but only if no errors occurred.`,
     examples: [
-      ['a backup', 'sync local:photos /photos'],
-      ['an exact copy', 'sync --delete local:photos /photos'],
-      ['what that would do', 'sync -n --delete local:photos /photos'],
-      ['back again', 'sync /photos local:photos'],
+      ['back up a directory', 'sync local:photos /photos'],
+      ['mirror it, removing extra files', 'sync --delete local:photos /photos'],
+      ['show what would change', 'sync -n --delete local:photos /photos'],
+      ['restore the backup', 'sync /photos local:photos'],
     ],
   } as const;
 
   sourceOperand = Option.String({ name: 'source', required: true });
   targetOperand = Option.String({ name: 'target', required: true });
-  sizeOnly = Option.Boolean('--size-only', false, { description: 'Files of equal size are equal' });
-  update = Option.Boolean('-u,--update', false, { description: 'Keep files that are newer at the target' });
+  sizeOnly = Option.Boolean('--size-only', false, { description: 'Skip files whose size matches, ignoring modification times' });
+  update = Option.Boolean('-u,--update', false, { description: 'Skip files that are newer in the target' });
 
   async execute(): Promise<number> {
     const transfers = this.transfersAtOnce;
@@ -46,7 +47,7 @@ Files of equal size and time are skipped. Only with --delete does it remove file
         const from = this.#sideOf(remote, source);
         const top = await from.top(this.signal);
         if (top === undefined) throw new OffshoreError('not-found', {});
-        if (top.kind !== 'directory') throw new OffshoreError('not-a-directory', {}, { message: 'Not a directory. For one file use put, get or cp' });
+        if (top.kind !== 'directory') throw new OffshoreError('not-a-directory', {}, { message: 'Not a directory. To copy a single file, use put, get or cp' });
         await this.#run(remote, { source, target, from, transfers });
       });
     });
@@ -63,7 +64,7 @@ Files of equal size and time are skipped. Only with --delete does it remove file
     const target = splitSide(this.literal(this.targetOperand));
     // From here it can only go to the cluster.
     const found = await findSide(target.side === 'either' && source.side === 'local' ? { ...target, side: 'remote' } : target, look);
-    if (source.side === 'local' && found.side === 'local') throw new UsageProblem('one of the two must be in the cluster: offshore:PATH');
+    if (source.side === 'local' && found.side === 'local') throw new UsageProblem('the source or the target must be in the cluster: use offshore:PATH');
     return { source, target: found };
   }
 
@@ -93,7 +94,7 @@ Files of equal size and time are skipped. Only with --delete does it remove file
     }
     const maker = new RemoteMaker({ top: target.path, parents: 'make', signal, operationId }, { files: remote });
     if (source.side === 'remote') {
-      if (isWithin(source.path, target.path) || isWithin(target.path, source.path)) throw new OffshoreError('into-itself', {}, { message: 'One of the two directories is inside the other' });
+      if (isWithin(source.path, target.path) || isWithin(target.path, source.path)) throw new OffshoreError('into-itself', {}, { message: 'The source and the target must not contain each other' });
       return void await this.tree({ ...common, verb: 'copy', maker, carrier: new CopyCarrier({ signal, operationId }, { files: remote, from, maker, rng }) });
     }
     const journals = new UploadJournals({ folder: this.transfersFolder, clock, sha256 });

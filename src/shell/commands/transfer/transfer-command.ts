@@ -38,18 +38,18 @@ export interface TreeJob extends Trees {
 }
 
 export abstract class TransferCommand extends ShellCommand {
-  include = Option.Array('--include', [], { description: 'Trees: only files that match, by name or path' });
-  exclude = Option.Array('--exclude', [], { description: 'Trees: skip files that match, by name or path' });
-  delete = Option.Boolean('--delete', false, { description: 'Trees: remove files that the source does not have' });
-  checksum = Option.Boolean('--checksum', false, { description: 'Skip files whose content is equal' });
-  interactive = Option.Boolean('-i,--interactive', false, { description: 'Ask before replacing or removing' });
-  force = Option.Boolean('-f,--force', false, { description: 'Do not ask' });
-  ignoreExisting = Option.Boolean('--ignore-existing', false, { description: 'Never change a file that exists at the target' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  transfers = Option.String('--transfers', { description: 'How many files at once (4)' });
-  override retries = Option.String('--retries', { description: 'Trees: how often to try files again while the cluster is unavailable (5)' });
-  bwlimit = Option.String('--bwlimit', { description: 'At most this many bytes a second, such as 10M' });
-  progress = Option.String('--progress', { description: 'How to show progress: bars, plain, json or none' });
+  include = Option.Array('--include', [], { description: 'In directories, transfer only files whose name or path matches' });
+  exclude = Option.Array('--exclude', [], { description: 'In directories, skip files whose name or path matches' });
+  delete = Option.Boolean('--delete', false, { description: 'Remove files from the target directory that are not in the source' });
+  checksum = Option.Boolean('--checksum', false, { description: 'Skip files with identical content' });
+  interactive = Option.Boolean('-i,--interactive', false, { description: 'Prompt before overwriting or removing' });
+  force = Option.Boolean('-f,--force', false, { description: 'Never prompt' });
+  ignoreExisting = Option.Boolean('--ignore-existing', false, { description: 'Skip files that already exist in the target' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
+  transfers = Option.String('--transfers', { description: 'Transfer N files in parallel (default: 4)' });
+  override retries = Option.String('--retries', { description: 'In directories, retry files up to N times while the cluster is unavailable (default: 5)' });
+  bwlimit = Option.String('--bwlimit', { description: 'Limit bandwidth to SIZE bytes per second, such as 10M' });
+  progress = Option.String('--progress', { description: 'Progress format: bars, plain, json or none' });
 
   #view: ProgressView | undefined;
   #labels: DiskLabels | undefined;
@@ -59,9 +59,9 @@ export abstract class TransferCommand extends ShellCommand {
   /** Reads the common options, then works with progress on the screen. */
   protected async transferring(label: string, progress: 'shown' | 'hidden', work: (remote: RemoteFiles) => Promise<void>): Promise<void> {
     const bytesPerSecond = this.bwlimit === undefined ? undefined : parseSize(this.bwlimit);
-    if (this.bwlimit !== undefined && (bytesPerSecond ?? 0) < 1) throw new UsageProblem('--bwlimit takes bytes a second, such as 10M');
+    if (this.bwlimit !== undefined && (bytesPerSecond ?? 0) < 1) throw new UsageProblem('--bwlimit must be a rate in bytes per second, such as 10M');
     const mode = progressMode({ option: this.progress, quiet: this.quiet, verbose: this.verbose, isTerminal: this.run.stderr.isTerminal });
-    if (mode === undefined) throw new UsageProblem('--progress takes bars, plain, json or none');
+    if (mode === undefined) throw new UsageProblem('--progress must be bars, plain, json or none');
     const remote = await this.remote();
     const free = bytesPerSecond === undefined ? undefined : remote.limitBandwidth(bytesPerSecond);
     // Bars would be drawn over a question.
@@ -92,7 +92,7 @@ export abstract class TransferCommand extends ShellCommand {
     if (this.#unlabelled === undefined) return;
     const { files, path, reason } = this.#unlabelled;
     this.#unlabelled = undefined;
-    await this.note(`${counted(files, 'file or directory has', 'files or directories have')} lost extended attributes (first ${quoteName(path)}): ${reason}`);
+    await this.note(`could not preserve extended attributes of ${counted(files, 'file or directory', 'files or directories')} (first: ${quoteName(path)}): ${reason}`);
   }
 
   protected get view(): ProgressView {
@@ -102,13 +102,13 @@ export abstract class TransferCommand extends ShellCommand {
 
   protected get transfersAtOnce(): number {
     const text = this.transfers ?? String(limits.transfersDefault);
-    if (!/^[1-9]\d?$/.test(text)) throw new UsageProblem('--transfers is a number from 1 to 99');
+    if (!/^[1-9]\d?$/.test(text)) throw new UsageProblem('--transfers must be an integer from 1 to 99');
     return Number(text);
   }
 
   get #retries(): number {
     const text = this.retries ?? String(limits.retriesDefault);
-    if (!/^\d{1,2}$/.test(text)) throw new UsageProblem('--retries is a number from 0 to 99');
+    if (!/^\d{1,2}$/.test(text)) throw new UsageProblem('--retries must be an integer from 0 to 99');
     return Number(text);
   }
 
@@ -136,7 +136,7 @@ export abstract class TransferCommand extends ShellCommand {
       filter: this.#filter, signal: this.signal, failed: (path, error) => this.failWith(`cannot remove ${quoteName(path)}`, path, error),
       stayed: async (path) => {
         // Somebody wanted the target to stay as it is.
-        if (!this.looks) await this.fail(`${quoteName(path)} was kept: it changed while it was copied`, { path, code: 'changed' });
+        if (!this.looks) await this.fail(`${quoteName(path)} was not removed: it changed while being copied`, { path, code: 'changed' });
       },
     });
   }
@@ -175,7 +175,7 @@ export abstract class TransferCommand extends ShellCommand {
     const { clock, rng } = this.session.deps;
     const { verb } = job;
     // As for rm: nobody means everything.
-    if (this.delete && job.maker.pathOf('') === '/') throw new UsageProblem('--delete is not allowed for /: it could remove everything. Name a directory');
+    if (this.delete && job.maker.pathOf('') === '/') throw new UsageProblem('--delete is not allowed for /: it could remove everything. Specify a subdirectory');
     const newer = new ReplacedNewer();
     const report: TreeReport = {
       failed: (path, error) => this.failOneOfMany({ verb, what: `cannot ${verb} ${quoteName(path)}`, path }, verb === 'download' ? withPlaceHere(error) : error),
@@ -200,7 +200,7 @@ export abstract class TransferCommand extends ShellCommand {
     try {
       await transfer.run();
     } catch (error) {
-      if (signal.aborted) await this.note(`interrupted after ${counted(transfer.tally.files, 'file', 'files')}. Repeat the command with -c to go on`);
+      if (signal.aborted) await this.note(`interrupted after ${counted(transfer.tally.files, 'file', 'files')}. Run the command again to resume (for put and get, add -c)`);
       throw error;
     } finally {
       await this.tellShared();
@@ -230,14 +230,14 @@ export abstract class TransferCommand extends ShellCommand {
       ...(tally.removed > 0 ? [`${tally.removed} removed`] : []),
       ...(tally.failed > 0 ? [`${tally.failed} failed${this.delete ? ', so nothing was removed' : ''}`] : []),
     ];
-    await this.note(`${escapeControls(to)}: ${parts.join(', ')}${this.dryRun ? ' (nothing was done)' : ''}`);
-    if (newer.count > 0) await this.note(`${this.dryRun ? 'Would replace' : 'Replaced'} although newer than the source (sync --update keeps such files): ${newer.names}`);
+    await this.note(`${escapeControls(to)}: ${parts.join(', ')}${this.dryRun ? ' (dry run)' : ''}`);
+    if (newer.count > 0) await this.note(`${this.dryRun ? 'Would replace' : 'Replaced'} files newer than the source (sync --update skips them): ${newer.names}`);
   }
 }
 
 /** A link that is named is followed, and then it is not clear what is to go. */
 export function namedLink(): OffshoreError {
-  return new OffshoreError('not-a-file', {}, { message: 'It is a symbolic link: name the file that it leads to' });
+  return new OffshoreError('not-a-file', {}, { message: 'Is a symbolic link: specify its target instead' });
 }
 
 /** A download names the file in the cluster: where the trouble is on this machine, its place is told too. */
