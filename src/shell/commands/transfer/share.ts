@@ -82,7 +82,7 @@ Links require a gateway (offshore --role=gateway).`,
   }
 
   async #list(): Promise<number> {
-    const rows = [['ID', 'USER', 'METHOD', 'ENDS', 'LAST USED', 'PATH']];
+    const rows = [['ID', 'USER', 'METHOD', 'EXPIRES', 'LAST USED', 'PATH']];
     for await (const link of (await this.remote()).access.links(this.signal)) {
       const { id, user, kind, endsMs, usedMs, path } = link;
       if (this.json) await this.jsonLine({ type: 'link', ...link });
