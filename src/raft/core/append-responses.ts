@@ -40,7 +40,7 @@ function handleRejection(raft: Raft, progress: Progress, message: Message): void
   // The follower says where its log may agree; ours says from where on it cannot (see `append.ts`).
   const hint = message.logTerm > 0 ? raft.log.findConflictByTerm(message.rejectHint, message.logTerm).index : message.rejectHint;
   if (!progress.maybeDecreaseTo(message.index, hint)) return;
-  raft.config.logger.debug(`${raft.id} goes back to ${progress.next} for ${message.from}`);
+  raft.config.logger.debug(`${raft.id} decreased the next index of ${message.from} to ${progress.next}`);
   if (progress.state === 'replicate') progress.becomeProbe();
   maybeSendAppend(raft, message.from, 'always');
 }

@@ -30,7 +30,7 @@ export function handleHeartbeat(raft: Raft, message: Message): void {
  * once: finding the agreement takes one round per term, not one per entry (end of Raft 5.3).
  */
 function reject(raft: Raft, message: Message): void {
-  raft.config.logger.debug(`${raft.id} refuses entries of ${message.from} after ${message.index} (term ${message.logTerm})`);
+  raft.config.logger.debug(`${raft.id} rejected entries from ${message.from} after ${message.index} (term ${message.logTerm})`);
   const hint = raft.log.findConflictByTerm(Math.min(message.index, raft.log.lastIndex()), message.logTerm);
   send(raft, 'MsgAppResp', { to: message.from, index: message.index, reject: true, rejectHint: hint.index, logTerm: hint.term });
 }

@@ -23,14 +23,14 @@ const searchBytesPerStep = 1 << 20;
 export function maybeCampaign(raft: Raft, campaign: Campaign): void {
   const { logger } = raft.config;
   if (raft.role === 'leader') {
-    logger.debug(`${raft.id} leads already and does not campaign`);
+    logger.debug(`${raft.id} is already the leader; not campaigning`);
   } else if (!isPromotable(raft)) {
-    logger.warn(`${raft.id} is no voter with a complete log and does not campaign`);
+    logger.warn(`${raft.id} cannot campaign: it is not a voter, or its log is incomplete`);
   } else if (hasUnappliedConfChange(raft)) {
     // It would count votes by a configuration that is history (etcd-io/etcd#7625, pitfall P18).
-    logger.warn(`${raft.id} does not campaign in term ${raft.term}: a committed membership change is not applied`);
+    logger.warn(`${raft.id} cannot campaign in term ${raft.term}: a committed membership change has not been applied yet`);
   } else {
-    logger.info(`${raft.id} starts an election after term ${raft.term}`);
+    logger.info(`${raft.id} is starting an election at term ${raft.term}`);
     startCampaign(raft, campaign);
   }
 }
@@ -56,7 +56,7 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
     || (isPreVote && message.term > raft.term);
   // A learner votes too: the candidate may know of its promotion before it does (etcd-io/etcd#10998).
   const granted = free && raft.log.isUpToDate({ index: message.index, term: message.logTerm });
-  raft.config.logger.info(`${raft.id} ${granted ? 'grants' : 'refuses'} ${message.type} of ${message.from} for term ${message.term}`);
+  raft.config.logger.info(`${raft.id} ${granted ? 'granted' : 'rejected'} ${message.type} from ${message.from} for term ${message.term}`);
   const type = isPreVote ? 'MsgPreVoteResp' : 'MsgVoteResp';
   if (!granted) {
     send(raft, type, { to: message.from, term: raft.term, reject: true });
@@ -73,7 +73,7 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
 export function handleVoteResponse(raft: Raft, message: Message): void {
   raft.tracker.recordVote(message.from, !message.reject);
   const tally = raft.tracker.tally();
-  raft.config.logger.info(`${raft.id} has ${tally.granted} votes and ${tally.rejected} refusals in term ${raft.term}`);
+  raft.config.logger.info(`${raft.id} counted votes in term ${raft.term}: ${tally.granted} granted, ${tally.rejected} rejected`);
   switch (tally.result) {
     case 'won':
       if (raft.role === 'pre-candidate') {
@@ -112,7 +112,7 @@ function requestVote(raft: Raft, request: Pick<Message, 'term' | 'index' | 'logT
   readonly type: 'MsgVote' | 'MsgPreVote'; readonly to: RaftId;
 }): void {
   const { type, ...fields } = request;
-  raft.config.logger.info(`${raft.id} sends ${type} for term ${request.term} to ${request.to}`);
+  raft.config.logger.info(`${raft.id} sent ${type} for term ${request.term} to ${request.to}`);
   send(raft, type, fields);
 }
 

@@ -28,7 +28,7 @@ export function restoreConfState(raft: Raft, state: ConfState): void {
 
 function switchTo(raft: Raft, configuration: Configuration, kept: ReadonlySet<RaftId>): void {
   raft.tracker.switchTo({ configuration, kept, lastIndex: raft.log.lastIndex() });
-  raft.config.logger.info(`${raft.id} is in configuration ${describeConfiguration(configuration)}`);
+  raft.config.logger.info(`${raft.id} switched to configuration ${describeConfiguration(configuration)}`);
   if (raft.role !== 'leader') return;
   const self = raft.tracker.of(raft.id);
   if (self === undefined || self.isLearner) {

@@ -15,18 +15,18 @@ import { noNode } from './types.ts';
 export function proposeOnLeader(raft: Raft, drafts: readonly EntryDraft[]): 'appended' | 'dropped' {
   const { logger } = raft.config;
   if (raft.tracker.of(raft.id) === undefined) {
-    logger.debug(`${raft.id} was removed and appends nothing more`);
+    logger.debug(`${raft.id} dropped a proposal: it was removed from the cluster`);
     return 'dropped';
   }
   if (raft.leadTransferee !== noNode) {
-    logger.debug(`${raft.id} is handing leadership to ${raft.leadTransferee} and appends nothing meanwhile`);
+    logger.debug(`${raft.id} dropped a proposal: leadership transfer to ${raft.leadTransferee} is in progress`);
     return 'dropped';
   }
   const pendingBefore = raft.pendingConfIndex;
   const checked = drafts.map((draft, i) => checkConfChange(raft, draft, raft.log.lastIndex() + 1 + i));
   if (appendOwn(raft, checked) === 'refused') {
     raft.pendingConfIndex = pendingBefore;
-    logger.debug(`${raft.id} appends nothing more before part of ${raft.uncommittedBytes} bytes is applied`);
+    logger.debug(`${raft.id} dropped a proposal: too much uncommitted data (${raft.uncommittedBytes} bytes)`);
     return 'dropped';
   }
   broadcastAppend(raft);
@@ -39,7 +39,7 @@ export function maybeLeaveJoint(raft: Raft): void {
   if (raft.role !== 'leader' || !configuration.autoLeave || raft.log.applied < raft.pendingConfIndex) return;
   // Empty data, so that no limit on bytes can refuse it.
   const outcome = proposeOnLeader(raft, [{ type: 'conf-change-v2', data: emptyBytes }]);
-  raft.config.logger.info(`${raft.id} ${outcome === 'appended' ? 'is leaving' : 'cannot leave yet'} ${describeConfiguration(configuration)}`);
+  raft.config.logger.info(`${raft.id} ${outcome === 'appended' ? 'is leaving' : 'cannot yet leave'} ${describeConfiguration(configuration)}`);
 }
 
 /** A change that must not be appended now becomes an empty entry: the proposal keeps its place. */
@@ -50,7 +50,7 @@ function checkConfChange(raft: Raft, draft: EntryDraft, index: number): EntryDra
   const reason = refusalOf(raft, change);
   if (reason !== undefined && !raft.config.disableConfChangeValidation) {
     raft.config.logger.info(
-      `${raft.id} ignores membership change [${describeChanges(change.changes)}] in ${describeConfiguration(raft.tracker.configuration)}: ${reason}`,
+      `${raft.id} ignored membership change [${describeChanges(change.changes)}] in ${describeConfiguration(raft.tracker.configuration)}: ${reason}`,
     );
     return { type: 'normal', data: emptyBytes };
   }
@@ -62,7 +62,7 @@ function checkConfChange(raft: Raft, draft: EntryDraft, index: number): EntryDra
 function refusalOf(raft: Raft, change: ConfChangeV2): string | undefined {
   const joint = isJoint(raft.tracker.configuration);
   const leaves = change.changes.length === 0;
-  if (raft.pendingConfIndex > raft.log.applied) return `an earlier one may be unapplied up to ${raft.pendingConfIndex}`;
+  if (raft.pendingConfIndex > raft.log.applied) return `an earlier change may still be pending, up to index ${raft.pendingConfIndex}`;
   if (joint && !leaves) return 'the joint configuration must be left first';
   if (!joint && leaves) return 'there is no joint configuration to leave';
   // Nothing else is unapplied, so this is what would happen when it is applied, where it is too late to refuse.

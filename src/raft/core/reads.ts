@@ -17,7 +17,7 @@ export function handleReadRequest(raft: Raft, request: Message): void {
     // Entries of earlier terms may be committed without this node knowing it yet; its own first one will show (etcd-io/etcd#7331).
     raft.readsBeforeFirstCommit.push(request);
   } else {
-    raft.config.logger.warn(`${raft.id} drops a read: too many wait for the first commit of term ${raft.term}`);
+    raft.config.logger.warn(`${raft.id} dropped a read: too many reads are waiting for the first commit of term ${raft.term}`);
   }
 }
 
@@ -44,7 +44,7 @@ export function recheckReads(raft: Raft): void {
 export function handleReadAnswer(raft: Raft, message: Message): void {
   const [entry] = message.entries;
   if (entry === undefined || message.entries.length !== 1) {
-    raft.config.logger.error(`${raft.id} ignores an answer to a read without its context, from ${message.from}`);
+    raft.config.logger.error(`${raft.id} ignored a read response from ${message.from}: the context is missing`);
     return;
   }
   raft.readStates.push({ index: message.index, context: entry.data });
@@ -57,7 +57,7 @@ function prove(raft: Raft, request: Message): void {
     return;
   }
   if (raft.reads.full()) {
-    raft.config.logger.warn(`${raft.id} drops a read: too many wait for a round of heartbeats`);
+    raft.config.logger.warn(`${raft.id} dropped a read: too many reads are waiting for a round of heartbeats`);
     return;
   }
   broadcastHeartbeatWith(raft, raft.reads.add({ request, index: raft.log.committed }, raft.id));

@@ -72,16 +72,16 @@ function entriesToSend(raft: Raft, progress: Progress): readonly Entry[] {
 
 function maybeSendSnapshot(raft: Raft, to: RaftId, progress: Progress): boolean {
   if (!progress.recentActive) {
-    raft.config.logger.debug(`${raft.id} sends no snapshot to ${to}: it was not heard from lately`);
+    raft.config.logger.debug(`${raft.id} is not sending a snapshot to ${to}, which has not been active recently`);
     return false;
   }
   const snapshot = takeSnapshot(raft);
   if (snapshot === undefined) {
-    raft.config.logger.debug(`${raft.id} has no snapshot for ${to} now`);
+    raft.config.logger.debug(`${raft.id} cannot send a snapshot to ${to}: temporarily unavailable`);
     return false;
   }
   assert(snapshot.meta.index > 0, 'a snapshot to send holds something');
-  raft.config.logger.debug(`${raft.id} sends the snapshot at ${snapshot.meta.index} (term ${snapshot.meta.term}) to ${to}`);
+  raft.config.logger.debug(`${raft.id} sent the snapshot at ${snapshot.meta.index} (term ${snapshot.meta.term}) to ${to}`);
   progress.becomeSnapshot(snapshot.meta.index);
   send(raft, 'MsgSnap', { to, snapshot });
   return true;

@@ -12,7 +12,7 @@ export function becomeFollower(raft: Raft, of: { readonly term: number; readonly
   startTerm(raft, of.term);
   raft.role = 'follower';
   raft.lead = of.lead;
-  raft.config.logger.info(`${raft.id} follows in term ${raft.term}`);
+  raft.config.logger.info(`${raft.id} became follower in term ${raft.term}`);
   traceState(raft, 'BecomeFollower');
 }
 
@@ -22,7 +22,7 @@ export function becomePreCandidate(raft: Raft): void {
   raft.tracker.resetVotes();
   raft.role = 'pre-candidate';
   raft.lead = noNode;
-  raft.config.logger.info(`${raft.id} asks for pre-votes in term ${raft.term}`);
+  raft.config.logger.info(`${raft.id} became pre-candidate in term ${raft.term}`);
 }
 
 export function becomeCandidate(raft: Raft): void {
@@ -30,7 +30,7 @@ export function becomeCandidate(raft: Raft): void {
   startTerm(raft, raft.term + 1);
   raft.role = 'candidate';
   raft.vote = raft.id;
-  raft.config.logger.info(`${raft.id} is a candidate in term ${raft.term}`);
+  raft.config.logger.info(`${raft.id} became candidate in term ${raft.term}`);
   traceState(raft, 'BecomeCandidate');
 }
 
@@ -44,7 +44,7 @@ export function becomeLeader(raft: Raft): void {
   own.recentActive = true;
   // There may be a membership change among the entries of earlier terms: none is appended before all of them are applied.
   raft.pendingConfIndex = raft.log.lastIndex();
-  raft.config.logger.info(`${raft.id} leads term ${raft.term}`);
+  raft.config.logger.info(`${raft.id} became leader in term ${raft.term}`);
   traceState(raft, 'BecomeLeader');
   // Entries of earlier terms are only committed through one of this term (Raft 5.4.2).
   const outcome = appendOwn(raft, [{ type: 'normal', data: emptyBytes }]);

@@ -12,7 +12,7 @@ import { mustExist } from '../../base/assert.ts';
 export function handleSnapshot(raft: Raft, message: Message): void {
   const snapshot = mustExist(message.snapshot, 'MsgSnap brings a snapshot');
   const taken = maybeRestore(raft, snapshot);
-  raft.config.logger.info(`${raft.id} ${taken ? 'takes' : 'ignores'} the snapshot at ${snapshot.meta.index} (term ${snapshot.meta.term})`);
+  raft.config.logger.info(`${raft.id} ${taken ? 'restored' : 'ignored'} the snapshot at ${snapshot.meta.index} (term ${snapshot.meta.term})`);
   send(raft, 'MsgAppResp', { to: message.from, index: taken ? raft.log.lastIndex() : raft.log.committed });
 }
 
@@ -33,12 +33,12 @@ function maybeRestore(raft: Raft, snapshot: Snapshot): boolean {
   if (index <= raft.log.committed) return false;
   if (raft.role !== 'follower') {
     // Cannot happen: only a leader sends it, and its term made this node a follower. A new term keeps the harm small.
-    raft.config.logger.warn(`${raft.id} was given a snapshot while ${raft.role}`);
+    raft.config.logger.warn(`${raft.id} received an unexpected snapshot as ${raft.role}`);
     becomeFollower(raft, { term: raft.term + 1, lead: noNode });
     return false;
   }
   if (!mentions(confState, raft.id)) {
-    raft.config.logger.warn(`${raft.id} is no member in the snapshot at ${index} and refuses it`);
+    raft.config.logger.warn(`${raft.id} rejected the snapshot at ${index}, which does not list it as a member`);
     return false;
   }
   if (raft.log.matches({ index, term })) {

@@ -23,7 +23,7 @@ export function startRaft(config: RaftConfig): Raft {
   becomeFollower(raft, { term: hardState.term, lead: noNode });
   const { incoming } = raft.tracker.configuration;
   config.logger.info(
-    `${raft.id} starts in ${describeConfiguration(raft.tracker.configuration)} (${incoming.length} voters), term ${raft.term}, `
+    `${raft.id} started with ${describeConfiguration(raft.tracker.configuration)} (voters: ${incoming.length}), term ${raft.term}, `
     + `commit ${raft.log.committed}, applied ${raft.log.applied}, last ${raft.log.lastIndex()}`,
   );
   traceState(raft, 'InitState');
@@ -33,8 +33,8 @@ export function startRaft(config: RaftConfig): Raft {
 function loadCursors(raft: Raft, stored: HardState): void {
   const { applied } = raft.config;
   const last = raft.log.lastIndex();
-  if (stored.commit > last) throw new StoredStateError(`commit index ${stored.commit} lies after the end of the log, ${last}`);
-  if (applied > last) throw new StoredStateError(`the state machine holds entry ${applied}, the log ends at ${last}`);
+  if (stored.commit > last) throw new StoredStateError(`commit index ${stored.commit} is beyond the last log index ${last}`);
+  if (applied > last) throw new StoredStateError(`applied index ${applied} is beyond the last log index ${last}`);
   // The stored commit index need not be the last one known: what was compacted or applied had been committed.
   raft.log.commitTo(Math.max(stored.commit, applied));
   if (applied > raft.log.applied) raft.log.appliedTo(applied, 0);

@@ -52,12 +52,12 @@ export function step(raft: Raft, message: Message): void {
 function maybeEnterTerm(raft: Raft, message: Message): boolean {
   const isVoteRequest = message.type === 'MsgVote' || message.type === 'MsgPreVote';
   if (isVoteRequest && isRefusedByLease(raft, message)) {
-    raft.config.logger.info(`${raft.id} ignores ${message.type} of ${message.from}: leader ${raft.lead} was heard from lately`);
+    raft.config.logger.info(`${raft.id} ignored ${message.type} from ${message.from}: leader ${raft.lead} was recently active`);
     return false;
   }
   // Nobody is in the term of a pre-vote, or of one that was granted (pitfall P3).
   if (message.type === 'MsgPreVote' || (message.type === 'MsgPreVoteResp' && !message.reject)) return true;
-  raft.config.logger.info(`${raft.id} in term ${raft.term} learns of term ${message.term} by ${message.type} from ${message.from}`);
+  raft.config.logger.info(`${raft.id} in term ${raft.term} received ${message.type} with higher term ${message.term} from ${message.from}`);
   becomeFollower(raft, { term: message.term, lead: isLeaderType(message.type) ? message.from : noNode });
   return true;
 }
@@ -76,7 +76,7 @@ function handleOldTerm(raft: Raft, message: Message): void {
     // Entries written in an old term may have been overwritten since (pitfall P29), but a snapshot holds only what is committed.
     snapshotApplied(raft, message.snapshot);
   } else {
-    raft.config.logger.debug(`${raft.id} in term ${raft.term} ignores ${type} of ${from} from term ${message.term}`);
+    raft.config.logger.debug(`${raft.id} in term ${raft.term} ignored ${type} with lower term ${message.term} from ${from}`);
   }
 }
 
@@ -109,13 +109,13 @@ function stepFollower(raft: Raft, message: Message): void {
     case 'MsgProp': return forwardProposal(raft, message);
     case 'MsgTransferLeader':
     case 'MsgReadIndex':
-      if (raft.lead === noNode) raft.config.logger.info(`${raft.id} knows no leader of term ${raft.term} and drops ${message.type}`);
+      if (raft.lead === noNode) raft.config.logger.info(`${raft.id} dropped ${message.type}: no leader in term ${raft.term}`);
       else forwardToLeader(raft, message);
       return;
     case 'MsgReadIndexResp': return handleReadAnswer(raft, message);
     case 'MsgForgetLeader': return forgetLeader(raft);
     case 'MsgTimeoutNow':
-      raft.config.logger.info(`${raft.id} campaigns in term ${raft.term}, as ${message.from} told it`);
+      raft.config.logger.info(`${raft.id} is starting an election at term ${raft.term}, as requested by ${message.from}`);
       // The leader wants it, so nobody need be asked beforehand.
       return maybeCampaign(raft, 'transfer');
     default:
@@ -138,7 +138,7 @@ function stepCandidate(raft: Raft, message: Message): void {
       if (raft.role === 'pre-candidate') handleVoteResponse(raft, message);
       return;
     case 'MsgProp':
-      raft.config.logger.info(`${raft.id} knows no leader of term ${raft.term} and drops a proposal`);
+      raft.config.logger.info(`${raft.id} dropped a proposal: no leader in term ${raft.term}`);
       throw new ProposalDropped();
     default:
       return;
@@ -159,7 +159,7 @@ function stepLeader(raft: Raft, message: Message): void {
 function stepLeaderOverPeer(raft: Raft, message: Message): void {
   const progress = raft.tracker.of(message.from);
   if (progress === undefined) {
-    raft.config.logger.debug(`${raft.id} ignores ${message.type} of ${message.from}, which is no member`);
+    raft.config.logger.debug(`${raft.id} ignored ${message.type} from ${message.from}, which is not a member`);
     return;
   }
   switch (message.type) {
@@ -174,7 +174,7 @@ function stepLeaderOverPeer(raft: Raft, message: Message): void {
 
 function forwardProposal(raft: Raft, message: Message): void {
   if (raft.lead === noNode || raft.config.disableProposalForwarding) {
-    raft.config.logger.info(`${raft.id} follows ${raft.lead} in term ${raft.term} and drops a proposal`);
+    raft.config.logger.info(`${raft.id} dropped a proposal: not forwarding to leader ${raft.lead} in term ${raft.term}`);
     throw new ProposalDropped();
   }
   forwardToLeader(raft, message);
@@ -183,7 +183,7 @@ function forwardProposal(raft: Raft, message: Message): void {
 function forgetLeader(raft: Raft): void {
   if (raft.config.readOnly === 'lease') {
     // A vote for somebody else inside the lease would make the leader's reads stale.
-    raft.config.logger.error(`${raft.id} does not forget its leader: reads rely on leases`);
+    raft.config.logger.error(`${raft.id} cannot forget its leader: reads are lease-based`);
     return;
   }
   raft.lead = noNode;

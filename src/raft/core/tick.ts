@@ -36,7 +36,7 @@ function tickLeader(raft: Raft): void {
 /** A leader that no quorum hears may have a successor already (thesis 6.2). */
 function checkQuorum(raft: Raft): void {
   if (!raft.tracker.quorumActive()) {
-    raft.config.logger.warn(`${raft.id} heard from no quorum and stops leading term ${raft.term}`);
+    raft.config.logger.warn(`${raft.id} stepped down in term ${raft.term}: no quorum is active`);
     becomeFollower(raft, { term: raft.term, lead: noNode });
   }
   raft.tracker.clearActive(raft.id);

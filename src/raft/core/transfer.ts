@@ -14,16 +14,16 @@ export function handleTransfer(raft: Raft, progress: Progress, message: Message)
   const to = message.from;
   const { logger } = raft.config;
   if (progress.isLearner) {
-    logger.debug(`${raft.id} hands leadership to voters only, and ${to} is a learner`);
+    logger.debug(`${raft.id} cannot transfer leadership to ${to}, which is a learner`);
     return;
   }
   if (raft.leadTransferee === to) {
-    logger.info(`${raft.id} is handing leadership to ${to} already`);
+    logger.info(`${raft.id} is already transferring leadership to ${to}`);
     return;
   }
   if (raft.leadTransferee !== noNode) abortTransfer(raft);
   if (to === raft.id) return;
-  logger.info(`${raft.id} hands leadership of term ${raft.term} to ${to}`);
+  logger.info(`${raft.id} is transferring leadership to ${to} in term ${raft.term}`);
   // From now on the transfer has one election time-out.
   raft.electionElapsed = 0;
   raft.leadTransferee = to;
@@ -33,7 +33,7 @@ export function handleTransfer(raft: Raft, progress: Progress, message: Message)
 /** Sends the order to campaign once the successor holds the whole log. */
 export function maybeFinishTransfer(raft: Raft, progress: Progress, id: RaftId): boolean {
   if (raft.leadTransferee !== id || progress.match !== raft.log.lastIndex()) return false;
-  raft.config.logger.info(`${raft.id} tells ${id} to campaign`);
+  raft.config.logger.info(`${raft.id} sent MsgTimeoutNow to ${id}`);
   // The order may be obeyed at any later time, and voters then ignore the lease.
   raft.lease = 'revoked';
   send(raft, 'MsgTimeoutNow', { to: id });

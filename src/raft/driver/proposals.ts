@@ -79,7 +79,7 @@ export class Proposals<Result> {
     if (proposal.term !== place.term) proposal.waiting.reject(notLeader());
     else if (outcome.kind === 'void') proposal.waiting.reject(outcome.because);
     // The core replaces a change that comes at the wrong time by an empty entry.
-    else if (proposal.kind === 'membership' && outcome.kind === 'command') proposal.waiting.reject(new OffshoreError('busy', {}, { message: 'Another membership change is under way' }));
+    else if (proposal.kind === 'membership' && outcome.kind === 'command') proposal.waiting.reject(new OffshoreError('busy', {}, { message: 'Another membership change is in progress' }));
     else proposal.waiting.resolve({ index: place.index, term: place.term, result: outcome.result });
   }
 

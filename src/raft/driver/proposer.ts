@@ -76,7 +76,7 @@ export class Proposer<Result> {
     const { role, leadTransferee } = this.#deps.core.basicStatus();
     if (role !== 'leader') return this.notLeader();
     if (leadTransferee === noNode) return new OffshoreError('overloaded');
-    return new OffshoreError('no-leader', {}, { message: 'Leadership is being handed over' });
+    return new OffshoreError('no-leader', {}, { message: 'A leadership transfer is in progress' });
   }
 }
 

@@ -224,7 +224,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     try {
       const log = store.identity() ?? await this.#takeSeat(store, signal);
       const { backup } = this.#options;
-      if (backup !== undefined && decodeRestoring(log.founding)?.backup !== backup.digest) throw new OffshoreError('bad-option', { option: '--restore' }, { message: 'There is data already: to go back to a backup, all trackers begin with empty folders' });
+      if (backup !== undefined && decodeRestoring(log.founding)?.backup !== backup.digest) throw new OffshoreError('bad-option', { option: '--restore' }, { message: 'The data directory is not empty: to restore a backup, all trackers must start with empty data directories' });
       this.#identity = await checkIdentity({ folder: this.#options.folder, identity: this.#identity, log }, this.#deps);
       mustNotBeAborted(signal);
       this.#seated = await this.#seat(store, log);
@@ -333,7 +333,7 @@ export class RaftNode<Result> implements AsyncDisposable {
     const { clock } = this.#deps;
     const untilMs = clock.monotonicMs() + 2 * this.#electionMs;
     while (loop.leader.leads || loop.leader.lead === undefined) {
-      if (clock.monotonicMs() > untilMs || !loop.running) throw new OffshoreError('timeout', {}, { message: 'Leadership was not taken over' });
+      if (clock.monotonicMs() > untilMs || !loop.running) throw new OffshoreError('timeout', {}, { message: 'The leadership transfer timed out' });
       await sleep(this.#timing.tickMs, clock, signal);
     }
   }

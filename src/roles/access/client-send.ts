@@ -66,11 +66,11 @@ function tellingWrongCluster(trackers: readonly string[], send: Send): Send {
       if (reason === notTrusted || reason === 'EPROTO' || reason.startsWith('ERR_SSL_')) unproved?.delete(message.to);
       if (unproved?.size !== 0) throw error;
       const hint =
-        'Log in with a new invitation: `offshore login`. If the cluster there is open, forget the key: `offshore logout`.';
+        'Log in with a new invitation: `offshore login`. If this cluster is open, remove the saved key: `offshore logout`.';
       throw new OffshoreError(
         'wrong-cluster',
         { node: message.to, hint },
-        { cause: error, message: 'The key is for another cluster than the one at these addresses' },
+        { cause: error, message: 'The key does not belong to the cluster at these addresses' },
       );
     }
   };

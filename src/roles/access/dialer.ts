@@ -214,6 +214,6 @@ function distrust(url: string): OffshoreError {
   return new OffshoreError(
     'unreachable',
     { node: url, reason: notTrusted },
-    { message: 'The machine at this address is not the node of this cluster that should be there' },
+    { message: 'Cannot authenticate the server at this address as the expected cluster node' },
   );
 }

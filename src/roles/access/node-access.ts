@@ -215,8 +215,8 @@ export class NodeAccess implements Gate {
     if (list.peers.withKey(key).standing === 'removed') return new OffshoreError('member-removed', { name });
     return new OffshoreError(
       'invitation-refused',
-      { hint: `Ask root for one: offshore invite ${role} ${name}` },
-      { message: 'This node has not joined yet, and has no invitation' },
+      { hint: `Ask root for an invitation: offshore invite ${role} ${name}` },
+      { message: 'This node has not joined the cluster and has no invitation' },
     );
   }
 }

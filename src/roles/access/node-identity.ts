@@ -209,14 +209,14 @@ function invitationFor({ folder, role, name, invitation: given }: NodeIdentityOp
   if (text !== undefined && invitation === undefined)
     throw new OffshoreError(
       'bad-option',
-      { hint: 'It is one line that begins with OFSJ1.' },
+      { hint: 'An invitation is a single line that begins with OFSJ1.' },
       { message: `${path} must contain exactly one complete invitation` },
     );
   if (invitation === undefined || (invitation.role === role && invitation.name === name)) return invitation;
   throw new OffshoreError(
     'bad-option',
     {},
-    { message: `The invitation is for ${invitation.role} ${invitation.name}, and this is ${role} ${name}` },
+    { message: `The invitation is for ${invitation.role} ${invitation.name}, but this node is ${role} ${name}` },
   );
 }
 
@@ -234,10 +234,10 @@ function readKept(path: string): v.InferOutput<typeof keptSchema> | undefined {
 }
 
 function withoutKey({ folder, role, name }: NodeIdentityOptions): OffshoreError {
-  const hint = `Put node.key and trust.json back, or start it with a new invitation: offshore invite ${role} ${name}`;
+  const hint = `Restore node.key and trust.json, or start the node with a new invitation: offshore invite ${role} ${name}`;
   return new OffshoreError(
     'permission-denied',
     { hint },
-    { message: `${folder} belongs to a closed cluster, and the key of this node is missing` },
+    { message: `${folder} belongs to a closed cluster, but the node's key is missing` },
   );
 }

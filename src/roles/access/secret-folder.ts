@@ -25,8 +25,8 @@ export class SecretFolder {
       if (secret === undefined)
         throw new OffshoreError(
           'bad-option',
-          { hint: 'It is one line that begins with OFS1.' },
-          { message: `${path} holds no secret` },
+          { hint: 'The file must contain a single line that begins with OFS1.' },
+          { message: `${path} does not contain a valid secret` },
         );
       this.#secrets.set(name, secret);
     }

@@ -108,7 +108,7 @@ export class ChunkParts {
       (await this.#deps.source.findWhole({ classCode, chunk, bytes }, layout, inner)).bytes;
     const whole = this.#recent?.name === name ? this.#recent.bytes : await this.#flights.run(name, signal, found);
     if (whole.length !== bytes)
-      throw new OffshoreError('bad-request', { field: 'bytes', problem: 'is not the length of the chunk' });
+      throw new OffshoreError('bad-request', { field: 'bytes', problem: 'must match the length of the chunk' });
     if (parts.every((part) => part.bytes === bytes)) return parts.map(() => whole);
     this.#recent = { name, bytes: whole };
     // Copied, so that the other chunks of a request need not stay in memory.
@@ -168,9 +168,9 @@ function mustFit(chunks: readonly PartedChunk[]): void {
     for (const part of parts) {
       sum += part.bytes;
       if (part.offset + part.bytes > bytes)
-        throw new OffshoreError('bad-request', { field: 'parts', problem: 'end behind their chunk' });
+        throw new OffshoreError('bad-request', { field: 'parts', problem: 'must not extend past the end of their chunk' });
     }
   }
   if (sum > limits.chunkBytesMax)
-    throw new OffshoreError('bad-request', { field: 'parts', problem: 'are longer than a chunk', bytes: sum });
+    throw new OffshoreError('bad-request', { field: 'parts', problem: 'must fit in one chunk', bytes: sum });
 }

@@ -40,7 +40,7 @@ export class SeederIdentity {
     }
     const fields = decode(bytes, path);
     if (fields.name !== options.name) {
-      throw new OffshoreError('bad-option', { option: '--id', value: options.name }, { message: `--id: the folder ${options.folder} belongs to ${fields.name}` });
+      throw new OffshoreError('bad-option', { option: '--id', value: options.name }, { message: `--id: the directory ${options.folder} belongs to ${fields.name}` });
     }
     return new SeederIdentity(fields, path, deps.files);
   }
@@ -89,6 +89,6 @@ function decode(bytes: Uint8Array, path: string): { readonly name: NodeName; rea
     });
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    throw new OffshoreError('state-damaged', { file: path }, { cause: error, message: 'The identity of this seeder is damaged' });
+    throw new OffshoreError('state-damaged', { file: path }, { cause: error, message: 'The identity file of this seeder is damaged' });
   }
 }

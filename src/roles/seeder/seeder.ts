@@ -165,10 +165,10 @@ export class Seeder {
 
 function storeHealth(station: Station | undefined): Health {
   if (station === undefined) return healthy;
-  return station.store.condition() === 'closed' ? unhealthy('the store is closed after a disk error') : healthy;
+  return station.store.condition() === 'closed' ? unhealthy('the store was closed after a disk error') : healthy;
 }
 
 function feedHealth(station: Station | undefined, refusal: OffshoreError | undefined): Health {
   if (refusal !== undefined) return unhealthy(`${refusal.message}: ${hintOf(refusal) ?? ''}`);
-  return station?.isFollowing() === true ? healthy : unhealthy('not registered yet, or the feed was not followed yet');
+  return station?.isFollowing() === true ? healthy : unhealthy('not yet registered, or not yet following the feed');
 }

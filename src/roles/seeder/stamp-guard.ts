@@ -27,6 +27,6 @@ export class StampGuard {
     const index = await this.#deps.readIndex(signal);
     this.#index = Math.max(this.#index, index);
     if (!isBelieved())
-      throw new OffshoreError('bad-request', { field: 'stamp', problem: 'must not be later than the log' });
+      throw new OffshoreError('bad-request', { field: 'stamp', problem: 'must not be ahead of the log' });
   }
 }

@@ -18,7 +18,7 @@ export function trackerCalls(client: TrackerClient): Trackers {
     },
     layout: async (signal) => {
       const { index, layout } = await client.read('layout', {}, layoutAnswer, signal);
-      if (layout === undefined) throw new OffshoreError('bad-answer', { problem: 'layout is missing although no version was named as known' });
+      if (layout === undefined) throw new OffshoreError('bad-answer', { problem: 'the response does not include the requested layout' });
       return { index, layout };
     },
     index: async (known, signal) => (await client.read('layout', { known }, layoutAnswer, signal)).index,

@@ -121,7 +121,7 @@ export class UnnamedChunks {
     }
     while (isFull()) {
       if (this.#sweep(account, limits.listPageMax) > 0) continue;
-      const message = 'No space left on device: unfinished uploads of this user have taken most of the free space';
+      const message = "No space left on device: this user's unfinished uploads occupy most of the available space";
       const hint =
         'Add a seeder, or remove files. Interrupted uploads count until they are deleted after a day; root can delete them now: `offshore gc run --now`.';
       throw new OffshoreError('disk-full', { user, hint }, { message });

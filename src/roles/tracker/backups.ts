@@ -44,7 +44,7 @@ export class Backups {
   /** Holds everything that was acknowledged before the call. */
   async begin(signal: AbortSignal): Promise<BackupStart> {
     const { raft, recovery, clock } = this.#deps;
-    if (this.#held.size >= limits.backupsMax) throw new OffshoreError('overloaded', { backups: this.#held.size }, { message: 'Other backups are under way' });
+    if (this.#held.size >= limits.backupsMax) throw new OffshoreError('overloaded', { backups: this.#held.size }, { message: 'Too many backups are in progress' });
     await raft.readBarrier(signal);
     const { pin, founding, cluster } = await (raft.isLeader() ? recovery.withAllInLog(() => this.#hold(), signal) : this.#hold());
     const { index, term, confState: config } = pin.progress;
@@ -87,7 +87,7 @@ export class Backups {
     const held = await this.#deps.raft.holdState();
     try {
       if (!(await hasWitnessedStreams(held.pin))) return held;
-      throw new OffshoreError('busy', {}, { message: 'Only the leader can begin a backup while mounts are syncing' });
+      throw new OffshoreError('busy', {}, { message: 'Only the leader can start a backup while mounts are syncing' });
     } catch (error) {
       await held.pin.release();
       throw error;

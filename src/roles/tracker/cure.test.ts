@@ -8,11 +8,11 @@ test('the hint for an empty data directory first warns that the tracker may be r
   const wiped = hintOf(withCure(new OffshoreError('wiped-member'), own));
   assert.match(
     wiped ?? '',
-    /^If tracker-2 runs on another machine, this one needs a name of its own .*1\. Move \/srv away/,
+    /^If tracker-2 is running on another machine, give this tracker a different name .*1\. Move \/srv aside/,
   );
   assert.match(
     hintOf(withCure(new OffshoreError('log-damaged'), own)) ?? '',
-    /^The other trackers have everything\. 1\. Move/,
+    /^The other trackers have all the metadata\. 1\. Move/,
   );
 });
 

@@ -9,7 +9,7 @@ const curedByReplacement = ['wiped-member', 'log-damaged', 'state-damaged'] as c
 export function withCure(error: Error, { id, data }: Pick<TrackerOptions, 'id' | 'data'>): Error {
   if (!isOffshoreError(error) || !curedByReplacement.some((code) => code === error.code)) return error;
   // An empty folder under a known name may also be that of a second machine, and then the first one must not be replaced.
-  const first = error.code === 'wiped-member' ? `If ${id} runs on another machine, this one needs a name of its own (--id). If it lost its disk: ` : '';
-  const hint = `${first}The other trackers have everything. 1. Move ${data} away. 2. Start this tracker again with --join (local cluster: offshore cluster start ${id} --join). 3. offshore tracker replace ${id}`;
+  const first = error.code === 'wiped-member' ? `If ${id} is running on another machine, give this tracker a different name (--id). If it lost its disk, replace it. ` : '';
+  const hint = `${first}The other trackers have all the metadata. 1. Move ${data} aside. 2. Restart this tracker with --join (local cluster: offshore cluster start ${id} --join). 3. offshore tracker replace ${id}`;
   return new OffshoreError(error.code, { ...error.details, hint }, { cause: error.cause, message: error.message });
 }

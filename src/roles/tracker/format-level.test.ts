@@ -38,7 +38,7 @@ test('raising the level fails, naming the trackers that are too old or unreachab
     assert.unreachable();
   } catch (error) {
     assert.ok(isOffshoreError(error, 'unsafe-change'));
-    assert.is(error.message, 'Not every tracker supports format level 2: t2 supports level 1, t3 does not answer');
+    assert.is(error.message, 'Not every tracker supports format level 2: t2 supports level 1, t3 is not responding');
   }
   assert.is(await levelOf(world), firstLevel);
 });

@@ -20,8 +20,8 @@ export function describeLevel(level: number): Setting {
     name: levelName,
     value: String(level),
     usual: String(supportedLevel),
-    takes: `a whole number from ${firstLevel} to ${supportedLevel}`,
-    about: 'format of what trackers store; raise it when all of them run a new program',
+    takes: `an integer from ${firstLevel} to ${supportedLevel}`,
+    about: 'version of the metadata format; raise it after upgrading all trackers',
   };
 }
 
@@ -36,7 +36,7 @@ export async function changeLevel(
     throw new OffshoreError(
       'bad-option',
       { setting: levelName, value },
-      { message: `${levelName} is ${describeLevel(wanted).takes}` },
+      { message: `${levelName} must be ${describeLevel(wanted).takes}` },
     );
   }
   mustLead(deps.raft);
@@ -45,7 +45,7 @@ export async function changeLevel(
     throw new OffshoreError(
       'bad-option',
       { setting: levelName, value },
-      { message: `${levelName} is ${level} and can only rise` },
+      { message: `${levelName} is ${level} and cannot be lowered` },
     );
   if (wanted > level) {
     const behind = (await seeTrackers(deps, signal)).filter((seen) => (levelOf(seen) ?? 0) < wanted);
@@ -58,14 +58,14 @@ export async function changeLevel(
 function refuseLevel(wanted: number, behind: readonly SeenTracker[]): OffshoreError {
   const trackers = behind.map((seen) => {
     const level = levelOf(seen);
-    return `${seen.member.name} ${level === undefined ? 'does not answer' : `supports level ${level}`}`;
+    return `${seen.member.name} ${level === undefined ? 'is not responding' : `supports level ${level}`}`;
   });
   return new OffshoreError(
     'unsafe-change',
     {
       level: wanted,
       trackers: trackers.join(', '),
-      hint: 'Start the new program on them, or remove a tracker that is gone (`offshore tracker remove NAME`).',
+      hint: 'Upgrade and start these trackers, or remove any that are permanently lost (`offshore tracker remove NAME`).',
     },
     {
       message: `Not every tracker supports format level ${wanted}: ${trackers.join(', ')}`,

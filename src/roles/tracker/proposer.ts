@@ -100,8 +100,8 @@ function withoutWitnesses(command: Command): Command {
 function mustKnow(commands: readonly Command[], level: number): void {
   const needed = commands.reduce((highest, command) => Math.max(highest, levelOf(command)), firstLevel);
   if (needed <= level) return;
-  throw new OffshoreError('version-unsupported', { level, needed, hint: `When every tracker runs a new program, raise the level: offshore config set format-level ${needed}` }, {
-    message: `This needs format level ${needed}, and the cluster has level ${level}`,
+  throw new OffshoreError('version-unsupported', { level, needed, hint: `After upgrading all trackers, raise the level: offshore config set format-level ${needed}` }, {
+    message: `This operation requires format level ${needed}, but the cluster is at level ${level}`,
   });
 }
 

@@ -13,24 +13,24 @@ export function refuseChange(change: TrackerChange, verdict: Exclude<ChangeVerdi
   const named = (ids: readonly NodeId[]): string => ids.map((id) => members.find((member) => member.id === id)?.name ?? `#${id}`).join(', ');
   const goes = change.kind === 'remove' ? named([change.id]) : change.name;
   if (verdict === 'thin') {
-    return new OffshoreError('unsafe-change', { tracker: goes, hint: `Add a tracker first, or replace ${goes} instead. To do it all the same: --force.` }, {
-      message: `Without ${goes} the cluster could lose no further tracker`,
+    return new OffshoreError('unsafe-change', { tracker: goes, hint: `Add a tracker first, or replace ${goes} instead. Use --force to proceed anyway.` }, {
+      message: `Without ${goes} the cluster could not survive another tracker failure`,
     });
   }
-  if (voters.after.length === 0) return new OffshoreError('unsafe-change', { tracker: goes }, { message: `${goes} is the last tracker, and the cluster needs one` });
+  if (voters.after.length === 0) return new OffshoreError('unsafe-change', { tracker: goes }, { message: `${goes} is the last tracker and cannot be removed` });
   const silent = voters.after.filter((id) => !voters.well.has(id));
   const left = voters.after.length - silent.length;
-  return new OffshoreError('unsafe-change', { tracker: goes, silent: named(silent), hint: `Start ${named(silent)} again, or replace it first: offshore tracker replace ${named(silent.slice(0, 1))}` }, {
-    message: `Without ${goes} the cluster would stop: ${majorityOf(voters.after.length)} of ${voters.after.length} trackers must be up, and only ${left} would be (${named(silent)} does not answer)`,
+  return new OffshoreError('unsafe-change', { tracker: goes, silent: named(silent), hint: `Restart or replace ${named(silent)} first: offshore tracker replace ${named(silent.slice(0, 1))}` }, {
+    message: `Without ${goes} the cluster would stop: ${majorityOf(voters.after.length)} of ${voters.after.length} trackers must be up, but only ${left} would be (no response from ${named(silent)})`,
   });
 }
 
 export function refuseNewcomer(why: 'silent' | 'other-name' | 'other-data' | 'name-taken', { name, url }: Newcomer, answered = ''): OffshoreError {
   switch (why) {
-    case 'silent': return new OffshoreError('no-tracker', { url, node: name, hint: `Start it first, with an empty data folder: offshore --role=tracker --id=${name} --join … (on a local cluster: offshore cluster start ${name} --join)` }, { message: `No tracker answers at ${url}` });
-    case 'other-name': return new OffshoreError('bad-option', { url }, { message: `The tracker at ${url} is called ${answered}, not ${name}` });
-    case 'other-data': return new OffshoreError('wrong-cluster', { url, hint: 'Start it with an empty data folder and --join.' }, { message: `${name} has data of another cluster, or of a tracker that was removed` });
-    case 'name-taken': return new OffshoreError('exists', { tracker: name, hint: `If it lost its disk: offshore tracker replace ${name}. To remove it: offshore tracker remove ${name}` }, { message: `The cluster already has a tracker ${name}, with other data` });
+    case 'silent': return new OffshoreError('no-tracker', { url, node: name, hint: `Start it first, with an empty data directory: offshore --role=tracker --id=${name} --join … (on a local cluster: offshore cluster start ${name} --join)` }, { message: `No tracker is responding at ${url}` });
+    case 'other-name': return new OffshoreError('bad-option', { url }, { message: `The tracker at ${url} is named ${answered}, not ${name}` });
+    case 'other-data': return new OffshoreError('wrong-cluster', { url, hint: 'Start it with an empty data directory and --join.' }, { message: `${name} contains data from another cluster or from a removed tracker` });
+    case 'name-taken': return new OffshoreError('exists', { tracker: name, hint: `If it lost its disk: offshore tracker replace ${name}. To remove it: offshore tracker remove ${name}` }, { message: `The cluster already has a tracker named ${name}, with a different data directory` });
     default: return unreachable(why);
   }
 }

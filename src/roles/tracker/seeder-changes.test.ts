@@ -44,8 +44,8 @@ async function deskOf() {
 
 test('a drain is refused while nobody could take the places', async () => {
   const { refused } = await deskOf();
-  assert.is(await refused({ kind: 'drain', seeder: id(2) }), 'unsafe-change: Without s2 there are too few seeders with space for copies=3');
-  assert.is(await refused({ kind: 'drain', seeder: id(9) }), 'not-found: There is no seeder #9 any more');
+  assert.is(await refused({ kind: 'drain', seeder: id(2) }), 'unsafe-change: Without s2 there would be too few seeders with free space for copies=3');
+  assert.is(await refused({ kind: 'drain', seeder: id(9) }), 'not-found: Seeder #9 is no longer in the cluster');
 });
 
 test('a drain says what travels, runs as a job that ends when no list names the seeder, and lets it be removed then', async () => {
@@ -67,7 +67,7 @@ test('a drain says what travels, runs as a job that ends when no list names the 
   };
   await rebalancer.round(world.mustLead(), never);
   assert.is(await jobNow(), 'running 0/4', 'its copies are needed until the lists have settled');
-  assert.match(await refused({ kind: 'remove', seeder: id(2), data: 'moved' }), 'busy: s2 still has data of 4 partitions');
+  assert.match(await refused({ kind: 'remove', seeder: id(2), data: 'moved' }), 'busy: s2 still holds data for 4 partitions');
   const { classes: [each] } = await world.state.machine.queries.layout();
   const items = (each?.partitions ?? []).map((lists, partition) => ({ classCode: copies3, partition, since: lists.since, proofs: lists.now.map((seeder) => ({ seeder, index: world.state.index, deletionsPending: 0 })) }));
   await world.state.command({ kind: 'settle', items: items.slice(0, 3) });
@@ -83,7 +83,7 @@ test('a drain that would fill the others up is refused unless forced', async () 
   const { world, ask, refused, join } = await deskOf();
   await join(1_000_000);
   world.beat(4, { chunkBytes: 10_000, freeBytes: 5_000 });
-  assert.is(await refused({ kind: 'drain', seeder: id(2) }), 'unsafe-change: The data of s2 does not fit on the other seeders: s4 would be too full');
+  assert.is(await refused({ kind: 'drain', seeder: id(2) }), 'unsafe-change: The data on s2 does not fit on the other seeders: s4 would be too full');
   assert.is((await ask({ kind: 'drain', seeder: id(2) }, { danger: 'accept' })).state, 'done');
 });
 
@@ -96,7 +96,7 @@ test('an excused seeder keeps its places through silence, and the plan says who 
   assert.equal([thin.risk, thin.pillars], [[{ losses: 0, partitions: 4 }], ['s2']]);
   assert.is(await world.stateOf(1), 'cordoned');
   world.roster.signOff(id(1));
-  assert.is(await refused({ kind: 'maintenance', seeder: id(2), to: 'on' }), 'unsafe-change: Without s2, 4 partitions could not be read');
+  assert.is(await refused({ kind: 'maintenance', seeder: id(2), to: 'on' }), 'unsafe-change: Without s2, 4 partitions would be unreadable');
   await ask({ kind: 'maintenance', seeder: id(1), to: 'off' });
   assert.is(await world.stateOf(1), 'up');
 });
@@ -106,7 +106,7 @@ test('a lost seeder is given up only when others have proved that they hold ever
   const lose: SeederChange = { kind: 'remove', seeder: id(1), data: 'lost' };
   assert.is(await refused(lose), 'busy: s1 is running and has its data, so there is nothing to replace');
   await world.clock.advance(10_000);
-  assert.is(await refused(lose), 'unsafe-change: No other seeder is known to have all data of 4 partitions');
+  assert.is(await refused(lose), 'unsafe-change: No other seeder is known to have a complete copy of 4 partitions');
   assert.match(hintOf(await ask(lose).catch((error: unknown) => error)) ?? '', 'only s1 had');
   await beat(3);
   const plan = await ask(lose, { mode: 'plan' });

@@ -28,7 +28,7 @@ export interface SeederFacts {
 export async function readSeederFacts(id: SeederId, queries: MetaQueries, deps: { readonly layouts: LayoutMemo; readonly roster: Roster }): Promise<SeederFacts> {
   const layout = await deps.layouts.read(queries);
   const seeder = layout.seeders.find((each) => each.id === id);
-  if (seeder === undefined || seeder.state === 'removed') throw new OffshoreError('not-found', { seeder: id }, { message: `There is no seeder ${seeder?.name ?? `#${id}`} any more` });
+  if (seeder === undefined || seeder.state === 'removed') throw new OffshoreError('not-found', { seeder: id }, { message: `Seeder ${seeder?.name ?? `#${id}`} is no longer in the cluster` });
   const sizes = new Map<ClassCode, readonly number[]>();
   for (const each of layout.classes) sizes.set(each.classCode, await bytesByPartition(queries, each));
   const bytesOf: SeederFacts['bytesOf'] = (classCode, partition) => sizes.get(classCode)?.[partition] ?? 0;

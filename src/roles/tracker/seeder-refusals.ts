@@ -2,6 +2,7 @@
 
 import { OffshoreError } from '../../base/errors.ts';
 import { limits, second } from '../../base/limits.ts';
+import { countText } from '../../base/words.ts';
 import type { Job } from '../../model/job.ts';
 import type { ClassLayout, SeederInfo } from '../../model/layout.ts';
 import { formatStorageClass, fromClassCode } from '../../model/storage-class.ts';
@@ -16,36 +17,36 @@ export function refuseNeeded({ name }: SeederInfo, why: number | 'answers'): Off
     });
   }
   return new OffshoreError('busy', { seeder: name, hint: `Drain it first: offshore seeder drain ${name}. If its disk is lost: offshore seeder replace ${name}` }, {
-    message: `${name} still has data of ${why} partitions`,
+    message: `${name} still holds data for ${countText(why, 'partition')}`,
   });
 }
 
 /** Without it there are too few seeders for lists as long as the class needs. */
 export function refuseStuck({ name }: SeederInfo, classes: readonly ClassLayout[]): OffshoreError {
   const named = classes.map(({ classCode }) => formatStorageClass(fromClassCode(classCode))).join(', ');
-  return new OffshoreError('unsafe-change', { seeder: name, hint: 'Add a seeder first: start one with --role=seeder and an empty disk.' }, {
-    message: `Without ${name} there are too few seeders with space for ${named}`,
+  return new OffshoreError('unsafe-change', { seeder: name, hint: 'Add a seeder first: start one with --role=seeder, an empty disk and, in a closed cluster, an invitation.' }, {
+    message: `Without ${name} there would be too few seeders with free space for ${named}`,
   });
 }
 
 export function refuseFull({ name }: SeederInfo, full: readonly SeederInfo[]): OffshoreError {
   const names = full.map((each) => each.name);
-  return new OffshoreError('unsafe-change', { seeder: name, full: names, hint: 'Add a seeder or remove files first. To do it all the same: --force.' }, {
-    message: `The data of ${name} does not fit on the other seeders: ${names.join(', ')} would be too full`,
+  return new OffshoreError('unsafe-change', { seeder: name, full: names, hint: 'Add a seeder or remove files first. Use --force to proceed anyway.' }, {
+    message: `The data on ${name} does not fit on the other seeders: ${names.join(', ')} would be too full`,
   });
 }
 
 export function refuseDraining({ name }: SeederInfo, job: Job): OffshoreError {
-  return new OffshoreError('busy', { seeder: name, hint: `To stop that: offshore jobs cancel ${job.id}` }, { message: `${name} is being drained (job ${job.id}, ${job.state})` });
+  return new OffshoreError('busy', { seeder: name, hint: `To cancel the drain: offshore jobs cancel ${job.id}` }, { message: `${name} is being drained (job ${job.id}, ${job.state})` });
 }
 
 /** Something could not be read without it, as far as anybody knows. */
 export function refuseRisky({ name }: SeederInfo, how: 'away' | 'lost', risk: Risk): OffshoreError {
   const partitions = risk.rows.filter(({ losses }) => losses < 0).reduce((sum, row) => sum + row.partitions, 0);
   return how === 'away'
-    ? new OffshoreError('unsafe-change', { seeder: name, hint: 'Wait until offshore status calls the data safe. To do it all the same: --force.' }, { message: `Without ${name}, ${partitions} partitions could not be read` })
-    : new OffshoreError('unsafe-change', { seeder: name, hint: `Start the seeders that are down, and try again in a moment: they may have it. To lose the data that only ${name} had: --force.` }, {
-      message: `No other seeder is known to have all data of ${partitions} partitions`,
+    ? new OffshoreError('unsafe-change', { seeder: name, hint: 'Wait until offshore status reports that the data is safe. Use --force to proceed anyway.' }, { message: `Without ${name}, ${countText(partitions, 'partition')} would be unreadable` })
+    : new OffshoreError('unsafe-change', { seeder: name, hint: `Start the seeders that are down, and try again in a moment: they may have the data. Use --force to accept the loss of any data stored only on ${name}.` }, {
+      message: `No other seeder is known to have a complete copy of ${countText(partitions, 'partition')}`,
     });
 }
 
@@ -55,13 +56,13 @@ export function refuseRisky({ name }: SeederInfo, how: 'away' | 'lost', risk: Ri
  */
 export function refuseSecond({ name, url }: SeederInfo, second: { readonly url: string; readonly disk: 'own' | 'copy' }): OffshoreError {
   const hint = second.disk === 'own'
-    ? `The seeder at ${second.url} needs a name of its own: start it with another --id.`
-    : `The disk of the seeder at ${second.url} is a copy of that of ${name}: start it with an empty folder and another --id.`;
+    ? `The seeder at ${second.url} must have a unique name: start it with a different --id.`
+    : `The disk of the seeder at ${second.url} is a copy of ${name}'s disk: start it with an empty directory and a different --id.`;
   return new OffshoreError('wiped-seeder', { name, url: second.url, hint }, { message: `${name} is already running at ${url}` });
 }
 
 /** The data that the cluster knows under this name is not on its disk, and no other seeder of that name runs. */
 export function refuseEmptied({ name, url }: SeederInfo, askingUrl: string): OffshoreError {
-  const other = askingUrl === url ? '' : `, if the seeder at ${askingUrl} replaces the one at ${url}. If not, start it with another name (--id)`;
+  const other = askingUrl === url ? '' : `, if the seeder at ${askingUrl} replaces the one at ${url}. Otherwise, start it with a different name (--id)`;
   return new OffshoreError('wiped-seeder', { name, hint: `Run offshore seeder replace ${name}${other}` });
 }

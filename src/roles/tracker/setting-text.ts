@@ -21,12 +21,12 @@ export function describeSetting(settings: Settings, name: ConfigName): Setting {
 export function parseSetting(typed: string, text: string): ConfigSetting {
   const name = [typed, `${typed}${timeEnding}`].find(isConfigName);
   if (name === undefined) {
-    throw new OffshoreError('not-found', { setting: typed }, { message: `There is no setting ${typed}. The settings are ${configNames.map(shownName).join(', ')}` });
+    throw new OffshoreError('not-found', { setting: typed }, { message: `Unknown setting ${typed}. Valid settings are ${configNames.map(shownName).join(', ')}` });
   }
   // Who writes the unit into the name means a bare number so.
   const ms = isTime(name) && !(typed === name && /^\d+$/.test(text)) ? parseMillis(text) : undefined;
   const value = ms === undefined ? storedForm(name, text) : String(ms);
-  if (!isSettingValue(name, value)) throw new OffshoreError('bad-option', { setting: typed, value: text }, { message: `${typed} is ${whatFits(name)}` });
+  if (!isSettingValue(name, value)) throw new OffshoreError('bad-option', { setting: typed, value: text }, { message: `${typed} must be ${whatFits(name)}` });
   return { name, value };
 }
 
@@ -50,11 +50,11 @@ function shownName(name: ConfigName): string {
 function whatFits(name: ConfigName): string {
   const { form }: { readonly form: SettingForm } = settingRows[name];
   switch (form.kind) {
-    case 'thinning': return 'ages and distances that grow, such as 10m/1m,1h/1h (after 10 minutes one version a minute, after an hour one an hour), or off';
+    case 'thinning': return 'increasing AGE/INTERVAL pairs such as 10m/1m,1h/1h (one version per minute after 10 minutes, one per hour after an hour), or off';
     case 'class': return 'a storage class such as copies=3 or ec=4+2';
     case 'url': return 'a base URL such as https://files.example.org, or none';
     case 'words': return form.words.join(' or ');
-    case 'number': return isTime(name) ? `a time from ${exactMillis(form.low)} to ${exactMillis(form.high)}, such as 90s or 7d` : `a whole number from ${form.low} to ${form.high}`;
+    case 'number': return isTime(name) ? `a duration from ${exactMillis(form.low)} to ${exactMillis(form.high)}, such as 90s or 7d` : `an integer from ${form.low} to ${form.high}`;
     default: return form satisfies never;
   }
 }

@@ -88,7 +88,7 @@ const replace = (old: number, name = `t${old}`): TrackerChange => ({ kind: 'repl
 test('a healthy voter stays while another is silent, whatever is forced', async () => {
   const desk = await Desk.open();
   desk.silent.add('http://t3');
-  assert.is(await desk.refusal(remove(2), { thinner: 'accept' }), 'unsafe-change: Without t2 the cluster would stop: 2 of 2 trackers must be up, and only 1 would be (t3 does not answer)');
+  assert.is(await desk.refusal(remove(2), { thinner: 'accept' }), 'unsafe-change: Without t2 the cluster would stop: 2 of 2 trackers must be up, but only 1 would be (no response from t3)');
   assert.equal(desk.calls, []);
   assert.is(await desk.refusal(remove(3)), 'done');
 });
@@ -107,7 +107,7 @@ test('a tracker that does not follow the new leader yet is not lost; one that ne
 
 test('three become two only when that is said to be wanted; a plan changes nothing', async () => {
   const desk = await Desk.open();
-  assert.is(await desk.refusal(remove(2)), 'unsafe-change: Without t2 the cluster could lose no further tracker');
+  assert.is(await desk.refusal(remove(2)), 'unsafe-change: Without t2 the cluster could not survive another tracker failure');
   const planned = await desk.ask(remove(2), { mode: 'plan', thinner: 'accept' });
   assert.equal([planned.state, planned.voters, planned.lossesSurvived, desk.calls], ['planned', ['t1', 't3'], 0, []]);
   assert.is(await desk.refusal(remove(2), { thinner: 'accept' }), 'done');
@@ -122,13 +122,13 @@ test('what an earlier request did is not done again', async () => {
 
 test('a newcomer is let in only when it waits there, under that name, and nobody else has it', async () => {
   const desk = await Desk.open();
-  assert.match(await desk.refusal(add('t4')), 'no-tracker: No tracker answers at http://t4');
+  assert.match(await desk.refusal(add('t4')), 'no-tracker: No tracker is responding at http://t4');
   desk.waiting.set('http://t4', member(0, 't5', 'a'));
-  assert.match(await desk.refusal(add('t4')), 'bad-option: The tracker at http://t4 is called t5, not t4');
+  assert.match(await desk.refusal(add('t4')), 'bad-option: The tracker at http://t4 is named t5, not t4');
   desk.waiting.set('http://t4', member(0, 't4', 'a'));
   assert.is(await desk.refusal(add('t4')), 'done');
   desk.waiting.set('http://t2', member(0, 't2', 'b'));
-  assert.match(await desk.refusal(add('t2')), 'exists: The cluster already has a tracker t2, with other data');
+  assert.match(await desk.refusal(add('t2')), 'exists: The cluster already has a tracker named t2, with a different data directory');
   assert.is(await desk.refusal(replace(2)), 'done');
   assert.equal(desk.calls, ['learner t4', 'promote 9', 'replace 2 t2']);
 });

@@ -38,7 +38,7 @@ export class TrackerChanges {
     const { id, voters } = this.#mustLead();
     // When somebody else leads than the caller knew, an earlier request did it.
     if (id === from && to !== from) {
-      if (to !== undefined && !(voters.includes(to) && (await this.#well(signal)).has(to))) throw new OffshoreError('unsafe-change', { tracker: to }, { message: 'That tracker cannot lead now: it does not answer, is a learner, or has no space' });
+      if (to !== undefined && !(voters.includes(to) && (await this.#well(signal)).has(to))) throw new OffshoreError('unsafe-change', { tracker: to }, { message: 'That tracker cannot become the leader: it is not responding, is a learner, or is low on disk space' });
       await raft.transferLeadership(to ?? 'best', signal);
     }
     const { leader } = raft.status();

@@ -233,7 +233,7 @@ function stateOf(raft: TrackerRaft): ReturnType<WakeUpsDeps['state']> {
 function raftHealth(raft: TrackerRaft): Health {
   const { phase, disk } = raft.status();
   if (phase === 'failed' || phase === 'stopped') return unhealthy(`raft is ${phase}`);
-  return disk === 'critical' ? unhealthy('no space for appends') : healthy;
+  return disk === 'critical' ? unhealthy('no disk space to append to the log') : healthy;
 }
 
 function leaderHealth(raft: TrackerRaft): Health {

@@ -35,8 +35,8 @@ type SharedQuery<T> = (view: PinnedView, isFree: (look: () => Look) => boolean, 
 /** The query's result, or the leased trees that block it. */
 type Answer<T> = { readonly value: T } | { readonly trees: readonly Ino[] };
 
-const recalled = 'Another client works there, and was told to finish';
-const replaying = 'The last changes of a mount in this directory cannot be stored yet (see `offshore repair --help`)';
+const recalled = 'Another client holds a lease on this directory and has not released it yet';
+const replaying = 'Pending changes from a mount in this directory cannot be committed yet (see `offshore repair --help`)';
 
 export class TreeRecalls {
   readonly #deps: TreeRecallsDeps;

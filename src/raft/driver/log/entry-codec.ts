@@ -14,6 +14,6 @@ export function writeEntry(writer: ByteWriter, entry: Entry): void {
 export function readEntry(reader: ByteReader, index: number): Entry {
   const term = reader.varint();
   const type = entryTypes[reader.u8()];
-  if (type === undefined) throw new DecodeError('entry of an unknown type');
+  if (type === undefined) throw new DecodeError('unknown entry type');
   return { term, index, type, data: reader.bytes() };
 }

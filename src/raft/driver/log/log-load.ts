@@ -46,7 +46,7 @@ async function checkChain(kv: Kv, head: Head): Promise<number> {
   let crcBefore: number | undefined;
   for await (const { key, value } of pages(kv, rowRange)) {
     const row = decodeRow(key, value);
-    if (row.n !== expected) throw new DecodeError(`the chain of batches lacks ${expected}`);
+    if (row.n !== expected) throw new DecodeError(`batch ${expected} is missing from the chain`);
     if (crcBefore !== undefined && row.crcBefore !== crcBefore) throw new DecodeError(`batch ${row.n} does not follow ${row.n - 1}`);
     crcBefore = row.crc;
     expected += 1;
@@ -90,6 +90,6 @@ function successor(key: Uint8Array): Uint8Array {
 
 function mustBeThere(kv: Kv, key: Uint8Array): Uint8Array {
   const value = kv.get(key);
-  if (value === undefined) throw new DecodeError('a record of the log is gone');
+  if (value === undefined) throw new DecodeError('a log record is missing');
   return value;
 }

@@ -121,10 +121,10 @@ export function encodeBlock(block: FullBlock): Uint8Array {
 export function decodeBlock(key: Uint8Array, bytes: Uint8Array): FullBlock {
   return openRecord(key, recordVersion, bytes, (reader) => {
     const [first, last, termFirst, termLast] = [reader.varint(), reader.varint(), reader.varint(), reader.varint()];
-    if (last < first || last - first >= reader.remaining) throw new DecodeError('block has an impossible span');
+    if (last < first || last - first >= reader.remaining) throw new DecodeError('block has an invalid index range');
     const entries = Array.from({ length: last - first + 1 }, (_, at) => readEntry(reader, first + at));
     const block = toBlock(entries, entries.reduce((bytes, entry) => bytes + entryBytes(entry), 0));
-    if (block.termFirst !== termFirst || block.termLast !== termLast) throw new DecodeError('terms of a block contradict its header');
+    if (block.termFirst !== termFirst || block.termLast !== termLast) throw new DecodeError('block terms do not match the block header');
     return block;
   });
 }

@@ -111,9 +111,9 @@ function loadBlock(kv: Kv, block: LogBlock): readonly Entry[] {
   try {
     const key = blockKey(block.first);
     const value = kv.get(key);
-    if (value === undefined) throw new DecodeError('a block of the log is gone');
+    if (value === undefined) throw new DecodeError('a log block is missing');
     const found = decodeBlock(key, value);
-    if (found.last !== block.last || found.termLast !== block.termLast) throw new DecodeError('a block of the log is an older one');
+    if (found.last !== block.last || found.termLast !== block.termLast) throw new DecodeError('a log block is stale');
     return found.entries;
   } catch (error) {
     throw toDamage(error);

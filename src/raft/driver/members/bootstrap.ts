@@ -83,7 +83,7 @@ function adopted(
   if (choice.as === 'added') return { ...seat, log: 'empty' };
   const restoring = decodeRestoring(choice.founding);
   // A founder that began without the backup could help to elect a leader without it.
-  if (restoring?.backup !== backup?.digest) throw new OffshoreError('bad-option', {}, { message: 'The other trackers began with another backup: --restore names the same file on all of them' });
+  if (restoring?.backup !== backup?.digest) throw new OffshoreError('bad-option', {}, { message: 'The other trackers were started with a different backup: --restore must name the same file on all trackers' });
   return { ...seat, log: restoring === undefined ? 'entry-1' : 'backup' };
 }
 

@@ -48,7 +48,7 @@ export function encodeClusterConfig(config: ClusterConfig): Uint8Array {
 export function decodeClusterConfig(bytes: Uint8Array): ClusterConfig {
   if (bytes.length === 0) return emptyClusterConfig;
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== version) throw new DecodeError('configuration of an unknown version');
+  if (reader.u8() !== version) throw new DecodeError('unknown configuration version');
   const config = { confState: readConfState(reader), members: readMembers(reader), nextId: reader.varint() as NodeId };
   reader.end();
   return config;
@@ -75,11 +75,11 @@ export function objection(config: ClusterConfig, change: ConfChange | ConfChange
   const known = new Set(config.members.map((member) => member.id));
   // Lower ones were given away before; higher ones nobody may draw.
   const misnumbered = added.find((member, at) => member.id !== config.nextId + at);
-  if (misnumbered !== undefined) return `id ${misnumbered.id} is not the next one`;
+  if (misnumbered !== undefined) return `id ${misnumbered.id} is out of sequence`;
   const namesake = added.find((member, at) => [...config.members, ...added.slice(0, at)].some((other) => other.incarnation === member.incarnation));
-  if (namesake !== undefined) return `${namesake.name} is a member already`;
+  if (namesake !== undefined) return `${namesake.name} is already a member`;
   const stranger = singlesOf(change).find((single) => single.type !== 'remove-node' && !known.has(single.nodeId as NodeId) && !added.some((member) => member.id === single.nodeId));
-  if (stranger !== undefined) return `nobody knows who ${stranger.nodeId} is`;
+  if (stranger !== undefined) return `id ${stranger.nodeId} is unknown`;
   // An honest leader proposes no such change (`core/propose.ts`); the core takes a refusal this late for a bug.
   const outcome = changeConfiguration(fromConfState(config.confState), toV2(change));
   return outcome.kind === 'refused' ? outcome.reason : undefined;

@@ -23,7 +23,7 @@ function readIds(reader: ByteReader): readonly RaftId[] {
   const ids: RaftId[] = [];
   for (let at = 0; at < count; at += 1) {
     const id = reader.varint();
-    if (id <= (ids.at(-1) ?? 0)) throw new DecodeError('ids of a configuration do not ascend');
+    if (id <= (ids.at(-1) ?? 0)) throw new DecodeError('configuration ids must be in ascending order');
     ids.push(id);
   }
   return ids;

@@ -40,7 +40,7 @@ export function encodeIdentityAnswer(answer: IdentityAnswer): Uint8Array {
 /** Throws DecodeError. */
 export function decodeIdentityAnswer(bytes: Uint8Array): IdentityAnswer {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== version) throw new DecodeError('identity answer of an unknown version');
+  if (reader.u8() !== version) throw new DecodeError('unknown identity response version');
   const name = reader.text() as NodeName;
   const incarnation = readIncarnation(reader);
   const answer = readRest(reader, { name, incarnation });

@@ -39,7 +39,7 @@ export async function openIdentity(options: { readonly folder: string; readonly 
   if (bytes === undefined) return drawIdentity(options, deps);
   const identity = decodeIdentity(bytes, options.folder);
   if (identity.name !== options.name) {
-    throw new OffshoreError('bad-option', { name: options.name, folder: options.folder, owner: identity.name }, { message: 'The data folder belongs to another tracker' });
+    throw new OffshoreError('bad-option', { name: options.name, folder: options.folder, owner: identity.name }, { message: 'The data directory belongs to another tracker' });
   }
   return identity;
 }

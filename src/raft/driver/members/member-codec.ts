@@ -33,13 +33,13 @@ export function readMembers(reader: ByteReader): readonly Member[] {
 export function readNodeId(reader: ByteReader): NodeId {
   const id = reader.varint();
   // The next one must be a number too.
-  if (id === 0 || id === Number.MAX_SAFE_INTEGER) throw new DecodeError('a Raft id is above 0 and has a next one');
+  if (id === 0 || id === Number.MAX_SAFE_INTEGER) throw new DecodeError('Raft id is out of range');
   return id as NodeId;
 }
 
 export function readIncarnation(reader: ByteReader): Incarnation {
   const text = reader.text();
-  if (!/^[0-9a-f]{32}$/.test(text)) throw new DecodeError('an incarnation is 32 hex digits');
+  if (!/^[0-9a-f]{32}$/.test(text)) throw new DecodeError('an incarnation must be 32 hex digits');
   return text as Incarnation;
 }
 
@@ -47,7 +47,7 @@ export function readIncarnation(reader: ByteReader): Incarnation {
 function readFounders(reader: ByteReader): readonly Member[] {
   const members = readMembers(reader);
   const first = members[0]?.id ?? 1;
-  if (members.some((member, at) => member.id !== first + at)) throw new DecodeError('founders are numbered in order');
+  if (members.some((member, at) => member.id !== first + at)) throw new DecodeError('initial trackers must be numbered consecutively');
   return members;
 }
 
@@ -63,7 +63,7 @@ export function decodeFounding(bytes: Uint8Array): readonly Member[] {
   const restored = decodeRestoring(bytes);
   if (restored !== undefined) return restored.members;
   const reader = new ByteReader(bytes);
-  if (reader.text() !== foundingMagic) throw new DecodeError('not a founding map');
+  if (reader.text() !== foundingMagic) throw new DecodeError('not a list of initial trackers');
   const members = readFounders(reader);
   reader.end();
   return members;

@@ -69,7 +69,7 @@ export class Membership {
     return this.#alone(async () => {
       if (!this.#deps.config().confState.voters.includes(old)) throw new OffshoreError('not-found', { tracker: old });
       const member = await this.#addLearner(address, signal);
-      if (member.id === old) throw new OffshoreError('exists', { tracker: old }, { message: 'A tracker with its data cannot replace itself' });
+      if (member.id === old) throw new OffshoreError('exists', { tracker: old }, { message: 'A tracker that still has its data cannot replace itself' });
       await this.#catchUp(member.id, signal);
       const { members, confState: { learners } } = this.#deps.config();
       const leftovers = members.filter(({ id, name }) => name === address.name && id !== member.id && learners.includes(id));
@@ -86,7 +86,7 @@ export class Membership {
     const config = this.#deps.config();
     const present = config.members.find((member) => member.incarnation === answer.incarnation);
     if (present !== undefined) return present;
-    if (answer.kind === 'member') throw new OffshoreError('wrong-cluster', { tracker: address.name }, { message: 'The tracker belongs to a cluster already' });
+    if (answer.kind === 'member') throw new OffshoreError('wrong-cluster', { tracker: address.name }, { message: 'The tracker already belongs to a cluster' });
     const member = { ...address, id: config.nextId, incarnation: answer.incarnation };
     await this.#change([{ type: 'add-learner', nodeId: member.id }], [member], signal);
     return member;
@@ -100,7 +100,7 @@ export class Membership {
       while (this.#matchOf(id) < target) await sleep(this.#options.tickMs, this.#deps.clock, signal);
       if (this.#deps.clock.monotonicMs() - startedMs < this.#options.electionMs) return;
     }
-    throw new OffshoreError('busy', { tracker: id }, { message: 'The new tracker does not catch up' });
+    throw new OffshoreError('busy', { tracker: id }, { message: 'The new tracker failed to catch up with the log' });
   }
 
   #matchOf(id: NodeId): number {
@@ -118,7 +118,7 @@ export class Membership {
   }
 
   async #alone<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#running === 'yes') throw new OffshoreError('busy', {}, { message: 'Another membership change is under way' });
+    if (this.#running === 'yes') throw new OffshoreError('busy', {}, { message: 'Another membership change is in progress' });
     this.#running = 'yes';
     try {
       return await work();

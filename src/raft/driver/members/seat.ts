@@ -29,7 +29,7 @@ export interface SeatQuestion {
 export function chooseSeat(self: SeatQuestion, answers: ReadonlyMap<NodeName, IdentityAnswer>): SeatChoice {
   const members = [...answers.values()].filter((answer) => answer.kind === 'member');
   const clusters = new Set(members.map((answer) => answer.cluster));
-  if (clusters.size > 1) return { kind: 'refuse', code: 'wrong-cluster', because: 'the trackers listed belong to different clusters' };
+  if (clusters.size > 1) return { kind: 'refuse', code: 'wrong-cluster', because: 'the listed trackers belong to different clusters' };
   const adopted = members.map((answer) => adopt(self, answer)).find((choice) => choice !== undefined);
   if (adopted !== undefined) return adopted;
   // A cluster is there and does not know this name: only an administrator can add it.
@@ -45,7 +45,7 @@ function adopt(self: SeatQuestion, answer: IdentityAnswer & { readonly kind: 'me
   if (founder !== undefined) return { kind: 'refuse', code: 'member-removed', because: 'this tracker was removed from the cluster' };
   const namesake = answer.members.find((member) => member.name === self.name);
   if (namesake === undefined) return undefined;
-  return { kind: 'refuse', code: 'wiped-member', because: 'the cluster knows this name with other data' };
+  return { kind: 'refuse', code: 'wiped-member', because: 'this name is already registered with a different data directory' };
 }
 
 /** Ids follow the order of names, so that every founder computes the same bytes. */
@@ -71,11 +71,11 @@ function disagreement(told: {
   readonly asked: TrackerAddress; readonly trackers: readonly TrackerAddress[]; readonly answer: IdentityAnswer; readonly backup: string | undefined;
 }): string | undefined {
   const { asked, trackers, answer, backup } = told;
-  if (answer.name !== asked.name) return `the tracker listed as ${asked.name} calls itself ${answer.name}`;
+  if (answer.name !== asked.name) return `the tracker listed as ${asked.name} identifies itself as ${answer.name}`;
   if (answer.kind === 'empty' && listText(answer.initial) !== listText(trackers)) {
-    return `${asked.name} lists other initial trackers: ${listText(answer.initial)}`;
+    return `${asked.name} lists different initial trackers: ${listText(answer.initial)}`;
   }
-  if (answer.kind === 'empty' && answer.backup !== backup) return `${asked.name} begins with ${answer.backup === undefined ? 'no' : 'another'} backup: --restore names the same file on all of them`;
+  if (answer.kind === 'empty' && answer.backup !== backup) return `${asked.name} was started with ${answer.backup === undefined ? 'no' : 'a different'} backup: --restore must name the same file on all trackers`;
   return undefined;
 }
 

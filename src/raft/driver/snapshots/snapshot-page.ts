@@ -28,9 +28,9 @@ export function decodeSnapshotPage(bytes: Uint8Array): SnapshotPage {
   const at = bytes.length - 4;
   if (at < 3) throw new DecodeError('snapshot page is too short');
   const body = bytes.subarray(0, at);
-  if (new ByteReader(bytes.subarray(at)).u32() !== crc32c(body)) throw new DecodeError('snapshot page fails its checksum');
+  if (new ByteReader(bytes.subarray(at)).u32() !== crc32c(body)) throw new DecodeError('snapshot page checksum mismatch');
   const reader = new ByteReader(body);
-  if (reader.u8() !== version) throw new DecodeError('snapshot page of an unknown version');
+  if (reader.u8() !== version) throw new DecodeError('unknown snapshot page version');
   const place = reader.flag() ? 'end' : 'more';
   const count = reader.count(2);
   const entries = Array.from({ length: count }, () => ({ key: reader.bytes(), value: reader.bytes() }));

@@ -18,9 +18,9 @@ export function encodeTicket(ticket: SnapshotTicket): Uint8Array {
 /** Throws DecodeError. */
 export function decodeTicket(bytes: Uint8Array): SnapshotTicket {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== version) throw new DecodeError('snapshot ticket of an unknown version');
+  if (reader.u8() !== version) throw new DecodeError('unknown snapshot ticket version');
   const ticket = { id: reader.text(), config: reader.bytes() };
-  if (!/^[0-9a-z-]{1,80}$/.test(ticket.id)) throw new DecodeError('snapshot id is not a plain name');
+  if (!/^[0-9a-z-]{1,80}$/.test(ticket.id)) throw new DecodeError('invalid snapshot id');
   reader.end();
   return ticket;
 }

@@ -57,7 +57,7 @@ export async function restoreState<Result>(store: LogStore, log: LogIdentity, st
 
 function checkTogether(store: LogStore, applied: number): void {
   const [boundary, last, { commit }] = [store.boundary().index, store.last().index, store.hardState()];
-  if (applied > last) throw new OffshoreError('log-damaged', { applied, last }, { message: 'The log ends before what was applied' });
-  if (commit > last) throw new OffshoreError('log-damaged', { commit, last }, { message: 'The log ends before what was committed' });
-  if (applied < boundary) throw new OffshoreError('state-damaged', { applied, first: boundary + 1 }, { message: 'The log does not go back to where the state stands' });
+  if (applied > last) throw new OffshoreError('log-damaged', { applied, last }, { message: 'The log ends before the last applied entry' });
+  if (commit > last) throw new OffshoreError('log-damaged', { commit, last }, { message: 'The log ends before the last committed entry' });
+  if (applied < boundary) throw new OffshoreError('state-damaged', { applied, first: boundary + 1 }, { message: 'Entries are missing between the applied state and the start of the log' });
 }

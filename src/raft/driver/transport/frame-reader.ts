@@ -46,6 +46,6 @@ export class FrameReader {
 
 /** Entries stay in memory long after the socket's buffer, which may be much larger than they are: they get bytes of their own. */
 function decodeChecked(body: Uint8Array, crc: number): Frame {
-  if (crc32c(body) !== crc) throw new DecodeError('frame fails its checksum');
+  if (crc32c(body) !== crc) throw new DecodeError('frame checksum mismatch');
   return decodeFrameBody(body.slice());
 }

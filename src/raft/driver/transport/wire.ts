@@ -53,9 +53,9 @@ export function encodeFrame(frame: Frame): Uint8Array {
 /** The body of one frame whose checksum was verified. Throws DecodeError. */
 export function decodeFrameBody(body: Uint8Array): Frame {
   const reader = new ByteReader(body);
-  if (reader.u8() !== wireVersion) throw new DecodeError('frame of an unknown version');
+  if (reader.u8() !== wireVersion) throw new DecodeError('unknown frame version');
   const kind = reader.u8();
-  if (kind > 2) throw new DecodeError('frame of an unknown kind');
+  if (kind > 2) throw new DecodeError('unknown frame kind');
   const frame: Frame = kind === 2 ? { kind: 'wake' } : kind === 1 ? { kind: 'floor', floor: readFloor(reader) } : { kind: 'message', message: readMessage(reader) };
   reader.end();
   return frame;
@@ -65,7 +65,7 @@ export function decodeFrameBody(body: Uint8Array): Frame {
 export function readFrameHeader(bytes: Uint8Array, at: number): { readonly length: number; readonly crc: number } | undefined {
   if (bytes.length - at < frameHeaderBytes) return undefined;
   const length = getU32(bytes, at);
-  if (length < 2 || length > limits.frameBytesMax) throw new DecodeError(`frame of ${length} bytes`);
+  if (length < 2 || length > limits.frameBytesMax) throw new DecodeError(`invalid frame length ${length}`);
   return { length, crc: getU32(bytes, at + 4) };
 }
 
@@ -88,11 +88,11 @@ function writeMessage(writer: ByteWriter, message: Message): void {
 
 function readMessage(reader: ByteReader): Message {
   const type = messageTypes[reader.u8()];
-  if (type === undefined || !travelling.has(type)) throw new DecodeError('message of a type that does not travel');
+  if (type === undefined || !travelling.has(type)) throw new DecodeError('unknown or local-only message type');
   const [from, to, term, logTerm] = [reader.varint(), reader.varint(), reader.varint(), reader.varint()];
   const [index, commit, vote, rejectHint] = [reader.varint(), reader.varint(), reader.varint(), reader.varint()];
   const flags = reader.u8();
-  if (flags > 3) throw new DecodeError('message with unknown flags');
+  if (flags > 3) throw new DecodeError('unknown message flags');
   const context = reader.bytes();
   const entries = readEntries(reader);
   const snapshot = (flags & 2) === 0 ? undefined : readSnapshot(reader);
@@ -120,6 +120,6 @@ function readSnapshot(reader: ByteReader): Snapshot {
 
 function readFloor(reader: ByteReader): DiskFloor {
   const floor = floors[reader.u8()];
-  if (floor === undefined) throw new DecodeError('unknown floor');
+  if (floor === undefined) throw new DecodeError('unknown free-space level');
   return floor;
 }

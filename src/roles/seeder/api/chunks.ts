@@ -55,7 +55,7 @@ async function putChunk(c: Context, deps: ChunkApiDeps, signal: AbortSignal): Pr
   const [request, shard] = [parseWriteRequest(c, name.classCode), parseShard(c, name.classCode)];
   const bytes = await readBody(c, limits.chunkBytesMax, signal, 'pooled');
   const to = { request: { ...request, onBodiesUnused: () => chunkBuffers.giveBack(bytes) }, shard };
-  if (bytes.length === 0) throw new OffshoreError('bad-request', { field: 'body', problem: 'a chunk has at least one byte' });
+  if (bytes.length === 0) throw new OffshoreError('bad-request', { field: 'body', problem: 'must not be empty' });
   const midstates = parseMidstates(c.req.header(headerNames.midstates));
   const [stored] = await writeFor([{ chunk: name.chunk, bytes, midstates }], to, c, deps, signal);
   return answerJson(c, stored, 201);
@@ -80,8 +80,8 @@ interface WriteTo {
 export function mustMayWrite(c: Context): void {
   const { caller: { chunks }, gate } = frameOf(c);
   if (!gate.isClosed() || chunks === undefined) return;
-  if (chunks === 'read') throw new OffshoreError('permission-denied', { hint: 'This key may not write.' });
-  if (relayOf(c) === 'none') throw new OffshoreError('permission-denied', { hint: 'Only seeders relay chunks.' });
+  if (chunks === 'read') throw new OffshoreError('permission-denied', { hint: 'This key does not have write access.' });
+  if (relayOf(c) === 'none') throw new OffshoreError('permission-denied', { hint: 'Only seeders can relay chunks.' });
 }
 
 /** The user whose share the request counts against. */
@@ -295,31 +295,31 @@ function parseShard(c: Context, code: ClassCode): number | undefined {
   const text = c.req.query('shard');
   if (text === undefined) return undefined;
   const shards = slotsOf(fromClassCode(code));
-  if (!/^\d{1,3}$/.test(text) || Number(text) >= shards) throw new OffshoreError('bad-request', { field: 'shard', problem: `is a number below ${shards}` });
+  if (!/^\d{1,3}$/.test(text) || Number(text) >= shards) throw new OffshoreError('bad-request', { field: 'shard', problem: `must be a non-negative integer below ${shards}` });
   return Number(text);
 }
 
 export function parseClass(text: string | undefined): ClassCode {
   const parsed = parseStorageClass(text ?? '');
-  if (parsed === undefined) throw new OffshoreError('bad-request', { field: 'class', problem: 'is like copies=3 or ec=4+2' });
+  if (parsed === undefined) throw new OffshoreError('bad-request', { field: 'class', problem: 'must be a storage class such as copies=3 or ec=4+2' });
   return classCode(parsed);
 }
 
 function mustParseChunk(text: string): ChunkId {
   const chunk = parseChunkId(text);
-  if (chunk === undefined) throw new OffshoreError('bad-request', { field: 'chunk', problem: 'is 64 lower-case hex digits' });
+  if (chunk === undefined) throw new OffshoreError('bad-request', { field: 'chunk', problem: 'must be 64 lower-case hex digits' });
   return chunk;
 }
 
 export function parseWriteRequest(c: Context, code: ClassCode): WriteRequest {
   const reach = c.req.header(headerNames.reach);
-  if (reach !== undefined && reach !== 'everywhere') throw new OffshoreError('bad-request', { field: headerNames.reach, problem: 'is `everywhere`, or absent' });
+  if (reach !== undefined && reach !== 'everywhere') throw new OffshoreError('bad-request', { field: headerNames.reach, problem: 'must be `everywhere` or omitted' });
   return { classCode: code, known: parseIndex(c, headerNames.layout), stamp: parseIndex(c, headerNames.stamp), ...(reach === undefined ? {} : { reach }) };
 }
 
 function parseIndex(c: Context, header: string): LogIndex {
   const text = c.req.header(header) ?? '';
   const value = Number(text);
-  if (!/^\d{1,16}$/.test(text) || !Number.isSafeInteger(value)) throw new OffshoreError('bad-request', { field: header, problem: 'is an index of the log' });
+  if (!/^\d{1,16}$/.test(text) || !Number.isSafeInteger(value)) throw new OffshoreError('bad-request', { field: header, problem: 'must be a log index' });
   return value as LogIndex;
 }

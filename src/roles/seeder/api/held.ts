@@ -47,7 +47,7 @@ async function findHeld(c: Context, deps: HeldApiDeps & { readonly turns: Map<Se
   const { store } = deps.station();
   const shards = Array.from({ length: slotsOf(fromClassCode(code)) }, (_, shard) => shard);
   const found = chunks.flatMap((chunk) => shards.flatMap((shard) => store.lookup({ classCode: code, chunk, shard }) ?? []));
-  if (verify === 'bytes' && affordable(found).length < found.length) throw new OffshoreError('bad-request', { field: 'chunks', problem: `are at most ${limits.verifyBytesMax} bytes when they are read` });
+  if (verify === 'bytes' && affordable(found).length < found.length) throw new OffshoreError('bad-request', { field: 'chunks', problem: `must not exceed ${limits.verifyBytesMax} bytes in total when their content is verified` });
   const sender = senderOf(c);
   if (verify === 'nothing' || sender === undefined) return answerJson(c, await toAnswer(found, verify, deps, signal));
   // A request of a few bytes has the seeder read and hash megabytes, so each user gets one at a time.

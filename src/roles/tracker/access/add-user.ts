@@ -48,11 +48,11 @@ export async function addUser(
   await makeHome(c, { path, uid: given }, deps, signal);
   if (adopted !== undefined)
     return {
-      note: `${path} already exists. ${user.name} has the uid of its owner, ${adopted}, and owns all files with that uid.`,
+      note: `${path} already exists. ${user.name} was given its owner's uid, ${adopted}, and now owns all files with that uid.`,
     };
   if (await readRows(deps, signal, (view) => directoryAt(view, path)?.uid === given)) return {};
   return {
-    warning: `${user.name} has no home: ${path} cannot be created, or is not a directory of ${user.name}. Check what is there, then move it away or run: chown -R ${user.name} ${path}`,
+    warning: `${user.name} has no home directory: ${path} cannot be created, or is not a directory owned by ${user.name}. Inspect it, then move it aside or run: chown -R ${user.name} ${path}`,
   };
 }
 

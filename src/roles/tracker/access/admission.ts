@@ -31,7 +31,7 @@ export interface Guest {
 export function mustBeTls(c: Context): Connection {
   const { connection } = knockOf(c);
   if (connection.protocol !== 'tls')
-    throw new OffshoreError('permission-denied', { hint: 'An invitation travels by TLS only.' });
+    throw new OffshoreError('permission-denied', { hint: 'TLS is required to use an invitation.' });
   return connection;
 }
 

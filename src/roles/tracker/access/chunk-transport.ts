@@ -12,7 +12,7 @@ export function describeTransport(value: ChunkTransport): Setting {
     value,
     usual: 'tls',
     takes: 'tls or local',
-    about: 'how chunks travel: encrypted, or unencrypted where all nodes are on 127.0.0.1',
+    about: 'chunk transport: encrypted, or unencrypted if all nodes are on 127.0.0.1',
   };
 }
 
@@ -21,6 +21,6 @@ export function parseTransport(value: string): ChunkTransport {
   throw new OffshoreError(
     'bad-option',
     { setting: transportName, value },
-    { message: `${transportName} is tls or local` },
+    { message: `${transportName} must be tls or local` },
   );
 }

@@ -84,7 +84,7 @@ export function nowOf({ raft, proposer, clock }: DeskDeps): Moment {
 
 export function mustActorOf(c: Context): Actor {
   const { actor } = frameOf(c).caller;
-  if (actor === undefined) throw new OffshoreError('permission-denied', { hint: 'This needs the key of a user.' });
+  if (actor === undefined) throw new OffshoreError('permission-denied', { hint: 'This operation requires a user key.' });
   return actor;
 }
 
@@ -96,6 +96,6 @@ export function mustSpeakFor(c: Context, seeder: { readonly name: string; readon
     (peer.standing === 'listed' && peer.name === seeder.name && peer.incarnation === seeder.incarnation)
   )
     return;
-  const hint = `The key in this data folder was made for ${peer.name} with other data. Start the node with an empty folder and a new invitation.`;
+  const hint = `This key was issued to ${peer.name} for a different data directory. Start the node with an empty directory and a new invitation.`;
   throw new OffshoreError('permission-denied', { name: seeder.name, hint });
 }

@@ -147,7 +147,7 @@ async function keys(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Promi
   const actor = mustActorOf(c);
   const { user = actor.name } = readQuery(c, keysQuery);
   if (user !== actor.name && !isAlmighty(actor))
-    throw new OffshoreError('permission-denied', { hint: "Only root sees other users' keys." });
+    throw new OffshoreError('permission-denied', { hint: "Only root can list other users' keys." });
   const own = frameOf(c).caller.by?.id;
   const answer = await readRows(deps, signal, (view): KeysAnswer => {
     if (view.get(userTable, user) === undefined) throw new OffshoreError('no-such-user', { user });
@@ -196,7 +196,7 @@ async function addKey(c: Context, deps: PeopleApiDeps, signal: AbortSignal): Pro
   ];
   if (s3Secret !== undefined) {
     if (!isSecretOf(key.key.hash, s3Secret))
-      throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'is not the secret of the key' });
+      throw new OffshoreError('bad-request', { field: 's3Secret', problem: 'does not match the key' });
     changes.push({
       kind: 'keep-s3-secret',
       key: key.key,

@@ -63,7 +63,7 @@ export class S3Secrets {
     if (this.#opened?.sealed === kept.sealed) return this.#opened.key;
     const secret = this.#secrets?.of(fact.authority);
     const key = secret && unseal(secret.stateKey(), keyName, kept.sealed);
-    if (key === undefined) throw new OffshoreError('starting', { reason: 'this tracker lacks the secret' });
+    if (key === undefined) throw new OffshoreError('starting', { reason: 'this tracker does not have the secret yet' });
     this.#opened = { sealed: kept.sealed, key: Buffer.from(key, 'hex') };
     return this.#opened.key;
   }

@@ -60,8 +60,8 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
     if (key !== right)
       throw new OffshoreError(
         'precondition-failed',
-        { number, hint: 'To see the right one: `secret show`.' },
-        { message: `This is not the cluster's secret number ${number}` },
+        { number, hint: 'To print the current secret: `secret show`.' },
+        { message: `The secret does not match the cluster's current secret (number ${number})` },
       );
     await change(c, deps, { kind: 'note-saved', number }, signal);
     return answerJson(c, {});
@@ -83,7 +83,7 @@ export function mountSecretApi(app: Hono, deps: SecretApiDeps): void {
       peer?.standing === 'listed'
         ? deps.raft.status().members.find(({ incarnation }) => incarnation === peer.incarnation)
         : undefined;
-    if (from === undefined) throw new OffshoreError('starting', { reason: 'the caller is no member' });
+    if (from === undefined) throw new OffshoreError('starting', { reason: 'the caller is not a member of the cluster' });
     await deps.keeper.fetchSecrets(deps.clientOf([from.url]), signal);
     return answerJson(c, {});
   });
@@ -98,13 +98,13 @@ async function setAccess(c: Context, deps: SecretApiDeps, signal: AbortSignal): 
   if (first !== undefined) {
     const hint =
       first.role === 'tracker'
-        ? `Put the secret into the data folder of ${first.name}, and restart it.`
+        ? `Copy the secret to the data directory of ${first.name}, and restart it.`
         : `Restart it with an invitation: offshore invite ${first.role} ${first.name}`;
     throw new OffshoreError(
       'unsafe-change',
       { hint },
       {
-        message: `The cluster would lock out ${keyless.map(({ role, name }) => `${role} ${name}`).join(', ')}: no key yet`,
+        message: `Closing the cluster would lock out ${keyless.map(({ role, name }) => `${role} ${name}`).join(', ')}: no key yet`,
       },
     );
   }

@@ -129,7 +129,7 @@ export class TrackerGate implements Gate {
     const key = parseBearer(bearer);
     if (key === undefined) throw new OffshoreError('key-refused');
     if (as !== undefined && !/^\d{1,10}$/.test(as))
-      throw new OffshoreError('bad-request', { field: headerNames.as, problem: 'is a uid' });
+      throw new OffshoreError('bad-request', { field: headerNames.as, problem: 'must be a numeric uid' });
     const rows = machine?.rows;
     if (rows?.get(keyTable, key.id) === undefined) return undefined;
     const now = this.#now();

@@ -54,12 +54,12 @@ export function certify(node: NodeIdentity, secret: ClusterSecret, endorsements:
 }
 
 export function withoutSecret(data: string, number?: number): OffshoreError {
-  const hint = `Copy the folder secrets of another tracker there, or write the secret that you saved to ${data}/secrets/${number ?? 'NUMBER'} (mode 600).`;
+  const hint = `Copy the secrets directory from another tracker, or write your saved secret to ${data}/secrets/${number ?? 'NUMBER'} (mode 600).`;
   return new OffshoreError(
     'permission-denied',
     { hint },
     {
-      message: `The cluster of ${data} is closed, and its secret${number === undefined ? '' : ` number ${number}`} is missing`,
+      message: `${data} belongs to a closed cluster, but its secret${number === undefined ? '' : ` number ${number}`} is missing`,
     },
   );
 }

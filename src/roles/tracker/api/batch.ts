@@ -133,7 +133,7 @@ function isJournalRecord(operation: Operation): boolean {
 /** The mount then stores the bytes itself, so that `fsync` reports the error. */
 function mustBeReplayable({ raft, canStore }: BatchApiDeps): void {
   mustLead(raft);
-  if (canStore?.() === false) throw new OffshoreError('busy', { reason: 'the seeders cannot store a journal now' });
+  if (canStore?.() === false) throw new OffshoreError('busy', { reason: 'the seeders cannot store a journal at the moment' });
 }
 
 function copiesPast(operation: Operation): operation is Extract<Operation, { kind: 'copy-node' }> {
@@ -158,7 +158,7 @@ function toOperation(operation: WireOperation): Operation {
 
 function toGrouped(operation: WireSingleOperation): GroupedOperation {
   const single = toSingle(operation);
-  if (!isGrouped(single)) throw new OffshoreError('bad-request', { field: 'operations', problem: `${single.kind} stands for itself` });
+  if (!isGrouped(single)) throw new OffshoreError('bad-request', { field: 'operations', problem: `must not include ${single.kind} in a transaction` });
   return single;
 }
 
@@ -175,7 +175,7 @@ function toSingle(operation: WireSingleOperation): SingleOperation {
 
 function mustDecode(base64: string, field: string): Uint8Array {
   const bytes = decodeJsonBytes(base64);
-  if (bytes === undefined) throw new OffshoreError('bad-request', { field, problem: 'is not base64' });
+  if (bytes === undefined) throw new OffshoreError('bad-request', { field, problem: 'must be valid base64' });
   return bytes;
 }
 

@@ -12,5 +12,5 @@ export function holderOf(c: Context): string | undefined {
   if (isSealed({ holder }))
     throw new OffshoreError('bad-request', { field: headerNames.holder, problem: 'is reserved for trackers' });
   if (holder === undefined || isHex(holder, 32)) return holder;
-  throw new OffshoreError('bad-request', { field: headerNames.holder, problem: 'is 32 lower-case hex digits' });
+  throw new OffshoreError('bad-request', { field: headerNames.holder, problem: 'must be 32 lower-case hex digits' });
 }

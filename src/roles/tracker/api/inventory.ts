@@ -29,7 +29,7 @@ async function inventory(c: Context, { raft, roster, layouts }: InventoryApiDeps
   return answerJson(c, await readLocal(raft, async (queries): Promise<InventoryAnswer> => {
     const layout = await layouts.read(queries);
     const each = layout.classes.find(({ classCode }) => formatStorageClass(fromClassCode(classCode)) === asked.class);
-    if (each === undefined) throw new OffshoreError('not-found', { class: asked.class }, { message: 'Nothing is stored in this class' });
+    if (each === undefined) throw new OffshoreError('not-found', { class: asked.class }, { message: 'No data is stored in this storage class' });
     const compared = await compareInventory(queries, roster, each, each.partitions.map((_, partition) => partition));
     const { restFactor } = await queries.upkeepOrders();
     return { index: await queries.index(), layout: layout.version, restFactor, partitions: compared.map(toHolders) };

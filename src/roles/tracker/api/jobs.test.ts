@@ -62,7 +62,7 @@ test('what cannot be steered says why', async () => {
   assert.is((await ask('POST', '/v1/jobs/steer', { job: 7, to: 'paused' })).status, 404);
   const refused = await ask('POST', '/v1/jobs/steer', { job: 1, to: 'running' });
   assert.is(refused.status, 412);
-  assert.match(JSON.stringify(refused.value), 'Job 1 is cancelled');
+  assert.match(JSON.stringify(refused.value), 'Cannot resume job 1: it has already ended (cancelled)');
   assert.is((await ask('POST', '/v1/jobs/steer', { job: 1, to: 'cancelled' })).status, 200, 'what was asked for holds already');
   assert.is((await ask('POST', '/v1/jobs', { spec: { kind: 'other' } })).status, 400);
 });

@@ -44,8 +44,8 @@ async function start(c: Context, spec: JobSpec, deps: JobApiDeps, signal: AbortS
 async function steer(c: Context, deps: JobApiDeps, signal: AbortSignal): Promise<Response> {
   const { job: id, to } = await readJson(c, steerJobRequest, limits.jsonBodyBytesMax, signal);
   const job = (await readJobs(deps, signal)).jobs.find((each) => each.id === id);
-  if (job === undefined) throw new OffshoreError('not-found', { job: id }, { message: `There is no job ${id}` });
-  if (isOver(job.state) && to === 'running') throw new OffshoreError('precondition-failed', { job: id, hint: 'Start it anew.' }, { message: `Job ${id} is ${job.state}` });
+  if (job === undefined) throw new OffshoreError('not-found', { job: id }, { message: `Job ${id} does not exist` });
+  if (isOver(job.state) && to === 'running') throw new OffshoreError('precondition-failed', { job: id, hint: 'Start a new job instead.' }, { message: `Cannot resume job ${id}: it has already ended (${job.state})` });
   await noteDeed(c, deps, `job ${id}: ${to}`, signal);
   await deps.proposer.one({ kind: 'steer-job', job: id, to }, signal, 'frees');
   return answerJob(c, id, deps, signal);

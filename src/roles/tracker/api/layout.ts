@@ -53,7 +53,7 @@ async function read(queries: MetaQueries, layouts: LayoutMemo, known: number | u
 
 async function layOut(text: string, deps: LayoutApiDeps, signal: AbortSignal): Promise<void> {
   const storageClass = parseStorageClass(text);
-  if (storageClass === undefined) throw new OffshoreError('bad-request', { field: 'class', problem: 'is like copies=3 or ec=4+2' });
+  if (storageClass === undefined) throw new OffshoreError('bad-request', { field: 'class', problem: 'must be a storage class such as copies=3 or ec=4+2' });
   const code = classCode(storageClass);
   const { value } = await readState(deps.raft, signal, (queries) => deps.layouts.read(queries));
   if (!value.classes.some((each) => each.classCode === code)) await deps.rebalancer.layOut(code, signal);

@@ -23,7 +23,7 @@ export interface LeaseApiDeps {
 }
 
 export function mountLeaseApi(app: Hono, deps: LeaseApiDeps): void {
-  const waiting = new RequestSlots('watches of leases', limits.watchersMax);
+  const waiting = new RequestSlots('lease watches', limits.watchersMax);
   mount(app, 'lease', async (c: Context, signal): Promise<Response> => {
     const { top } = readQuery(c, leaseQuery);
     const holder = holderOf(c);

@@ -146,7 +146,7 @@ async function maybeManifest(queries: UserQueries, ino: Ino): Promise<SeenManife
 async function contents(c: Context, { recalls }: NamespaceApiDeps, signal: AbortSignal): Promise<Response> {
   const { prefix } = readQuery(c, contentsQuery);
   if (prefix.length < limits.contentPrefixDigitsMin) {
-    throw new OffshoreError('bad-request', { field: 'prefix', problem: `has at least ${limits.contentPrefixDigitsMin} hex digits` });
+    throw new OffshoreError('bad-request', { field: 'prefix', problem: `must have at least ${limits.contentPrefixDigitsMin} hex digits` });
   }
   const { index, value } = await recalls.read({ holder: holderOf(c), reach: 'everywhere' }, signal, (queries) => seenBy(c, queries).findContent(prefix, limits.contentMatchesMax));
   return answerJson(c, { index, matches: value } satisfies ContentsAnswer);

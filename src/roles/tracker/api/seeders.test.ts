@@ -49,7 +49,7 @@ test('a second machine under the name of a seeder that runs is told so, and the 
   await beat(1000);
   const second = 'http://192.0.2.7:7000';
 
-  assert.match(await register('0b'.repeat(16), 1000, second), /^409 .*s1 is already running at http:\/\/s1.*The seeder at http:\/\/192\.0\.2\.7:7000 needs a name of its own/);
+  assert.match(await register('0b'.repeat(16), 1000, second), /^409 .*s1 is already running at http:\/\/s1.*The seeder at http:\/\/192\.0\.2\.7:7000 must have a unique name/);
   assert.match(await register(incarnationOf('s1'), 1000, second), /^409 .*The disk of the seeder at http:\/\/192\.0\.2\.7:7000 is a copy/);
   assert.not(world.roster.isAsking('s1' as never));
   assert.is((await world.state.machine.queries.seeders())[0]?.url, 'http://s1');
@@ -60,7 +60,7 @@ test('a seeder that fell silent may come back at another address; an empty one t
   await beat(1000);
   await world.clock.advance(limits.suspectMs);
 
-  assert.match(await register('0b'.repeat(16), 1000, 'http://s9'), /^409 .*seeder replace s1, if the seeder at http:\/\/s9 replaces the one at http:\/\/s1\. If not, start it with another name/);
+  assert.match(await register('0b'.repeat(16), 1000, 'http://s9'), /^409 .*seeder replace s1, if the seeder at http:\/\/s9 replaces the one at http:\/\/s1\. Otherwise, start it with a different name/);
   assert.ok(world.roster.isAsking('s1' as never));
   assert.match(await register(incarnationOf('s1'), 1000, 'http://s9'), /^200 /);
   assert.is((await world.state.machine.queries.seeders())[0]?.url, 'http://s9');

@@ -6,6 +6,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { OffshoreError } from '../../../base/errors.ts';
 import type { SeederId } from '../../../base/ids.ts';
 import { limits } from '../../../base/limits.ts';
+import { countText } from '../../../base/words.ts';
 import type { Layout } from '../../../model/layout.ts';
 import { formatStorageClass, fromClassCode, widthOf, type ClassCode } from '../../../model/storage-class.ts';
 import type { Logger } from '../../../observe/log.ts';
@@ -98,7 +99,7 @@ export class Rebalancer implements Duty {
       }
       if (clock.monotonicMs() >= deadlineMs) {
         const storageClass = formatStorageClass(fromClassCode(classCode));
-        throw new OffshoreError('too-few-copies', { storageClass, seeders: up }, { message: `${storageClass} needs ${widthOf(fromClassCode(classCode))} seeders, and ${up} are up` });
+        throw new OffshoreError('too-few-copies', { storageClass, seeders: up }, { message: `${storageClass} requires ${countText(widthOf(fromClassCode(classCode)), 'seeder')}, but ${countText(up, 'is', 'are')} up` });
       }
       await sleep(limits.foundRestMs, clock, signal);
     }

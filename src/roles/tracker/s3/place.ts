@@ -73,7 +73,7 @@ export class Places {
     const [view, may] = [this.#view, this.#may];
     const { node: bucket, storageClass: usualClass, isOpen } = this.#buckets.get(name) ?? (await this.#bucket(name));
     if (key !== undefined && !isKey(key))
-      throw new OffshoreError('bad-request', { field: 'key', problem: 'is no key of S3' });
+      throw new OffshoreError('bad-request', { field: 'key', problem: 'is not a valid object key' });
     const way = this.#nodesOn(bucket, key === undefined ? [] : [...namesOf(key), reserved.self]);
     const directories = way.filter(({ kind }) => kind === 'directory');
     const storageClass = directories.findLast((each) => each.storageClass !== undefined)?.storageClass ?? usualClass;
