@@ -80,7 +80,7 @@ export class ClusterTrouble {
 
 /** Returns undefined if the cluster works, or if the command has already reported the problem. */
 export function troubleText(found: ClusterLook, told: TroubledCommand['tells'] = 'nothing'): string | undefined {
-  if (found.kind === 'silent') return `no tracker answers. ${silenceText(found.trackers)}`;
+  if (found.kind === 'silent') return `no tracker is responding. ${silenceText(found.trackers)}`;
   if (told !== 'nothing') return undefined;
   const headline = headlineOf(found.status);
   const shortage = storageShortage(found.status);

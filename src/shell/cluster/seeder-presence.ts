@@ -14,23 +14,23 @@ export function missingSeeders(seeders: readonly SeederRow[], watchedMs: number)
     if ((seeder.silentMs ?? Number.POSITIVE_INFINITY) >= watchedMs) silent.push(seeder.name);
     return [];
   });
-  return silent.length === 0 ? away : [...away, `waiting for a sign of life from ${silent.join(', ')}`];
+  return silent.length === 0 ? away : [...away, `waiting for a heartbeat from ${silent.join(', ')}`];
 }
 
 function whyAway({ name, state, silentMs }: SeederRow): string | undefined {
   const isSilent = silentMs === undefined || silentMs >= limits.suspectMs;
   switch (state) {
     case 'maintenance':
-      return 'was stopped and is not back yet';
+      return 'was stopped and has not restarted yet';
     case 'suspect':
-      return 'does not answer';
+      return 'is not responding';
     case 'down':
-      return `is down: start it, or give it up with \`seeder remove ${name} --lost\``;
+      return `is down: start it, or remove it with \`seeder remove ${name} --lost\``;
     case 'wiped':
-      return `has an empty disk: \`seeder replace ${name}\` lets it in`;
+      return `has an empty disk: run \`seeder replace ${name}\` to rebuild it`;
     case 'cordoned':
     case 'draining':
-      return isSilent ? 'is away' : undefined;
+      return isSilent ? 'is offline' : undefined;
     case 'up':
     case 'removed':
       return undefined;

@@ -53,7 +53,7 @@ export class ExplainedGroups {
 
   /** `fileBytes`: a small file has less than the chunk that it shares with others. */
   lines({ nowMs, fileBytes }: { readonly nowMs: number; readonly fileBytes: number }): readonly string[] {
-    if (this.#groups.size === 0) return ['no chunks: it is with the trackers, a copy on each'];
+    if (this.#groups.size === 0) return ['no chunks: stored inline, with a copy on each tracker'];
     return [...this.#groups.values()].flatMap((group) => [groupLine(group, { nowMs, fileBytes }), ...doingLines(group.first)]);
   }
 }
@@ -103,11 +103,11 @@ function doingLines(chunk: ExplainedChunk): readonly string[] {
 function lackingText({ seeder, why }: LackingPlace): string {
   switch (why) {
     case 'here': return `${seeder} is fetching it`;
-    case 'silent': return `${seeder} does not answer. If it stays away, another seeder makes the copy`;
-    case 'maintenance': return `${seeder} is in maintenance; the cluster waits for it`;
-    case 'down': return `${seeder} is down, so another seeder takes its place`;
-    case 'removed': return `${seeder} was removed, so another seeder takes its place`;
-    case 'draining': case 'cordoned': return `${seeder} (${why}) does not answer`;
+    case 'silent': return `${seeder} is not responding. If it stays offline, the copy will be rebuilt on another seeder`;
+    case 'maintenance': return `${seeder} is in maintenance; the cluster is waiting for it to return`;
+    case 'down': return `${seeder} is down, so another seeder will take its place`;
+    case 'removed': return `${seeder} was removed, so another seeder will take its place`;
+    case 'draining': case 'cordoned': return `${seeder} (${why}) is not responding`;
   }
 }
 
@@ -115,20 +115,20 @@ function lackingText({ seeder, why }: LackingPlace): string {
 export function checkLines({ looked, troubles, elsewhere, unverifiedCopies, unhashedCopies = 0, uncheckedFiles = 0, damagedCopies, strays, away, unremembered }: CheckResult): readonly string[] {
   const { short, unreadable, lost } = troubles;
   const lines: string[] = [];
-  if (lost.chunks > 0) lines.push(`DATA LOST: ${count(lost.chunks, 'chunk')} (${size(lost.bytes)}) have no copy left on any seeder`);
-  if (unreadable.chunks > 0) lines.push(`NOT ALL READABLE: ${count(unreadable.chunks, 'chunk')} (${size(unreadable.bytes)}) are only on seeders that are down`);
-  if (short.chunks > 0) lines.push(`DEGRADED: ${count(short.chunks, 'chunk')} (${size(short.bytes)}) can be read, but have fewer copies than their storage class wants`);
-  if (unverifiedCopies > 0) lines.push(`${count(unverifiedCopies, 'copy', 'copies')} not verified yet. Seeders do that in the background after they rebuilt their index; to verify them now: fsck --verify`);
-  if (lines.length === 0) lines.push(`OK: ${count(looked.chunks, 'chunk')} (${size(looked.bytes)}), each with all of its copies, verified`);
+  if (lost.chunks > 0) lines.push(`DATA LOST: ${count(lost.chunks, 'chunk')} (${size(lost.bytes)}) ${lost.chunks === 1 ? 'has' : 'have'} no copy left on any seeder`);
+  if (unreadable.chunks > 0) lines.push(`NOT ALL READABLE: ${count(unreadable.chunks, 'chunk')} (${size(unreadable.bytes)}) ${unreadable.chunks === 1 ? 'is' : 'are'} only on seeders that are down`);
+  if (short.chunks > 0) lines.push(`DEGRADED: ${count(short.chunks, 'chunk')} (${size(short.bytes)}) can be read, but ${short.chunks === 1 ? 'has' : 'have'} fewer copies than the storage class requires`);
+  if (unverifiedCopies > 0) lines.push(`${count(unverifiedCopies, 'copy', 'copies')} not verified yet. Seeders verify copies in the background after rebuilding their index. To verify now: fsck --verify`);
+  if (lines.length === 0) lines.push(`OK: ${count(looked.chunks, 'chunk')} (${size(looked.bytes)}), all copies present and verified`);
   else lines.push(`${count(looked.chunks, 'chunk')} (${size(looked.bytes)}) checked`);
-  if (unhashedCopies > 0) lines.push(`${count(unhashedCopies, 'copy', 'copies')} from before the upgrade passed their checksums; the seeders are hashing them in the background`);
+  if (unhashedCopies > 0) lines.push(`${count(unhashedCopies, 'copy', 'copies')} from before the upgrade passed checksum verification; hashes are being verified in the background`);
   if (uncheckedFiles > 0) lines.push(`${count(uncheckedFiles, 'file')} not checked: only root can check small files that share a chunk, and files that you cannot read`);
-  if (away.length > 0) lines.push(`did not answer: ${away.join(', ')}`);
-  if (damagedCopies > 0) lines.push(`${count(damagedCopies, 'copy', 'copies')} damaged; the seeders are replacing them`);
-  if (elsewhere > 0) lines.push(`${count(elsewhere, 'chunk')} of these belong to older versions, removed files or unfinished uploads`);
-  if (unremembered > 0) lines.push(`${unremembered} more chunks are in trouble, and are not counted above`);
+  if (away.length > 0) lines.push(`no response from: ${away.join(', ')}`);
+  if (damagedCopies > 0) lines.push(`${count(damagedCopies, 'copy', 'copies')} damaged; repair is in progress`);
+  if (elsewhere > 0) lines.push(`${elsewhere} of these chunks ${elsewhere === 1 ? 'belongs' : 'belong'} to older versions, removed files or unfinished uploads`);
+  if (unremembered > 0) lines.push(`${count(unremembered, 'more chunk')} with problems, not counted above`);
   if (strays !== undefined && strays.fresh + strays.condemned + strays.unlisted > 0) {
-    lines.push(`not needed: ${strays.fresh} copies of unfinished uploads, ${strays.condemned} to be deleted, ${strays.unlisted} left after a move`);
+    lines.push(`not needed: ${count(strays.fresh, 'copy', 'copies')} from unfinished uploads, ${strays.condemned} to be deleted, ${strays.unlisted} left after a move`);
   }
   return lines;
 }
@@ -138,13 +138,13 @@ export function lossLines({ seeders, trackers, voters, files, repair }: LossResu
   if (files === undefined) lines.push('data      every file has all its copies');
   else {
     const { lost, degraded, fine } = files;
-    lines.push(lost.files > 0 ? `data      ${count(lost.files, 'file')} (${size(lost.bytes)}) could not be read` : 'data      nothing is lost');
-    lines.push(`          ${count(degraded.files, 'file')} (${size(degraded.bytes)}) could be read but have fewer copies, ${fine.files} (${size(fine.bytes)}) are fine`);
+    lines.push(lost.files > 0 ? `data      ${count(lost.files, 'file')} (${size(lost.bytes)}) would be unreadable` : 'data      nothing is lost');
+    lines.push(`          ${count(degraded.files, 'file')} (${size(degraded.bytes)}) would be readable with fewer copies, ${fine.files} (${size(fine.bytes)}) unaffected`);
   }
   if (repair.bytes > 0 && repair.ms !== undefined) lines.push(`repair    ${size(repair.bytes)} to copy, about ${formatDuration(Math.max(second, repair.ms))}`);
   if (repair.bytes > 0 && repair.seedersNeeded > 0) lines.push(`repair    ${size(repair.bytes)} to copy, which needs ${count(repair.seedersNeeded, 'more seeder')}`);
   const { left, of, lossesSurvived } = voters;
-  lines.push(`trackers  ${left} of ${of} left: ${lossesSurvived < 0 ? 'NO QUORUM, nothing works until another tracker is up' : `they go on, and survive ${losses(lossesSurvived)}`}`);
+  lines.push(`trackers  ${left} of ${of} left: ${lossesSurvived < 0 ? 'NO QUORUM, the cluster would be unavailable until another tracker is up' : `quorum holds and survives ${losses(lossesSurvived)}`}`);
   return lines;
 }
 

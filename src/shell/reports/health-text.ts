@@ -6,7 +6,7 @@ import { second } from '../../base/limits.ts';
 import { parseStorageClass } from '../../model/storage-class.ts';
 import { lossesPromised, type Survival } from '../../model/survival.ts';
 import type { ClassHealth, ClusterStatus, RepairQueue } from '../../protocol/status-api.ts';
-import { formatDuration, formatSize, toTable } from '../core/format.ts';
+import { counted, formatDuration, formatSize, toTable } from '../core/format.ts';
 import { exitStatus } from '../failure.ts';
 import { blockedClasses, cureFor, missingSeeders, storageShortage } from './seeder-shortage.ts';
 
@@ -27,9 +27,9 @@ export function headlineOf(status: ClusterStatus): Headline {
   const shortage = storageShortage(status);
   const blocked = shortage === undefined ? listed(blockedClasses(status) ?? [], '. ') : '. New files cannot be stored';
   const lost = bytesIn(status, 'lost');
-  if (lost > 0) return { alarm: 'act', word: 'DATA LOST', text: `${size(lost)} have no copy left on any seeder. To list the files: fsck${blocked}`, exit: exitStatus.damaged };
+  if (lost > 0) return { alarm: 'act', word: 'DATA LOST', text: `${size(lost)} of data has no copy left on any seeder. To list the files: fsck${blocked}`, exit: exitStatus.damaged };
   const waiting = bytesIn(status, 'unreadable');
-  if (waiting > 0) return { alarm: 'act', word: 'NOT ALL READABLE', text: `${size(waiting)} are only on seeders that are down${listed(cureFor(stoppedSeeders(status)), ': ')}. Nothing is lost yet${blocked}`, exit: exitStatus.failed };
+  if (waiting > 0) return { alarm: 'act', word: 'NOT ALL READABLE', text: `${size(waiting)} of data is only on seeders that are down${listed(cureFor(stoppedSeeders(status)), ': ')}. Nothing is lost yet${blocked}`, exit: exitStatus.failed };
   const below = status.classes.filter((each) => each.belowClass > 0);
   if (shortage !== undefined) {
     const copies = shortage.word === 'READ-ONLY' && below.length > 0 ? `. Everything can be read; ${below.map(shortfall).join(', ')}` : '';
@@ -50,33 +50,33 @@ function leaderless(status: ClusterStatus): string {
   const away = awayTrackers(status);
   const here = voters.map(({ name }) => name).filter((name) => !away.includes(name));
   const needed = Math.floor(voters.length / 2) + 1;
-  if (here.length >= needed) return `${here.join(', ')} answer, and are choosing a leader. That takes a few seconds, and no data is lost`;
-  const answering = here.length === 0 ? 'none answers' : `only ${here.join(', ')} ${here.length === 1 ? 'answers' : 'answer'}`;
-  return `${needed} of ${voters.length} trackers must be up, and ${answering}${listed(away, ': start ')}. No data is lost`;
+  if (here.length >= needed) return `${here.join(', ')} ${here.length === 1 ? 'is' : 'are'} up and electing a leader. This takes a few seconds, and no data is lost`;
+  const answering = here.length === 0 ? 'none is responding' : `only ${here.join(', ')} ${here.length === 1 ? 'is' : 'are'} responding`;
+  return `${needed} of ${voters.length} trackers must be up, but ${answering}${listed(away, ': start ')}. No data is lost`;
 }
 
 function waitingFor({ classes }: ClusterStatus): string {
   const moving = classes.reduce((sum, each) => sum + each.moving, 0);
-  if (moving === 0) return 'not every seeder has reported what it holds yet';
-  return `${moving} partitions are moving. The old copies stay until the new ones are verified`;
+  if (moving === 0) return 'not every seeder has reported its inventory yet';
+  return `${counted(moving, 'partition is', 'partitions are')} moving. The old copies stay until the new ones are verified`;
 }
 
 /** One line when all is well; otherwise a small table of what survives how much. */
 export function classLines(health: ClassHealth): readonly string[] {
-  const total = `${health.partitions} partitions, ${health.liveChunks} chunks, ${size(health.liveBytes)}`;
+  const total = `${health.partitions} partitions, ${counted(health.liveChunks, 'chunk', 'chunks')}, ${size(health.liveBytes)}`;
   if (isProved(health) && health.belowClass === 0) {
     const moving = health.behind > 0 ? `, ${health.behind} catching up` : '';
     return [`${health.storageClass}: safe, survives ${losses(promisedBy(health))}; ${total}${moving}`];
   }
   const states = (['moving', 'behind', 'damaged', 'stale'] as const).filter((state) => health[state] > 0).map((state) => `${health[state]} ${state}`);
-  const verdict = health.belowClass > 0 ? `${health.belowClass} partitions have too few copies` : 'not checked yet';
-  const rows = health.survival.map((row) => ['', tellSurvival(row), `${row.partitions} partitions`, size(row.bytes), row.state !== 'unknown' && isShort(health, row) ? 'too few copies' : '']);
+  const verdict = health.belowClass > 0 ? `${counted(health.belowClass, 'partition has', 'partitions have')} too few copies` : 'not checked yet';
+  const rows = health.survival.map((row) => ['', tellSurvival(row), counted(row.partitions, 'partition', 'partitions'), size(row.bytes), row.state !== 'unknown' && isShort(health, row) ? 'too few copies' : '']);
   return [`${health.storageClass}: ${verdict}${states.length === 0 ? '' : ` (${states.join(', ')})`}; ${total}`, ...toTable(rows, ['left', 'left', 'right', 'right', 'left'])];
 }
 
 export function repairLine({ chunks, bytes, remainingMs }: RepairQueue): string | undefined {
   if (chunks === 0) return undefined;
-  const left = remainingMs === undefined ? 'nothing moves at the moment' : `about ${formatDuration(Math.max(second, remainingMs))} left`;
+  const left = remainingMs === undefined ? 'no progress at the moment' : `about ${formatDuration(Math.max(second, remainingMs))} left`;
   return `repair: ${chunks} ${chunks === 1 ? 'copy' : 'copies'} to make, ${size(bytes)}, ${left}`;
 }
 
@@ -96,7 +96,7 @@ export function losses(count: number): string {
 function shortfall(health: ClassHealth): string {
   const short = health.survival.filter((row) => isShort(health, row));
   const least = Math.min(promisedBy(health), ...short.map((row) => row.losses));
-  return `${size(short.reduce((sum, row) => sum + row.bytes, 0))} survive ${least === 0 ? 'no' : `only ${least}`} further ${least === 1 || least === 0 ? 'loss' : 'losses'} instead of ${promisedBy(health)}`;
+  return `${size(short.reduce((sum, row) => sum + row.bytes, 0))} of data ${least === 0 ? 'has no redundancy left' : `can survive only ${losses(least)}`} (should survive ${counted(promisedBy(health), 'loss', 'losses')})`;
 }
 
 function isShort(health: ClassHealth, row: Survival): boolean {
@@ -136,5 +136,5 @@ function listed(names: string | readonly string[], lead: string): string {
 }
 
 export function size(bytes: number): string {
-  return bytes < 1024 ? `${bytes} bytes` : formatSize(bytes, 'binary');
+  return bytes < 1024 ? counted(bytes, 'byte', 'bytes') : formatSize(bytes, 'binary');
 }

@@ -10,5 +10,5 @@ export function isMuch(bytes: number): boolean {
 }
 
 export function historyNote(bytes: number): string {
-  return `${formatSize(bytes, 'binary')} are removed files and older versions. The cluster deletes them when it needs the space. To free it now: \`trash empty\`, then \`gc run --now\``;
+  return `${formatSize(bytes, 'binary')} is used by removed files and older versions. The cluster deletes them when it needs the space. To free it now: \`trash empty\`, then \`gc run --now\``;
 }

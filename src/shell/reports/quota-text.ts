@@ -3,7 +3,7 @@
 import type { TreeQuota } from '../../model/tree-quota.ts';
 
 export function quotaText({ bytes, inodes }: TreeQuota): string {
-  return `${bytes ?? 'any'} bytes, ${inodes ?? 'any number of'} inodes`;
+  return `${bytes ?? 'unlimited'} bytes, ${inodes ?? 'unlimited'} inodes`;
 }
 
 /** Rounded up; `-` without a bound. */

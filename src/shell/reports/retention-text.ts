@@ -5,5 +5,5 @@ import type { Retention } from '../../model/retention.ts';
 import { counted } from '../core/format.ts';
 
 export function retentionText({ ageMs, versions }: Retention): string {
-  return [...(ageMs === undefined ? [] : [exactMillis(ageMs)]), ...(versions === undefined ? [] : [counted(versions, 'version', 'versions')])].join(', ') || 'as above it';
+  return [...(ageMs === undefined ? [] : [exactMillis(ageMs)]), ...(versions === undefined ? [] : [counted(versions, 'version', 'versions')])].join(', ') || 'inherited';
 }

@@ -1,17 +1,17 @@
 // How seeders, and what a change of one means, are told to people.
 
 import type { SeederChangeAnswer, SeederRow } from '../../protocol/seeder-admin-api.ts';
-import { formatDuration, formatSize } from '../core/format.ts';
+import { counted, formatDuration, formatSize } from '../core/format.ts';
 
 export const seederHead = ['NAME', 'STATE', 'ZONE', 'CAPACITY', 'USED', 'FREE', 'PARTITIONS', 'LACKS', 'HEARD', 'URL'] as const;
 
 export function seederCells(seeder: SeederRow): string[] {
   const size = (bytes: number | undefined): string => (bytes === undefined ? '-' : formatSize(bytes, 'binary'));
   const condition = seeder.condition === undefined || seeder.condition === 'open' ? '' : `, ${seeder.condition}`;
-  const lacks = seeder.wantedChunks === undefined ? '-' : seeder.wantedChunks === 0 ? 'nothing' : `${seeder.wantedChunks} chunks, ${size(seeder.wantedBytes)}`;
+  const lacks = seeder.wantedChunks === undefined ? '-' : seeder.wantedChunks === 0 ? 'nothing' : `${counted(seeder.wantedChunks, 'chunk', 'chunks')}, ${size(seeder.wantedBytes)}`;
   return [
     String(seeder.name), `${seeder.state}${condition}`, `${seeder.zone}${seeder.zoneFrom === 'label' ? ' (label)' : ''}`, size(seeder.capacityBytes), size(seeder.usedBytes), size(seeder.freeBytes),
-    seeder.leaving === 0 ? String(seeder.partitions) : `${seeder.partitions}, leaves ${seeder.leaving}`, lacks,
+    seeder.leaving === 0 ? String(seeder.partitions) : `${seeder.partitions}, leaving ${seeder.leaving}`, lacks,
     seeder.silentMs === undefined ? 'never' : `${formatDuration(seeder.silentMs)} ago`, seeder.url,
   ];
 }
@@ -19,10 +19,10 @@ export function seederCells(seeder: SeederRow): string[] {
 /** `: 12 partitions move, 3.1G, in about 2:10; …`: what travels, and what is at risk meanwhile. Nothing when nothing does and nothing is. */
 export function planText({ moves, bytes, ms, risk, pillars }: SeederChangeAnswer): string {
   if (moves === 0 && risk.length === 0) return '';
-  const travels = moves === 0 ? ': no data to move' : `: ${formatSize(bytes, 'binary')} in ${moves} partitions to move, about ${formatDuration(ms)}`;
-  if (risk.length === 0) return `${travels}; the data stays as safe as it is`;
-  const rows = risk.map(({ losses, partitions }) => `${partitions} ${losses < 0 ? 'cannot be read' : losses === 0 ? 'survive no further loss' : `survive ${losses} more`}`);
-  return `${travels}; until then, of the partitions with data, ${rows.join(', ')}${pillars.length === 0 ? '' : `: ${pillars.join(', ')} must not fail`}`;
+  const travels = moves === 0 ? ': no data to move' : `: ${formatSize(bytes, 'binary')} in ${counted(moves, 'partition', 'partitions')} to move, about ${formatDuration(ms)}`;
+  if (risk.length === 0) return `${travels}; redundancy is not reduced`;
+  const rows = risk.map(({ losses, partitions }) => `${counted(partitions, 'partition', 'partitions')} ${losses < 0 ? 'cannot be read' : losses === 0 ? 'cannot survive another loss' : `can survive ${counted(losses, 'more loss', 'more losses')}`}`);
+  return `${travels}; in the meantime, ${rows.join(', ')}${pillars.length === 0 ? '' : `: ${pillars.join(', ')} must not fail`}`;
 }
 
 /** What follows from replacing a seeder, from the plan for what it held. */
@@ -31,6 +31,6 @@ export function replacingText({ moves, bytes, ms, risk }: SeederChangeAnswer): s
   if (risk.length === 0) return copying;
   const least = Math.min(...risk.map(({ losses }) => losses));
   if (least < 0) return `${copying}. Until then some data cannot be read`;
-  if (least === 0) return `${copying}. Until then no other seeder may be lost`;
+  if (least === 0) return `${copying}. Until then, losing another seeder could lose data`;
   return `${copying}. Until then you can lose ${least === 1 ? 'one more seeder' : `${least} more seeders`} without losing data`;
 }

@@ -21,7 +21,7 @@ export function storageShortage({
     const urls = trackers.map(({ url }) => url).join(',');
     return {
       word: 'NO SEEDER',
-      text: `there is no seeder yet, so files cannot be stored. Add one: ${addingSeeder(urls)}`,
+      text: `there is no seeder yet, so files cannot be stored. Add one: ${addingSeeder(urls)} (in a closed cluster, start with: offshore invite seeder seeder-1)`,
     };
   }
   if (seeders.every((each) => !isThere(each))) {
@@ -69,14 +69,14 @@ export function cureFor(seeders: readonly SeederStatus[]): string {
   const stopped = seeders.filter((each) => !wiped.includes(each) && !failed.includes(each));
   return [
     ...(stopped.length === 0 ? [] : [`start ${namesOf(stopped)}`]),
-    ...wiped.map(({ name }) => `${name} runs with an empty disk (mount its disk, or: seeder replace ${name})`),
+    ...wiped.map(({ name }) => `${name} is running with an empty disk (mount its disk, or: seeder replace ${name})`),
     ...failed.map(({ name }) => `${name} had a disk error (check the disk, then restart it)`),
   ].join('; ');
 }
 
 /** The command that adds a seeder, with the known values filled in. */
 export function addingSeeder(trackerUrls: string): string {
-  return `offshore --role=seeder --id=seeder-1 --listen=HOST:7101 --data=FOLDER --trackers=${trackerUrls}`;
+  return `offshore --role=seeder --id=seeder-1 --listen=HOST:7101 --data=DIR --trackers=${trackerUrls}`;
 }
 
 /** Reports classes that need more seeders than the cluster has. Repair cannot fix this. */
@@ -84,8 +84,8 @@ export function missingSeeders(classes: readonly ClassHealth[], seeders: readonl
   const widest = Math.max(0, ...classes.map(({ storageClass }) => widthOfName(storageClass)));
   if (widest <= seeders.length) return undefined;
   const names = classes.map(({ storageClass }) => storageClass).filter((name) => widthOfName(name) === widest);
-  const there = seeders.length === 1 ? 'there is 1' : `there are ${seeders.length}`;
-  return `${names.join(', ')} needs ${widest} seeders and ${there}: add ${widest - seeders.length}`;
+  const there = seeders.length === 1 ? 'there is only 1' : `there are only ${seeders.length}`;
+  return `${names.join(', ')} needs ${widest} seeders, but ${there}: add ${widest - seeders.length}`;
 }
 
 function widthOfName(name: string): number {

@@ -16,7 +16,7 @@ export function remarks(tracker: Pick<TrackerStatus, 'disk' | 'receiving'>): str
   const { disk, receiving } = tracker;
   return [
     ...(disk === undefined || disk === 'ample' ? [] : [`disk ${disk}`]),
-    ...(receiving === undefined ? [] : [`fetches the state at ${receiving.index}: ${receiving.entries} rows, ${formatSize(receiving.bytes, 'binary')} so far`]),
+    ...(receiving === undefined ? [] : [`is fetching the state at index ${receiving.index}: ${receiving.entries} rows, ${formatSize(receiving.bytes, 'binary')} so far`]),
   ];
 }
 

@@ -20,22 +20,22 @@ const otherNames: Readonly<Record<string, string>> = { list: 'ls', rm: 'remove' 
 export abstract class AccessCommand extends ShellCommand {
   static override readonly side = 'none';
 
-  words = Option.Rest({ name: 'word' });
+  words = Option.Rest({ name: '[SUBCOMMAND]' });
 
   protected async access(): Promise<AccessAdmin> {
     return (await this.remote()).access;
   }
 
-  /** Runs the first verb if the user gave none. */
+  /** Runs the first subcommand if the user gave none. */
   protected async runVerb(verbs: readonly [Verb, ...Verb[]]): Promise<number> {
     const [typed, ...operands] = this.words.map((word) => this.literal(word));
     const nameOf = ({ form }: Verb): string => form.split(' ')[0] ?? '';
     const verb = typed === undefined ? verbs[0] : verbs.find((each) => nameOf(each) === (otherNames[typed] ?? typed));
-    if (verb === undefined) throw new UsageProblem(`${this.run.name} is followed by ${verbs.map(nameOf).join(', ')}`);
+    if (verb === undefined) throw new UsageProblem(`the subcommand must be one of ${verbs.map(nameOf).join(', ')}`);
     const slots = verb.form.split(' ').slice(1);
     const needed = slots.filter((slot) => !slot.startsWith('[')).length;
     if (operands.length < needed || operands.length > slots.length)
-      throw new UsageProblem(`write it as: ${this.run.name} ${verb.form}`);
+      throw new UsageProblem(`usage: ${this.run.name} ${verb.form}`);
     const status = await verb.run(...operands);
     return typeof status === 'number' ? status : exitStatus.ok;
   }
@@ -81,13 +81,13 @@ export abstract class AccessCommand extends ShellCommand {
     const { stdin } = this.run;
     const input = stdin.isTerminal ? this.session.options.stdin : stdin;
     const text = await readPasted(input, `Paste ${what}: `, this.signal);
-    if (text === '') throw new OffshoreError('bad-option', {}, { message: `Standard input ended before ${what}` });
+    if (text === '') throw new OffshoreError('bad-option', {}, { message: `Expected ${what} on standard input` });
     return text;
   }
 
   protected async isAgreed(question: string, yes: boolean): Promise<boolean> {
     if (yes) return true;
-    if (!this.session.options.stdin.isTerminal) throw new UsageProblem('this needs --yes in a script');
+    if (!this.session.options.stdin.isTerminal) throw new UsageProblem('this command requires --yes in a script');
     return this.confirm(`${question} (y/N)`);
   }
 }

@@ -14,14 +14,15 @@ export class Console extends AccessCommand {
     category: 'Access',
     description: 'Print a link that logs your browser in to the web console',
     details:
-      'The link works once, for 5 minutes. The browser then stays logged in until it has not been used for 30 days; `key ls` lists it.',
-    examples: [['for a phone', 'console --qr']],
+      'The link can be used once and expires after 5 minutes. The browser stays logged in until it has been inactive for 30 days. Its key is listed by `key ls`.',
+    examples: [['log in on a phone', 'console --qr']],
   } as const;
 
+  override words = Option.Rest({ name: '' });
   qr = Option.Boolean('--qr', false, { description: 'Also show the link as a QR code' });
 
   async execute(): Promise<number> {
-    if (this.words.length > 0) throw new UsageProblem('console takes no operand');
+    if (this.words.length > 0) throw new UsageProblem('console takes no arguments');
     const files = await this.remote();
     const isClosed = (await files.status(this.signal)).access === 'closed';
     const invited = isClosed ? await files.access.inviteSelf(this.signal) : undefined;
@@ -33,8 +34,8 @@ export class Console extends AccessCommand {
     if (!this.json)
       await this.note(
         isClosed
-          ? 'Open it in a browser. It works once, for 5 minutes.'
-          : 'This cluster is open: its gateway shows the console only with --serve all.',
+          ? 'Open this link in a browser. It can be used once and expires in 5 minutes.'
+          : 'This cluster is open, so its gateway serves the console only if started with --serve all.',
       );
     return exitStatus.ok;
   }

@@ -12,19 +12,19 @@ export class Invite extends AccessCommand {
   static override readonly names = ['invite'];
   static readonly help = {
     category: 'Access',
-    description: 'Let a machine or a person in',
-    details: `invite seeder NAME   prints an invitation that works once, for an hour; also for a tracker, a gateway or s3
-invite user NAME     the same for a further machine of a user, for a day
-invite [ls]          lists the invitations that are open
-invite remove NAME   ends those for a name
-On the new machine: offshore join, or for a service of systemd: offshore service add. A person runs: offshore login. Invitations are root's.`,
+    description: 'Create, list and revoke invitations for nodes and users',
+    details: `invite ROLE NAME    invite a seeder, tracker, gateway or s3 node; valid for one hour
+invite user NAME    let an existing user log in on another machine; valid for one day
+invite [ls]         list pending invitations
+invite remove NAME  revoke the invitations for NAME
+An invitation can be used once. To accept it, run \`offshore join\` on the new node, or \`offshore service add\` to install the node as a systemd service. Users run \`offshore login\`. Only root can manage invitations.`,
     examples: [
-      ['a new disk', 'invite seeder attic'],
-      ['for tomorrow', 'invite gateway www --for 1d'],
+      ['invite a new seeder', 'invite seeder attic'],
+      ['allow a day to join', 'invite gateway www --for 1d'],
     ],
   } as const;
 
-  lasts = Option.String('--for', { description: 'How long the invitation works, such as 1d' });
+  lasts = Option.String('--for', { description: 'How long the invitation is valid, such as 1d' });
 
   execute(): Promise<number> {
     return this.runVerb([
@@ -39,7 +39,7 @@ On the new machine: offshore join, or for a service of systemd: offshore service
 
   async #list(): Promise<void> {
     const open = await (await this.access()).invitations(this.signal);
-    await this.table('invitation', open, ['ROLE', 'NAME', 'ENDS'], ({ role, name, endsMs }) => [
+    await this.table('invitation', open, ['ROLE', 'NAME', 'EXPIRES'], ({ role, name, endsMs }) => [
       role,
       name,
       this.timeText(endsMs),
@@ -53,13 +53,13 @@ On the new machine: offshore join, or for a service of systemd: offshore service
     if (this.json) return this.jsonLine({ type: 'invitation', role, name, invitation, endsMs });
     await this.line(invitation);
     await this.note(
-      `It works once, until ${this.timeText(endsMs)}. On the other machine: offshore ${role === 'user' ? 'login' : 'join'}`,
+      `This invitation can be used once and expires at ${this.timeText(endsMs)}. On the other machine, run: offshore ${role === 'user' ? 'login' : 'join'}`,
     );
   }
 
   async #withdraw(name: string): Promise<void> {
     await (await this.access()).withdraw(name, this.signal);
-    await this.done({ type: 'invitation-removed', name }, `No invitation for ${name} is open`);
+    await this.done({ type: 'invitation-removed', name }, `Revoked all pending invitations for ${name}`);
   }
 }
 
@@ -67,15 +67,15 @@ export class Node extends AccessCommand {
   static override readonly names = ['node', 'nodes'];
   static readonly help = {
     category: 'Access',
-    description: 'List the keys of nodes, and end one',
-    details: `node [ls]          lists the nodes whose keys the cluster takes
-node remove NAME   ends the key of a gateway, of a stolen seeder, or of a node that never took part
-\`seeder remove\`, \`seeder replace\`, \`tracker remove\` and \`tracker replace\` end keys by themselves. A dead disk still has its node's key: remove the node before you throw the disk away.`,
-    examples: [['a gateway that is gone', 'node remove www']],
+    description: 'List and revoke node keys',
+    details: `node [ls]         list the nodes that have a valid key
+node remove NAME  revoke the key of a gateway, a stolen seeder or a node that was never used
+\`seeder remove\`, \`seeder replace\`, \`tracker remove\` and \`tracker replace\` revoke keys automatically. A failed disk still contains its node's key, so remove the node before you dispose of the disk.`,
+    examples: [['revoke the key of a retired gateway', 'node remove www']],
   } as const;
 
-  role = Option.String('--role', { description: 'remove: only the node of this role, where several have the name' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
+  role = Option.String('--role', { description: 'remove: select the node with this role if several share the name' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
 
   execute(): Promise<number> {
     return this.runVerb([
@@ -103,18 +103,18 @@ node remove NAME   ends the key of a gateway, of a stolen seeder, or of a node t
   async #remove(name: string): Promise<number> {
     const role = nodeRoles.find((each) => each === this.role);
     if (this.role !== undefined && role === undefined)
-      throw new UsageProblem(`--role is one of ${nodeRoles.join(', ')}`);
-    if (!(await this.isAgreed(`End the key of ${name}? Only a new invitation lets it in again.`, this.yes)))
+      throw new UsageProblem(`--role must be one of ${nodeRoles.join(', ')}`);
+    if (!(await this.isAgreed(`Revoke the key of ${name}? It will need a new invitation to rejoin.`, this.yes)))
       return exitStatus.failed;
     await leaveFirstKey(this.session, this.signal);
     await (await this.access()).removeNode({ name, ...(role === undefined ? {} : { role }) }, this.signal);
-    await this.done({ type: 'node-removed', name }, `The key of ${name} has ended`);
+    await this.done({ type: 'node-removed', name }, `Revoked the key of ${name}`);
     return exitStatus.ok;
   }
 }
 
 function mustNodeName(name: string): string {
   if (!/^[a-z0-9][a-z0-9._-]{0,62}$/.test(name))
-    throw new UsageProblem('a name is 1 to 63 of a-z, 0-9, ".", "_" and "-", and begins with a letter or digit');
+    throw new UsageProblem('the name must have 1 to 63 characters (a-z, 0-9, ".", "_", "-") and begin with a letter or digit');
   return name;
 }

@@ -14,30 +14,32 @@ export class Key extends AccessCommand {
   static override readonly names = ['key', 'keys'];
   static readonly help = {
     category: 'Access',
-    description: 'List, make and end keys for programs and machines',
-    details: `key [ls]        lists your keys, with their last use
-key add [NAME]  makes a key and prints it, once. A program finds it in OFFSHORE_KEY, or in the file that OFFSHORE_KEY_FILE names
-key remove ID   revokes a key with its links and invitations: at trackers at once, at seeders within 15 minutes. Keys that it created keep working, and are listed
-A key can only narrow what its user may. --rights takes read, list, write and remove; or metrics alone, which prints the bearer token for Prometheus.`,
+    description: 'List, create and revoke keys for programs and machines',
+    details: `key [ls]        list your keys and when each was last used
+key add [NAME]  create a key and print it; it cannot be shown again
+key remove ID   revoke a key, including its links and invitations
+Pass a key to a program in OFFSHORE_KEY, or in the file named by OFFSHORE_KEY_FILE.
+A key never has more permissions than its user. --rights accepts a comma-separated list of read, list, write and remove. \`--rights metrics\` creates a bearer token for Prometheus instead.
+Revocation takes effect immediately on trackers, and within 15 minutes on seeders. Keys that were created with the revoked key remain valid; \`key remove\` lists them.`,
     examples: [
       ['for a backup program', 'key add backup --path /backups --rights list,write'],
       ['for restic, rclone or aws', 'key add restic --s3'],
       ['for Finder or a phone', 'key add finder --webdav --path /photos'],
-      ['to look at photos for a month', 'key add --path /photos --rights read,list --expires 30d'],
-      ['the keys of another user, as root', 'key ls --user alice'],
+      ['read-only access for a month', 'key add --path /photos --rights read,list --expires 30d'],
+      ["list another user's keys, as root", 'key ls --user alice'],
     ],
   } as const;
 
   pathOptions = Option.Array('--path', [], {
-    description: 'add: only this directory and what is below it; may be given several times',
+    description: 'add: restrict the key to this directory tree; can be repeated',
   });
-  rights = Option.String('--rights', { description: 'add: what the key may do (read,list,write,remove)' });
-  expires = Option.String('--expires', { description: 'add: how long it works, such as 30d (for ever)' });
-  user = Option.String('--user', { description: 'ls, add: of this user; for root' });
+  rights = Option.String('--rights', { description: 'add: rights to grant (default: read,list,write,remove)' });
+  expires = Option.String('--expires', { description: 'add: lifetime of the key, such as 30d (default: unlimited)' });
+  user = Option.String('--user', { description: 'ls, add: manage the keys of this user (root only)' });
 
-  s3 = Option.Boolean('--s3', false, { description: 'add: for S3 programs; prints the two variables that they read' });
+  s3 = Option.Boolean('--s3', false, { description: 'add: create an S3 key and print it as AWS environment variables' });
   webdav = Option.Boolean('--webdav', false, {
-    description: 'add: for WebDAV programs; prints the user name and password that they ask for',
+    description: 'add: print the key as a user name and password for WebDAV clients',
   });
 
   execute(): Promise<number> {
@@ -52,21 +54,21 @@ A key can only narrow what its user may. --rights takes read, list, write and re
 
   async #list(): Promise<void> {
     const keys = await (await this.access()).keys(this.#user, this.signal);
-    await this.table('key', keys, ['ID', 'NAME', 'MADE', 'ENDS', 'LAST USED', 'MAY'], (key) => [
+    await this.table('key', keys, ['ID', 'NAME', 'CREATED', 'EXPIRES', 'LAST USED', 'RIGHTS'], (key) => [
       key.id,
       key.name,
       this.timeText(key.madeMs),
       this.timeOrDash(key.endsMs),
       this.timeOrDash(key.usedMs),
-      reachOf(key) + (key.s3 === true ? ', also by S3' : ''),
+      reachOf(key) + (key.s3 === true ? ', S3 enabled' : ''),
     ]);
   }
 
   async #add(name: string): Promise<void> {
     const use = this.rights === 'metrics' ? 'metrics' : 'files';
-    if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('a key for metrics takes no --path');
+    if (use === 'metrics' && this.pathOptions.length > 0) throw new UsageProblem('--rights metrics cannot be combined with --path');
     if (use === 'metrics' && (this.s3 || this.webdav))
-      throw new UsageProblem('a key for metrics is not for S3 or WebDAV');
+      throw new UsageProblem('--rights metrics cannot be combined with --s3 or --webdav');
     const given = use === 'metrics' || this.rights === undefined ? undefined : rightsIn(this.rights);
     const paths =
       this.pathOptions.length === 0 && given !== undefined
@@ -89,18 +91,18 @@ A key can only narrow what its user may. --rights takes read, list, write and re
       : [`user name: ${id}`, `password: ${secret}`];
     for (const line of this.s3 || this.webdav ? pair : [key]) await this.line(line);
     await this.note(
-      `Key ${id} of ${user}${endsMs === undefined ? '' : `, until ${this.timeText(endsMs)}`}. It is shown only this once.`,
+      `Created key ${id} for ${user}${endsMs === undefined ? '' : `, valid until ${this.timeText(endsMs)}`}. Save it now: it cannot be shown again.`,
     );
   }
 
   async #remove(id: string): Promise<void> {
-    if (!keyIdForm.test(id)) throw new UsageProblem('a key is named by its id of 20 characters: see key ls');
+    if (!keyIdForm.test(id)) throw new UsageProblem('invalid key ID: use the 20-character ID shown by key ls');
     const answer = await (await this.access()).removeKey(id, this.signal);
-    await this.done({ type: 'key-removed', id, ...answer }, `Key ${id} has ended`);
+    await this.done({ type: 'key-removed', id, ...answer }, `Revoked key ${id}`);
     for (const key of this.json ? [] : (answer.made ?? []))
       await this.note(
         this.safe(
-          `It created the key "${key.name}" of ${key.user}, which still works. To revoke it: key remove ${key.id}`,
+          `It was used to create the key "${key.name}" for ${key.user}, which is still valid. To revoke it: key remove ${key.id}`,
         ),
       );
   }
@@ -114,13 +116,13 @@ function rightsIn(text: string): readonly Right[] {
   const words = text.split(',').map((word) => word.trim());
   const known = rights.filter((right) => words.includes(right));
   if (known.length !== new Set(words).size)
-    throw new UsageProblem(`--rights takes ${rights.join(', ')} with commas between them, or metrics alone`);
+    throw new UsageProblem(`--rights must be either metrics or a comma-separated list of ${rights.join(', ')}`);
   return known;
 }
 
 export function reachOf({ use, scopes }: Pick<KeyInfo, 'use' | 'scopes'>): string {
   if (use === 'metrics') return 'metrics';
   return scopes.length === 0
-    ? 'all that the user may'
+    ? 'all rights of the user'
     : scopes.map(({ path = '(removed)', rights: given }) => `${given.join(',')} in ${path}`).join('; ');
 }

@@ -13,28 +13,29 @@ export class Login extends AccessCommand {
   static override readonly names = ['login'];
   static readonly help = {
     category: 'Access',
-    description: 'Get into a closed cluster from this machine',
-    details: `Takes an invitation from root, and makes a key that is named after this machine. Also takes a key of \`key add\`.
-Without an operand it reads the string from the terminal or a pipe, so that other users do not see it in ps.
-Root gets back in with the cluster's secret, or with --data on a tracker's machine.`,
+    description: 'Log in to a closed cluster from this machine',
+    details: `Exchanges an invitation for a key named after this machine, and saves the key. A key from \`key add\` is also accepted.
+Without an argument, reads the invitation from the terminal or a pipe, so that it does not appear in ps.
+To log in as root, paste the cluster secret, or use --data on a machine that runs a tracker.`,
     examples: [
-      ['with an invitation', 'login'],
-      ['as root, beside a tracker', 'login --data /var/lib/offshore/tracker'],
+      ['prompt for an invitation', 'login'],
+      ["log in as root on a tracker's machine", 'login --data /var/lib/offshore/tracker'],
     ],
   } as const;
 
+  override words = Option.Rest({ name: '[INVITATION]' });
   data = Option.String('--data', {
-    description: 'The data folder of a tracker: log in as root with the secret that is there',
+    description: 'Log in as root with the secret in this tracker data directory',
   });
-  name = Option.String('--name', { description: 'Name of the new key (the host name)' });
+  name = Option.String('--name', { description: 'Name of the new key (default: the host name)' });
 
   async execute(): Promise<number> {
     // A string that a mail program wrapped arrives as several words.
     const given = this.words.length === 0 ? undefined : this.words.map((word) => this.literal(word)).join(' ');
     if (given !== undefined && this.data !== undefined)
-      throw new UsageProblem('login takes one invitation or key, or --data');
+      throw new UsageProblem('--data cannot be combined with an invitation or key');
     if (given !== undefined && secretString.parse(given) !== undefined)
-      throw new UsageProblem('the secret is no operand, because ps shows those. Run login alone, and paste it');
+      throw new UsageProblem('the secret cannot be passed as an argument, because ps would show it. Run login and paste it');
     const { logins } = this.session.deps;
     const credential = await (this.data === undefined
       ? this.#credentialOf(given ?? (await this.readSecret('the invitation')))
@@ -45,7 +46,7 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
     await leaveFirstKey(this.session, this.signal);
     await this.done(
       { type: 'login', user, trackers: credential.trackers, file },
-      `You are ${user}. The key is in ${file}`,
+      `Logged in as ${user}. The key is saved in ${file}`,
     );
     const overriding = keyVariables.find((name) => (this.session.options.env[name] ?? '') !== '');
     if (overriding !== undefined) await this.warn(`${overriding} is set, so commands use that key, not this login`);
@@ -76,7 +77,7 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
   async #fromFolder(typed: string): Promise<Credential> {
     const key = await this.session.deps.logins.firstKeyIn(this.localPath(this.literal(typed)));
     if (key === undefined)
-      throw new OffshoreError('not-found', {}, { message: `There is no secret in ${typed}/secrets` });
+      throw new OffshoreError('not-found', {}, { message: `No secret found in ${typed}/secrets` });
     return { ...key, trackers: await this.session.trackers() };
   }
 
@@ -90,7 +91,7 @@ Root gets back in with the cluster's secret, or with --data on a tracker's machi
     await this.session.useTrackers(trackers);
     if (known.some((url) => trackers.includes(url)) && configuration.options.has('tracker')) return;
     if (configuration.options.has('tracker'))
-      await this.note(`Your profile names another cluster. For this one: --tracker ${trackers.join(',')}`);
+      await this.note(`Your profile points to another cluster. To use this one, add: --tracker ${trackers.join(',')}`);
     else await configuration.change('tracker', trackers.join(','));
   }
 }
@@ -99,17 +100,19 @@ export class Logout extends AccessCommand {
   static override readonly names = ['logout'];
   static readonly help = {
     category: 'Access',
-    description: 'Forget the key that this machine keeps for the cluster',
-    details: 'The key itself stays valid. To end it as well, first run: key remove ID',
+    description: 'Remove the saved key for the cluster from this machine',
+    details: 'The key itself remains valid. To revoke it, run `key remove ID` before you log out.',
   } as const;
 
+  override words = Option.Rest({ name: '' });
+
   async execute(): Promise<number> {
-    if (this.words.length > 0) throw new UsageProblem('logout takes no operand');
+    if (this.words.length > 0) throw new UsageProblem('logout takes no arguments');
     const wasKept = await this.session.deps.logins.forget(await this.session.trackers());
     await this.session.close();
     await this.done(
       { type: 'logout', wasKept },
-      wasKept ? 'This machine has no key for the cluster any more' : 'This machine kept no key for the cluster',
+      wasKept ? 'Logged out: the key was removed from this machine' : 'Not logged in to this cluster',
     );
     return exitStatus.ok;
   }
@@ -119,12 +122,14 @@ export class Whoami extends AccessCommand {
   static override readonly names = ['whoami'];
   static readonly help = {
     category: 'Access',
-    description: 'Show as which user the cluster knows you',
-    details: 'With -v also your groups, your key, and what it may do.',
+    description: 'Print your user name in the cluster',
+    details: 'With -v, also prints your uid, your groups, and the ID and rights of your key.',
   } as const;
 
+  override words = Option.Rest({ name: '' });
+
   async execute(): Promise<number> {
-    if (this.words.length > 0) throw new UsageProblem('whoami takes no operand');
+    if (this.words.length > 0) throw new UsageProblem('whoami takes no arguments');
     const access = await this.access();
     const me = await access.me(this.signal);
     // A closed cluster rejects this request with an error that says that a key is missing.

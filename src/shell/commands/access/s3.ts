@@ -21,16 +21,17 @@ export class S3 extends AccessCommand {
   static override readonly names = ['s3'];
   static readonly help = {
     category: 'Access',
-    description: 'List and make buckets for S3 programs',
-    details: `s3 [ls]                    lists the buckets that you may read
-s3 add BUCKET              makes the directory /s3/BUCKET, for you and its group
-s3 public BUCKET read|off  whether requests without a signature may read the objects that others may read
-s3 etag BUCKET md5|fast    fast leaves the MD5 of new objects out, which is most of the work of an upload
-
-Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r removes a bucket, and chgrp -R gives it to a team.`,
+    description: 'List, create and configure S3 buckets',
+    details: `s3 [ls]                    list the buckets that you can read
+s3 add BUCKET              create the directory /s3/BUCKET, writable by you and its group
+s3 public BUCKET read|off  allow or deny anonymous reads of world-readable objects
+s3 etag BUCKET md5|fast    choose how the ETags of new objects are computed
+An object is world-readable if it has the ACL public-read or a mode such as 644. A bucket policy can allow anonymous requests even when public is off.
+Fast ETags skip MD5, which is most of the work of an upload. Uploads that send Content-MD5 are still hashed.
+S3 clients sign requests with a key from \`key add --s3\`. Objects are ordinary files: use \`rm -r\` to remove a bucket, and \`chgrp -R\` to share it with a team.`,
     examples: [
-      ['a bucket for backups', 's3 add backups'],
-      ['for objects with the ACL public-read', 's3 public media read'],
+      ['create a bucket', 's3 add backups'],
+      ['publish all world-readable objects', 's3 public media read'],
     ],
   } as const;
 
@@ -39,11 +40,11 @@ Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r r
       { form: 'ls', run: () => this.#list() },
       { form: 'add BUCKET', run: (name) => this.#add(name) },
       {
-        form: 'public BUCKET WHAT',
+        form: 'public BUCKET read|off',
         run: (name, what) => this.#set(name, { open: choice(what, 'read', 'off') ? true : undefined }),
       },
       {
-        form: 'etag BUCKET KIND',
+        form: 'etag BUCKET md5|fast',
         run: (name, kind) => this.#set(name, { etag: choice(kind, 'fast', 'md5') ? 'fast' : undefined }),
       },
     ]);
@@ -83,7 +84,7 @@ Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r r
       { kind: 'make-directory', path: bucketsPath, mode: 0o1777, parents: 'make' },
       { kind: 'make-directory', path, mode: 0o2771, parents: 'must-exist' },
     ]);
-    await this.done({ type: 'bucket-added', name, path }, `Bucket ${name} is ${path}`);
+    await this.done({ type: 'bucket-added', name, path }, `Created bucket ${name} at ${path}`);
   }
 
   async #set(name: string, changed: BucketRecord): Promise<void> {
@@ -97,7 +98,7 @@ Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r r
     await this.#run(path, [
       { kind: 'set-extended', path, ...record, follow: 'never', expect: { kind: 'version', version: node.version } },
     ]);
-    await this.done({ type: 'bucket-changed', name }, `Bucket ${name} is changed`);
+    await this.done({ type: 'bucket-changed', name }, `Updated bucket ${name}`);
   }
 
   async #run(path: string, operations: readonly GroupedOperation[]): Promise<void> {
@@ -107,11 +108,11 @@ Programs sign with a key from: key add --s3. Objects are ordinary files: rm -r r
 }
 
 function pathOf(name: string): string {
-  if (!isBucketName(name)) throw new UsageProblem('a bucket name has 3 to 63 small letters, digits, dots and dashes');
+  if (!isBucketName(name)) throw new UsageProblem('a bucket name must consist of 3 to 63 lowercase letters, digits, dots and hyphens');
   return `${bucketsPath}/${name}`;
 }
 
 function choice(word: string, yes: string, no: string): boolean {
-  if (word !== yes && word !== no) throw new UsageProblem(`the last word is ${yes} or ${no}`);
+  if (word !== yes && word !== no) throw new UsageProblem(`the last argument must be ${yes} or ${no}`);
   return word === yes;
 }

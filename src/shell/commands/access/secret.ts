@@ -12,21 +12,22 @@ export class Secret extends AccessCommand {
   static override readonly names = ['secret'];
   static readonly help = {
     category: 'Access',
-    description: 'Make, show, check and rotate the secret of a cluster',
-    details: `secret [status]  says which secret counts, and whether you have a copy
-secret make      prints a new secret, for the file secrets/1 in the data folder of each tracker
-secret show      prints the secret. Keep it apart from the trackers: a backup needs it
-secret check     reads your copy from the terminal or a pipe, and tells the cluster that you have it
-secret rotate    makes the next secret and prints it. Nodes and users go on as before
-After a theft: secret rotate --stolen. All keys, links and invitations end, and people log in with new invitations.`,
+    description: 'Generate, show, check and rotate the cluster secret',
+    details: `secret [status]  show the number of the current secret, and whether a copy has been verified
+secret make      generate a secret, to be saved as secrets/1 in each tracker's data directory
+secret show      print the current secret
+secret check     verify your copy, read from the terminal or a pipe, and mark the secret as saved
+secret rotate    switch to a new secret and print it; nodes and users keep their access
+Keep a copy of the secret away from the trackers: a backup cannot be restored without it.
+If the secret is compromised, run \`secret rotate --stolen\`. This revokes all keys, links and invitations, so users need new invitations to log in.`,
     examples: [
-      ['save it', 'secret show > /media/stick/offshore.secret'],
-      ['and prove that', 'secret check < /media/stick/offshore.secret'],
+      ['save a copy', 'secret show > /media/stick/offshore.secret'],
+      ['verify the copy', 'secret check < /media/stick/offshore.secret'],
     ],
   } as const;
 
-  stolen = Option.Boolean('--stolen', false, { description: 'rotate: a stranger may have the old secret' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
+  stolen = Option.Boolean('--stolen', false, { description: 'rotate: treat the old secret as compromised' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
 
   execute(): Promise<number> {
     return this.runVerb([
@@ -52,7 +53,7 @@ After a theft: secret rotate --stolen. All keys, links and invitations end, and 
     if (this.json) await this.jsonLine({ type: 'secret', number, copy });
     else
       await this.line(
-        `secret number ${number}: ${copy === 'saved' ? 'you have shown a copy' : 'not saved (secret show, then secret check)'}`,
+        `secret number ${number}: ${copy === 'saved' ? 'saved and verified' : 'not saved (secret show, then secret check)'}`,
       );
   }
 
@@ -66,17 +67,17 @@ After a theft: secret rotate --stolen. All keys, links and invitations end, and 
       throw new OffshoreError(
         'bad-option',
         { hint: 'A secret is one line that begins with OFS1.' },
-        { message: 'This is no secret' },
+        { message: 'The input is not a valid secret' },
       );
     await (await this.access()).checkSecret(copy.authority.key, this.signal);
-    await this.done({ type: 'secret-checked' }, 'Your copy is right');
+    await this.done({ type: 'secret-checked' }, 'Your copy matches the cluster secret');
   }
 
   async #rotate(): Promise<number> {
     const { number: replaces } = await this.#present();
     if (
       this.stolen &&
-      !(await this.isAgreed('End all keys, links and invitations? Remove the stolen tracker first.', this.yes))
+      !(await this.isAgreed('Revoke all keys, links and invitations? Remove the stolen tracker first.', this.yes))
     )
       return exitStatus.failed;
     if (!this.stolen) await leaveFirstKey(this.session, this.signal);
@@ -86,7 +87,7 @@ After a theft: secret rotate --stolen. All keys, links and invitations end, and 
       const { logins } = this.session.deps;
       const { authority, firstKey } = mustExist(
         await logins.openSecret(next.secret, next.number),
-        'trackers answer a secret',
+        'a rotation must return a valid secret',
       );
       await logins.keep({ ...firstKey, authority, trackers: await this.session.trackers() });
       await this.session.close();

@@ -10,15 +10,15 @@ export class Secure extends AccessCommand {
   static override readonly names = ['secure'];
   static readonly help = {
     category: 'Access',
-    description: 'Close an open cluster, so that it asks for keys',
-    details: `secure [status]  says whether the cluster is closed, and what the next step is
-secure on        closes it. Refused while a node has no key. All links end
-secure off       opens it again: every machine that reaches it may do anything
-The cluster runs all the time. docs/security.md has the steps.`,
-    examples: [['what is missing', 'secure']],
+    description: 'Turn authentication on or off for the cluster',
+    details: `secure [status]  show whether the cluster is closed, or the next step towards closing it
+secure on        close the cluster: require keys, and revoke all existing links
+secure off       open the cluster: give full access to any machine that can connect
+Every node must have a key before the cluster can be closed. No downtime is required. See docs/security.md for the procedure.`,
+    examples: [['show the next step', 'secure']],
   } as const;
 
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
 
   execute(): Promise<number> {
     return this.runVerb([
@@ -45,25 +45,25 @@ The cluster runs all the time. docs/security.md has the steps.`,
       await this.note(`Nodes: ${survey.nodes.map(({ role, name }) => `${role} ${name}`).join(', ')}`);
       await this.note(`Users: ${users.map(({ name }) => name).join(', ')}`);
       await this.note(
-        `The past is kept: ${[retentionText(usual), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`,
+        `History retention: ${[retentionText(usual), ...rules.map(({ path, retention }) => `${path}: ${retentionText(retention)}`)].join('; ')}`,
       );
       await this.note(
-        `Machines that changed files without a key in the last hour: ${survey.keylessClients}. They and gateways without a key will be refused.`,
+        `Machines that changed files without a key in the last hour: ${survey.keylessClients}. These machines, and gateways without a key, will lose access.`,
       );
       await this.note(
-        'Most files belong to root with mode 644: every user reads them, only root writes. To give them away: chown -R USER PATH',
+        'Most files belong to root with mode 644: all users can read them, but only root can write. To change the owner: chown -R USER PATH',
       );
-      if (!(await this.isAgreed('Close the cluster? All links end.', this.yes))) return exitStatus.failed;
+      if (!(await this.isAgreed('Close the cluster? All links will be revoked.', this.yes))) return exitStatus.failed;
     }
     await remote.access.setAccess('closed', this.signal);
-    await this.done({ type: 'access', access: 'closed' }, 'The cluster is closed: it asks for keys');
+    await this.done({ type: 'access', access: 'closed' }, 'The cluster is closed: authentication is required');
     return exitStatus.ok;
   }
 
   async #open(): Promise<number> {
     if (
       !(await this.isAgreed(
-        'Open the cluster? Every machine that reaches it may then read, change and delete everything.',
+        'Open the cluster? Any machine that can connect will be able to read, change and delete everything.',
         this.yes,
       ))
     )
@@ -75,8 +75,8 @@ The cluster runs all the time. docs/security.md has the steps.`,
 }
 
 function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
-  if (access === 'closed') return ['closed: the cluster asks for keys'];
-  const open = 'OPEN: every machine that reaches these addresses may do anything.';
+  if (access === 'closed') return ['closed: authentication is required'];
+  const open = 'OPEN: any machine that can reach these addresses has full access.';
   const keyless = (role: string): string =>
     nodes
       .filter((node) => node.role === role && node.identity === 'keyless')
@@ -85,11 +85,11 @@ function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
   if (keyless('tracker') !== '') {
     const first = nodes.some(({ role, identity }) => role === 'tracker' && identity !== 'keyless')
       ? []
-      : ['Make a secret, and keep a copy: offshore secret make'];
+      : ['Generate a secret and keep a copy: offshore secret make'];
     return [
       open,
       ...first,
-      'Write the secret to these files, and restart the trackers one after the other:',
+      'Write the secret to these files, and restart the trackers one at a time:',
       ...nodes
         .filter(({ role, identity }) => role === 'tracker' && identity === 'keyless')
         .map(({ name, secretFile }) => `  ${name}: ${secretFile ?? inDataFolder('tracker', 'secrets/1')}`),
@@ -98,9 +98,9 @@ function nextSteps({ access, secret, nodes }: AccessAnswer): readonly string[] {
   if (secret === undefined)
     return [
       open,
-      'All trackers have a secret, and the leader is comparing them. If this stays so, they differ, or a tracker runs an older program.',
+      'All trackers have a secret, and the leader is comparing them. If this message persists, the secrets differ or a tracker runs an older version.',
     ];
-  const login = 'Log in as root, if you have not: offshore login (paste the secret).';
+  const login = 'Log in as root if you have not already: offshore login (paste the secret).';
   if (keyless('seeder') === '')
     return [open, login, 'Invite the gateways, and add users: offshore user add NAME. Then: offshore secure on'];
   return [

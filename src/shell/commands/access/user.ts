@@ -11,22 +11,23 @@ export class User extends AccessCommand {
   static override readonly names = ['user', 'users'];
   static readonly help = {
     category: 'Access',
-    description: 'List and add users, set their groups, switch them off',
-    details: `user [ls]               lists all users
-user add NAME           adds a user with the home /home/NAME, and prints an invitation that works once, for a day
-user groups NAME [A,B]  sets the groups of a user; a group is made when it is first named
-user off NAME           ends all keys and links of the user, until: user on NAME
-A new user never gets a uid that owns files, except that the owner of a restored /home/NAME is adopted.
-Members of the group operators may restart and drain nodes, run jobs and change settings. All changes are root's.`,
+    description: 'List, add and disable users, and set their groups',
+    details: `user [ls]               list all users
+user add NAME           create a user with the home directory /home/NAME, and print a single-use invitation that is valid for one day
+user groups NAME [A,B]  set a user's groups, creating any that do not exist
+user off NAME           disable a user, including all of their keys and links
+user on NAME            enable the user again
+Only root can change users. A new user is never assigned a uid that already owns files, unless that uid owns a restored /home/NAME.
+Members of the group operators can restart and drain nodes, run jobs and change settings, except for settings that can expose or destroy data (see docs/security.md).`,
     examples: [
-      ['a colleague', 'user add alice --group staff'],
-      ['with the uid that she has on her machines', 'user add alice --uid 1001'],
-      ['a laptop was stolen', 'user off alice'],
+      ['add a user in the group staff', 'user add alice --group staff'],
+      ['match her uid on other machines', 'user add alice --uid 1001'],
+      ['block access after a laptop is stolen', 'user off alice'],
     ],
   } as const;
 
-  groups = Option.Array('-g,--group', [], { description: 'add: a group of the user; may be given several times' });
-  uid = Option.String('--uid', { description: 'add: the number of the user (from 20000 on)' });
+  groups = Option.Array('-g,--group', [], { description: 'add: put the user in this group; can be repeated' });
+  uid = Option.String('--uid', { description: 'add: numeric user ID (default: an unused ID, 20000 or above)' });
 
   execute(): Promise<number> {
     if (this.words[0] !== 'add' && (this.groups.length > 0 || this.uid !== undefined))
@@ -52,7 +53,7 @@ Members of the group operators may restart and drain nodes, run jobs and change 
 
   async #add(name: string): Promise<void> {
     if (this.uid !== undefined && !/^[1-9]\d{0,8}$/.test(this.uid))
-      throw new UsageProblem('--uid is a number from 1 on');
+      throw new UsageProblem('--uid must be an integer from 1 to 999999999');
     const access = await this.access();
     const groups = namesIn(this.groups.map((each) => this.literal(each)));
     const home = await access.changeUser(
@@ -68,7 +69,7 @@ Members of the group operators may restart and drain nodes, run jobs and change 
     if (home.warning !== undefined) await this.warn(home.warning);
     if (home.note !== undefined) await this.note(home.note);
     await this.line(invitation);
-    await this.note(`${name} gets in with this invitation, once, until ${this.timeText(endsMs)}: offshore login`);
+    await this.note(`${name} can use this invitation once, until ${this.timeText(endsMs)}, by running: offshore login`);
     if (url !== undefined) await this.note(`Or in a browser: ${url}`);
   }
 
@@ -76,7 +77,7 @@ Members of the group operators may restart and drain nodes, run jobs and change 
     await (await this.access()).changeUser({ kind: 'groups', name, groups }, this.signal);
     await this.done(
       { type: 'user', name, groups },
-      groups.length === 0 ? `${name} is in no further group` : `${name} is in ${groups.join(', ')}`,
+      groups.length === 0 ? `${name} has no supplementary groups` : `${name} is now a member of ${groups.join(', ')}`,
     );
   }
 
@@ -84,7 +85,7 @@ Members of the group operators may restart and drain nodes, run jobs and change 
     await (await this.access()).changeUser({ kind: 'state', name, state }, this.signal);
     await this.done(
       { type: 'user', name, state },
-      state === 'on' ? `${name} is on` : `${name} is off: at trackers now, at seeders within 15 minutes`,
+      state === 'on' ? `Enabled ${name}` : `Disabled ${name}: effective immediately on trackers, and within 15 minutes on seeders`,
     );
   }
 }

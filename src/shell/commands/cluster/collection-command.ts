@@ -16,7 +16,7 @@ export abstract class CollectionCommand extends ShellCommand {
       } });
     } finally {
       await line.clear();
-      if (this.signal.aborted) await this.note('The cluster goes on deleting. To see how far it is: gc');
+      if (this.signal.aborted) await this.note('Deletion continues in the background. To check progress: gc');
     }
   }
 }

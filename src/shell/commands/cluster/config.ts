@@ -14,30 +14,31 @@ export class Config extends OwnConfigCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Cluster',
-    description: 'Show and change settings of the cluster, and options of this machine',
-    details: `config [show]           every setting, with its default where it was changed
-config get NAME         only its value
-config set NAME VALUE   for the whole cluster, at once; times are written as 90s, 12h or 7d
-Before history is shortened, a terminal asks and a script gets a warning; both say how much would be deleted.
-The trackers keep these settings; \`config cluster …\` does the same. Options of this machine are in a file, by profile:
-config local [show]     options of the profile in use (--profile NAME: of another one)
-config local get OPTION          only its value
-config local set OPTION VALUE    for new shells
-config local unset OPTION        its default again
-config profiles         lists the profiles
-config path             where the file is
-config edit             opens it in your editor`,
+    description: 'Show and change cluster settings and local options',
+    details: `Cluster settings are stored by the trackers (\`config cluster …\` is a synonym):
+config [show]                  list all settings; for a changed setting, also show its default
+config get NAME                print the value of a setting
+config set NAME VALUE          change a setting immediately; write durations as 90s, 12h or 7d
+If a change shortens history, config reports how much would be deleted. It asks for confirmation on a terminal, and prints a warning in a script.
+Local options are stored in a configuration file on this machine, grouped by profile:
+config local [show]            list the options of the current profile, or of --profile NAME
+config local get OPTION        print the value of an option
+config local set OPTION VALUE  set an option for new shells
+config local unset OPTION      reset an option to its default
+config profiles                list the profiles
+config path                    print the path of the configuration file
+config edit                    open the configuration file in your editor`,
     examples: [
       ['keep removed files longer', 'config set history-age 30d'],
-      ['what it would change', 'config set rest-factor 0 --dry-run'],
-      ['in a script', 'config get down'],
-      ['another cluster by name', 'offshore --profile work config local set tracker 10.0.0.1:7001'],
+      ['preview a change', 'config set rest-factor 0 --dry-run'],
+      ['read a setting in a script', 'config get down'],
+      ['create a profile for another cluster', 'offshore --profile work config local set tracker 10.0.0.1:7001'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'show|get|set|local|path|edit|profiles …' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before history is shortened' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Shorten history without asking for confirmation' });
 
   async execute(): Promise<number> {
     const words = this.words.map((word) => this.literal(word));
@@ -48,7 +49,7 @@ config edit             opens it in your editor`,
     if (verb === 'show' && given === 0) return this.#show();
     if (verb === 'get' && given === 1 && name !== undefined) return this.#get(name);
     if (verb === 'set' && given === 2 && name !== undefined && value !== undefined) return this.#set(name, value);
-    throw new UsageProblem('config is followed by show, get NAME, or set NAME VALUE; for this machine by local, path, edit or profiles');
+    throw new UsageProblem('expected show, get NAME, set NAME VALUE, local, path, edit or profiles');
   }
 
   async #show(): Promise<number> {
@@ -64,7 +65,7 @@ config edit             opens it in your editor`,
   async #get(name: string): Promise<number> {
     const settings = await this.#read();
     const found = settings.find((setting) => setting.name === name);
-    if (found === undefined) throw new OffshoreError('not-found', { setting: name }, { message: `There is no setting ${name}. The settings are ${settings.map((setting) => setting.name).join(', ')}` });
+    if (found === undefined) throw new OffshoreError('not-found', { setting: name }, { message: `Unknown setting ${name}. Valid settings are ${settings.map((setting) => setting.name).join(', ')}` });
     if (this.json) await this.jsonLine({ type: 'setting', ...found });
     else await this.line(this.safe(found.value));
     return exitStatus.ok;
@@ -84,8 +85,8 @@ config edit             opens it in your editor`,
     }
     const { before, after } = this.dryRun ? plan : await settings.change({ name, value, mode: 'run' }, this.signal);
     if (this.json) await this.jsonLine({ type: 'setting', ...after, before: before.value, dryRun: this.dryRun, expires: loss });
-    else if (before.value === after.value) await this.note(`${after.name} is ${after.value} already`);
-    else await this.note(`${after.name} ${this.dryRun ? 'would be' : 'is'} ${after.value}; it ${this.dryRun ? 'is' : 'was'} ${before.value}`);
+    else if (before.value === after.value) await this.note(`${after.name} is already ${after.value}`);
+    else await this.note(`${after.name} ${this.dryRun ? 'would change' : 'changed'} from ${before.value} to ${after.value}`);
     return exitStatus.ok;
   }
 

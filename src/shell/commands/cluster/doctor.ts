@@ -14,9 +14,9 @@ export class Doctor extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Cluster',
-    description: 'Find out why the cluster does not work from this machine',
+    description: 'Diagnose problems with using the cluster from this machine',
     details: `Checks configuration, addresses, ports, versions, clocks and the local disk.
-Exit 0: nothing found. 1: something needs a look. 5: no node can be reached.`,
+Exit status: 0 if no problems were found, 1 if something needs attention, 5 if the cluster is unreachable or the configuration is invalid.`,
   } as const;
 
   override get saysOfCluster(): 'how the cluster is' {
@@ -37,11 +37,11 @@ Exit 0: nothing found. 1: something needs a look. 5: no node can be reached.`,
 
   async #configuration(): Promise<Finding[]> {
     const { path, profile, problem } = this.session.options.configuration;
-    if (problem !== undefined) return [{ state: 'wrong', about: 'configuration', text: `${problem}. Nothing else runs until that is put right: config edit` }];
+    if (problem !== undefined) return [{ state: 'wrong', about: 'configuration', text: `${problem}. Other commands cannot run until this is fixed: config edit` }];
     const file = path === undefined ? undefined : await findLocal(path, 'final-symlink');
-    if (file === undefined) return [{ state: 'well', about: 'configuration', text: 'there is no file; options come from the line and from variables' }];
-    if ((file.mode & 0o077) !== 0) return [{ state: 'look', about: 'configuration', text: `others may read ${path}: chmod 600 it` }];
-    return [{ state: 'well', about: 'configuration', text: `profile ${profile} of ${path}` }];
+    if (file === undefined) return [{ state: 'well', about: 'configuration', text: 'no configuration file; using the command line and environment' }];
+    if ((file.mode & 0o077) !== 0) return [{ state: 'look', about: 'configuration', text: `${path} is accessible to other users: restrict it with chmod 600` }];
+    return [{ state: 'well', about: 'configuration', text: `profile ${profile} in ${path}` }];
   }
 
   async #cluster(): Promise<Finding[]> {

@@ -11,11 +11,11 @@ export class Explain extends ShellCommand {
   static override readonly names = ['explain'];
   static readonly help = {
     category: 'Cluster',
-    description: 'Show where a file is stored, and what its copies survive',
-    details: `Chunks that are equally safe share a line; -v lists each.
-Exit 0: all copies exist. 1: some are missing. 9: data is lost.`,
+    description: 'Show where a file is stored and how many failures it can survive',
+    details: `Chunks with the same redundancy are summarized on one line. Use -v to list every chunk.
+Exit status: 0 if all copies exist, 1 if some are missing, 9 if data is lost.`,
     examples: [
-      ['one file', 'explain /backup/db.tar'],
+      ['show the redundancy of a file', 'explain /backup/db.tar'],
     ],
   } as const;
 

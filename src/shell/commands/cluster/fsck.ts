@@ -12,20 +12,20 @@ export class Fsck extends ShellCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'Check that every file has all its copies',
-    details: `Compares every chunk, or those of the files below PATH, with what the seeders hold, and names the files in trouble. It changes nothing: seeders replace missing copies by themselves.
-Exit 0: every chunk has all its copies, verified. 1: some copies are missing. 5: no quorum. 9: data is lost.`,
+    details: `Compares the chunks of the files below PATH with what the seeders store, and lists the files that have problems. Without PATH, checks every chunk in the cluster, which requires root. fsck changes nothing: seeders replace missing copies automatically.
+Exit status: 0 if all copies are present and verified, 1 if some are missing or unverified, 5 if there is no quorum, 9 if data is lost.`,
     examples: [
-      ['everything', 'fsck'],
+      ['check the whole cluster', 'fsck'],
       ['read every byte of a tree', 'fsck --verify /photos'],
     ],
   } as const;
 
   operands = Option.Rest({ name: 'path' });
-  verify = Option.Boolean('--verify', false, { description: 'Let the seeders read and check all of it' });
-  all = Option.Boolean('--all', false, { description: 'Name every file, not only the first ones' });
+  verify = Option.Boolean('--verify', false, { description: 'Have the seeders read and verify all data' });
+  all = Option.Boolean('--all', false, { description: 'List all affected files instead of only the first few' });
 
   async execute(): Promise<number> {
-    if (this.operands.length > 1) throw new UsageProblem('fsck takes one path');
+    if (this.operands.length > 1) throw new UsageProblem('only one path can be given');
     const [given] = this.operands;
     const path = given === undefined ? {} : { path: (await this.oneRemote(given)).path };
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
@@ -69,6 +69,6 @@ function progressText({ step, done, total }: Extract<CheckEvent, { kind: 'progre
   switch (step) {
     case 'chunks': return `${done}${of} chunks checked`;
     case 'second-look': return `${done}${of} missing chunks checked again`;
-    case 'files': return `${done} files searched for their names`;
+    case 'files': return `finding affected files: ${done} scanned`;
   }
 }

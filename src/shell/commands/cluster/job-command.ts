@@ -8,7 +8,7 @@ import { jobLine, timeLeftMs } from '../../reports/job-rows.ts';
 import { StatusLine } from '../../ui/status-line.ts';
 
 export abstract class JobCommand extends ShellCommand {
-  wait = Option.Boolean('-w,--wait', false, { description: 'Wait until it is done (the default)' });
+  wait = Option.Boolean('-w,--wait', false, { description: 'Wait for the job to finish (default)' });
 
   /** Exit status: 0 when all of it was done. */
   protected async waitForJob(id: JobId): Promise<number> {
@@ -21,7 +21,7 @@ export abstract class JobCommand extends ShellCommand {
     };
     const job = await (await this.remote()).jobs.follow(id, { signal: this.signal, onProgress }).catch(async (error: unknown) => {
       await line.clear();
-      if (this.signal.aborted) await this.note(`Job ${id} goes on. To watch it: jobs wait ${id}. To end it: jobs cancel ${id}`);
+      if (this.signal.aborted) await this.note(`Job ${id} continues in the background. To watch it: jobs wait ${id}. To cancel it: jobs cancel ${id}`);
       throw error;
     });
     await line.clear();

@@ -15,32 +15,32 @@ export class Jobs extends JobCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Cluster',
-    description: 'List, pause, resume and cancel long actions of the cluster',
-    details: `jobs [ls]        lists jobs that run, and those that ended lately
-jobs wait ID     waits until it ends, and shows progress
-jobs pause ID    stops it for now
-jobs resume ID   goes on where it was
-jobs cancel ID   ends it; what it did stays done
-The trackers keep the jobs: they go on when a shell ends and when the leader changes.`,
+    description: 'List, pause, resume and cancel long-running cluster jobs',
+    details: `jobs [ls]       list active and recently finished jobs
+jobs wait ID    wait for a job to finish, showing its progress
+jobs pause ID   pause a job
+jobs resume ID  resume a paused job
+jobs cancel ID  cancel a job; completed work is not undone
+Jobs are stored by the trackers, so they continue after the shell exits or the leader changes.`,
     examples: [
-      ['what is running', 'jobs'],
-      ['how long still', 'jobs wait 3'],
+      ['list jobs', 'jobs'],
+      ['show progress and remaining time', 'jobs wait 3'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'ls|wait|pause|resume|cancel …' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
   async execute(): Promise<number> {
     const [verb = 'ls', ...given] = this.words.map((word) => this.literal(word));
     if (verb === 'ls' || verb === 'list') {
-      if (given.length > 0) throw new UsageProblem('ls takes no operand');
+      if (given.length > 0) throw new UsageProblem('ls takes no arguments');
       return this.#list();
     }
     const steered = steers.get(verb);
-    if (steered === undefined && verb !== 'wait') throw new UsageProblem('jobs is followed by ls, wait, pause, resume or cancel');
+    if (steered === undefined && verb !== 'wait') throw new UsageProblem('the subcommand must be ls, wait, pause, resume or cancel');
     const [id] = given;
-    if (id === undefined || given.length > 1 || !/^[1-9]\d{0,14}$/.test(id)) throw new UsageProblem(`${verb} takes the number of a job`);
+    if (id === undefined || given.length > 1 || !/^[1-9]\d{0,14}$/.test(id)) throw new UsageProblem(`${verb} requires one numeric job ID`);
     const job = Number(id) as JobId;
     return steered === undefined ? this.waitForJob(job) : this.#steer({ job, to: steered });
   }

@@ -8,8 +8,8 @@ export class Locate extends ShellCommand {
   static override readonly names = ['locate'];
   static readonly help = {
     category: 'Cluster',
-    description: 'Show which seeders hold which chunk of a file',
-    details: `Where a chunk is cut into shards (ec=K+M), the number of the shard follows each seeder; any K of them are enough.`,
+    description: 'Show which seeders store each chunk of a file',
+    details: 'For an erasure-coded chunk (ec=K+M), each seeder is followed by the number of its shard. Any K shards are enough to read the chunk.',
   } as const;
 
   operands = Option.Rest({ name: 'path', required: 1 });
@@ -24,7 +24,7 @@ export class Locate extends ShellCommand {
         if (this.json) await this.jsonLine({ type: 'chunk', path, ...place });
         else await this.line(`${place.chunk.slice(0, 12)}  ${formatSize(place.bytes, 'binary').padStart(6)}  ${place.seeders.map((seeder, i) => `${seeder}${place.shards === undefined ? '' : `:${place.shards[i]}`}`).join(' ')}`);
       }
-      if (places === 0 && !this.json) await this.note(`${this.safe(path)}: no chunks to show; \`explain\` says where it is stored`);
+      if (places === 0 && !this.json) await this.note(`${this.safe(path)}: no chunks to show; use \`explain\` to see where it is stored`);
     });
     return this.statusFor(this.operands.length);
   }

@@ -15,9 +15,9 @@ abstract class RecordsCommand extends ShellCommand {
   static override readonly digits = '--lines';
 
   nodeOperands = Option.Rest({ name: 'node' });
-  lines = Option.String('-n,--lines', { description: 'How many of the newest (20)' });
-  follow = Option.Boolean('-f,--follow', false, { description: 'Go on printing new lines, until Ctrl-C' });
-  level = Option.String('--level', { description: 'Only this level and worse: debug, info, warn or error' });
+  lines = Option.String('-n,--lines', { description: 'Show the N most recent lines (default: 20)' });
+  follow = Option.Boolean('-f,--follow', false, { description: 'Keep printing new lines until Ctrl-C' });
+  level = Option.String('--level', { description: 'Minimum severity to show: debug, info, warn or error' });
 
   protected abstract readonly scope: RecordsWanted['scope'];
   readonly #marks = new Map<string, NodeLog['mark']>();
@@ -31,9 +31,9 @@ abstract class RecordsCommand extends ShellCommand {
 
   protected async tell(order: 'newest-first' | 'newest-last'): Promise<number> {
     const count = this.lines ?? '20';
-    if (!/^\d{1,4}$/.test(count) || Number(count) > limits.logRecordsKept) throw new UsageProblem(`-n takes a number up to ${limits.logRecordsKept}`);
+    if (!/^\d{1,4}$/.test(count) || Number(count) > limits.logRecordsKept) throw new UsageProblem(`-n must be an integer from 0 to ${limits.logRecordsKept}`);
     const level = logLevels.find((each) => each === (this.level ?? 'debug'));
-    if (level === undefined) throw new UsageProblem('--level is debug, info, warn or error');
+    if (level === undefined) throw new UsageProblem('--level must be debug, info, warn or error');
     const { records, asked } = await this.#read(level, 0, 'told');
     const newest = Number(count) === 0 ? [] : records.slice(-Number(count));
     for (const record of order === 'newest-first' && !this.follow ? newest.reverse() : newest) await this.#print(record);
@@ -74,11 +74,11 @@ export class Logs extends RecordsCommand {
   static override readonly names = ['logs'];
   static readonly help = {
     category: 'Cluster',
-    description: 'Show the last log lines of nodes',
-    details: `Without NODE: of all nodes. A node keeps some of its last lines while it runs; older lines, and stacks, are in its log file.`,
+    description: 'Show recent log lines from nodes',
+    details: 'Without NODE, shows the logs of all nodes. Each node keeps a limited number of recent lines in memory. For older lines and stack traces, see its log file.',
     examples: [
-      ['what went wrong', 'logs --level warn'],
-      ['one node, as it happens', 'logs -f seeder-1'],
+      ['show warnings and errors', 'logs --level warn'],
+      ['follow the log of one node', 'logs -f seeder-1'],
     ],
   } as const;
 
@@ -97,11 +97,11 @@ export class Events extends RecordsCommand {
   static override readonly names = ['events'];
   static readonly help = {
     category: 'Cluster',
-    description: 'Show what happened in the cluster: leaders, lost seeders, layouts, damage, jobs',
-    details: `Newest first; with -f in the order of time. Nodes keep events while they run, the cluster keeps jobs.`,
+    description: 'Show cluster events: elections, lost seeders, layout changes, damage, jobs',
+    details: 'Lists the newest events first, or the oldest first with -f. Nodes keep events in memory until they restart. Job events are stored by the trackers.',
     examples: [
-      ['as it happens', 'events -f'],
-      ['the last five', 'events -5'],
+      ['follow new events', 'events -f'],
+      ['show the last five events', 'events -5'],
     ],
   } as const;
 

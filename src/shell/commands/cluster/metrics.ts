@@ -13,18 +13,18 @@ export class Metrics extends ShellCommand {
   static override readonly side = 'node';
   static readonly help = {
     category: 'Cluster',
-    description: 'Show what nodes count: requests, bytes, times, consensus, chunks',
-    details: `PATTERN is a part of a metric's name, or a pattern. Times are shown as their number and mean. --json has every sample, as /metrics of a node has them for Prometheus.`,
+    description: 'Show node metrics: requests, bytes, latency, consensus, chunks',
+    details: `PATTERN is a substring of a metric name, or a glob pattern. Durations are shown as a count and a mean. --json prints every sample, as exposed to Prometheus at each node's /metrics endpoint.`,
     examples: [
-      ['consensus', 'metrics raft'],
-      ['one node', 'metrics --node seeder-1 store'],
-      ['for a script', "metrics --json '*_total'"],
+      ['show consensus metrics', 'metrics raft'],
+      ['show the storage metrics of one node', 'metrics --node seeder-1 store'],
+      ['print all counters as JSON', "metrics --json '*_total'"],
     ],
   } as const;
 
   patternOperand = Option.String({ name: 'pattern', required: false });
-  node = Option.Array('--node', [], { description: 'Only this node; may be given several times' });
-  all = Option.Boolean('-a,--all', false, { description: 'Include metrics of the process and of Node.js' });
+  node = Option.Array('--node', [], { description: 'Show only this node; can be repeated' });
+  all = Option.Boolean('-a,--all', false, { description: 'Include process and Node.js metrics' });
 
   async execute(): Promise<number> {
     const { nodes } = await this.remote();

@@ -30,7 +30,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
     if (action === 'get' && given === 1 && name !== undefined) return this.#get(name);
     if (action === 'set' && given === 2 && name !== undefined && value !== undefined) return this.#change(name, value);
     if (action === 'unset' && given === 1 && name !== undefined) return this.#change(name, undefined);
-    throw new UsageProblem('config local is followed by show, get OPTION, set OPTION VALUE, or unset OPTION');
+    throw new UsageProblem('config local must be followed by show, get OPTION, set OPTION VALUE, or unset OPTION');
   }
 
   async #path(): Promise<number> {
@@ -45,10 +45,10 @@ export abstract class OwnConfigCommand extends ShellCommand {
     if ((await findLocal(path, 'final-symlink')) === undefined) await replacePrivateText(path, formatProfiles(new Map([[this.configuration.profile, new Map()]])));
     const editor = [this.session.lookup('VISUAL'), this.session.lookup('EDITOR')].find((each) => each !== undefined && each !== '') ?? 'vi';
     const status = await this.session.lendTerminal(() => this.session.deps.runLocal({ line: editor, words: [path], cwd: this.session.localCwd }, this.signal));
-    if (status !== 0) throw new OffshoreError('local-io', {}, { message: `${editor} ended with status ${status}` });
+    if (status !== 0) throw new OffshoreError('local-io', {}, { message: `${editor} exited with status ${status}` });
     const { problem } = await Configuration.load({ HOME: this.session.lookup('HOME'), XDG_CONFIG_HOME: this.session.lookup('XDG_CONFIG_HOME') }, undefined);
     if (problem !== undefined) throw new UsageProblem(problem);
-    await this.note('New shells use it');
+    await this.note('Changes take effect in new shells');
     return exitStatus.ok;
   }
 
@@ -81,7 +81,7 @@ export abstract class OwnConfigCommand extends ShellCommand {
   async #change(name: string, value: string | undefined): Promise<number> {
     if (value !== undefined) this.#check(name, value);
     await this.configuration.change(name, value);
-    await this.note(`${name} ${value === undefined ? 'is the default' : `is ${value}`} in profile ${this.configuration.profile}`);
+    await this.note(`${name} ${value === undefined ? 'reset to its default' : `set to ${value}`} in profile ${this.configuration.profile}`);
     return exitStatus.ok;
   }
 
@@ -89,10 +89,10 @@ export abstract class OwnConfigCommand extends ShellCommand {
     if (name === 'tracker') return void parseTrackers(value);
     if (profileOnlyOptions.includes(name)) return;
     const [command, long] = name.includes('.') ? name.split('.', 2) : [undefined, name];
-    if (command === undefined && needsCommandName(name)) throw new UsageProblem(`${name} is dangerous, so it needs the name of its command, such as rm.${name}`);
+    if (command === undefined && needsCommandName(name)) throw new UsageProblem(`${name} is dangerous, so it must be prefixed with a command name, such as rm.${name}`);
     const option = this.#optionOf(command, long ?? '');
     if (option === undefined) throw new UsageProblem(`no command has an option ${quoteName(name)}`);
-    if (toFlags(option, value) === undefined) throw new UsageProblem(`${name} is true or false`);
+    if (toFlags(option, value) === undefined) throw new UsageProblem(`${name} must be true or false`);
   }
 
   #optionOf(command: string | undefined, long: string): CommandOption | undefined {
@@ -102,12 +102,12 @@ export abstract class OwnConfigCommand extends ShellCommand {
 
   #mustBeValid(): void {
     const { problem } = this.configuration;
-    if (problem !== undefined) throw new OffshoreError('bad-option', { hint: 'To repair it: config edit' }, { message: problem });
+    if (problem !== undefined) throw new OffshoreError('bad-option', { hint: 'To fix it: config edit' }, { message: problem });
   }
 
   #mustPath(): string {
     const { path } = this.configuration;
-    if (path === undefined) throw new OffshoreError('not-found', {}, { message: 'HOME is not set, so there is no folder for a configuration file' });
+    if (path === undefined) throw new OffshoreError('not-found', {}, { message: 'Cannot locate the configuration file: HOME is not set' });
     return path;
   }
 }

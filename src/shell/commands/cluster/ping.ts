@@ -11,17 +11,17 @@ export class Ping extends ShellCommand {
   static override readonly shorts = 'c';
   static readonly help = {
     category: 'Session',
-    description: 'Show how long each tracker and seeder takes to answer',
+    description: 'Measure the round-trip time to each tracker and seeder',
     examples: [
-      ['three times', 'ping -c 3'],
+      ['ping every node three times', 'ping -c 3'],
     ],
   } as const;
 
-  count = Option.String('-c,--count', { description: 'How many times, a second apart (1)' });
+  count = Option.String('-c,--count', { description: 'Ping N times, one second apart (default: 1)' });
 
   async execute(): Promise<number> {
     const count = this.count ?? '1';
-    if (!/^[1-9]\d{0,5}$/.test(count)) throw new UsageProblem('-c takes a number above 0');
+    if (!/^[1-9]\d{0,5}$/.test(count)) throw new UsageProblem('-c must be a positive integer');
     let status: number = exitStatus.ok;
     for (let round = 1; round <= Number(count); round += 1) {
       if (round > 1) await this.session.sleep(second, this.signal);

@@ -23,29 +23,29 @@ export class Policy extends JobCommand {
   static override readonly side = 'remote';
   static readonly help = {
     category: 'Cluster',
-    description: 'Show or set how files are stored: copies, or erasure coding',
-    details: `policy show PATH…  shows the storage class
-policy set CLASS PATH…  sets it
-policy clear PATH…  the directory above decides again
-CLASS is copies=N, which survives the loss of N - 1 seeders, or ec=K+M, which survives M and takes (K + M) / K times the bytes; it needs K + M seeders.
-A new class applies to new files. With --convert existing files get it too: each chunk is stored in the new form and read back before the file refers to it. That is a job, which goes on when this command ends.`,
+    description: 'Show or set the storage class: replication or erasure coding',
+    details: `policy show PATH…       show the storage class
+policy set CLASS PATH…  set the storage class
+policy clear PATH…      inherit the storage class of the parent directory
+CLASS is copies=N or ec=K+M. copies=N survives the loss of N - 1 seeders. ec=K+M survives the loss of M seeders, uses (K + M) / K times the file size, and requires K + M seeders.
+A new class applies only to new files, unless you add --convert. Conversion writes each chunk in the new class and reads it back before the file refers to it. It runs as a job, which continues after this command exits.`,
     examples: [
-      ['five copies', 'policy set copies=5 /important'],
-      ['half the space, for existing files too', 'policy set ec=4+2 /archive --convert'],
-      ['what applies here', 'policy show .'],
-      ['as in HDFS', 'setrep -w 2 /logs'],
+      ['keep five copies', 'policy set copies=5 /important'],
+      ['halve the space used, including existing files', 'policy set ec=4+2 /archive --convert'],
+      ['show the class of the current directory', 'policy show .'],
+      ['use the HDFS syntax', 'setrep -w 2 /logs'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'show|set|clear …', required: 1 });
   convert = Option.Boolean('--convert', false, { description: 'set: also convert existing files' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Also if converted files survive fewer losses than now; do not ask' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Convert without confirmation, even if it reduces redundancy' });
   detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait until files are converted' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
 
-  replicas = Option.String('--replicas', { description: 'set: number of copies, as copies=N' });
-  ec = Option.String('--ec', { description: 'set: shards, K+M, as ec=K+M' });
-  recursive = Option.Boolean('-R,--recursive', false, { description: 'Accepted for HDFS scripts; everything below is always included' });
+  replicas = Option.String('--replicas', { description: 'set: same as the class copies=N' });
+  ec = Option.String('--ec', { description: 'set: same as the class ec=K+M' });
+  recursive = Option.Boolean('-R,--recursive', false, { description: 'Ignored, for HDFS compatibility; a policy always applies recursively' });
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.#asPolicy();
@@ -56,10 +56,10 @@ A new class applies to new files. With --convert existing files get it too: each
         // The class may stand before or after the paths.
         const first = parseStorageClass(this.literal(rest[0] ?? ''));
         const parsed = first ?? parseStorageClass(this.literal(rest.at(-1) ?? ''));
-        if (parsed === undefined) throw new UsageProblem(`invalid storage class: '${this.literal(rest[0] ?? '')}' (copies=3 or ec=4+2)`);
+        if (parsed === undefined) throw new UsageProblem(`invalid storage class: '${this.literal(rest[0] ?? '')}' (examples: copies=3, ec=4+2)`);
         return this.#set(parsed, first === undefined ? rest.slice(0, -1) : rest.slice(1));
       }
-      default: throw new UsageProblem('policy is followed by show, set or clear');
+      default: throw new UsageProblem('the subcommand must be show, set or clear');
     }
   }
 
@@ -71,13 +71,13 @@ A new class applies to new files. With --convert existing files get it too: each
       return ['set', `copies=${first}`, ...rest];
     }
     const named = [...(this.replicas === undefined ? [] : [`copies=${this.replicas}`]), ...(this.ec === undefined ? [] : [`ec=${this.ec}`])];
-    if (named.length > 1 || (named.length === 1 && first !== 'set')) throw new UsageProblem('use either --replicas or --ec, with set');
+    if (named.length > 1 || (named.length === 1 && first !== 'set')) throw new UsageProblem('--replicas and --ec apply only to policy set, and cannot be combined');
     return [first, ...named, ...rest];
   }
 
   async #set(chosen: StorageClass | undefined, given: readonly string[]): Promise<number> {
-    if (given.length === 0) throw new UsageProblem('name a path');
-    if (this.convert && chosen === undefined) throw new UsageProblem('--convert needs a storage class: policy set CLASS PATH --convert');
+    if (given.length === 0) throw new UsageProblem('missing operand: PATH');
+    if (this.convert && chosen === undefined) throw new UsageProblem('--convert requires a storage class: policy set CLASS PATH --convert');
     const remote = await this.remote();
     const storageClass = chosen === undefined ? undefined : formatStorageClass(chosen);
     let converted: number = exitStatus.ok;
@@ -101,7 +101,7 @@ A new class applies to new files. With --convert existing files get it too: each
     if (chosen.kind === 'copies') return;
     const { seeders } = await (await this.remote()).status(this.signal);
     const present = seeders.filter(({ state }) => state !== 'removed' && state !== 'draining').length;
-    if (present < widthOf(chosen)) await this.note(`${formatStorageClass(chosen)} needs ${widthOf(chosen)} seeders, and the cluster has ${present}: files cannot be written there until you add ${widthOf(chosen) - present}`);
+    if (present < widthOf(chosen)) await this.note(`${formatStorageClass(chosen)} needs ${widthOf(chosen)} seeders, but the cluster has ${present}: files cannot be written there until you add ${widthOf(chosen) - present}`);
   }
 
   /** Files of another class at and below the path. */
@@ -122,14 +122,14 @@ A new class applies to new files. With --convert existing files get it too: each
     const losses = lossesPromised(chosen);
     if (losses >= plan.losses || this.yes || this.dryRun) return true;
     const what = `${quoteName(path)}: ${planText(plan)} would survive ${lossText(losses)} instead of ${lossText(plan.losses)}`;
-    if (!this.session.options.stdin.isTerminal) throw new UsageProblem(`${what}: add --yes to do that`);
-    return this.confirm(`${what}. Go on? (y/N)`);
+    if (!this.session.options.stdin.isTerminal) throw new UsageProblem(`${what}: add --yes to confirm`);
+    return this.confirm(`${what}. Continue? (y/N)`);
   }
 
   async #startConversion(path: string, storageClass: string): Promise<number> {
     const job = await (await this.remote()).jobs.start({ kind: 'convert', path, storageClass }, this.signal);
     if (!this.detach) return this.waitForJob(job.id);
-    await this.note(`Job ${job.id} converts ${quoteName(path)}. To watch it: jobs wait ${job.id}`);
+    await this.note(`Job ${job.id} is converting ${quoteName(path)}. To watch it: jobs wait ${job.id}`);
     return exitStatus.ok;
   }
 

@@ -14,17 +14,17 @@ export class Repair extends ShellCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Cluster',
-    description: 'Show what is being copied or moved, and wait for it',
-    details: `The cluster makes missing copies and balances the disks by itself; this command starts nothing. \`fsck --verify\` reads all data first; \`config set balance off\` stops balancing.
-With --wait it also waits for seeders that are away. To restart all seeders: restart one, run \`repair --wait\`, then restart the next.
-When a mount fails, the leader stores the changes that it had synced, and their directory is blocked until then. That needs working seeders with free space. If they cannot be restored, root can unblock the directory with --discard-journals, which loses those changes.
-Exit 0: nothing is missing or under way. 1: something is. 5: no leader.`,
+    description: 'Show or wait for repair and rebalancing',
+    details: `The cluster replaces missing copies and rebalances disks automatically; this command only reports progress. To find damaged copies, run \`fsck --verify\`. To stop rebalancing, run \`config set balance off\`.
+--wait also waits for offline seeders to return. For a rolling restart, run \`repair --wait\` after restarting each seeder.
+When a mount fails, the leader replays the changes that the mount had synced, and their directory is blocked until the replay finishes. This requires working seeders with free space. If the seeders cannot be recovered, root can unblock the directory with --discard-journals, which loses those changes.
+Exit status: 0 if no copies are missing or being moved, 1 if some are, 5 if there is no leader.`,
     examples: [
-      ['until all data is safe', 'repair --wait'],
+      ['wait until all data is fully replicated', 'repair --wait'],
     ],
   } as const;
 
-  wait = Option.Boolean('-w,--wait', false, { description: 'Wait until every seeder is up, nothing is missing and nothing moves' });
+  wait = Option.Boolean('-w,--wait', false, { description: 'Wait until every seeder is up and repair and rebalancing have finished' });
   discardJournals = Option.Boolean('--discard-journals', false, { description: 'Discard the synced changes of failed mounts that cannot be stored' });
   yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask before discarding' });
 
@@ -41,7 +41,7 @@ Exit 0: nothing is missing or under way. 1: something is. 5: no leader.`,
       if (!this.wait || status.leader === undefined || (parts.length === 0 && presence === 'complete')) {
         await line.clear();
         if (this.json) await this.jsonLine({ type: 'repair', ...status.repair, partitionsMoving: moving(status) });
-        else if (!this.quiet) await this.line(parts.length === 0 ? 'nothing is missing, and nothing moves' : parts.join('; '));
+        else if (!this.quiet) await this.line(parts.length === 0 ? 'nothing to repair or rebalance' : parts.join('; '));
         return parts.length === 0 || status.leader === undefined ? headlineOf(status).exit : exitStatus.failed;
       }
       const missing = missingSeeders(await remote.seeders.list(this.signal), clock.monotonicMs() - startMs);
@@ -66,9 +66,9 @@ Exit 0: nothing is missing or under way. 1: something is. 5: no leader.`,
 function underWay(status: ClusterStatus): readonly string[] {
   const { word, text } = headlineOf(status);
   if (status.leader === undefined) return [`no leader: ${text}`];
-  const stopped = status.seeders.filter(({ state }) => state === 'maintenance').map(({ name }) => `${name} was stopped and is not back yet`);
+  const stopped = status.seeders.filter(({ state }) => state === 'maintenance').map(({ name }) => `${name} was stopped and has not restarted yet`);
   // What is not compared yet may be missing.
-  const moves = word === 'CHECKING' ? text : moving(status) === 0 ? undefined : `${moving(status)} partitions are moving`;
+  const moves = word === 'CHECKING' ? text : moving(status) === 0 ? undefined : `${moving(status)} ${moving(status) === 1 ? 'partition is' : 'partitions are'} moving`;
   return [...stopped, repairLine(status.repair), moves].filter((part) => part !== undefined);
 }
 

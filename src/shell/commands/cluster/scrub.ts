@@ -3,7 +3,7 @@
 
 import type { ClusterStatus, SeederStatus } from '../../../protocol/status-api.ts';
 import { Option } from '../../framework/base-command.ts';
-import { toTable } from '../../core/format.ts';
+import { counted, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { jobLine } from '../../reports/job-rows.ts';
 import { byName } from '../../reports/tracker-rows.ts';
@@ -14,31 +14,31 @@ export class Scrub extends JobCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Cluster',
-    description: 'Read all data on all disks, to find damage',
-    details: `scrub start    every seeder reads all its data now, slowly enough for clients; waits until that is done
-scrub status   how far the seeders are, and what they found
-scrub pace     in how many days everything is read once, without being asked; with a number it sets that
-Seeders drop damaged copies and fetch them again from the others.
-Exit 0: no damage. 1: damage was found and is being repaired. 9: data is lost on every seeder.`,
+    description: 'Verify all data on all disks to detect corruption',
+    details: `scrub start        scrub every seeder now, throttled for clients, and wait for the result
+scrub status       show each seeder's progress and the damage found
+scrub pace [DAYS]  show or set how many days one background pass takes
+Seeders discard damaged copies and fetch replacements from other seeders.
+Exit status: 0 if there is no damage, 1 if damage was found and is being repaired, 9 if data is lost.`,
     examples: [
-      ['after a disk made noises', 'scrub start'],
-      ['do not wait', 'scrub start -d'],
-      ['twice as often', 'scrub pace 7'],
+      ['check all disks now', 'scrub start'],
+      ['scrub in the background', 'scrub start -d'],
+      ['scrub all data once a week', 'scrub pace 7'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'start|status|pace [DAYS]', required: 1 });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait until it is done' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
+  detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait for completion' });
 
   async execute(): Promise<number> {
     const [verb, days, ...more] = this.words.map((word) => this.literal(word));
     if (verb === 'pace' && more.length === 0) return this.#pace(days);
-    if (days !== undefined) throw new UsageProblem(`${verb} takes ${verb === 'pace' ? 'one number of days' : 'no operand'}`);
+    if (days !== undefined) throw new UsageProblem(`${verb} takes ${verb === 'pace' ? 'at most one argument' : 'no arguments'}`);
     switch (verb) {
       case 'start': return this.#start();
       case 'status': return this.#status();
-      default: throw new UsageProblem('scrub is followed by start, status or pace');
+      default: throw new UsageProblem('the subcommand must be start, status or pace');
     }
   }
 
@@ -46,7 +46,7 @@ Exit 0: no damage. 1: damage was found and is being repaired. 9: data is lost on
     const remote = await this.remote();
     if (this.dryRun) {
       const { seeders } = await remote.status(this.signal);
-      await this.note(`${seeders.length} seeder${seeders.length === 1 ? '' : 's'} would read ${seeders.reduce((sum, { chunks }) => sum + (chunks ?? 0), 0)} chunks`);
+      await this.note(`${seeders.length} seeder${seeders.length === 1 ? '' : 's'} would read ${counted(seeders.reduce((sum, { chunks }) => sum + (chunks ?? 0), 0), 'chunk', 'chunks')}`);
       return exitStatus.ok;
     }
     const job = await remote.jobs.start({ kind: 'scrub' }, this.signal);
@@ -59,11 +59,11 @@ Exit 0: no damage. 1: damage was found and is being repaired. 9: data is lost on
   /** The setting `scrub`, in the unit that people think of here. */
   async #pace(days: string | undefined): Promise<number> {
     const { settings } = await this.remote();
-    if (days !== undefined && !/^\d{1,5}$/.test(days)) throw new UsageProblem('pace takes a whole number of days; config set scrub takes other times');
+    if (days !== undefined && !/^\d{1,5}$/.test(days)) throw new UsageProblem('pace must be a whole number of days; for other durations, use config set scrub');
     const now = (await settings.list(this.signal)).find(({ name }) => name === 'scrub');
     const next = days === undefined ? now : (await settings.change({ name: 'scrub', value: `${days}d`, mode: this.dryRun ? 'plan' : 'run' }, this.signal)).after;
     if (this.json) await this.jsonLine({ type: 'setting', ...next });
-    else await this.line(`every seeder ${this.dryRun && days !== undefined ? 'would read' : 'reads'} all that it holds once in ${next?.value ?? '-'}`);
+    else await this.line(`each seeder ${this.dryRun && days !== undefined ? 'would read' : 'reads'} all of its data every ${next?.value ?? '-'}`);
     return exitStatus.ok;
   }
 

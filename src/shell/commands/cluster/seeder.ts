@@ -17,35 +17,35 @@ export class Seeder extends JobCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'List, drain, remove and replace seeders',
-    details: `seeder ls                     lists seeders with state, space, partitions and missing chunks
-seeder drain NAME             moves its data to the other seeders; then it can be removed
-seeder decommission NAME      drains it, waits, and removes it
-seeder maintenance NAME on    the cluster waits for it, however long it is away; off: ends that
-seeder label NAME zone=ZONE   sets its zone; --clear: the zone that it was started with
-seeder remove NAME            removes it, unless data depends on it; --lost: its disk is gone and nothing replaces it
-seeder replace NAME           its disk was lost: an empty seeder of that name takes its place
-Each command first says what it moves, how long that takes, and how safe the data is until then. You can repeat a command that was interrupted.
-To add a seeder, start one: offshore --role=seeder --help`,
+    details: `seeder ls                       list seeders with their state, space, partitions and missing chunks
+seeder drain NAME               move all data off a seeder, so that it can be removed
+seeder decommission NAME        drain a seeder, then remove it
+seeder maintenance NAME on|off  while on, do not rebuild its data elsewhere if it is offline
+seeder label NAME zone=ZONE     override a seeder's zone; --clear removes the override
+seeder remove NAME              remove a drained seeder, or with --lost, a seeder whose disk is lost and will not be replaced
+seeder replace NAME             rebuild a lost disk on an empty seeder with the same name
+Each change reports how much data will move, how long that will take, and how much redundancy remains in the meantime. It is safe to repeat an interrupted command.
+To add a seeder to a closed cluster, run \`invite seeder NAME\`, then \`offshore join\` on its machine. In an open cluster, just start it (see \`offshore --role=seeder --help\`).`,
     examples: [
-      ['what would happen', 'seeder drain seeder-4 --dry-run'],
-      ['before its machine is off for an hour', 'seeder maintenance seeder-2 on'],
-      ['after a lost disk', 'seeder replace seeder-2'],
+      ['preview a drain', 'seeder drain seeder-4 --dry-run'],
+      ['prepare for planned downtime', 'seeder maintenance seeder-2 on'],
+      ['recover from a lost disk', 'seeder replace seeder-2'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'ls|drain|decommission|maintenance|label|remove|replace …', required: 1 });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
-  force = Option.Boolean('--force', false, { description: 'Even if data could not be read, or disks would get too full' });
-  detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait until it is done' });
-  clear = Option.Boolean('--clear', false, { description: 'label: use the zone that it was started with' });
-  lost = Option.Boolean('--lost', false, { description: 'remove: its data is lost for good' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
+  force = Option.Boolean('--force', false, { description: 'Proceed even if data would become unreadable or disks too full' });
+  detach = Option.Boolean('-d,--detach', false, { description: 'Do not wait for completion' });
+  clear = Option.Boolean('--clear', false, { description: 'label: revert to the zone that the seeder was started with' });
+  lost = Option.Boolean('--lost', false, { description: 'remove: treat the data on the seeder as permanently lost' });
 
   async execute(): Promise<number> {
     const [verb = '', name = '', ...rest] = this.words.map((word) => this.literal(word));
     const takes = (low: number, high: number): void => {
       const given = name === '' ? 0 : 1 + rest.length;
-      if (given < low || given > high) throw new UsageProblem(high === 0 ? `${verb} takes no operand` : `${verb} takes the name of a seeder${high > 1 ? (verb === 'label' ? ' and zone=ZONE' : ' and on or off') : ''}`);
+      if (given < low || given > high) throw new UsageProblem(high === 0 ? `${verb} takes no arguments` : `${verb} requires one seeder name${high > 1 ? (verb === 'label' ? ' and zone=ZONE' : ' and on or off') : ''}`);
     };
     switch (verb) {
       case 'ls': case 'list': takes(0, 0); return this.#list();
@@ -55,7 +55,7 @@ To add a seeder, start one: offshore --role=seeder --help`,
       case 'label': takes(this.clear ? 1 : 2, this.clear ? 1 : 2); return this.#label(name, rest[0]);
       case 'remove': case 'rm': takes(1, 1); return this.#remove(await this.#find(name));
       case 'replace': takes(1, 1); return this.#replace(await this.#find(name));
-      default: throw new UsageProblem('seeder is followed by ls, drain, decommission, maintenance, label, remove or replace');
+      default: throw new UsageProblem('the subcommand must be ls, drain, decommission, maintenance, label, remove or replace');
     }
   }
 
@@ -68,10 +68,10 @@ To add a seeder, start one: offshore --role=seeder --help`,
   }
 
   async #drain(seeder: SeederRow): Promise<number> {
-    const done = await this.#change(seeder, { kind: 'drain', seeder: seeder.id }, { would: 'would be drained', did: 'gives everything to others', nothing: 'is drained already, or about to be' });
+    const done = await this.#change(seeder, { kind: 'drain', seeder: seeder.id }, { would: 'would be drained', did: 'is draining', nothing: 'is already drained or draining' });
     if (done?.job === undefined) return exitStatus.ok;
     if (this.detach) {
-      await this.note(`job ${done.job} does it; jobs wait ${done.job} watches it`);
+      await this.note(`Started as job ${done.job}. To watch it: jobs wait ${done.job}`);
       return exitStatus.ok;
     }
     const status = await this.waitForJob(done.job);
@@ -80,37 +80,37 @@ To add a seeder, start one: offshore --role=seeder --help`,
   }
 
   async #decommission(seeder: SeederRow): Promise<number> {
-    if (this.detach) throw new UsageProblem('decommission waits until the seeder is drained. To drain it without waiting: seeder drain --detach');
+    if (this.detach) throw new UsageProblem('decommission cannot be used with --detach. To drain a seeder without waiting: seeder drain --detach');
     const drained = await this.#drain(seeder);
     return drained !== exitStatus.ok || this.dryRun ? drained : this.#remove(await this.#find(seeder.name));
   }
 
   async #excuse(name: string, to: string): Promise<number> {
-    if (to !== 'on' && to !== 'off') throw new UsageProblem('maintenance is on or off');
+    if (to !== 'on' && to !== 'off') throw new UsageProblem('maintenance must be on or off');
     const seeder = await this.#find(name);
     await this.#change(seeder, { kind: 'maintenance', seeder: seeder.id, to }, to === 'on'
-      ? { would: 'would be in maintenance', did: `is in maintenance: the cluster waits for it. To end that: seeder maintenance ${name} off`, nothing: 'is in maintenance already' }
+      ? { would: 'would be in maintenance', did: `is in maintenance until you run \`seeder maintenance ${name} off\``, nothing: 'is already in maintenance' }
       : { would: 'would no longer be in maintenance', did: 'is no longer in maintenance', nothing: 'is not in maintenance' });
     return exitStatus.ok;
   }
 
   async #label(name: string, text: string | undefined): Promise<number> {
     const label = text === undefined ? undefined : /^zone=(.+)$/.exec(text)?.[1];
-    if (!this.clear && label === undefined) throw new UsageProblem('label takes zone=ZONE, or --clear');
+    if (!this.clear && label === undefined) throw new UsageProblem('label requires zone=ZONE or --clear');
     const seeder = await this.#find(name);
     const zone = label === undefined ? 'the zone that it was started with' : `zone ${label}`;
     const change: SeederChange = { kind: 'label', seeder: seeder.id, ...(label === undefined ? {} : { label }) };
-    await this.#change(seeder, change, { would: `would be in ${zone}`, did: `is in ${zone}`, nothing: `is in ${zone} already` });
+    await this.#change(seeder, change, { would: `would be in ${zone}`, did: `is in ${zone}`, nothing: `is already in ${zone}` });
     return exitStatus.ok;
   }
 
   async #remove(seeder: SeederRow): Promise<number> {
-    const done = await this.#change(seeder, { kind: 'remove', seeder: seeder.id, data: this.lost ? 'lost' : 'moved' }, { would: 'would be removed', did: 'was removed', nothing: 'was removed already' }, 'ask');
+    const done = await this.#change(seeder, { kind: 'remove', seeder: seeder.id, data: this.lost ? 'lost' : 'moved' }, { would: 'would be removed', did: 'was removed', nothing: 'was already removed' }, 'ask');
     return done === undefined && !this.dryRun ? exitStatus.failed : exitStatus.ok;
   }
 
   async #replace(seeder: SeederRow): Promise<number> {
-    const done = await this.#change(seeder, { kind: 'remove', seeder: seeder.id, data: 'lost' }, { would: 'would be replaced by an empty seeder of that name', did: (done) => `Replacing ${seeder.name}: ${replacingText(done)}`, nothing: 'is being replaced already' }, 'ask');
+    const done = await this.#change(seeder, { kind: 'remove', seeder: seeder.id, data: 'lost' }, { would: 'would be replaced by an empty seeder with the same name', did: (done) => `Replacing ${seeder.name}: ${replacingText(done)}`, nothing: 'is already being replaced' }, 'ask');
     if (done === undefined) return this.dryRun ? exitStatus.ok : exitStatus.failed;
     if (this.detach) return exitStatus.ok;
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
@@ -119,7 +119,7 @@ To add a seeder, start one: offshore --role=seeder --help`,
       if (!this.quiet) await line.show(text);
     } }).finally(() => line.clear());
     if (this.json) await this.jsonLine({ type: 'seeder', ...next });
-    else await this.note(`${next.name} is up and has all data of its ${next.partitions} partitions`);
+    else await this.note(`${next.name} is up and has all data for its ${next.partitions} partitions`);
     return exitStatus.ok;
   }
 
@@ -141,8 +141,8 @@ To add a seeder, start one: offshore --role=seeder --help`,
       return undefined;
     }
     if (manner === 'ask' && !this.yes) {
-      if (!this.session.options.stdin.isTerminal) throw new UsageProblem(`${this.words[0] ?? ''} needs --yes in a script`);
-      if (!(await this.confirm(`${seeder.name} ${words.would}${planText(plan)}. Go on? (y/N)`))) return undefined;
+      if (!this.session.options.stdin.isTerminal) throw new UsageProblem(`${this.words[0] ?? ''} requires --yes in a script`);
+      if (!(await this.confirm(`${seeder.name} ${words.would}${planText(plan)}. Continue? (y/N)`))) return undefined;
     }
     const done = await seeders.change({ ...request, mode: 'run' }, this.signal);
     await tell(done, typeof words.did === 'string' ? `${seeder.name} ${words.did}${planText(plan)}` : words.did(plan));
@@ -153,6 +153,6 @@ To add a seeder, start one: offshore --role=seeder --help`,
     const seeders = await (await this.remote()).seeders.list(this.signal);
     const found = seeders.find((seeder) => seeder.name === name);
     if (found !== undefined) return found;
-    throw new OffshoreError('not-found', { seeder: name }, { message: `There is no seeder ${name}. The seeders are ${[...seeders].sort(byName).map((seeder) => seeder.name).join(', ') || 'none'}` });
+    throw new OffshoreError('not-found', { seeder: name }, { message: `Unknown seeder ${name}. Known seeders: ${[...seeders].sort(byName).map((seeder) => seeder.name).join(', ') || 'none'}` });
   }
 }

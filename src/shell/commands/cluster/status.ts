@@ -17,14 +17,14 @@ export class Status extends ShellCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'Show the leader, all nodes, and how safe the data is',
-    details: `The first line names the worst problem; before it stands OPEN where the cluster asks for no keys.
-Exit 0: all is well. 1: a node is not up, or data has fewer copies than its storage class wants. 5: no leader. 9: data is lost.`,
+    details: `The headline reports the most serious problem. If the cluster does not require authentication, an OPEN warning precedes it.
+Exit status: 0 if the cluster is healthy, 1 if a node is down or data has fewer copies than its storage class requires, 5 if there is no leader, 9 if data is lost.`,
     examples: [
-      ['repeat it every two seconds', 'status --watch'],
+      ['refresh every two seconds', 'status --watch'],
     ],
   } as const;
 
-  watch = Option.Boolean('--watch', false, { description: 'Repeat every two seconds, until Ctrl-C' });
+  watch = Option.Boolean('--watch', false, { description: 'Refresh every two seconds until Ctrl-C' });
 
   override get saysOfCluster(): 'how the cluster is' {
     return 'how the cluster is';
@@ -49,7 +49,7 @@ Exit 0: all is well. 1: a node is not up, or data has fewer copies than its stor
     const { alarm, word, text } = headlineOf(status);
     const width = this.run.stdout.isTerminal ? this.run.stdout.columns : Number.POSITIVE_INFINITY;
     const tell = async (line: string): Promise<void> => { for (const part of wrapWords(line, { width })) await this.line(part); };
-    if (status.access === 'open') await tell('OPEN: every machine that reaches these addresses may do anything (offshore secure)');
+    if (status.access === 'open') await tell('OPEN: any machine that can reach these addresses has full access (offshore secure)');
     const [headline = '', ...more] = wrapWords(`${word}: ${text}`, { width });
     await this.line(`${this.paint(word, alarm === 'none' ? 'green' : alarm === 'look' ? 'yellow' : 'red')}${headline.slice(word.length)}`);
     for (const line of more) await this.line(line);

@@ -15,20 +15,20 @@ export class Top extends ShellCommand {
   static override readonly shorts = 'nd';
   static readonly help = {
     category: 'Cluster',
-    description: 'Show what every node does now: processor, memory, requests, bytes',
-    details: `Bytes are those of request and answer bodies: file data, and what trackers send each other by HTTP. A * marks the leader.`,
+    description: 'Show the current CPU, memory, request rate and traffic of each node',
+    details: 'IN/S and OUT/S count the bytes in request and response bodies: file data, and HTTP traffic between trackers. The leader is marked with *.',
     examples: [
-      ['five times, a second apart', 'top -n 5 -d 1'],
+      ['print five updates, one second apart', 'top -n 5 -d 1'],
     ],
   } as const;
 
-  count = Option.String('-n,--count', { description: 'How many times (on a terminal until Ctrl-C, else 1)' });
-  delay = Option.String('-d,--delay', { description: 'Time between two (2s)' });
+  count = Option.String('-n,--count', { description: 'Number of updates (default: unlimited on a terminal, otherwise 1)' });
+  delay = Option.String('-d,--delay', { description: 'Interval between updates (default: 2s)' });
 
   async execute(): Promise<number> {
     const delayMs = parseDuration(this.delay ?? '2s');
-    if (delayMs === undefined || delayMs < 100) throw new UsageProblem('-d takes a time of 0.1s or more');
-    if (this.count !== undefined && !/^[1-9]\d{0,6}$/.test(this.count)) throw new UsageProblem('-n takes a number above 0');
+    if (delayMs === undefined || delayMs < 100) throw new UsageProblem('-d must be a duration of at least 0.1s');
+    if (this.count !== undefined && !/^[1-9]\d{0,6}$/.test(this.count)) throw new UsageProblem('-n must be a positive integer');
     const rounds = this.count === undefined ? (this.run.stdout.isTerminal ? Number.POSITIVE_INFINITY : 1) : Number(this.count);
     const { nodes } = await this.remote();
     let before = await nodes.loads(this.signal);

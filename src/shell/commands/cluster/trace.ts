@@ -13,11 +13,11 @@ export class Trace extends ShellCommand {
   static override readonly side = 'command';
   static readonly help = {
     category: 'Cluster',
-    description: 'Run a command and show where its time went',
-    details: `Prints a line on standard error for each node and kind of request. Requests overlap, so lines may add up to more than the whole. AT THE NODE is work and waiting there, at a seeder with the copies that it sends on. IN THE LOG is what trackers took to agree on a change, write and apply it.`,
+    description: 'Run a command and show where it spends its time',
+    details: 'Prints one line per node and request type to standard error. Requests overlap, so the times can add up to more than the total. Time at a node includes processing and queueing, and on a seeder also relaying copies to other seeders. Time in the log is how long the trackers took to replicate, write and apply a change.',
     examples: [
-      ['an upload', 'trace put photo.jpg /photo.jpg'],
-      ['a listing', 'trace ls -l /'],
+      ['trace an upload', 'trace put photo.jpg /photo.jpg'],
+      ['trace a listing', 'trace ls -l /'],
     ],
   } as const;
 
@@ -25,7 +25,7 @@ export class Trace extends ShellCommand {
 
   async execute(): Promise<number> {
     const { session } = this;
-    if (this.words.length === 0) throw new UsageProblem('name a command to trace');
+    if (this.words.length === 0) throw new UsageProblem('missing operand: COMMAND');
     if (session.exchanges !== undefined) throw new UsageProblem('trace cannot trace itself');
     if (this.run.interpreter.depth > limits.sourceDepthMax) throw new UsageProblem('commands are nested too deeply');
     const exchanges: Exchange[] = [];
@@ -41,7 +41,7 @@ export class Trace extends ShellCommand {
 
   async #tell(exchanges: readonly Exchange[], tookMs: number): Promise<void> {
     const waited = Math.min(tookMs, waitedMs(exchanges));
-    await this.note(`${formatDuration(tookMs)}: ${formatDuration(tookMs - waited)} only here, ${formatDuration(waited)} with ${exchanges.length} ${exchanges.length === 1 ? 'request' : 'requests'} under way`);
+    await this.note(`${formatDuration(tookMs)}: ${formatDuration(tookMs - waited)} in the client, ${formatDuration(waited)} waiting for ${exchanges.length} ${exchanges.length === 1 ? 'request' : 'requests'}`);
     if (exchanges.length === 0) return;
     const names = await this.#names();
     const right = 'right' as const;

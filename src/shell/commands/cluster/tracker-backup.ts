@@ -27,9 +27,9 @@ export abstract class TrackerBackup extends ShellCommand {
       await view.close();
     }
     if (this.json && !isStdout) await this.jsonLine({ type: 'backup', file, bytes: told.bytes, index: told.index, tracker: told.from });
-    else await this.note(`${isStdout ? '' : `${file}: `}${formatSize(told.bytes, 'binary')}, everything up to index ${told.index}, from ${told.from}`);
+    else await this.note(`${isStdout ? '' : `${file}: `}${formatSize(told.bytes, 'binary')}, metadata up to index ${told.index}, from ${told.from}`);
     const { secret } = await (await this.remote()).status(this.signal);
-    if (secret !== undefined && !this.json) await this.note(`Restoring it needs secret number ${secret.number}, or a later one. The backup holds none`);
+    if (secret !== undefined && !this.json) await this.note(`Restoring this backup requires the newest secret (currently number ${secret.number}), which is not included in it`);
     return exitStatus.ok;
   }
 
@@ -44,8 +44,9 @@ export abstract class TrackerBackup extends ShellCommand {
     const { cluster, index, wallMs } = header;
     if (this.json) await this.jsonLine({ type: 'backup', file, digest, cluster, index, wallMs });
     else {
-      await this.line(`${file} is whole: cluster ${cluster.slice(0, 12)} as of ${this.timeText(wallMs)}, index ${index}`);
-      await this.note(`To use it, start all trackers with empty data folders and --restore=${file}. Seeders stay as they are.`);
+      await this.line(`${file} is intact: cluster ${cluster.slice(0, 12)} as of ${this.timeText(wallMs)}, index ${index}`);
+      await this.note(`To restore it, start all trackers with empty data directories and --restore=${file}. Leave the seeders unchanged.`);
+      await this.note('In a closed cluster, first write the newest secret to secrets/NUMBER in each of those directories.');
       await this.note(`On a local cluster: offshore cluster up --detach --restore ${file}`);
     }
     return exitStatus.ok;

@@ -6,7 +6,7 @@ import type { NodeName } from '../../../base/ids.ts';
 import type { ChangeAnswer, TrackerChange } from '../../../protocol/membership-api.ts';
 import type { TrackerStatus } from '../../../protocol/status-api.ts';
 import { Option } from '../../framework/base-command.ts';
-import { formatSize, toTable } from '../../core/format.ts';
+import { counted, formatSize, toTable } from '../../core/format.ts';
 import { exitStatus, UsageProblem } from '../../failure.ts';
 import { parseTrackers } from '../../cluster/trackers.ts';
 import { TrackerBackup } from './tracker-backup.ts';
@@ -18,30 +18,30 @@ export class Tracker extends TrackerBackup {
   static override readonly side = 'tracker';
   static readonly help = {
     category: 'Cluster',
-    description: 'List, add, remove and replace trackers; back them up',
-    details: `tracker ls                  lists every tracker with its state
-tracker add NAME URL        adds an empty tracker that was started with --join
-tracker remove NAME         removes a tracker
-tracker replace NAME [URL]  puts an empty tracker of that name in the place of a lost one
-tracker transfer [NAME]     makes another tracker the leader
-tracker snapshot            shortens the logs: entries that the state contains are dropped
-tracker backup FILE|-       writes everything that the trackers know into a file
-tracker restore FILE        checks such a file, and says how trackers begin with it
-A change that would stop the cluster is refused (exit 7), counted from the trackers that answer now. You can repeat a command that was interrupted.`,
+    description: 'List, add, remove, replace and back up trackers',
+    details: `tracker ls                  list trackers and their state
+tracker add NAME URL        add an empty tracker that was started with --join
+tracker remove NAME         remove a tracker
+tracker replace NAME [URL]  replace a lost tracker with an empty one of the same name
+tracker transfer [NAME]     transfer leadership to another tracker
+tracker snapshot            compact the Raft logs by dropping applied entries
+tracker backup FILE|-       write all metadata to FILE or standard output
+tracker restore FILE        verify a backup and print instructions for restoring it
+A change is rejected with exit status 7 if the trackers that are currently reachable would not form a quorum. It is safe to repeat an interrupted command.`,
     examples: [
-      ['after a lost disk', 'tracker replace tracker-2'],
-      ['what would happen', 'tracker remove tracker-4 --dry-run'],
-      ['every night', 'tracker backup /backups/offshore.backup'],
-      ['a fourth tracker', 'tracker add tracker-4 http://10.0.0.4:7000'],
+      ['recover from a lost disk', 'tracker replace tracker-2'],
+      ['preview a removal', 'tracker remove tracker-4 --dry-run'],
+      ['back up the metadata', 'tracker backup /backups/offshore.backup'],
+      ['add a fourth tracker', 'tracker add tracker-4 http://10.0.0.4:7000'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'ls|add|remove|replace|transfer|snapshot|backup|restore …', required: 1 });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be done, and change nothing' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
-  force = Option.Boolean('--force', false, { description: 'Even if the cluster could then lose no further tracker' });
-  erased = Option.Boolean('--erased', false, { description: 'remove, replace: the old disk is erased, so the secret need not be rotated' });
-  id = Option.String('--id', { description: 'Raft id, when two trackers have the name' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be done without changing anything' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
+  force = Option.Boolean('--force', false, { description: 'Proceed even if the cluster could not survive another tracker failure' });
+  erased = Option.Boolean('--erased', false, { description: 'remove, replace: do not rotate the secret, because the old disk has been erased' });
+  id = Option.String('--id', { description: 'Select a tracker by Raft ID if two share a name' });
 
   async execute(): Promise<number> {
     const [verb = '', ...given] = this.words.map((word) => this.literal(word));
@@ -50,7 +50,7 @@ A change that would stop the cluster is refused (exit 7), counted from the track
       add: 'add NAME URL', remove: 'remove NAME', rm: 'rm NAME', replace: 'replace NAME [URL]', transfer: 'transfer [NAME]', 'transfer-leader': 'transfer-leader [NAME]', backup: 'backup FILE|-', restore: 'restore FILE',
     };
     const takes = (low: number, high: number): void => {
-      if (given.length < low || given.length > high) throw new UsageProblem(`write it as: tracker ${forms[verb] ?? verb}`);
+      if (given.length < low || given.length > high) throw new UsageProblem(`usage: tracker ${forms[verb] ?? verb}`);
     };
     switch (verb) {
       case 'ls': case 'list': takes(0, 0); return this.#list();
@@ -61,7 +61,7 @@ A change that would stop the cluster is refused (exit 7), counted from the track
       case 'snapshot': takes(0, 0); return this.#snapshot();
       case 'backup': takes(1, 1); return this.backUp(name);
       case 'restore': takes(1, 1); return this.checkBackup(name);
-      default: throw new UsageProblem('tracker is followed by ls, add, remove, replace, transfer, snapshot, backup or restore');
+      default: throw new UsageProblem('the subcommand must be ls, add, remove, replace, transfer, snapshot, backup or restore');
     }
   }
 
@@ -99,20 +99,20 @@ A change that would stop the cluster is refused (exit 7), counted from the track
     const to = name === undefined ? undefined : (await this.#find(name, 'voter')).id;
     const next = this.dryRun ? name ?? 'another tracker' : (await remote.trackers.transfer({ from, ...(to === undefined ? {} : { to }) }, this.signal)).leader;
     if (this.json) await this.jsonLine({ type: 'transfer', from: leader, leader: next, dryRun: this.dryRun });
-    else await this.note(this.dryRun ? `${next} would lead` : next === leader ? `${next} leads already` : `${next} leads`);
+    else await this.note(this.dryRun ? `${next} would become the leader` : next === leader ? `${next} is already the leader` : `${next} is now the leader`);
     return exitStatus.ok;
   }
 
   async #snapshot(): Promise<number> {
     const remote = await this.remote();
     if (this.dryRun) {
-      await this.note('Every tracker would drop the log entries that its state contains');
+      await this.note('Every tracker would drop the log entries that it has already applied');
       return exitStatus.ok;
     }
     const { trackers } = await remote.trackers.compact(this.signal);
     for (const log of [...trackers].sort(byName)) {
       if (this.json) await this.jsonLine({ type: 'snapshot', ...log });
-      else if (log.error === undefined) await this.line(`${log.name}: through index ${log.through ?? '-'}, ${log.entries ?? 0} entries and ${formatSize(log.bytes ?? 0, 'binary')} freed`);
+      else if (log.error === undefined) await this.line(`${log.name}: through index ${log.through ?? '-'}, ${counted(log.entries ?? 0, 'entry', 'entries')} and ${formatSize(log.bytes ?? 0, 'binary')} freed`);
       if (log.error !== undefined) await this.fail(`${log.name}: ${log.error}`, { code: 'unreachable' });
     }
     return this.statusFor(trackers.length);
@@ -139,17 +139,17 @@ A change that would stop the cluster is refused (exit 7), counted from the track
       if (text !== shown) await this.note(text);
       shown = text;
     } }).catch(async (error: unknown) => {
-      if (this.signal.aborted && change.kind !== 'remove') await this.note(`${name} may be left as a learner, which does no harm. Repeat the command, or remove it`);
+      if (this.signal.aborted && change.kind !== 'remove') await this.note(`${name} may remain a learner, which is harmless. Repeat the command, or remove it`);
       throw error;
     });
     const status = await this.#report(change, name, done);
-    if (rotates && !this.json) await this.note(`The old disk of ${name} has the secret, so the cluster takes a new one. Save it: secret show`);
+    if (rotates && !this.json) await this.note(`The old disk of ${name} contains the cluster secret, so the secret is being rotated. Save the new one: secret show`);
     return status;
   }
 
   async #isAgreed(change: TrackerChange, name: string, planned: ChangeAnswer): Promise<boolean> {
     if (this.yes) return true;
-    if (!this.session.options.stdin.isTerminal) throw new UsageProblem(`${change.kind} needs --yes in a script`);
+    if (!this.session.options.stdin.isTerminal) throw new UsageProblem(`${change.kind} requires --yes in a script`);
     return this.confirm(`${change.kind} ${name}? Voters would be ${planned.voters.join(', ')}; ${losses(planned)}. (y/N)`);
   }
 
@@ -157,7 +157,7 @@ A change that would stop the cluster is refused (exit 7), counted from the track
     if (this.json) await this.jsonLine({ type: 'membership', change: change.kind, tracker: name, ...answer });
     else {
       const did = { add: 'added', remove: 'removed', replace: 'replaced' }[change.kind];
-      const what = { 'done': `${name} was ${did}`, 'nothing-to-do': change.kind === 'remove' ? `${name} was removed already` : `${name} is a tracker with all its data: nothing to do`, 'planned': `${name} would be ${did}`, 'catching-up': `${name} catches up` }[answer.state];
+      const what = { 'done': `${name} was ${did}`, 'nothing-to-do': change.kind === 'remove' ? `${name} was already removed` : `${name} is already a tracker and has all its data: nothing to do`, 'planned': `${name} would be ${did}`, 'catching-up': `${name} is catching up` }[answer.state];
       await this.note(`${what}; voters: ${answer.voters.join(', ')}; ${losses(answer)}`);
     }
     return exitStatus.ok;
@@ -171,17 +171,17 @@ A change that would stop the cluster is refused (exit 7), counted from the track
     if (fitting.length > 1) throw new OffshoreError('ambiguous', { hint: `Choose one with --id: ${fitting.map((each) => `${each.id} is a ${each.seat}`).join(', ')}.` }, { message: `There are ${fitting.length} trackers called ${name}` });
     if (only !== undefined) return only;
     const names = [...trackers].sort(byName).map((each) => each.name).join(', ');
-    throw new OffshoreError('not-found', { tracker: name }, { message: named.length > 0 ? `${name} is only a learner: remove it and add it again` : `There is no tracker ${name}. The trackers are ${names}` });
+    throw new OffshoreError('not-found', { tracker: name }, { message: named.length > 0 ? `${name} is only a learner: remove it and add it again` : `Unknown tracker ${name}. Known trackers: ${names}` });
   }
 }
 
 function oneUrl(text: string | undefined): string {
   const [url, ...more] = parseTrackers(text ?? '');
-  if (url === undefined || more.length > 0) throw new UsageProblem('the address of a tracker is one URL such as http://10.0.0.4:7000');
+  if (url === undefined || more.length > 0) throw new UsageProblem('the tracker address must be a single URL, such as http://10.0.0.4:7000');
   return url;
 }
 
 function losses({ lossesSurvived }: ChangeAnswer): string {
-  if (lossesSurvived < 0) return 'no majority answers';
-  return lossesSurvived === 0 ? 'no further loss is survived' : `${lossesSurvived} more may be lost`;
+  if (lossesSurvived < 0) return 'no quorum is reachable';
+  return lossesSurvived === 0 ? 'cannot survive a tracker failure' : `can survive ${counted(lossesSurvived, 'tracker failure', 'tracker failures')}`;
 }

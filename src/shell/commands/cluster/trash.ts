@@ -21,31 +21,31 @@ export class Trash extends CollectionCommand {
   static override readonly side = 'none';
   static readonly help = {
     category: 'Cluster',
-    description: 'List removed files, bring them back, or delete them for good',
-    details: `trash [ls]                           lists removed files and trees
-trash restore PATH|INDEX [TARGET]    brings back what was removed last under that path, or the entry with that INDEX
-trash empty                          deletes everything in the trash for good, older versions too
-PATH may also be inside a removed directory.
-The space of an emptied trash is free after collect-grace, or at once with \`gc run --now\`.`,
+    description: 'List, restore or permanently delete removed files',
+    details: `trash [ls]                         list removed files and directories
+trash restore PATH|INDEX [TARGET]  restore the entry last removed from PATH, or the entry at INDEX
+trash empty                        permanently delete the trash and all history (root only)
+PATH can also be inside a removed directory.
+\`trash empty\` also deletes older versions of existing files, even in directories configured with \`retention set\`. The space is freed after collect-grace, or immediately by \`gc run --now\`.`,
     examples: [
-      ['what was removed', 'trash'],
-      ['bring it back', 'trash restore /a'],
-      ['what would be deleted', 'trash empty --dry-run'],
-      ['free all of its space at once', 'trash empty --yes && gc run --now'],
+      ['list removed files', 'trash'],
+      ['restore a file', 'trash restore /a'],
+      ['show what would be deleted', 'trash empty --dry-run'],
+      ['empty the trash and free its space now', 'trash empty --yes && gc run --now'],
     ],
   } as const;
 
   words = Option.Rest({ name: 'ls|restore|empty …' });
-  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Print what would be deleted, and delete nothing' });
-  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask; scripts need it' });
-  detach = Option.Boolean('-d,--detach,--no-wait', false, { description: 'Do not wait until it is done' });
+  dryRun = Option.Boolean('-n,--dry-run', false, { description: 'Show what would be deleted without deleting anything' });
+  yes = Option.Boolean('-y,--yes', false, { description: 'Do not ask for confirmation (required in scripts)' });
+  detach = Option.Boolean('-d,--detach,--no-wait', false, { description: 'Do not wait for completion' });
 
   async execute(): Promise<number> {
     const [verb, ...rest] = this.words.map((word) => this.literal(word));
     if ((verb === undefined || verb === 'ls') && rest.length === 0) return this.#list();
     if (verb === 'restore' && (rest.length === 1 || rest.length === 2)) return this.#restore(rest);
     if (verb === 'empty' && rest.length === 0) return this.#empty();
-    throw new UsageProblem('trash is followed by ls, restore PATH or empty');
+    throw new UsageProblem('expected ls, restore PATH [TARGET] or empty');
   }
 
   async #list(): Promise<number> {
@@ -60,7 +60,7 @@ The space of an emptied trash is free after collect-grace, or at once with \`gc 
       await this.line(`${String(node.index).padStart(7)}  ${this.timeText(node.wallMs)}  ${node.user}  ${formatSize(node.bytes, 'binary').padStart(6)}  ${this.safe(node.path)}${node.kind === 'directory' ? `/  (${node.inodes - 1} inside)` : ''}`);
     }
     if (shown === 0) await this.note('The trash is empty');
-    else if (this.run.stdout.isTerminal) await this.note('To bring one back: trash restore PATH');
+    else if (this.run.stdout.isTerminal) await this.note('To restore an entry: trash restore PATH');
     return exitStatus.ok;
   }
 
@@ -117,17 +117,17 @@ The space of an emptied trash is free after collect-grace, or at once with \`gc 
     const what = historyText(waiting);
     if (this.dryRun || what === 'nothing') {
       if (this.json) await this.jsonLine({ type: 'trash', dryRun: this.dryRun, ...waiting });
-      else await this.note(what === 'nothing' ? 'The trash is empty' : `Would delete for good: ${what}`);
+      else await this.note(what === 'nothing' ? 'The trash is empty' : `Would permanently delete ${what}`);
       return exitStatus.ok;
     }
     if (!this.yes) {
-      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('empty needs --yes in a script');
-      if (!(await this.confirm(`Delete for good ${what}? (y/N)`))) return exitStatus.failed;
+      if (!this.session.options.stdin.isTerminal) throw new UsageProblem('empty requires --yes in a script');
+      if (!(await this.confirm(`Permanently delete ${what}? This includes older versions of existing files. (y/N)`))) return exitStatus.failed;
     }
     await collection.hurry('history', this.signal);
     if (!this.detach) await this.waitFor('history');
     if (this.json) await this.jsonLine({ type: 'trash', dryRun: false, ...waiting });
-    else await this.note(`${this.detach ? 'Deleting' : 'Deleted'} ${what}. The space is free within ${formatSpan(chunks.keptMs)}, or at once with: gc run --now`);
+    else await this.note(`${this.detach ? 'Deleting' : 'Deleted'} ${what}. The space will be freed within ${formatSpan(chunks.keptMs)}, or immediately with: gc run --now`);
     return exitStatus.ok;
   }
 }
@@ -135,5 +135,5 @@ The space of an emptied trash is free after collect-grace, or at once with \`gc 
 /** A name that was removed is often made again. */
 function isTaken(path: string, what: string): OffshoreError {
   const hint = `Restore it under another name: trash restore ${shellWord(what)} ${shellWord(`${path}.restored`)}`;
-  return new OffshoreError('exists', { path, hint }, { message: `${quoteName(path)} exists again, and is not replaced` });
+  return new OffshoreError('exists', { path, hint }, { message: `${quoteName(path)} already exists and was not replaced` });
 }

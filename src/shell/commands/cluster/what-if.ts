@@ -14,21 +14,21 @@ export class WhatIf extends ShellCommand {
   static readonly help = {
     category: 'Cluster',
     description: 'Show what would happen if nodes were lost now',
-    details: `NODE is a seeder, a tracker, or zone=ZONE for all seeders of a zone.
-Exit 0: every file could still be read, and the trackers would go on. 1: not so.`,
+    details: `NODE is a seeder, a tracker, or zone=ZONE for all seeders in a zone.
+Exit status: 0 if every file would remain readable and the trackers would keep a quorum, otherwise 1.`,
     examples: [
-      ['may I stop this machine?', 'what-if --lose seeder-2 tracker-1'],
-      ['a rack', 'what-if --lose zone=rack-a'],
+      ['check whether a machine can be stopped', 'what-if --lose seeder-2 tracker-1'],
+      ['simulate the loss of a rack', 'what-if --lose zone=rack-a'],
     ],
   } as const;
 
-  lose = Option.Array('--lose', { description: 'Nodes to lose; may be given several times' });
+  lose = Option.Array('--lose', { description: 'Simulate the loss of this node; can be repeated' });
   more = Option.Rest({ name: 'node' });
-  all = Option.Boolean('--all', false, { description: 'Name every file, not only the first ones' });
+  all = Option.Boolean('--all', false, { description: 'List all affected files instead of only the first few' });
 
   async execute(): Promise<number> {
     const lose = [...(this.lose ?? []), ...this.more].flatMap((text) => this.literal(text).split(',')).filter((name) => name !== '');
-    if (lose.length === 0) throw new UsageProblem('name the nodes to lose: what-if --lose NODE…');
+    if (lose.length === 0) throw new UsageProblem('at least one node is required: what-if --lose NODE…');
     const line = new StatusLine({ sink: this.run.stderr, clock: this.session.deps.clock });
     const named = new NamedFiles({ show: this.all ? 'all' : 'some' });
     let status: number = exitStatus.failed;
