@@ -26,14 +26,14 @@ export async function answerShared(request: SharedRequest, share: Share, deps: F
 
 async function read(request: SharedRequest, share: Extract<Share, { kind: 'read' }>, { files }: FormDeps, signal: AbortSignal): Promise<HttpReply> {
   if (request.method === 'GET' || request.method === 'HEAD') return readShared(request, share, files, signal);
-  throw new OffshoreError('link-refused', { hint: 'Open it in a browser, or run: curl --remote-name LINK' }, { message: 'This link is for downloads' });
+  throw new OffshoreError('link-refused', { hint: 'Open it in a browser, or run: curl --remote-name LINK' }, { message: 'This link is for downloads only' });
 }
 
 async function write(request: SharedRequest, share: UploadShare, deps: FormDeps, signal: AbortSignal): Promise<HttpReply> {
   if (request.method === 'PUT') return writeShared(request, share, deps.files, signal);
   if (request.method === 'POST') return takeForm(request, share, deps, signal);
   if (prefersPages(request)) return showForm(request, share, deps, signal);
-  throw new OffshoreError('link-refused', { hint: 'Send a file with it: curl --upload-file FILE LINK' }, { message: 'This link is for uploads' });
+  throw new OffshoreError('link-refused', { hint: 'To upload a file, run: curl --upload-file FILE LINK' }, { message: 'This link is for uploads only' });
 }
 
 export function refuseShared(request: Pick<SharedRequest, 'header'>, error: OffshoreError): HttpReply {

@@ -55,7 +55,7 @@ export async function takeForm(
     throw new BodyRefusal(
       'bad-request',
       {},
-      { message: 'A form cannot have a checksum header. Send each file with PUT' },
+      { message: 'Checksum headers are not supported for form uploads. Upload each file with PUT instead' },
     );
   const sent: Sent[] = [];
   for await (const { fileName, content } of readForm(request.header('content-type'), request.body)) {
@@ -91,7 +91,7 @@ async function store(
       throw new BodyRefusal(
         'body-too-large',
         {},
-        { message: `One form stores ${limits.gatewayFormFilesMax} files. Send the rest with another` },
+        { message: `Cannot upload more than ${limits.gatewayFormFilesMax} files at once. Upload the remaining files separately` },
       );
     const target = targetOf(share, fileName, before);
     await mustBeOpen(share, target, files, signal);
@@ -107,7 +107,7 @@ async function store(
 /** A single-file link fixes the file's name, so the name that the client sent is ignored. */
 function targetOf(share: UploadShare, fileName: string, before: readonly Sent[]): Target {
   if (share.kind === 'write') {
-    if (before.length > 0) throw new OffshoreError('link-over', {}, { message: 'This link is for one file' });
+    if (before.length > 0) throw new OffshoreError('link-over', {}, { message: 'This link accepts only one file' });
     return ownTarget(share);
   }
   if (!isName(fileName)) throw new OffshoreError('invalid-name');
@@ -122,7 +122,7 @@ function takenBy(share: UploadShare): Takes {
 
 function lineOf(sent: Sent): SentLine {
   if (sent.kind === 'stored') return sent;
-  const why = sent.error.code === 'exists' ? 'A file with this name is there already' : sent.error.message;
+  const why = sent.error.code === 'exists' ? 'A file with this name already exists' : sent.error.message;
   return { kind: 'refused', name: sent.name, why };
 }
 
@@ -152,8 +152,8 @@ function mustBeOwnPage(header: Header): void {
   if (!isOwn)
     throw new OffshoreError(
       'link-refused',
-      { hint: 'Open the link itself, and choose the files there.' },
-      { message: 'A page of another site cannot send files' },
+      { hint: 'Open the link directly, and select your files on that page.' },
+      { message: 'Uploads from other websites are not allowed' },
     );
 }
 

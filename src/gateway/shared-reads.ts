@@ -25,7 +25,7 @@ export async function readShared(request: SharedRequest, share: Extract<Share, {
   const file = await files.open(found.path, signal);
   // What was looked at may have made room for a link that leads elsewhere.
   if (file.node.ino !== found.node.ino) throw new OffshoreError('changed');
-  if (share.contentId !== undefined && file.node.contentId !== share.contentId) throw new OffshoreError('link-over', {}, { message: 'This file was changed since the link was made' });
+  if (share.contentId !== undefined && file.node.contentId !== share.contentId) throw new OffshoreError('link-over', {}, { message: 'This file has changed since the link was created' });
   return download(request, found.path, file);
 }
 

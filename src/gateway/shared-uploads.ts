@@ -51,7 +51,7 @@ export async function publish(share: UploadShare, target: Target, content: Conte
 }
 
 function taken({ kind }: UploadShare): OffshoreError {
-  return kind === 'add' ? new OffshoreError('exists') : new OffshoreError('link-over', {}, { message: 'This link was used, or its file was changed in the meantime' });
+  return kind === 'add' ? new OffshoreError('exists') : new OffshoreError('link-over', {}, { message: 'This link has already been used, or the file has changed since the link was created' });
 }
 
 /** The one file of a link that is for one. */
@@ -65,7 +65,7 @@ function targetOf(share: UploadShare, { place: { names, means } }: SharedRequest
     return ownTarget(share);
   }
   const [name] = names;
-  if (name === undefined || names.length > 1 || means === 'directory') throw new OffshoreError('invalid-name', {}, { message: 'The URL ends with the name of the new file' });
+  if (name === undefined || names.length > 1 || means === 'directory') throw new OffshoreError('invalid-name', {}, { message: 'The URL must end with the name of the new file' });
   return { path: joinPath(share.path, name), expect: { kind: 'absent' } };
 }
 

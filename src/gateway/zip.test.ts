@@ -39,7 +39,7 @@ function unpack(zip: Buffer): readonly Unpacked[] {
     }
     all.push({ name, bytes, extra });
   }
-  assert.is(zip.readUInt32LE(zip.length - 6), at, 'the end names the central directory');
+  assert.is(zip.readUInt32LE(zip.length - 6), at, 'the end record points to the central directory');
   for (const [number, { bytes }] of all.entries()) {
     assert.equal(
       [0, 16, 24, 42].map((field) => zip.readUInt32LE(at + field)),

@@ -78,8 +78,8 @@ async function listEntries(
       if ((lead === '' && chosen.size > 0 && !chosen.has(name)) || !(await isReadable(files, path, node, signal)))
         continue;
       if (entries.length >= limits.zipEntriesMax) {
-        const message = `A zip cannot hold more than ${limits.zipEntriesMax} files and folders`;
-        throw new OffshoreError('too-many', { hint: 'Download the subfolders one by one' }, { message });
+        const message = `A zip download cannot contain more than ${limits.zipEntriesMax} files and folders`;
+        throw new OffshoreError('too-many', { hint: 'Download the subfolders separately' }, { message });
       }
       if (Buffer.byteLength(path) > limits.pathBytesMax) throw new OffshoreError('path-too-long');
       const own = name.includes('\\') ? await safeName(files, { directory, name, renamed }, signal) : name;

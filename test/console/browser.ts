@@ -60,7 +60,7 @@ export class BrowserTab {
   async logIn(person: Person): Promise<this> {
     await this.page.goto(`/${new URL((await person.must(['console'])).stdout.trim()).hash}`);
     await this.button(/^Log in as/).click();
-    await this.page.getByRole('navigation', { name: 'Pages' }).waitFor();
+    await this.page.getByRole('navigation', { name: 'Main' }).waitFor();
     return this;
   }
 

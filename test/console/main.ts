@@ -14,15 +14,15 @@ import { show, publicViews, views } from './views.ts';
 const options = toldOptions(
   {
     name: 'console',
-    about: 'Screenshots of the console, its first paint, and a very large folder.',
+    about: 'Takes screenshots of the console, and measures first paint and browsing a very large folder.',
     names: ['screenshots', 'paint', 'large'],
   },
   {
     all: text(
       '',
-      'screenshots: a folder for every page, light, dark and on a phone; without it those of docs/console.md',
+      'screenshots: save every page (light, dark, phone) in this directory, instead of the manual’s images',
     ),
-    entries: whole(1_000_000, 'large: names in the folder', 20_000),
+    entries: whole(1_000_000, 'large: number of entries in the folder', 20_000),
   },
 );
 const inManual = ['photos', 'past', 'machines', 'link-phone'];
@@ -52,7 +52,7 @@ async function screenshots(cluster: LiveCluster, browser: Browser): Promise<bool
     }
     await tab.close();
   }
-  printLine(`screenshots are in ${folder}`);
+  printLine(`screenshots saved in ${folder}`);
   return true;
 }
 
@@ -88,7 +88,7 @@ async function paint(cluster: LiveCluster, browser: Browser): Promise<boolean> {
       clicks.push((await page.evaluate('answered')) as number);
     }
     printLine(
-      `processor slowed down ${rate} times: first names after ${median(paints)} ms, a click answered after ${median(clicks)} ms (medians of 7)`,
+      `${rate}x CPU throttling: first rows after ${median(paints)} ms, click latency ${median(clicks)} ms (medians of 7)`,
     );
     isWithinBudget &&= median(paints) <= 1000 && median(clicks) <= 100;
   }
@@ -104,10 +104,10 @@ async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
     const beganMs = performance.now();
     await work();
     printLine(
-      `${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows in the page`,
+      `${what}: ${Math.round(performance.now() - beganMs)} ms, ${await page.locator('.block .row').count()} rows rendered`,
     );
   };
-  await timed(`first names of ${options.entries}`, () =>
+  await timed(`first rows of ${options.entries}`, () =>
     page.goto('/browse/large').then(() => tab.waitForText(nameOf(0))),
   );
   const rows = Math.min(options.entries, 200_000) - 100;
@@ -119,7 +119,7 @@ async function large(cluster: LiveCluster, browser: Browser): Promise<boolean> {
     page.evaluate(`scrollTo(0, ${rows / 2} * 36)`).then(() => tab.waitForText(nameOf(rows / 2))),
   );
   const last = nameOf(options.entries - 1);
-  await timed('the last name, by its beginning', () =>
+  await timed('prefix search for the last name', () =>
     page
       .getByLabel(/begin with/)
       .fill(last.slice(0, -1))

@@ -110,15 +110,15 @@ function declareBrowserTests(): void {
     await tab.waitForText('Uploaded 1 file');
     await clickLink('notes.md');
     await page.reload();
-    await tab.waitForText(/^Stored on/);
+    await tab.waitForText(/^Stored on (?!the trackers)/);
     assert.is(await page.getByRole('link', { name: 'onward' }).getAttribute('href'), `${base}/browse/home/anna/dav`);
     await tab.button('Share').click();
-    await tab.button('Make a link').click();
+    await tab.button('Create link').click();
     assert.match(await page.locator('dialog pre').innerText(), `${origin}${base}/shared/`);
     await clickInDialog('Close');
     await tab.button('anna').click();
-    await clickLink('Connect a program');
-    await tab.button('Make a key').click();
+    await clickLink('Connect an app');
+    await tab.button('Create key').click();
     await tab.waitForText(`${origin}${base}/dav/home/anna`);
   });
 
@@ -126,8 +126,8 @@ function declareBrowserTests(): void {
     await anna.script('cd /home/anna; mv notes.md dav; rm dav/notes.md');
     await cluster.must(['quota', 'set', '--space', '1K', '/home/anna/dav']);
     await clickLink('Trash');
-    await tab.button('Put back', tab.row('notes.md')).click();
-    await tab.waitForText(/Could not put back “notes.md”.*quota/i);
+    await tab.button('Restore', tab.row('notes.md')).click();
+    await tab.waitForText(/Could not restore “notes.md”.*quota/i);
     assert.is(await tab.button('Undo').count(), 0);
   });
 
@@ -143,7 +143,7 @@ function declareBrowserTests(): void {
       return noticeWith(/uploaded/i);
     };
     assert.is(await replaceWith(90_000), 'Uploaded 1 file to “tight”.');
-    assert.match(await replaceWith(120_000), '30 KB do not fit');
+    assert.match(await replaceWith(120_000), 'Not enough space for 30 KB');
   });
 
   test('a resumed upload is not rejected because of the space that its own pieces use', async () => {
@@ -165,12 +165,12 @@ function declareBrowserTests(): void {
     await tab.drop(cluster.path('film'));
     const resumed = await noticeWith(/uploaded/i);
     save(cluster.path('new'), 'n'.repeat(2000), 0);
-    await tab.button('Hide this line').click();
+    await tab.button('Dismiss').click();
     await tab.drop(cluster.path('new'));
     const fresh = await noticeWith(/uploaded/i);
     await page.unroute('**/api/room');
     assert.is(resumed, 'Uploaded 1 file to “anna”.');
-    assert.match(fresh, 'do not fit');
+    assert.match(fresh, 'Not enough space');
   });
 
   test('an undo that reverts only some changes is reported as partial', async () => {
@@ -182,7 +182,7 @@ function declareBrowserTests(): void {
     await anna.script('echo changed | put -f - /home/anna/many/7');
     await tab.button('Undo').click();
     const notice = await noticeWith(/undone/i);
-    assert.match(notice, 'Only a part was undone. 7: ', notice);
+    assert.match(notice, 'Some changes could not be undone. 7: ', notice);
     const left = (await anna.script('ls /home/anna/many')).trim().split('\n');
     assert.ok(left.includes('7') && left.length < count, left.join(' '));
   });
@@ -193,20 +193,20 @@ function declareBrowserTests(): void {
     await clickLink('Cluster');
     await clickLink('Settings');
     await tab.button('Change history-age').click();
-    await tab.page.getByLabel(/Usually/).fill('0');
-    await clickInDialog('Go on');
+    await tab.page.getByLabel(/Default:/).fill('0');
+    await clickInDialog('Continue');
     await tab.waitForText(/This deletes .*removed file.* permanently/);
     await clickInDialog('Cancel');
   });
 
   test('a user whose invitation fails is reported as added, without a login link', async () => {
     const { page } = tab;
-    await clickLink('People and keys');
+    await clickLink('Users and keys');
     await page.route('**/api/invite', (route) => route.abort(), { times: 1 });
-    await tab.button('Add a person').click();
+    await tab.button('Add user').click();
     await page.getByLabel('Name', { exact: true }).fill('carl');
-    await clickInDialog('Add the person');
-    await tab.waitForText('The gateway does not answer');
+    await clickInDialog('Add user');
+    await tab.waitForText('The gateway is not responding');
     assert.is(await page.getByRole('dialog').count(), 0, 'the form must not offer to add the user again');
     assert.match(await noticeWith('carl'), 'carl was added, but has no login link yet');
     await tab.row('carl').waitFor();
@@ -215,12 +215,12 @@ function declareBrowserTests(): void {
   test('a seeder change that has no effect is not reported as done', async () => {
     await clickLink('Machines');
     await tab.button('Change seeder-1').click();
-    await tab.page.getByRole('combobox').selectOption({ label: 'Begin maintenance: it will be off for a while' });
-    await clickInDialog('Go on');
-    await tab.waitForText('No data moves.');
+    await tab.page.getByRole('combobox').selectOption({ label: 'Start maintenance (temporary downtime)' });
+    await clickInDialog('Continue');
+    await tab.waitForText('No data will be moved.');
     // Another administrator makes the same change first.
     await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'on']);
-    await clickInDialog('Begin maintenance');
+    await clickInDialog('Start maintenance');
     const notice = await noticeWith(/Done|nothing/);
     await cluster.must(['seeder', 'maintenance', '--yes', 'seeder-1', 'off']);
     assert.is(notice, 'There was nothing to change.');
@@ -232,7 +232,7 @@ function declareBrowserTests(): void {
     await rename(`${cluster.dir}/seeder-2`, cluster.path('old-disk'));
     await cluster.cluster('start', 'seeder-2');
     await tab.waitForText('seeder-2 has an empty disk');
-    assert.is(await tab.page.getByText('does not answer').count(), 0);
+    assert.is(await tab.page.getByText('is not responding').count(), 0);
     assert.equal(await tab.accessibilityViolations(), []);
     await tab.button('Replace seeder-2').click();
     await clickInDialog('Replace seeder-2');
@@ -241,13 +241,13 @@ function declareBrowserTests(): void {
 
   test('with two of three seeders down, the banner warns that new files cannot be stored', async () => {
     await cluster.cluster('kill', 'seeder-1', 'seeder-3');
-    const banner = tab.page.locator('.waterline');
+    const banner = tab.page.locator('.status-bar');
     // Wait and read in one call, because a status update could change the banner between two calls.
     const text = await banner
-      .filter({ hasText: 'seeder-1 and seeder-3 do not answer' })
+      .filter({ hasText: 'seeder-1 and seeder-3 are not responding' })
       .innerText()
       .catch(() => banner.innerText());
-    for (const part of ['seeder-1 and seeder-3 do not answer', 'New files cannot be stored'])
+    for (const part of ['seeder-1 and seeder-3 are not responding', 'New files cannot be stored'])
       assert.match(text, part, `The banner says: ${text}`);
     await tab.close();
     assert.equal(escapedRequests, []);

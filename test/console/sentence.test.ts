@@ -33,12 +33,12 @@ function bannerOf(seeders: readonly Seeder[], data: Pick<Survival, 'state' | 'lo
 test('a seeder that cannot write is not reported as unresponsive', () => {
   const text = bannerOf([{}, { condition: 'closed' }, {}], { state: 'readable', losses: 1 });
   assert.match(text, 'seeder-2 cannot write. Check its disk.', text);
-  assert.not.match(text, 'not answer', text);
+  assert.not.match(text, 'not responding', text);
 });
 
 test('a seeder that could not write and then went down is reported only as unresponsive', () => {
   const text = bannerOf([{}, { condition: 'closed', state: 'down' }, {}], { state: 'readable', losses: 1 });
-  assert.match(text, 'seeder-2 does not answer. Start it.', text);
+  assert.match(text, 'seeder-2 is not responding. Start it.', text);
   assert.not.match(text, 'cannot write', text);
 });
 

@@ -38,7 +38,7 @@ async function interruptUpload(
   await cluster.cluster('kill', 'gateway-1');
   await Promise.all(held.map((send) => send()));
   await tab.waitForText('waiting for the gateway');
-  await tab.waitForText('The gateway does not answer');
+  await tab.waitForText('The gateway is not responding');
   left = 0;
   await cluster.cluster('start', 'gateway-1');
   await page.reload();
@@ -61,7 +61,7 @@ function declareBrowserTests(): void {
     await tab.page.goto(home);
     await interruptUpload('**/api/files*', 1, () => tab.drop(cluster.path('Trips')), /(?:100|200) of 300 files/);
     await tab.drop(cluster.path('Trips'));
-    await tab.waitForText(/Uploaded (?:100|200) files to “anna”\. (?:100|200) files were there already\./);
+    await tab.waitForText(/Uploaded (?:100|200) files to “anna”\. Skipped (?:100|200) existing files\./);
     await anna.must(['get', '-r', '/home/anna/Trips', 'back']);
     execFileSync('diff', ['-r', cluster.path('Trips'), cluster.path('back')]);
   });
@@ -81,7 +81,7 @@ function declareBrowserTests(): void {
 
   test('a deleted folder can be restored with Undo or from the trash', async () => {
     const remove = async (): Promise<void> => {
-      await tab.page.getByLabel('Choose Trips').check();
+      await tab.page.getByLabel('Select Trips').check();
       await tab.button('Delete').click();
       await tab.row('Trips').waitFor({ state: 'detached' });
     };
@@ -90,8 +90,8 @@ function declareBrowserTests(): void {
     await tab.button('Undo').click();
     await remove();
     await tab.page.getByRole('link', { name: 'Trash' }).click();
-    await tab.button('Put back', tab.row('Trips')).click();
-    await tab.waitForText('Put “Trips” back into “anna”.');
+    await tab.button('Restore', tab.row('Trips')).click();
+    await tab.waitForText('Restored “Trips” to “anna”.');
     assert.is(await countPhotos(), '300\n');
   });
 
@@ -112,16 +112,16 @@ function declareBrowserTests(): void {
     await anna.script('put -p old /home/anna/letter.txt; put -f -p new /home/anna/letter.txt');
     await tab.page.goto(`${home}/letter.txt`);
     await tab.waitForText('the bad one');
-    await tab.button('Bring back', tab.page.locator('tr', { has: tab.page.getByTitle(/^Tuesday/) })).click();
+    await tab.button('Restore', tab.page.locator('tr', { has: tab.page.getByTitle(/^Tuesday/) })).click();
     await tab.waitForText('the good one');
     assert.is(await anna.script('cat /home/anna/letter.txt'), 'the good one');
   });
 
   test('on a phone and without a login, a link shows its photos and offers them as a zip', async () => {
     await tab.page.goto(home);
-    await tab.page.getByLabel('Choose Trips').check();
+    await tab.page.getByLabel('Select Trips').check();
     await tab.button('Share').click();
-    await tab.button('Make a link').click();
+    await tab.button('Create link').click();
     const guest = await BrowserTab.open(browser, tab.base, phone);
     await guest.page.goto(await tab.page.locator('dialog pre').innerText());
     await guest.page
@@ -143,7 +143,7 @@ function declareBrowserTests(): void {
     await lanTab.page.goto('/');
     await lanTab.waitForText('HTTPS is required');
     await cluster.must(['config', 'set', 'console-http', 'on']);
-    await lanTab.waitForText('There are no passwords');
+    await lanTab.waitForText('Log in with a link');
     await lanTab.logIn(anna);
     await lanTab.page.goto(home);
     assert.is(await lanTab.page.evaluate('isSecureContext'), false);
@@ -152,8 +152,8 @@ function declareBrowserTests(): void {
     await anna.must(['key', 'remove', cookie?.value.split('.')[0] ?? '']);
     save(cluster.path('letter.txt'), 'a third one', 0);
     await lanTab.drop(cluster.path('letter.txt'));
-    await lanTab.waitForText('waiting for your login');
-    await lanTab.button('Log in again to go on').click();
+    await lanTab.waitForText('waiting for you to log in');
+    await lanTab.button('Log in again').click();
     await lanTab.page.getByLabel('Login link').fill((await anna.must(['console'])).stdout);
     // The upload finds the conflict before the login dialog closes, which must not dismiss the prompt.
     const conflict = lanTab.page.waitForResponse((response) => response.url().endsWith('/existing') && response.ok());
@@ -189,10 +189,10 @@ function declareBrowserTests(): void {
     await tab.waitForText('All files are safe, even if 2 disks fail.');
     process.kill(cluster.pid('seeder-2') ?? Number.NaN, 'SIGKILL');
     const killedMs = performance.now();
-    await tab.waitForText('seeder-2 does not answer. Start it.');
+    await tab.waitForText('seeder-2 is not responding. Start it.');
     process.stdout.write(`the banner changed after ${((performance.now() - killedMs) / 1000).toFixed(1)} s\n`);
     await cluster.cluster('kill', 'tracker-1', 'tracker-2');
-    await tab.waitForText(/Files cannot be opened now.*Nothing is lost/);
+    await tab.waitForText(/Files are unavailable.*No data has been lost/);
     await tab.row('Trips').waitFor();
     await tab.close();
   });

@@ -14,7 +14,7 @@ export interface View {
 const documents = '/browse/home/anna/Documents';
 
 async function selectAndClick(tab: BrowserTab, name: string, button: string): Promise<void> {
-  await tab.page.getByLabel(`Choose ${name}`).check();
+  await tab.page.getByLabel(`Select ${name}`).check();
   await tab.button(button).click();
 }
 
@@ -22,8 +22,8 @@ export const views: readonly View[] = [
   {
     name: 'folder',
     path: documents,
-    text: '1 chosen',
-    steps: ({ page }) => page.getByLabel('Choose Letter.txt').check(),
+    text: '1 selected',
+    steps: ({ page }) => page.getByLabel('Select Letter.txt').check(),
   },
   {
     name: 'photos',
@@ -32,27 +32,27 @@ export const views: readonly View[] = [
     steps: ({ page }) => page.locator('.thumbnail img').nth(5).waitFor(),
   },
   { name: 'empty', path: '/browse/home/anna/Inbox', text: 'Nothing here yet' },
-  { name: 'missing', path: '/browse/nothing', text: 'Nothing has this name' },
-  { name: 'picture', path: '/browse/home/anna/Photos/IMG_2042.jpg', text: /Stored on|each tracker keeps/ },
-  { name: 'text', path: `${documents}/Letter.txt`, text: 'Bring back', steps: (tab) => tab.waitForText('tomatoes') },
+  { name: 'missing', path: '/browse/nothing', text: 'This file or folder does not exist' },
+  { name: 'picture', path: '/browse/home/anna/Photos/IMG_2042.jpg', text: /Stored on/ },
+  { name: 'text', path: `${documents}/Letter.txt`, text: 'Restore', steps: (tab) => tab.waitForText('tomatoes') },
   { name: 'markdown', path: `${documents}/Packing list.md`, text: 'Ferry' },
   {
     name: 'past',
     path: `${documents}?time`,
-    text: 'gone since',
+    text: 'removed since',
     steps: (tab) => tab.waitForText(/After anna deleted/).then(() => tab.button('‹ Earlier').click()),
   },
   { name: 'move', path: documents, text: 'Up to', steps: (tab) => selectAndClick(tab, 'Letter.txt', 'Move or copy…') },
-  { name: 'share', path: documents, text: 'The link works for', steps: (tab) => selectAndClick(tab, 'Taxes', 'Share') },
-  { name: 'search', path: '/search/?words=t', text: /names found\./ },
-  { name: 'activity', path: '/activity/home/anna', text: /made the folder/ },
+  { name: 'share', path: documents, text: 'Link expires in', steps: (tab) => selectAndClick(tab, 'Taxes', 'Share') },
+  { name: 'search', path: '/search/?words=t', text: /results found\./ },
+  { name: 'activity', path: '/activity/home/anna', text: /created the folder/ },
   { name: 'trash', path: '/trash', text: 'Old draft.txt' },
   { name: 'links', path: '/links', text: 'Inbox' },
   {
     name: 'connect',
     path: '/connect',
-    text: 'not shown again',
-    steps: (tab) => tab.button('Make a key').click(),
+    text: 'not be shown again',
+    steps: (tab) => tab.button('Create key').click(),
   },
   {
     name: 'device',
@@ -64,7 +64,7 @@ export const views: readonly View[] = [
         .click()
         .then(() => tab.button('Add a device').click()),
   },
-  { name: 'overview', path: '/cluster/', text: 'There is room for' },
+  { name: 'overview', path: '/cluster/', text: /used by .* available\./ },
   {
     name: 'machines',
     path: '/cluster/machines',
@@ -87,12 +87,12 @@ export const views: readonly View[] = [
     text: 'Waiting for attic',
     steps: (tab) =>
       tab.page
-        .getByLabel('Its name')
+        .getByLabel('Node name')
         .fill('attic')
-        .then(() => tab.button('Make an invitation').click()),
+        .then(() => tab.button('Create invitation').click()),
   },
   { name: 'events', path: '/cluster/events', text: /^tracker-\d$/ },
-  { name: 'load', path: '/cluster/load', text: 'Written to the disks' },
+  { name: 'load', path: '/cluster/load', text: 'Data written' },
   { name: 'people', path: '/cluster/people', text: '(this browser)' },
   { name: 'audit', path: '/cluster/audit', text: /invite|key add/ },
   { name: 'settings', path: '/cluster/settings', text: 'thumbnails' },
@@ -101,9 +101,9 @@ export const views: readonly View[] = [
 /** The views that require no login: the login page, a download link and an upload link. */
 export function publicViews([photos = '', inbox = '']: readonly string[]): readonly View[] {
   return [
-    { name: 'login', path: '/', text: 'There are no passwords' },
+    { name: 'login', path: '/', text: 'Log in with a link' },
     { name: 'link', path: photos, text: 'Download all as a zip' },
-    { name: 'link-form', path: inbox, text: 'You can send files' },
+    { name: 'link-form', path: inbox, text: 'Upload files' },
   ];
 }
 
@@ -112,7 +112,7 @@ export async function show(tab: BrowserTab, { path, text, steps }: View): Promis
   await steps?.(tab);
   await tab.page.locator('main, dialog, footer').getByText(text).filter({ visible: true }).first().waitFor();
   await tab.page
-    .getByText(/^(?:Asking the cluster|Loading)…/)
+    .getByText(/^(?:Checking cluster status|Loading)…/)
     .first()
     .waitFor({ state: 'hidden' });
 }

@@ -72,9 +72,9 @@ export function mustFit<Schema extends v.GenericSchema>(schema: Schema, value: u
 export const text = v.pipe(
   v.string(),
   v.maxLength(limits.pathBytesMax),
-  v.check(isWellFormed, 'is not well-formed Unicode'),
+  v.check(isWellFormed, 'must be valid Unicode'),
 );
-export const name = v.pipe(text, v.check(isName, 'cannot be empty, "." or "..", or have a slash'));
+export const name = v.pipe(text, v.check(isName, 'cannot be empty, "." or "..", or contain a slash'));
 export const path = v.pipe(
   text,
   v.check(

@@ -167,7 +167,7 @@ export const fileCalls = {
       problem:
         first === undefined
           ? taken === 0
-            ? 'It changed nothing, or is no longer in the history'
+            ? 'The operation made no changes, or is no longer in the history'
             : undefined
           : `${baseName(first.path)}: ${first.reason}`,
     };

@@ -29,12 +29,12 @@ export interface Watching {
 
 const unreachable: Sentence = {
   alarm: 'act',
-  text: 'Files cannot be opened now: the trackers do not answer. Nothing is lost by that. Start them.',
+  text: 'Files are unavailable because the trackers are not responding. No data has been lost. Start the trackers.',
 };
 
 export class Newsroom {
   readonly #deps: { readonly clock: Clock; readonly verdictOf: (status: ClusterStatus) => Verdict };
-  #last: { readonly news: Promise<News>; untilMs: number } | undefined;
+  #last: { readonly update: Promise<News>; untilMs: number } | undefined;
 
   constructor(deps: { readonly clock: Clock; readonly verdictOf: (status: ClusterStatus) => Verdict }) {
     this.#deps = deps;
@@ -49,9 +49,9 @@ export class Newsroom {
     const over = new AbortController();
     const signal = anySignal([outer, over.signal]);
     const endMs = clock.monotonicMs() + lastsMs;
-    const seen: { news?: News | undefined; wake?: AbortController; isLost?: true } = {};
-    const tell = (news: News): void => {
-      seen.news = { ...news, changed: news.changed === true || seen.news?.changed === true };
+    const seen: { update?: News | undefined; wake?: AbortController; isLost?: true } = {};
+    const tell = (update: News): void => {
+      seen.update = { ...update, changed: update.changed === true || seen.update?.changed === true };
       seen.wake?.abort();
     };
     const watch = async (path: string): Promise<void> => {
@@ -68,17 +68,17 @@ export class Newsroom {
       yield {};
       for (let [last, lastMs] = ['', 0]; clock.monotonicMs() < endMs && seen.isLost === undefined; ) {
         const state = await this.#state(files);
-        const news = { ...state, status: withStatus ? state.status : undefined };
-        const text = JSON.stringify(news);
-        const { news: watched } = seen;
-        seen.news = undefined;
+        const update = { ...state, status: withStatus ? state.status : undefined };
+        const text = JSON.stringify(update);
+        const { update: watched } = seen;
+        seen.update = undefined;
         if (text !== last || watched !== undefined || clock.monotonicMs() - lastMs > limits.consoleSilenceMsMax) {
           [last, lastMs] = [text, clock.monotonicMs()];
-          yield { ...news, ...watched };
+          yield { ...update, ...watched };
         }
         await sleep(limits.consoleNewsRestMs, clock, signal);
         seen.wake = new AbortController();
-        if (seen.news === undefined)
+        if (seen.update === undefined)
           await sleep(limits.consoleStatusMs, clock, seen.wake.signal).catch(() => undefined);
       }
       if (seen.isLost === true) yield { changed: true, index: 0 };
@@ -89,8 +89,8 @@ export class Newsroom {
 
   #state(files: RemoteFiles): Promise<News> {
     const { clock, verdictOf } = this.#deps;
-    if (this.#last !== undefined && clock.monotonicMs() < this.#last.untilMs) return this.#last.news;
-    const news = files.status(new AbortController().signal).then(
+    if (this.#last !== undefined && clock.monotonicMs() < this.#last.untilMs) return this.#last.update;
+    const update = files.status(new AbortController().signal).then(
       (status): News => ({ status, sentence: sentenceOf(status, verdictOf(status)) }),
       // The requesting page's login may have expired, or its user may be over a limit. Other pages must not see that as
       // an outage.
@@ -99,8 +99,8 @@ export class Newsroom {
           ? {}
           : { sentence: unreachable },
     );
-    const last = { news, untilMs: Number.POSITIVE_INFINITY };
+    const last = { update, untilMs: Number.POSITIVE_INFINITY };
     this.#last = last;
-    return news.finally(() => Object.assign(last, { untilMs: clock.monotonicMs() + limits.consoleStatusMs }));
+    return update.finally(() => Object.assign(last, { untilMs: clock.monotonicMs() + limits.consoleStatusMs }));
   }
 }

@@ -37,51 +37,51 @@ function mainSentence(status: ClusterStatus, { alarm, word, text }: Verdict): Se
   const advise = (names: readonly string[], one: string, many: string): string =>
     names.length === 0 ? '' : ` ${listText(names.toSorted())} ${names.length === 1 ? one : many}.`;
   const start =
-    advise([...seeders, ...trackers], 'does not answer. Start it', 'do not answer. Start them') +
-    advise(emptied, 'has an empty disk. Replace it under Cluster', 'have empty disks. Replace them under Cluster') +
+    advise([...seeders, ...trackers], 'is not responding. Start it', 'are not responding. Start them') +
+    advise(emptied, 'has an empty disk. Replace it on the Cluster page', 'have empty disks. Replace them on the Cluster page') +
     advise(failing, 'cannot write. Check its disk', 'cannot write. Check their disks');
   const { remainingMs } = status.repair;
-  const repair = remainingMs === undefined ? '' : ` New copies are being made, about ${durationText(remainingMs)}.`;
+  const repair = remainingMs === undefined ? '' : ` Repair is in progress, about ${durationText(remainingMs)} left.`;
   const say = (said: string, level = alarm): Sentence => ({ alarm: level, text: said });
   switch (word) {
     case 'OK':
       if (readable.length === 0) return say('All files are safe.');
       return say(
         losses === 0
-          ? 'All files can be read. Some have only one copy.'
+          ? 'All files are available, but some have only one copy.'
           : `All files are safe, even if ${losses === 1 ? 'a disk fails' : `${losses} disks fail`}.`,
       );
     case 'CHECKING':
       return say(
-        `Files can be used.${start === '' ? ' The disks are still proving that they have everything.' : start}`,
+        `Files are available.${start === '' ? ' The disks are still being verified.' : start}`,
       );
     case 'DEGRADED': {
       if (status.classes.every(({ belowClass }) => belowClass === 0))
-        return say(`All files are safe.${start === '' ? ` But ${text.replace(/^.*but /, '')}.` : start}`);
+        return say(`All files are safe.${start === '' ? ` However, ${text.replace(/^.*but /, '')}.` : start}`);
       const next =
-        start + repair === '' ? ' More disks are needed, or the copies are about to be made.' : start + repair;
+        start + repair === '' ? ' If repair does not start soon, add more disks.' : start + repair;
       if (losses === 0)
         return say(
-          `If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} are lost.${next} Do not switch anything off.`,
+          `If one more disk fails, ${sizeOf(readable.filter((row) => row.losses === 0))} could be lost.${next} Do not shut down any machines.`,
           'act',
         );
       return say(
-        `All files can be read${readable.length === 0 ? '' : `, but ${sizeOf(readable.filter((row) => row.losses === losses))} have too few copies`}.${next}`,
+        `All files are available${readable.length === 0 ? '' : `, but ${sizeOf(readable.filter((row) => row.losses === losses))} of data has too few copies`}.${next}`,
       );
     }
     case 'NOT ALL READABLE':
       return say(
-        `${sizeOf(rows.filter(({ state }) => state === 'unreadable'))} cannot be read now. Nothing is lost.${start}`,
+        `${sizeOf(rows.filter(({ state }) => state === 'unreadable'))} of data is currently unavailable. No data has been lost.${start}`,
       );
     case 'NO LEADER':
       if (2 * trackers.length < status.trackers.length)
-        return say('The trackers are choosing a leader. That takes seconds, and nothing is lost.', 'look');
+        return say('The trackers are electing a leader, which takes a few seconds. No data has been lost.', 'look');
       return say(
-        `Files cannot be opened now: ${trackers.length} of ${countText(status.trackers.length, 'tracker')} do not answer. Nothing is lost. Start ${listText(trackers)}.`,
+        `Files are unavailable because ${trackers.length} of ${countText(status.trackers.length, 'tracker')} ${trackers.length === 1 ? 'is' : 'are'} not responding. No data has been lost. Start ${listText(trackers)}.`,
       );
     case 'DATA LOST':
       return say(
-        `${sizeOf(rows.filter(({ state }) => state === 'lost'))} have no copy left. A disk that was put away may still have them.`,
+        `${sizeOf(rows.filter(({ state }) => state === 'lost'))} of data has no remaining copies. It may still be recoverable from a disk that was removed.`,
       );
     case 'FULL':
       return say('The disks are full, so new files cannot be stored. Delete files, or add a disk.');

@@ -87,7 +87,7 @@ export const uploadCalls = {
           signal,
         );
         if (source.bytes !== ask.bytes)
-          throw new OffshoreError('bad-request', {}, { message: 'The pieces are not as long as the file' });
+          throw new OffshoreError('bad-request', {}, { message: 'The total size of the uploaded pieces does not match the file size' });
         await files.upload(source, ask.path, { signal, publish });
       } catch (error) {
         const there = isOffshoreError(error, 'not-found')
@@ -177,7 +177,7 @@ function withBytes<const Entries extends v.ObjectEntries, Line>(
     async *run({ query, body }, caller) {
       // Detects corruption by faulty memory or wireless links.
       if (query.sha256 !== undefined && query.sha256 !== hash('sha256', body))
-        throw new OffshoreError('unreachable', {}, { message: 'The bytes were damaged on their way' });
+        throw new OffshoreError('unreachable', {}, { message: 'The upload was corrupted in transit (checksum mismatch)' });
       yield await run(mustFit(v.object(entries), query), body, caller);
     },
   };
@@ -203,7 +203,7 @@ async function mustOwn({ files, me, signal }: Caller, folder: string): Promise<v
 
 function filesIn(body: Uint8Array): readonly TreeFile[] {
   const files: TreeFile[] = [];
-  const broken = new OffshoreError('bad-request', {}, { message: 'The body is not a list of files' });
+  const broken = new OffshoreError('bad-request', {}, { message: 'The request body is not a valid batch of files' });
   for (let at = 0; at < body.length; ) {
     const start = body.indexOf(10, at) + 1;
     if (start === 0 || files.length >= limits.consoleRowsMax) throw broken;
@@ -223,6 +223,6 @@ export function parseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(decodeUtf8(bytes) ?? '');
   } catch {
-    throw new OffshoreError('bad-request', {}, { message: 'The request is not JSON' });
+    throw new OffshoreError('bad-request', {}, { message: 'The request body is not valid JSON' });
   }
 }

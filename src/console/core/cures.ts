@@ -1,19 +1,19 @@
 // The suggested fix for each event that needs an operator (docs/operations.md, "Alarms").
 
-const ended = 'The node has stopped. Read its log, then start it again.';
-const dying = 'The copy is fetched again. If it happens often, change this disk.';
+const ended = 'The node has stopped. Check its log, then restart it.';
+const dying = 'The damaged copy is repaired automatically. If this happens often, replace the disk.';
 const cures = new Map([
   ['role.failed', ended],
   ['raft.failed', ended],
   ['bug', ended],
-  ['state.differs', 'Replace this tracker, and keep its folder.'],
+  ['state.differs', 'Replace this tracker, and keep its data folder for diagnosis.'],
   ['raft.disk-slow', 'Check this tracker’s disk.'],
-  ['raft.disk-floor', 'Give this tracker more space.'],
-  ['store.closed', 'If the kernel reports errors of the disk, change it. If not, restart the node.'],
+  ['raft.disk-floor', 'Free up disk space on this tracker.'],
+  ['store.closed', 'If the kernel reports I/O errors, replace the disk. Otherwise, restart the node.'],
   ['store.full', 'Add a disk, or delete files.'],
   ['chunk.corrupt', dying],
   ['store.records-damaged', dying],
-  ['seeder.refused', 'Give it another name, or run “offshore seeder replace”.'],
+  ['seeder.refused', 'Give the seeder a different name, or run “offshore seeder replace”.'],
   ['seeders.silent-together', 'Check the network.'],
 ]);
 

@@ -19,33 +19,33 @@ export function uploadPage(page: { readonly takes: Takes; readonly sent: readonl
   const { takes, sent } = page;
   const isUsedUp = takes.kind === 'one' && sent?.some(({ kind }) => kind === 'stored') === true;
   const title =
-    sent === undefined ? `You can send ${takes.kind === 'one' ? 'a file' : 'files'} with this link` : outcome(sent);
+    sent === undefined ? `Upload ${takes.kind === 'one' ? 'a file' : 'files'}` : outcome(sent);
   const list = sent === undefined || sent.length === 0 ? '' : `<ul>\n${sent.map(line).join('')}</ul>\n`;
   return `${pageHead}${style}${pageTop(title)}\n${list}${isUsedUp ? '' : form(takes)}`;
 }
 
 function outcome(sent: readonly SentLine[]): string {
   const stored = sent.filter(({ kind }) => kind === 'stored').length;
-  if (sent.length === 0) return 'No file was chosen';
-  if (stored === sent.length) return stored === 1 ? 'The file is stored' : `${stored} files are stored`;
-  return sent.length === 1 ? 'The file is not stored' : `${stored} of ${sent.length} files are stored`;
+  if (sent.length === 0) return 'No file selected';
+  if (stored === sent.length) return stored === 1 ? 'File uploaded' : `${stored} files uploaded`;
+  return sent.length === 1 ? 'Upload failed' : `${stored} of ${sent.length} files uploaded`;
 }
 
 function line(sent: SentLine): string {
   const name = `<bdi>${escapeHtml(sent.name)}</bdi>`;
   return sent.kind === 'stored'
-    ? `<li>${name}: ${sent.bytes} bytes\n`
-    : `<li>${name} is not stored: ${escapeHtml(sent.why)}\n`;
+    ? `<li>${name}: ${sent.bytes} ${sent.bytes === 1 ? 'byte' : 'bytes'}\n`
+    : `<li>${name} could not be uploaded: ${escapeHtml(sent.why)}\n`;
 }
 
 function form(takes: Takes): string {
   const [label, several, note] =
     takes.kind === 'many'
-      ? ['Choose files, or drop them here:', ' multiple', 'Files that are there already stay as they are.']
+      ? ['Choose files, or drop them here:', ' multiple', 'Existing files will not be overwritten.']
       : [
           'Choose a file, or drop it here:',
           '',
-          `It ${takes.replaces ? 'replaces' : 'is stored as'} <bdi>${escapeHtml(takes.name)}</bdi>.`,
+          `Your file will ${takes.replaces ? 'replace' : 'be saved as'} <bdi>${escapeHtml(takes.name)}</bdi>.`,
         ];
-  return `<form method="post" enctype="multipart/form-data"><p><label>${label} <input type="file" name="file" required${several}></label><p>${note}<p><button>Send</button></form>\n`;
+  return `<form method="post" enctype="multipart/form-data"><p><label>${label} <input type="file" name="file" required${several}></label><p>${note}<p><button>Upload</button></form>\n`;
 }

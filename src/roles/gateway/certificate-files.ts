@@ -21,7 +21,7 @@ export function readCertificateFiles(files: CertificateFiles): { readonly cert: 
   const [inChain, inKey] = [contentsOf(readFileSync(files.chain)), contentsOf(readFileSync(files.key))];
   const [{ certificates }, { key }] = [inChain, inKey];
   if (certificates.length === 0 && inChain.key !== undefined && inKey.certificates.length > 0)
-    throw refusal(`the two are swapped: ${files.chain} is the private key, and ${files.key} is the certificate`);
+    throw refusal(`the files are swapped: ${files.chain} is the private key, and ${files.key} is the certificate`);
   if (certificates.length === 0)
     throw refusal(
       inChain.key === undefined

@@ -37,7 +37,7 @@ export class Gateway {
     });
     // Strangers need not know which cluster is behind it.
     this.app = createApi({ ...deps, cluster: () => undefined, onBug: this.#fail });
-    const reached = (): Health => (this.#contact === 'made' ? healthy : unhealthy('no tracker answered yet'));
+    const reached = (): Health => (this.#contact === 'made' ? healthy : unhealthy('no tracker has responded yet'));
     mountNodeRoutes(this.app, {
       name: options.id, role: 'gateway', program: deps.program, metrics: deps.metrics, logs: deps.logs, clock: deps.clock, live: [], ready: [{ name: 'trackers', check: reached }],
     });

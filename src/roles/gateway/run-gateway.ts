@@ -43,7 +43,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const serving = { clock, rng, hasher, sha256: sha256Of, log, recentBodies: new RecentBodies({ clock }) };
   const clientOn = (send: Send): RemoteFiles => createServingClient({ trackers }, { ...serving, send, identity: cluster });
   const files = lifecycle.own('client', clientOn(access?.dialer.send ?? deps.send), (each) => each.close());
-  const links = identity && lifecycle.own('clients of links', new ClientPool({
+  const links = identity && lifecycle.own('link clients', new ClientPool({
     make: (token) => {
       const send = clientSend({ trackers, credential: { [headerNames.link]: token } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
       const client = clientOn(send);
@@ -52,7 +52,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   }), (each) => each.close());
   const accessLog = options.accessLog === undefined ? undefined : lifecycle.own('access log', new AccessLog(options.accessLog), (each) => each.close());
   const gateway = new Gateway(options, { ...deps, files, gate: access });
-  const clients = lifecycle.own('clients of users', new ClientPool({
+  const clients = lifecycle.own('user clients', new ClientPool({
     make: (bearer) => {
       const hasKey = identity !== undefined && bearer.startsWith('Bearer ');
       const send = !hasKey ? httpSend({}, { clock }) : clientSend({ trackers, credential: { [headerNames.key]: bearer } }, { list: identity.list, context: identity.context, plain: deps.send, clock, rng });
@@ -67,7 +67,7 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
   const first = frameListener(gatewayRouter(options.serve === 'links' ? { links: services.links } : services), { ...deps, accessLog, onBug: (error) => gateway.fail(error) });
   const tls = options.certificate === undefined ? identity?.serverTls : new OwnerCertificate(options.certificate, { ...deps, identity });
   const server = lifecycle.own('http', await startHttpServer({ ...options.listen, ...frameServerOptions, app: gateway.app, first, tls }, { clock }), (each) => each.close());
-  lifecycle.own('news', services.console, (each) => each.stop());
+  lifecycle.own('change feeds', services.console, (each) => each.stop());
   log.info('role.listening', { role: 'gateway', url: server.url });
   const startMs = clock.monotonicMs();
   const stopping = lifecycle.own('announcement', new AbortController(), (each) => each.abort());
@@ -87,5 +87,5 @@ export async function runGateway(options: GatewayOptions, deps: RoleDeps): Promi
 function openIdentity({ data, id, invitation }: GatewayOptions, deps: RoleDeps): NodeIdentity | undefined {
   if (data !== undefined) return NodeIdentity.open({ folder: data, role: 'gateway', name: id, invitation }, deps);
   if (invitation === undefined) return undefined;
-  throw new OffshoreError('bad-option', { option: '--data' }, { message: '--data is needed: a gateway with an invitation keeps its key in a folder' });
+  throw new OffshoreError('bad-option', { option: '--data' }, { message: '--data is required with an invitation: the gateway needs a directory to store its key' });
 }

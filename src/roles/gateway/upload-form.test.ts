@@ -25,12 +25,12 @@ test('an upload link serves a form that needs no scripts and sends no referrer t
     assert.is(many.status, 200);
     assert.is(many.headers.get('referrer-policy'), 'same-origin');
     assert.match(many.headers.get('content-security-policy') ?? '', /^default-src 'none'.*frame-ancestors 'none'/);
-    assert.match(await textOf(many), /You can send files with this link.*<form method="post".*type="file".* multiple/s);
+    assert.match(await textOf(many), /<h1>Upload files.*<form method="post".*type="file".* multiple/s);
 
     const one = await textOf(
       await fetch(await link({ kind: 'write', path: '/d/<b>.zip' }, '<b>.zip'), { headers: html }),
     );
-    assert.match(one, /You can send a file with this link.*It is stored as <bdi>&#60;b&#62;\.zip<\/bdi>/s);
+    assert.match(one, /<h1>Upload a file.*Your file will be saved as <bdi>&#60;b&#62;\.zip<\/bdi>/s);
     assert.not.match(one, 'multiple');
   }));
 
@@ -45,7 +45,7 @@ test('the form stores several files unchanged and reports the result for each', 
 
     assert.is(stored.status, 201);
     const page = await textOf(stored);
-    assert.match(page, '<h1>7 files are stored');
+    assert.match(page, '<h1>7 files uploaded');
     assert.not.match(page, '<img');
     for (const [name, text] of Object.entries(sent)) {
       const file = await files.open(`/d/${name}`, signal);
@@ -62,9 +62,9 @@ test('the form stores several files unchanged and reports the result for each', 
     assert.is(again.status, 409);
     assert.match(
       await textOf(again),
-      /1 of 3 files are stored.*a\.txt<\/bdi> is not stored: A file with this name is there already.*\.\.<\/bdi> is not stored: Invalid file name/s,
+      /1 of 3 files uploaded.*a\.txt<\/bdi> could not be uploaded: A file with this name already exists.*\.\.<\/bdi> could not be uploaded: Invalid file name/s,
     );
-    assert.is((await files.stat('/d/a.txt', 'never', signal)).bytes, 11, 'what was there stays');
+    assert.is((await files.stat('/d/a.txt', 'never', signal)).bytes, 11, 'the existing file is unchanged');
   }));
 
 test('a single-file link accepts one file under its fixed name, and responds to programs with JSON', () =>
@@ -86,7 +86,7 @@ test('a single-file link accepts one file under its fixed name, and responds to 
 
     const usedUp = await fetch(url, { headers: html });
     assert.is(usedUp.status, 410);
-    assert.match(await textOf(usedUp), 'This link was used');
+    assert.match(await textOf(usedUp), 'This link has already been used');
     assert.is((await fetch(url, { method: 'POST', body: formOf({ again: 'x' }) })).status, 410);
     assert.is((await files.stat('/d/report', 'never', signal)).bytes, 3);
   }));
@@ -132,7 +132,7 @@ test('an empty, truncated or non-multipart form stores nothing and reports why',
     const multipart = { 'content-type': 'multipart/form-data; boundary=b' };
     const head = '--b\r\ncontent-disposition: form-data; name="file"; filename="half"\r\n\r\n';
 
-    assert.equal(await post(formOf({ '': '' })), [400, 'No file was chosen']);
+    assert.equal(await post(formOf({ '': '' })), [400, 'No file selected']);
     assert.equal(await post(`${head}abc`, multipart), [400, 'The form ended before its last file was there']);
     assert.equal(await post('', multipart), [400, 'The form ended before its last file was there']);
     assert.equal(await post(`--b\r\n${'x'.repeat(20_000)}`, multipart), [400, 'The name of a file is too long']);
@@ -150,12 +150,12 @@ test('a GET of an upload link from a program fails with an explanation', () =>
     const response = await fetch(await link({ kind: 'add', path: '/d' }));
     assert.equal(
       [response.status, ((await response.json()) as { error: { message: string } }).error.message],
-      [403, 'This link is for uploads'],
+      [403, 'This link is for uploads only'],
     );
     // The page of a link that replaces a file says so, and the link becomes invalid once the file has changed.
     const { version } = await files.stat('/secret', 'never', signal);
     const url = await link({ kind: 'write', path: '/secret', replaces: version }, 'secret');
-    assert.match(await textOf(await fetch(url, { headers: html })), 'It replaces <bdi>secret</bdi>');
+    assert.match(await textOf(await fetch(url, { headers: html })), 'Your file will replace <bdi>secret</bdi>');
     await files.upload(fileOf(new Uint8Array(1)), '/secret', { signal });
     assert.is((await fetch(url, { headers: html })).status, 410);
   }));

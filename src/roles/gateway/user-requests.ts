@@ -38,7 +38,7 @@ export class UserRequests {
    */
   async mustServe(request: HttpRequest): Promise<void> {
     const hint =
-      'Close the cluster: offshore secure. Or, if only people whom you trust reach this gateway, start it with --serve all';
+      'Run "offshore secure" to require authentication. Or, if only trusted users can reach this gateway, start it with --serve all';
     if (!this.visitors.isClosed && this.#serves === undefined)
       throw new OffshoreError(
         'permission-denied',

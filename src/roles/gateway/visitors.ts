@@ -77,7 +77,7 @@ export class Visitors {
   async mustBeSafe(way: Way): Promise<void> {
     if (way !== 'plain' || !this.isClosed || (await this.#setting('console-http')) === 'on') return;
     const hint =
-      'Give the gateway a certificate, or put a proxy with TLS before it. On a network that you trust, root can allow it: offshore config set console-http on';
+      'Start the gateway with --certificate, or put it behind a TLS proxy. On a trusted network, root can allow plain HTTP: offshore config set console-http on';
     throw new OffshoreError(
       'permission-denied',
       { hint },
@@ -92,7 +92,7 @@ export class Visitors {
     throw new OffshoreError(
       'permission-denied',
       {},
-      { message: `If ${host} is a name of this gateway, start it with --allowed-hosts` },
+      { message: `The host name ${host} is not allowed. If it belongs to this gateway, add it to --allowed-hosts` },
     );
   }
 
@@ -176,7 +176,7 @@ export class Visitors {
     throw new OffshoreError(
       'permission-denied',
       { hint: "Delete this site's cookies in the browser, and log in again." },
-      { message: 'The browser sent two logins. Another page on this host may have set one of them' },
+      { message: 'The browser sent two login cookies. Another page on this host may have set one of them' },
     );
   }
 

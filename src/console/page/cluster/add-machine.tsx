@@ -29,46 +29,45 @@ export function AddMachine() {
     return (
       <Page title="Add a machine">
         <p>
-          This cluster is open, so a machine needs no invitation. Start <code>offshore --role=seeder</code> there, with
-          the addresses of the trackers.
+          This cluster is open, so machines can join without an invitation. Run <code>offshore --role=seeder</code> on the new machine, with the addresses of the trackers.
         </p>
       </Page>
     );
   if (me.value.rank !== 'root')
     return (
       <Page title="Add a machine">
-        <p>Only root invites machines.</p>
+        <p>Only root can add machines.</p>
       </Page>
     );
   return (
     <Page
       title="Add a machine"
-      about="A disk stores the files. A tracker keeps the list of them; three or five are best. A gateway serves this page."
+      about="Disks store file contents. Trackers store metadata; three or five are recommended. Gateways serve this console."
     >
-      <Form isInPage verb="Make an invitation" does={invite}>
+      <Form isInPage verb="Create invitation" does={invite}>
         <div class="buttons filters">
           <Choice
-            label="It will be"
+            label="Role"
             name="role"
             options={[
-              ['seeder', 'a disk'],
-              ['tracker', 'a tracker'],
-              ['gateway', 'a gateway'],
-              ['s3', 'an S3 server'],
+              ['seeder', 'Disk (seeder)'],
+              ['tracker', 'Tracker'],
+              ['gateway', 'Gateway'],
+              ['s3', 'S3 server'],
             ]}
           />
-          <Field label="Its name" name="name" />
-          <Field label="Its folder on that machine" name="folder" value="/srv/offshore" />
+          <Field label="Node name" name="name" />
+          <Field label="Data folder on the new machine" name="folder" value="/srv/offshore" />
         </div>
       </Form>
       {invited !== undefined && (
         <ol class="steps">
           <li>
-            Copy the program <code>offshore</code> to the new machine, and run this there.
+            Copy the <code>offshore</code> executable to the new machine, and run this command there.
             <CopyText label="Command" text={`sudo offshore service add --data ${shellWord(invited.folder)}`} />
           </li>
           <li>
-            Paste the invitation when it asks. It works once, until {clockText(invited.endsMs)}.
+            Paste the invitation when prompted. It can be used once, and expires at {clockText(invited.endsMs)}.
             <CopyText label="Invitation" text={invited.invitation} />
           </li>
           <li>
@@ -91,13 +90,13 @@ function Arrival({ role, name }: Invited) {
   if (!isHere) return <>Waiting for {name}…</>;
   const next =
     role === 'tracker'
-      ? 'Give it a seat with “offshore tracker add”.'
+      ? 'To make it a voting member, run “offshore tracker add”.'
       : seeder?.wantedBytes
-        ? `It has ${sizeText(seeder.usedBytes ?? 0)}, and ${sizeText(seeder.wantedBytes)} are on their way.`
+        ? `It stores ${sizeText(seeder.usedBytes ?? 0)}, with ${sizeText(seeder.wantedBytes)} left to copy.`
         : '';
   return (
     <>
-      <strong class="good">{name} is here.</strong> {next}
+      <strong class="success">{name} has joined.</strong> {next}
     </>
   );
 }

@@ -12,21 +12,21 @@ import { People } from './people.tsx';
 import { Settings } from './settings.tsx';
 
 const pages = [
-  { path: '/', text: 'Overview', Shown: Overview },
-  { path: '/machines', text: 'Machines', Shown: Machines },
-  { path: '/add', text: 'Add a machine', Shown: AddMachine },
-  { path: '/events', text: 'Events', Shown: Events },
-  { path: '/load', text: 'Load', Shown: Load },
-  { path: '/people', text: 'People and keys', Shown: People },
-  { path: '/audit', text: 'Audit', Shown: Audit },
-  { path: '/settings', text: 'Settings', Shown: Settings },
+  { path: '/', text: 'Overview', Component: Overview },
+  { path: '/machines', text: 'Machines', Component: Machines },
+  { path: '/add', text: 'Add a machine', Component: AddMachine },
+  { path: '/events', text: 'Events', Component: Events },
+  { path: '/load', text: 'Load', Component: Load },
+  { path: '/people', text: 'Users and keys', Component: People },
+  { path: '/audit', text: 'Audit log', Component: Audit },
+  { path: '/settings', text: 'Settings', Component: Settings },
 ] as const;
 
 export function Cluster() {
   if (me.value?.rank === 'user')
     return (
       <Page title="Cluster">
-        <p class="empty">These pages are for the group “operators”.</p>
+        <p class="empty">You must be in the “operators” group to view these pages.</p>
       </Page>
     );
   const page = pages.find(({ path }) => path === place.value.path) ?? pages[0];
@@ -39,7 +39,7 @@ export function Cluster() {
           </a>
         ))}
       </nav>
-      <page.Shown />
+      <page.Component />
     </>
   );
 }

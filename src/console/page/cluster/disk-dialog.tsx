@@ -19,43 +19,43 @@ export function askDiskChange({ id: seeder, name, state, zone, partitions }: See
     ...(state === 'wiped' ? [replacement({ id: seeder, name })] : []),
     state === 'cordoned' || state === 'draining'
       ? {
-          text: 'Let it take part again',
-          verb: `Let ${name} take part`,
+          text: 'Return to service',
+          verb: `Return ${name} to service`,
           change: { kind: 'maintenance', seeder, to: 'off' },
         }
       : {
-          text: 'Begin maintenance: it will be off for a while',
-          verb: 'Begin maintenance',
+          text: 'Start maintenance (temporary downtime)',
+          verb: 'Start maintenance',
           change: { kind: 'maintenance', seeder, to: 'on' },
         },
     partitions === 0
       ? {
-          text: 'Remove it: it holds nothing',
+          text: 'Remove (the disk holds no data)',
           verb: `Remove ${name}`,
           change: { kind: 'remove', seeder, data: 'moved' },
         }
-      : { text: 'Drain it: move its data to the others', verb: `Drain ${name}`, change: { kind: 'drain', seeder } },
+      : { text: 'Drain (move its data to other disks)', verb: `Drain ${name}`, change: { kind: 'drain', seeder } },
     {
-      text: 'Give it up for good: its disk is dead',
-      verb: `Give up ${name}`,
+      text: 'Remove permanently (the disk has failed)',
+      verb: `Remove ${name} permanently`,
       change: { kind: 'remove', seeder, data: 'lost' },
     },
-    { text: 'Put it into another zone', verb: 'Change the zone', change: { kind: 'label', seeder } },
+    { text: 'Move to another zone', verb: 'Change zone', change: { kind: 'label', seeder } },
   ];
   const choose = async (option: Option | undefined): Promise<void> => {
     if (option?.change.kind !== 'label') return option && plan(option);
     const label = (field: (name: string) => string): Promise<void> =>
       plan({ ...option, change: { kind: 'label', seeder, label: field('zone') } });
     void showDialog(
-      `Zone of ${name}`,
-      <Form verb="Show what it means" does={label}>
+      `Move ${name} to another zone`,
+      <Form verb="Preview change" does={label}>
         <Field label="Zone, such as a room or a building" name="zone" value={zone} />
       </Form>,
     );
   };
   return showDialog(
     `Change ${name}`,
-    <Form verb="Go on" does={(field) => choose(options[Number(field('what'))])}>
+    <Form verb="Continue" does={(field) => choose(options[Number(field('what'))])}>
       <Choice label="What do you want to do?" name="what" options={options.map(({ text }, at) => [at, text])} />
     </Form>,
   );
@@ -69,7 +69,7 @@ export async function askReplace(name: string): Promise<void> {
 /** Like `seeder replace`: once the old seeder is removed, the empty seeder that is waiting under its name joins. */
 function replacement({ id: seeder, name }: Pick<Seeder, 'id' | 'name'>): Option {
   return {
-    text: 'Replace it: its disk was exchanged',
+    text: 'Replace (a new disk was installed)',
     verb: `Replace ${name}`,
     change: { kind: 'remove', seeder, data: 'lost' },
   };
@@ -82,7 +82,7 @@ async function plan({ verb, change }: Option): Promise<void> {
   });
   const run = async (): Promise<void> => {
     const { job, state } = await call('changeSeeder', { request: { change, mode: 'run', danger: 'refuse' } });
-    const done = job === undefined ? 'Done.' : 'The job has begun. The overview shows how far it is.';
+    const done = job === undefined ? 'Done.' : 'Job started. You can follow its progress on the Overview page.';
     notice.value = { text: state === 'nothing-to-do' ? 'There was nothing to change.' : done };
     closeDialog();
   };
@@ -91,15 +91,15 @@ async function plan({ verb, change }: Option): Promise<void> {
     <Form verb={verb} does={run}>
       <p>
         {bytes === 0
-          ? 'No data moves.'
-          : `${sizeText(bytes)} move to other disks. That takes about ${durationText(ms)}.`}
+          ? 'No data will be moved.'
+          : `${sizeText(bytes)} will be moved to other disks. This will take about ${durationText(ms)}.`}
       </p>
-      <p class={risk.length === 0 ? undefined : 'look'}>
+      <p class={risk.length === 0 ? undefined : 'warning'}>
         {risk.length === 0
-          ? 'Files stay as safe as they are.'
+          ? 'Redundancy will not be reduced.'
           : pillars.length === 0
-            ? 'Meanwhile files survive fewer losses than now.'
-            : `Meanwhile the loss of ${listText(pillars)} would lose data.`}
+            ? 'Redundancy will be reduced in the meantime.'
+            : `In the meantime, data will be lost if ${pillars.length === 1 ? '' : 'any of '}${listText(pillars)} fails.`}
       </p>
     </Form>,
   );

@@ -12,24 +12,24 @@ type Happening = Item<'events'>[number];
 const pageRows = 50;
 const isRefusal = ({ event }: Happening): boolean => event === 'access.refused';
 const columns: readonly Column<Happening>[] = [
-  { head: 'What happened', kind: 'main', cell: (each) => <Told {...each} /> },
-  { head: 'Seen by', cell: ({ node }) => node },
-  { head: 'When', cell: ({ time }) => <Time ms={Date.parse(time)} /> },
+  { head: 'Event', kind: 'main', cell: (each) => <Told {...each} /> },
+  { head: 'Node', cell: ({ node }) => node },
+  { head: 'Time', cell: ({ time }) => <Time ms={Date.parse(time)} /> },
 ];
 
 export function Events() {
   const [story, troubles] = [useAnswer('events', { of: 'story' }, 5000), useAnswer('events', { of: 'troubles' }, 5000)];
   return (
-    <Page title="Events" about="Nodes remember these until they restart. Their logs have all of them.">
+    <Page title="Events" about="Recent events since each node last started. For older events, see the node logs.">
       <h2>Warnings</h2>
       <Paged
         of={troubles}
         rows={troubles.item?.filter((each) => !isRefusal(each))}
         columns={columns}
-        empty="No node has warned of anything."
+        empty="No warnings."
       />
-      <h2>The cluster’s story</h2>
-      <Paged of={story} rows={story.item} columns={columns} empty="Nothing has happened yet." />
+      <h2>Cluster events</h2>
+      <Paged of={story} rows={story.item} columns={columns} empty="No events yet." />
     </Page>
   );
 }
@@ -42,25 +42,25 @@ export function Audit() {
   ];
   if (!isClosed)
     return (
-      <Page title="Audit">
-        <p class="empty">An open cluster does not know who does what.</p>
+      <Page title="Audit log">
+        <p class="empty">An open cluster has no audit log, because it does not authenticate users.</p>
       </Page>
     );
   return (
-    <Page title="Audit">
-      <h2>Administration</h2>
+    <Page title="Audit log">
+      <h2>Administrative actions</h2>
       <Paged
         of={deeds}
         rows={deeds.items}
-        empty="Nothing has been changed yet."
+        empty="No actions recorded yet."
         columns={[
-          { head: 'What was done', kind: 'main', cell: ({ what }) => <bdi>{what}</bdi> },
-          { head: 'By', cell: ({ user, key }) => <span title={key}>{user}</span> },
-          { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
+          { head: 'Action', kind: 'main', cell: ({ what }) => <bdi>{what}</bdi> },
+          { head: 'User', cell: ({ user, key }) => <span title={key}>{user}</span> },
+          { head: 'Time', cell: ({ wallMs }) => <Time ms={wallMs} /> },
         ]}
       />
-      <h2>Refused requests</h2>
-      <Paged of={troubles} rows={troubles.item?.filter(isRefusal)} columns={columns} empty="No request was refused." />
+      <h2>Denied requests</h2>
+      <Paged of={troubles} rows={troubles.item?.filter(isRefusal)} columns={columns} empty="No denied requests." />
     </Page>
   );
 }
@@ -71,10 +71,10 @@ function Told({ about, event, level, fields, cure }: Happening) {
   );
   return (
     <>
-      {level === 'error' && <strong class="act">Error. </strong>}
+      {level === 'error' && <strong class="error">Error: </strong>}
       {about === '' ? event : about.replace(/^./, (first) => first.toUpperCase())}
-      {cure !== undefined && <div class="look">{cure}</div>}
-      <div class="soft">
+      {cure !== undefined && <div class="warning">{cure}</div>}
+      <div class="muted">
         <bdi>{facts.join(' · ').slice(0, 300)}</bdi>
       </div>
     </>
@@ -98,7 +98,7 @@ function Paged<Row>({
       <Table of={of} rows={rows?.slice(0, most)} columns={own} empty={empty} />
       {rows !== undefined && rows.length > most && (
         <div class="buttons">
-          <Button does={() => setMost(most + pageRows)}>Show older ones</Button>
+          <Button does={() => setMost(most + pageRows)}>Show more</Button>
         </div>
       )}
     </>

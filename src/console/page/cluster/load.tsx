@@ -20,22 +20,22 @@ const sum = (nodes: readonly (readonly Minute[])[], field: Exclude<keyof Minute,
   nodes.flat().reduce((total, each) => total + each[field], 0);
 const meanMs: Measure['value'] = (nodes) => (1000 * sum(nodes, 'seconds')) / Math.max(1, sum(nodes, 'requests'));
 const measures: readonly Measure[] = [
-  { title: 'Written to the disks', role: 'seeder', value: (nodes) => sum(nodes, 'bytesIn'), text: sizeText },
-  { title: 'Read from the disks', role: 'seeder', value: (nodes) => sum(nodes, 'bytesOut'), text: sizeText },
+  { title: 'Data written', role: 'seeder', value: (nodes) => sum(nodes, 'bytesIn'), text: sizeText },
+  { title: 'Data read', role: 'seeder', value: (nodes) => sum(nodes, 'bytesOut'), text: sizeText },
   {
-    title: 'Time of a request to a tracker',
+    title: 'Average tracker latency',
     role: 'tracker',
     value: meanMs,
     text: (ms) => `${ms.toFixed(1)} ms`,
   },
   {
-    title: 'Time of a request to this gateway',
+    title: 'Average latency of this gateway',
     role: 'gateway',
     value: meanMs,
     text: (ms) => `${ms.toFixed(1)} ms`,
   },
   {
-    title: 'Free space on the disks',
+    title: 'Free disk space',
     role: 'seeder',
     value: (nodes) =>
       nodes.reduce(
@@ -44,7 +44,7 @@ const measures: readonly Measure[] = [
       ),
     text: sizeText,
   },
-  { title: 'Copies made again', role: 'seeder', value: (nodes) => sum(nodes, 'repaired'), text: numberText },
+  { title: 'Copies repaired', role: 'seeder', value: (nodes) => sum(nodes, 'repaired'), text: numberText },
 ];
 const bars = 60;
 
@@ -62,7 +62,7 @@ export function Load() {
       title="Load"
       about={
         nodes &&
-        `The last ${barMinutes === 1 ? 'hour' : `${barMinutes} hours`}. A bar is ${barMinutes === 1 ? 'a minute' : `${barMinutes} minutes`}. A node forgets its numbers when it restarts.`
+        `Showing the last ${barMinutes === 1 ? 'hour' : `${barMinutes} hours`}. Each bar covers ${barMinutes === 1 ? 'one minute' : `${barMinutes} minutes`}. A node’s statistics are reset when it restarts.`
       }
     >
       {nodes === undefined ? (
@@ -97,29 +97,29 @@ function Chart({
   readonly points: readonly { readonly ms: number; readonly value: number }[];
 }) {
   const most = Math.max(...points.map(({ value }) => value));
-  const summary = most === 0 ? 'none' : `at most ${text(most)}`;
+  const summary = most === 0 ? 'none' : `peak ${text(most)}`;
   return (
     <section>
       <h2>
-        {title} <span class="soft">{summary}</span>
+        {title} <span class="muted">{summary}</span>
       </h2>
       <svg role="img" aria-label={`${title}: ${summary}`} viewBox={`0 0 ${bars} 1`} preserveAspectRatio="none">
         <path d={points.map(({ value }, x) => (value === 0 ? '' : `M${x} 1h.8v${-value / most}h-.8z`)).join('')} />
       </svg>
-      <div class="neighbours soft">
+      <div class="neighbours muted">
         <span>{clockText(points[0]?.ms ?? 0)}</span>
-        <span>now</span>
+        <span>Now</span>
       </div>
       <details>
         <summary>
-          Numbers<span class="unseen"> of {title}</span>
+          Show values<span class="sr-only"> for {title}</span>
         </summary>
         <Table
           of={{ isDone: true }}
           rows={points.filter(({ value }) => value > 0).reverse()}
-          empty="All are zero."
+          empty="All values are zero."
           columns={[
-            { head: 'From', kind: 'main', cell: ({ ms }) => clockText(ms) },
+            { head: 'Time', kind: 'main', cell: ({ ms }) => clockText(ms) },
             { head: title, kind: 'number', cell: ({ value }) => text(value) },
           ]}
         />

@@ -1,7 +1,7 @@
 // A box for each machine, with its disks and trackers. Selecting one simulates its loss.
 
 import { useState } from 'preact/hooks';
-import { durationText, sizeText } from '../../../base/words.ts';
+import { durationText, sizeText } from '../../../base/statusText.ts';
 import { Button, Loading, Page } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
 import { status } from '../state/news.ts';
@@ -16,8 +16,8 @@ interface Part {
   readonly name: string;
   readonly host: string;
   readonly zone?: string;
-  readonly words: string;
-  readonly isWell: boolean;
+  readonly statusText: string;
+  readonly isHealthy: boolean;
   readonly seeder?: Seeder | undefined;
 }
 
@@ -41,15 +41,15 @@ export function Machines() {
           host: new URL(url).hostname,
           zone,
           seeder,
-          words: seeder === undefined ? state : diskWords(seeder),
-          isWell: state === 'up' && seeder?.state !== 'wiped' && condition !== 'full' && condition !== 'closed',
+          statusText: seeder === undefined ? state : diskWords(seeder),
+          isHealthy: state === 'up' && seeder?.state !== 'wiped' && condition !== 'full' && condition !== 'closed',
         };
       }),
     ...now.trackers.map(({ name, url, role }) => ({
       name,
       host: new URL(url).hostname,
-      words: role === 'unreachable' ? 'does not answer' : role === 'leader' ? 'leads' : 'follows',
-      isWell: role !== 'unreachable',
+      statusText: role === 'unreachable' ? 'not responding' : role === 'leader' ? 'leader' : 'follower',
+      isHealthy: role !== 'unreachable',
     })),
   ];
   const hosts = [...new Set(parts.map(({ host }) => host))];
@@ -66,7 +66,7 @@ export function Machines() {
   return (
     <Page
       title="Machines"
-      about="Tick a machine or a disk to see what its loss would mean. That changes nothing."
+      about="Select a machine or disk to see what would happen if it failed. This is only a simulation."
       actions={
         <a class="button" href={href('cluster', '/add')}>
           Add a machine
@@ -89,19 +89,19 @@ export function Machines() {
                   {box(own.map(({ name }) => name))}
                   <strong>{host}</strong>
                   {zones.length === 1 && (
-                    <span class="soft">
+                    <span class="muted">
                       in <bdi>{zones[0]}</bdi>
                     </span>
                   )}
                 </label>
               </legend>
-              {own.map(({ name, words, isWell, seeder }) => (
+              {own.map(({ name, statusText, isHealthy, seeder }) => (
                 <div key={name} class={lost.includes(name) ? 'part is-lost' : 'part'}>
                   <label>
                     {box([name])}
                     {name}
                   </label>
-                  <span class={isWell ? 'soft' : 'look'}>{words}</span>
+                  <span class={isHealthy ? 'muted' : 'warning'}>{statusText}</span>
                   {seeder !== undefined && (
                     <Button look="quiet" label={`Change ${name}`} does={() => askDiskChange(seeder)}>
                       Change
@@ -119,13 +119,13 @@ export function Machines() {
 
 function diskWords({ state, condition, usedBytes = 0, capacityBytes, wantedBytes = 0, silentMs }: Seeder): string {
   if (state === 'suspect' || state === 'down')
-    return silentMs === undefined ? 'does not answer' : `silent for ${durationText(silentMs)}`;
+    return silentMs === undefined ? 'not responding' : `no response for ${durationText(silentMs)}`;
   if (state === 'maintenance') return 'stopped';
   if (state === 'wiped') return 'running with an empty disk';
   const notes = [
     state === 'up' ? '' : state === 'cordoned' ? 'in maintenance' : state,
     condition === 'full' ? 'full' : condition === 'closed' ? 'cannot write' : '',
-    wantedBytes > 0 ? `lacks ${sizeText(wantedBytes)}` : '',
+    wantedBytes > 0 ? `${sizeText(wantedBytes)} left to copy` : '',
   ];
   return [`${sizeText(usedBytes)} of ${sizeText(capacityBytes)}`, ...notes.filter(Boolean)].join(', ');
 }

@@ -1,7 +1,7 @@
 // The overview: problems that need attention, space, and running jobs.
 
 import type { ComponentChildren } from 'preact';
-import { countText, durationText, numberText, sizeText } from '../../../base/words.ts';
+import { countText, durationText,  sizeText } from '../../../base/words.ts';
 import { Button, Loading, Page, Table, Trouble } from '../parts/page.tsx';
 import { Time } from '../parts/time.tsx';
 import { call, type Item } from '../state/api.ts';
@@ -29,43 +29,42 @@ export function Overview() {
   const { chunks, bytes, remainingMs } = now.repair;
   return (
     <Page title="Overview">
-      <h2>Needs you</h2>
+      <h2>Needs attention</h2>
       {needs.length === 0 ? (
         <p>
-          Nothing. {countText(now.seeders.filter(({ state }) => state !== 'removed').length, 'disk')} and{' '}
-          {countText(now.trackers.length, 'tracker')} are working.
+          No problems. {countText(now.seeders.filter(({ state }) => state !== 'removed').length, 'disk')} and{' '}
+          {countText(now.trackers.length, 'tracker')} are running.
         </p>
       ) : (
         needs.map(([text, button]) => (
-          <div key={text} class="need">
+          <div key={text} class="problem">
             <span>{text}</span>
             {button}
           </div>
         ))
       )}
-      <h2>Space</h2>
+      <h2>Storage</h2>
       {item === undefined ? (
         <Trouble failure={overview.failure} />
       ) : (
         <>
           <p>
-            {sizeText(now.bytes)} in {numberText(now.inodes)} files and folders. There is room for{' '}
-            {sizeText(item.freeBytes)} more.
-            {item.historyBytes > 0 && ` Old versions and the trash take at least ${sizeText(item.historyBytes)}.`}
+            {sizeText(now.bytes)} used by {countText(now.inodes, 'item')}, {sizeText(item.freeBytes)} available.
+            {item.historyBytes > 0 && ` Old versions and the trash use at least ${sizeText(item.historyBytes)}.`}
           </p>
           <progress
             class="space"
-            aria-label="Space used"
+            aria-label="Storage used"
             max={now.bytes + item.historyBytes + item.freeBytes}
             value={now.bytes + item.historyBytes}
           />
         </>
       )}
-      <h2>Work</h2>
+      <h2>Background tasks</h2>
       <p>
         {chunks === 0
-          ? 'No copy is waiting to be made.'
-          : `${sizeText(bytes)} are being copied to other disks${remainingMs === undefined ? '' : `, about ${durationText(remainingMs)} left`}.`}
+          ? 'No repairs are pending.'
+          : `Copying ${sizeText(bytes)} to other disks${remainingMs === undefined ? '' : `, about ${durationText(remainingMs)} left`}.`}
       </p>
       {item !== undefined && item.jobs.length > 0 && (
         <Table
@@ -74,9 +73,9 @@ export function Overview() {
           empty=""
           columns={[
             { head: 'Job', kind: 'main', cell: ({ about }) => <bdi>{about}</bdi> },
-            { head: 'State', cell: stateText },
+            { head: 'Status', cell: stateText },
             {
-              head: 'Begun',
+              head: 'Started',
               cell: ({ startedMs, user }) => (
                 <span>
                   <Time ms={startedMs} /> by {user}
@@ -104,7 +103,7 @@ function needsOf({
 }: Status): readonly (readonly [string, ComponentChildren?])[] {
   const toMachines = (
     <a class="button" href={href('cluster', '/machines')}>
-      Show the machines
+      View machines
     </a>
   );
   const toAdd = (
@@ -115,52 +114,52 @@ function needsOf({
   const needs: (readonly [string, ComponentChildren?])[] = [];
   if (classes.some(({ survival }) => survival.some(({ state, bytes }) => state === 'lost' && bytes > 0)))
     needs.push([
-      'Some data has no copy left. Start every disk that you still have.',
+      'Some data has no remaining copies. Bring all available disks back online.',
       <Button key="files" does={() => showFilesAtRisk([])}>
-        Which files?
+        Show affected files
       </Button>,
     ]);
   for (const { name, state, condition, wiped } of seeders) {
     if (wiped === true)
       needs.push([
-        `${name} is running with an empty disk. If the disk was exchanged, replace the seeder. If it is only not mounted, mount it and restart the seeder.`,
-        <Button key="replace" does={() => attempt(`${name} was not replaced`, () => askReplace(name))}>
+        `${name} is running with an empty disk. If the disk was swapped, replace the seeder. If the disk is not mounted, mount it and restart the seeder.`,
+        <Button key="replace" does={() => attempt(`Could not replace ${name}`, () => askReplace(name))}>
           Replace {name}
         </Button>,
       ]);
     else if (state === 'suspect' || state === 'down')
-      needs.push([`${name} does not answer. Start it, or give it up if its disk is dead.`, toMachines]);
+      needs.push([`${name} is not responding. Start it, or remove it if its disk has failed.`, toMachines]);
     else if (state === 'maintenance') needs.push([`${name} was stopped. Start it again.`, toMachines]);
-    else if (state === 'cordoned') needs.push([`${name} is in maintenance. End that when it is back.`, toMachines]);
+    else if (state === 'cordoned') needs.push([`${name} is in maintenance. Return it to service when the work is complete.`, toMachines]);
     else if (condition === 'full') needs.push([`${name} is full.`, toAdd]);
     else if (condition === 'closed')
-      needs.push([`${name} could not write to its disk. Check the disk, then restart it.`, toMachines]);
+      needs.push([`${name} could not write to its disk. Check the disk, then restart the seeder.`, toMachines]);
   }
   for (const { name, role } of trackers)
     if (role === 'unreachable')
-      needs.push([`${name} does not answer. Start it, or replace it with “offshore tracker replace”.`, toMachines]);
+      needs.push([`${name} is not responding. Start it, or replace it with “offshore tracker replace”.`, toMachines]);
   if (secret?.copy === 'unsaved')
     needs.push([
-      'The cluster’s secret is not saved yet. Keep the output of “offshore secret show” in a safe place, then run “offshore secret check”.',
+      'The cluster secret has not been backed up. Store the output of “offshore secret show” in a safe place, then run “offshore secret check”.',
     ]);
   if (access !== 'closed')
     needs.push([
-      'This cluster is open: all who reach it can read and change every file. “offshore secure” says how to close it.',
+      'This cluster is open: anyone who can connect can read and modify every file. Run “offshore secure” to see how to require authentication.',
     ]);
   return needs;
 }
 
 function stateText({ state, done, total, startedMs, problem }: Job): string {
   if (state !== 'running' || done === 0 || total === 0) return problem === undefined ? state : `${state}: ${problem}`;
-  return `${Math.floor((100 * done) / total)} %, about ${durationText(((Date.now() - startedMs) * (total - done)) / done)} left`;
+  return `${Math.floor((100 * done) / total)}%, about ${durationText(((Date.now() - startedMs) * (total - done)) / done)} left`;
 }
 
 function Steering({ job: { id, state } }: { readonly job: Job }) {
   const steer = (to: 'running' | 'paused' | 'cancelled') => () =>
-    attempt('The job goes on as before', () => call('steerJob', { request: { job: id, to } }));
+    attempt('Could not update the job', () => call('steerJob', { request: { job: id, to } }));
   return (
     <>
-      <Button does={steer(state === 'paused' ? 'running' : 'paused')}>{state === 'paused' ? 'Go on' : 'Pause'}</Button>{' '}
+      <Button does={steer(state === 'paused' ? 'running' : 'paused')}>{state === 'paused' ? 'Resume' : 'Pause'}</Button>{' '}
       <Button does={steer('cancelled')}>Cancel</Button>
     </>
   );

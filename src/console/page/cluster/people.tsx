@@ -15,7 +15,7 @@ import { useAnswer } from '../state/use-answer.ts';
 
 type User = Item<'users'>['users'][number];
 
-const groupsLabel = 'Groups, with spaces between them; “operators” may see these pages';
+const groupsLabel = 'Groups, separated by spaces. Members of “operators” can manage the cluster.';
 const words = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
 
 export function People() {
@@ -24,17 +24,17 @@ export function People() {
   const isRoot = me.value?.rank === 'root';
   if (me.value?.key === undefined)
     return (
-      <Page title="People and keys">
+      <Page title="Users and keys">
         <p class="empty">An open cluster has no users.</p>
       </Page>
     );
   return (
     <Page
-      title="People and keys"
+      title="Users and keys"
       actions={
         isRoot && (
-          <Button look="first" does={askNewUser}>
-            Add a person
+          <Button look="primary" does={askNewUser}>
+            Add user
           </Button>
         )
       }
@@ -50,18 +50,18 @@ export function People() {
             cell: ({ name, state }) => (
               <>
                 {name}
-                {state === 'off' && <span class="look"> locked out</span>}
+                {state === 'off' && <span class="warning"> (disabled)</span>}
               </>
             ),
           },
-          { head: 'Groups', cell: ({ groups, name }) => groups.filter((group) => group !== name).join(', ') || 'none' },
+          { head: 'Groups', cell: ({ groups, name }) => groups.filter((group) => group !== name).join(', ') || 'None' },
           {
             head: 'Keys',
             cell: ({ name, keys }) =>
               isRoot ? (
                 <Button look="quiet" does={() => setShown(name)}>
                   {countText(keys, 'key')}
-                  <span class="unseen"> of {name}</span>
+                  <span class="sr-only"> for {name}</span>
                 </Button>
               ) : (
                 countText(keys, 'key')
@@ -70,7 +70,7 @@ export function People() {
           { head: 'Actions', kind: 'actions', cell: (user) => isRoot && user.uid !== 0 && <Actions user={user} /> },
         ]}
       />
-      <h2>Keys of {shown}</h2>
+      <h2>Keys for {shown}</h2>
       <KeyTable user={shown} />
     </Page>
   );
@@ -78,21 +78,21 @@ export function People() {
 
 function Actions({ user: { name, state, groups } }: { readonly user: User }) {
   const turn = () =>
-    attempt(`${name} stays as before`, () =>
+    attempt(`Could not update ${name}`, () =>
       call('changeUser', { change: { kind: 'state', name, state: state === 'on' ? 'off' : 'on' } }),
     );
   const regroup = (text: string): Promise<void> =>
     call('changeUser', { change: { kind: 'groups', name, groups: words(text) } }).then(closeDialog);
   const form = (
-    <Form verb="Save the groups" does={(field) => regroup(field('groups'))}>
+    <Form verb="Save" does={(field) => regroup(field('groups'))}>
       <Field label={groupsLabel} name="groups" value={groups.filter((group) => group !== name).join(' ')} isOptional />
     </Form>
   );
   return (
     <>
-      <Button does={() => attempt('No link was made', () => invite(name))}>New login link</Button>{' '}
-      <Button does={() => showDialog(`Groups of ${name}`, form)}>Groups</Button>{' '}
-      <Button does={turn}>{state === 'on' ? 'Lock out' : 'Let in'}</Button>
+      <Button does={() => attempt('Could not create a login link', () => invite(name))}>New login link</Button>{' '}
+      <Button does={() => showDialog(`Edit groups for ${name}`, form)}>Edit groups</Button>{' '}
+      <Button does={turn}>{state === 'on' ? 'Disable' : 'Enable'}</Button>
     </>
   );
 }
@@ -109,8 +109,8 @@ function askNewUser(): Promise<void> {
     await attempt(`${name} was added, but has no login link yet`, () => invite(name));
   };
   return showDialog(
-    'Add a person',
-    <Form verb="Add the person" does={add}>
+    'Add user',
+    <Form verb="Add user" does={add}>
       <Field label="Name" name="name" />
       <Field label={groupsLabel} name="groups" isOptional />
     </Form>,
@@ -123,11 +123,11 @@ async function invite(name: string): Promise<void> {
     `Login link for ${name}`,
     <>
       <p>
-        Send it to {name} alone. It works once, until {timeText(endsMs)}.
+        Share this link only with {name}. It can be used once, and is valid until {timeText(endsMs)}.
       </p>
       <CopyLink url={loginUrl(code)} />
       <details>
-        <summary>For a terminal instead</summary>
+        <summary>Log in from a terminal instead</summary>
         <CopyText label="Paste this into “offshore login”" text={invitation} />
       </details>
       <Close />

@@ -15,7 +15,7 @@ const asSentence = (text: string): string =>
 export function Settings() {
   const settings = useAnswer('settings', {});
   return (
-    <Page title="Settings" about="They hold for the whole cluster. “offshore config” shows the same.">
+    <Page title="Settings" about="These settings apply to the whole cluster. You can also manage them with “offshore config”.">
       <Table
         of={settings}
         rows={settings.item}
@@ -27,7 +27,7 @@ export function Settings() {
             cell: ({ name, about }) => (
               <>
                 <strong>{name}</strong>
-                <div class="soft">{asSentence(about)}</div>
+                <div class="muted">{asSentence(about)}</div>
               </>
             ),
           },
@@ -36,7 +36,7 @@ export function Settings() {
             cell: ({ value, usual }) => (
               <span>
                 <bdi>{value}</bdi>
-                {value !== usual && <span class="soft"> (usually {usual})</span>}
+                {value !== usual && <span class="muted"> (default: {usual})</span>}
               </span>
             ),
           },
@@ -67,18 +67,18 @@ function askValue({ name, value, usual, takes, about }: Setting): Promise<void> 
       `Set ${name} to ${after.value}`,
       <Form verb={`Set ${name}`} does={run}>
         <p>{asSentence(about)}</p>
-        <p>It is {before.value} now. The change holds on every machine at once.</p>
+        <p>The current value is {before.value}. The change takes effect immediately on all machines.</p>
         {expires !== undefined && expires.versions + expires.files > 0 && (
-          <p class="act">This deletes {lossText(expires)} permanently. It cannot be undone.</p>
+          <p class="error">This deletes {lossText(expires)} permanently. It cannot be undone.</p>
         )}
       </Form>,
     );
   };
   return showDialog(
     `Change ${name}`,
-    <Form verb="Go on" does={(field) => plan(field('value'))}>
+    <Form verb="Continue" does={(field) => plan(field('value'))}>
       <p>{asSentence(about)}</p>
-      <Field label={`${asSentence(takes)} Usually ${usual}.`} name="value" value={value} />
+      <Field label={`${asSentence(takes)} Default: ${usual}.`} name="value" value={value} />
     </Form>,
   );
 }

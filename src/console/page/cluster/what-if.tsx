@@ -12,17 +12,17 @@ export function WhatIf({ lose }: { readonly lose: readonly string[] }) {
   const isBad = item.lostBytes > 0 || item.voters.lossesSurvived < 0;
   return (
     <p>
-      <strong class={isBad ? 'act' : 'good'}>
+      <strong class={isBad ? 'error' : 'success'}>
         Without {listText(lose)}:{' '}
         {item.lostBytes > 0
-          ? `${sizeText(item.lostBytes)} are lost.`
+          ? `${sizeText(item.lostBytes)} would be lost.`
           : item.unknownBytes > 0
-            ? `${sizeText(item.unknownBytes)} are still being checked; nothing else is lost.`
+            ? `${sizeText(item.unknownBytes)} is still being verified; no other data would be lost.`
             : item.voters.left === 0
-              ? 'the list of files is lost, unless you have a backup of it.'
-              : 'no file is lost.'}
+              ? 'all file metadata would be lost, unless you have a tracker backup.'
+              : 'no files would be lost.'}
       </strong>{' '}
-      {consequences(item)} {item.lostBytes > 0 && <Button does={() => showFilesAtRisk(lose)}>Which files?</Button>}
+      {consequences(item)} {item.lostBytes > 0 && <Button does={() => showFilesAtRisk(lose)}>Show affected files</Button>}
     </p>
   );
 }
@@ -32,27 +32,27 @@ function consequences({ losses, lostBytes, voters, repair }: Item<'whatIf'>): st
     losses === undefined || lostBytes > 0
       ? ''
       : losses === 0
-        ? 'The loss of one more disk would lose files.'
+        ? 'One more disk failure could cause data loss.'
         : `Files would survive the loss of ${countText(losses, 'more disk')}.`;
   const copies =
     repair.seedersNeeded > 0
-      ? `To have all copies again, you would add ${countText(repair.seedersNeeded, 'disk')}.`
+      ? `To restore full redundancy, you would need to add ${countText(repair.seedersNeeded, 'disk')}.`
       : repair.bytes > 0 && repair.ms !== undefined
-        ? `Making new copies takes about ${durationText(repair.ms)}.`
+        ? `Repair would take about ${durationText(repair.ms)}.`
         : '';
   const trackers =
     voters.left === voters.of
       ? ''
       : voters.lossesSurvived < 0
-        ? 'Too few trackers are left: no file opens until one is back.'
-        : `The trackers go on, and survive ${voters.lossesSurvived === 0 ? 'no further loss' : countText(voters.lossesSurvived, 'more loss', 'more losses')}.`;
+        ? 'Files would be unavailable until a majority of the trackers is back online.'
+        : `The remaining trackers would keep running, and could tolerate ${voters.lossesSurvived === 0 ? 'no further failures' : countText(voters.lossesSurvived, 'more failure')}.`;
   return [disks, lostBytes > 0 ? '' : copies, trackers].filter(Boolean).join(' ');
 }
 
 /** Closing the dialog stops the walk through the tree. */
 export function showFilesAtRisk(lose: readonly string[]): Promise<void> {
   return showDialog(
-    lose.length === 0 ? 'Files without a copy' : `Lost without ${listText(lose)}`,
+    lose.length === 0 ? 'Files with lost data' : `Files that would be lost without ${listText(lose)}`,
     <FilesAtRisk lose={lose} />,
   );
 }
@@ -62,9 +62,9 @@ function FilesAtRisk({ lose }: { readonly lose: readonly string[] }) {
   return (
     <>
       <Close />
-      <p class="soft">
+      <p class="muted">
         {countText(files.items.length, 'file')}
-        {files.isDone ? '' : ' so far'}.{files.items.length > 200 && ' These are the first 200.'}
+        {files.isDone ? '' : ' so far'}.{files.items.length > 200 && ' Showing the first 200.'}
       </p>
       <Table
         of={files}

@@ -57,9 +57,9 @@ export async function paste(to: string): Promise<void> {
 export function bringBack(folder: string, names: readonly string[], at: string): Promise<boolean> {
   const pairs = names.map((name): [string, string] => [below(folder, name), below(folder, name)]);
   return change(
-    `Could not bring back ${what(names)}`,
+    `Could not restore ${what(names)}`,
     () => call('copy', { pairs, at }),
-    (count) => `Brought back ${what(names, count)}.`,
+    (count) => `Restored ${what(names, count)}.`,
   );
 }
 
@@ -119,14 +119,14 @@ export function downloadUrl(folder: string, entries: readonly Entry[], at: strin
 export function askFolderName(folder: string): Promise<void> {
   const make = async (name: string): Promise<void> => {
     notice.value = {
-      text: `Made the folder “${name}”.`,
+      text: `Created folder “${name}”.`,
       operation: (await call('makeFolder', { folder, name })).operation,
     };
     closeDialog();
   };
   return showDialog(
     'New folder',
-    <Form verb="Make the folder" does={(field) => make(field('name'))}>
+    <Form verb="Create" does={(field) => make(field('name'))}>
       <Field label="Name" name="name" />
     </Form>,
   );

@@ -29,11 +29,11 @@ export function Activity() {
       <Table
         of={log}
         rows={log.items}
-        empty="Nothing has happened here yet."
+        empty="No activity yet."
         columns={[
-          { head: 'What happened', kind: 'main', cell: (each) => <bdi>{deedWords(each)}</bdi> },
+          { head: 'Event', kind: 'main', cell: (each) => <bdi>{deedWords(each)}</bdi> },
           {
-            head: 'In',
+            head: 'Location',
             cell: ({ paths: [first] }) =>
               first && (
                 <a href={href('browse', parentOf(first))}>
@@ -41,7 +41,7 @@ export function Activity() {
                 </a>
               ),
           },
-          { head: 'When', cell: ({ wallMs }) => <Time ms={wallMs} /> },
+          { head: 'Time', cell: ({ wallMs }) => <Time ms={wallMs} /> },
           {
             head: 'Actions',
             kind: 'actions',

@@ -42,10 +42,10 @@ export function Browse() {
           <div class="head">
             <Title text={nameOf(path)} />
           </div>
-          {isMissing && at !== undefined ? <p class="empty">It did not exist then.</p> : null}
+          {isMissing && at !== undefined ? <p class="empty">This item did not exist at that time.</p> : null}
           {isMissing && at === undefined ? (
             <p class="empty">
-              Nothing has this name. Look in the{' '}
+              This file or folder does not exist. If it was deleted, check the{' '}
               <a class="inline" href={href('trash')}>
                 trash
               </a>
@@ -68,7 +68,7 @@ function Crumbs({ path, at }: { readonly path: string; readonly at: string | und
   for (let each = path; each !== '/'; each = parentOf(each)) above.unshift(parentOf(each));
   if (above.length === 0) return <div class="crumbs" />;
   return (
-    <nav class="crumbs" aria-label="Folders above">
+    <nav class="crumbs" aria-label="Breadcrumb">
       {above.map((each) => (
         <a key={each} href={href('browse', each, { at })}>
           <bdi>{nameOf(each)}</bdi>

@@ -12,12 +12,12 @@ import { me } from '../state/session.ts';
 import { shellWord } from '../../../base/shell-word.ts';
 
 const programs = {
-  Finder: 'In Finder, choose Go, then Connect to Server, and enter these.',
+  Finder: 'In Finder, choose Go, then Connect to Server, and enter the details below.',
   'Windows Explorer':
-    'Right-click This PC, choose Map network drive, and enter these. Explorer needs HTTPS, and stops at files of 50 MB until the last line below has run as administrator. “rclone mount” is faster.',
-  'Phone app': 'Add a WebDAV account in the app, and enter these.',
-  'Linux file manager': 'Choose Other Locations, and enter these.',
-  rclone: 'Run this line. Then “rclone ls offshore:” lists the folder.',
+    'Right-click This PC, choose Map network drive, and enter the details below. Explorer requires HTTPS, and limits files to 50 MB unless you run the command below as an administrator. “rclone mount” is faster.',
+  'Phone app': 'Add a WebDAV account in the app, and enter the details below.',
+  'Linux file manager': 'Choose Other Locations, and enter the details below.',
+  rclone: 'Run the command below. You can then list the folder with “rclone ls offshore:”.',
 };
 type Program = keyof typeof programs;
 const registryLine = String.raw`reg add HKLM\SYSTEM\CurrentControlSet\Services\WebClient\Parameters /v FileSizeLimitInBytes /t REG_DWORD /d 4294967295 /f`;
@@ -42,20 +42,20 @@ export function Connect() {
   };
   return (
     <Page
-      title="Connect a program"
-      about="Programs reach your files by WebDAV. Each gets a key of its own, which opens one folder and can be ended alone."
+      title="Connect an app"
+      about="Apps access your files over WebDAV. Each app gets its own key, which is limited to one folder and can be revoked separately."
     >
-      <Form isInPage verb={isClosed ? 'Make a key' : 'Show what to type'} does={make}>
+      <Form isInPage verb={isClosed ? 'Create key' : 'Show connection details'} does={make}>
         <div class="buttons filters">
-          <Choice label="Program" name="program" options={Object.keys(programs).map((name) => [name, name])} />
+          <Choice label="App" name="program" options={Object.keys(programs).map((name) => [name, name])} />
           <Field label="Folder" name="folder" value={user?.rank === 'root' ? '/' : `/home/${user?.name}`} />
           {isClosed && (
             <Choice
-              label="It may"
+              label="Access"
               name="rights"
               options={[
-                ['write', 'read and change'],
-                ['read', 'only read'],
+                ['write', 'Read and write'],
+                ['read', 'Read only'],
               ]}
             />
           )}
@@ -76,7 +76,7 @@ function Steps({ program, url, id, secret }: Made) {
   return (
     <>
       <h2>{program}</h2>
-      <p>{programs[program]} The password is not shown again.</p>
+      <p>{programs[program]} The password will not be shown again.</p>
       {program === 'rclone' ? (
         <CopyText
           label="Command"
@@ -84,10 +84,10 @@ function Steps({ program, url, id, secret }: Made) {
         />
       ) : (
         <>
-          <CopyText label="Address" text={program === 'Linux file manager' ? url.replace(/^http/, 'dav') : url} />
-          <CopyText label="User name" text={id} />
+          <CopyText label="Server address" text={program === 'Linux file manager' ? url.replace(/^http/, 'dav') : url} />
+          <CopyText label="Username" text={id} />
           <CopyText label="Password" text={secret} />
-          {program === 'Windows Explorer' && <CopyText label="For large files" text={registryLine} />}
+          {program === 'Windows Explorer' && <CopyText label="Command to allow large files" text={registryLine} />}
         </>
       )}
     </>

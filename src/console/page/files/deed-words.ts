@@ -6,16 +6,16 @@ import { nameOf, parentOf } from '../state/place.ts';
 
 const verbs: Partial<Record<Item<'log'>['what'], string>> = {
   publish: 'saved',
-  'make-directory': 'made the folder',
+  'make-directory': 'created the folder',
   remove: 'deleted',
   copy: 'copied',
-  attach: 'brought in',
+  attach: 'copied or restored',
   'copy-node': 'copied',
   symlink: 'linked',
   link: 'linked',
-  'take-back': 'undid a change of',
-  'set-quota': 'set the quota of',
-  'make-snapshot': 'made a snapshot',
+  'take-back': 'undid a change to',
+  'set-quota': 'changed the quota for',
+  'make-snapshot': 'created a snapshot',
   'drop-snapshot': 'deleted a snapshot',
 };
 
@@ -26,7 +26,7 @@ export function deedWords({ user, what, paths: [from, to], changes = 1 }: Item<'
       ? ''
       : what === 'remove'
         ? ` and ${numberText(changes - 1)} more`
-        : `, with ${countText(changes - 1, 'more change')}`;
+        : ` and made ${countText(changes - 1, 'other change')}`;
   if (what !== 'rename' || from === undefined || to === undefined)
     return `${user} ${verbs[what] ?? 'changed'}${name}${more}`;
   return `${user} ${parentOf(from) === parentOf(to) ? `renamed${name} to “${nameOf(to)}”` : `moved${name} to “${nameOf(parentOf(to))}”`}${more}`;

@@ -56,12 +56,12 @@ export function Folder({
         <div class="buttons tools">
           {mayAdd && (
             <>
-              <Button look="first" does={() => filePicker.current?.click()}>
+              <Button look="primary" does={() => filePicker.current?.click()}>
                 <Icon name="up" />
                 Upload
               </Button>
               <span class="wide">
-                <Button does={() => folderPicker.current?.click()}>Upload a folder</Button>
+                <Button does={() => folderPicker.current?.click()}>Upload folder</Button>
               </span>
               <Button isOff={isResting.value} does={() => askFolderName(path)}>
                 New folder
@@ -71,7 +71,7 @@ export function Folder({
               <input ref={folderPicker} type="file" {...{ webkitdirectory: true }} hidden onChange={onPick} />
             </>
           )}
-          <Button look="quiet" label={look === 'list' ? 'Show as tiles' : 'Show as a list'} does={turnLook}>
+          <Button look="quiet" label={look === 'list' ? 'Grid view' : 'List view'} does={turnLook}>
             <Icon name={look === 'list' ? 'tiles' : 'list'} />
           </Button>
           {at === undefined && !place.value.query.has('time') && (
@@ -84,7 +84,7 @@ export function Folder({
       </div>
       {isLarge && (
         <label class="field">
-          {numberText(entry.children ?? 0)} entries are too many to sort by size or date. Show the names that begin with
+          This folder has {numberText(entry.children ?? 0)} items, too many to sort by size or date. Show names that begin with
           <input
             type="search"
             autocapitalize="none"
@@ -101,21 +101,21 @@ export function Folder({
         ) : (
           <p class="empty">
             {isLarge
-              ? 'No name begins with that.'
+              ? 'No matching items.'
               : at !== undefined
-                ? 'It was empty then.'
+                ? 'This folder was empty at that time.'
                 : mayAdd
-                  ? 'Nothing here yet. Drop files on this page, or press Upload.'
+                  ? 'Nothing here yet. Drop files on this page, or click Upload.'
                   : 'Nothing here yet.'}
           </p>
         ))}
       {entries.length >= rowsMax && (
         <p class="empty">
-          These are the first {numberText(entries.length)}. Type the beginning of a name above to see others.
+          Showing the first {numberText(entries.length)} items. Type the beginning of a name above to see others.
         </p>
       )}
       {entries.length > 0 && listing.state.value === 'whole' && (
-        <p class="soft sum">
+        <p class="muted sum">
           {countText(entries.length, 'item')}, {sizeText(entries.reduce((sum, { bytes }) => sum + bytes, 0))}
         </p>
       )}
@@ -132,11 +132,11 @@ function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly ma
   const names = chosen.map(({ name }) => name);
   const url = downloadUrl(path, chosen, at);
   return (
-    <fieldset class="line chosen" disabled={isResting.value} aria-label="Chosen entries">
-      <strong>{numberText(chosen.length)} chosen</strong>
+    <fieldset class="line selection" disabled={isResting.value} aria-label="Selected items">
+      <strong>{numberText(chosen.length)} selected</strong>
       {at !== undefined && (
-        <Button look="first" does={() => bringBack(path, names, at)}>
-          Bring back
+        <Button look="primary" does={() => bringBack(path, names, at)}>
+          Restore
         </Button>
       )}
       {url !== undefined && (
@@ -149,7 +149,7 @@ function Chosen({ listing, mayChange }: { readonly listing: Listing; readonly ma
       {mayChange && chosen.length === 1 && <Button does={() => askName(path, first.name)}>Rename</Button>}
       {mayChange && <Button does={() => remove(path, names)}>Delete</Button>}
       <Button look="quiet" does={() => listing.choose([])}>
-        Clear
+        Deselect
       </Button>
     </fieldset>
   );

@@ -117,11 +117,11 @@ function Heads({ listing }: { readonly listing: Listing }) {
       <div role="columnheader" class="check">
         <label>
           <input type="checkbox" checked={isAll} onChange={() => listing.choose(isAll ? [] : listing.entries.value)} />
-          <span class="unseen">Choose all</span>
+          <span class="sr-only">Select all</span>
         </label>
       </div>
       {head('name', 'Name')}
-      {head('mtimeMs', 'Changed')}
+      {head('mtimeMs', 'Modified')}
       {head('bytes', 'Size')}
     </div>
   );
@@ -205,7 +205,7 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
           <input
             type="checkbox"
             tabIndex={-1}
-            aria-label={`Choose ${name}`}
+            aria-label={`Select ${name}`}
             checked={isChosen}
             onChange={() => listing.toggle(name)}
           />
@@ -224,16 +224,16 @@ function Row({ listing, look, mayChange, entry, row }: Shown & { readonly entry:
           <span class="mark">
             {mark} since{' '}
             <button type="button" tabIndex={-1} onClick={() => void bringBack(folder, [name], at)}>
-              Bring back
+              Restore
             </button>
           </span>
         )}
       </div>
-      <div role="gridcell" class="mtimeMs soft">
+      <div role="gridcell" class="mtimeMs muted">
         <Time ms={entry.mtimeMs} />
       </div>
-      <div role="gridcell" class="bytes soft">
-        {entry.children === 0 ? 'empty' : sizeText(entry.bytes)}
+      <div role="gridcell" class="bytes muted">
+        {entry.children === 0 ? 'Empty' : sizeText(entry.bytes)}
       </div>
     </div>
   );

@@ -9,7 +9,7 @@ import { href, nameOf } from '../state/place.ts';
 import { me } from '../state/session.ts';
 import { useAnswer } from '../state/use-answer.ts';
 
-const uses = { read: 'see and download', write: 'send this file', add: 'send files' };
+const uses = { read: 'View and download', write: 'Upload this file', add: 'Upload files' };
 
 export function Links() {
   const isClosed = me.value?.key !== undefined;
@@ -18,17 +18,17 @@ export function Links() {
   return (
     <Page
       title="Links"
-      about="A link lets people without a login see a file or folder, or send you files."
-      actions={mayEndAll && <Button does={() => askEnd(undefined)}>End all links</Button>}
+      about="Shared links let people view a file or folder, or upload files, without logging in."
+      actions={mayEndAll && <Button does={() => askEnd(undefined)}>Revoke all links</Button>}
     >
       {isClosed ? (
         <Table
           of={links}
           rows={links.items}
-          empty="No links yet. Choose a file or folder, and press Share."
+          empty="No links yet. To create one, select a file or folder and click Share."
           columns={[
             {
-              head: 'Link to',
+              head: 'Name',
               kind: 'main',
               cell: ({ path }) => (
                 <a href={href('browse', path)}>
@@ -36,15 +36,15 @@ export function Links() {
                 </a>
               ),
             },
-            { head: 'People can', cell: ({ kind }) => uses[kind] },
-            { head: 'Made by', cell: ({ user }) => user },
+            { head: 'Access', cell: ({ kind }) => uses[kind] },
+            { head: 'Created by', cell: ({ user }) => user },
             { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
-            { head: 'Ends', cell: ({ endsMs }) => <Time ms={endsMs} /> },
-            { head: 'Actions', kind: 'actions', cell: (link) => <Button does={() => askEnd(link)}>End</Button> },
+            { head: 'Expires', cell: ({ endsMs }) => <Time ms={endsMs} /> },
+            { head: 'Actions', kind: 'actions', cell: (link) => <Button does={() => askEnd(link)}>Revoke</Button> },
           ]}
         />
       ) : (
-        <p class="empty">An open cluster keeps no list of its links. They can only be ended all at once.</p>
+        <p class="empty">An open cluster does not keep track of its links. You can only revoke all of them at once.</p>
       )}
     </Page>
   );
@@ -55,13 +55,13 @@ function askEnd(link: Item<'links'> | undefined): Promise<void> {
   const what = link === undefined ? 'all links' : `the link to “${nameOf(link.path)}”`;
   const end = async (): Promise<void> => {
     await (link === undefined ? call('endAllLinks', {}) : call('endLink', { id: link.id }));
-    notice.value = { text: `Ended ${what}.` };
+    notice.value = { text: `Revoked ${what}.` };
     closeDialog();
   };
   return showDialog(
-    `End ${what}`,
-    <Form verb={link === undefined ? 'End all links' : 'End the link'} does={end}>
-      <p>An ended link never works again. The files stay.</p>
+    `Revoke ${what}?`,
+    <Form verb={link === undefined ? 'Revoke all links' : 'Revoke link'} does={end}>
+      <p>Revoked links stop working permanently. No files will be deleted.</p>
     </Form>,
   );
 }

@@ -27,7 +27,7 @@ export class Listing {
   /** The entry that has the keyboard focus. */
   readonly active = signal<string | undefined>(undefined);
   /** When viewing history: how each entry has changed since. */
-  readonly marks = signal<ReadonlyMap<string, 'gone' | 'changed'>>(new Map());
+  readonly marks = signal<ReadonlyMap<string, 'removed' | 'changed'>>(new Map());
   readonly #read = signal<readonly Entry[]>([]);
   readonly entries = computed(() =>
     this.#inOrder(this.#read.value.filter(({ name }) => !isExtraFile(name) && below(this.path, name) !== systemPath)),
@@ -127,7 +127,7 @@ export class Listing {
       const [now, marks] = [new Map(found.entries.map((entry) => [entry.name, entry])), new Map(this.marks.peek())];
       for (const { name, content, bytes } of some) {
         const present = now.get(name);
-        if (present === undefined) marks.set(name, 'gone');
+        if (present === undefined) marks.set(name, 'removed');
         else if (present.content !== content || present.bytes !== bytes) marks.set(name, 'changed');
         else marks.delete(name);
       }

@@ -39,7 +39,7 @@ function WhereTo({ folder, names }: { readonly folder: string; readonly names: s
   return (
     <>
       <p ref={head} tabIndex={-1}>
-        To{' '}
+        Destination:{' '}
         <strong>
           <bdi>{to === '/' ? nameOf(to) : to}</bdi>
         </strong>
@@ -58,11 +58,11 @@ function WhereTo({ folder, names }: { readonly folder: string; readonly names: s
             <bdi>{name}</bdi>
           </Button>
         ))}
-        {isDone && folders.length === 0 && <p class="soft">No folders in here.</p>}
+        {isDone && folders.length === 0 && <p class="muted">No subfolders.</p>}
       </div>
       <Trouble failure={failure} />
       <div class="buttons">
-        <Button look="first" isOff={to === folder} does={() => finish(move)}>
+        <Button look="primary" isOff={to === folder} does={() => finish(move)}>
           Move here
         </Button>
         <Button does={() => finish(copy)}>Copy here</Button>

@@ -11,34 +11,34 @@ import { endings, kindOf } from './kinds.ts';
 const filters = [
   {
     name: 'kind',
-    label: 'Kind',
+    label: 'Type',
     options: [
-      ['', 'any'],
-      ['picture', 'pictures'],
-      ['film', 'films'],
-      ['sound', 'sound'],
-      ['text', 'text and PDF'],
+      ['', 'Any'],
+      ['picture', 'Images'],
+      ['film', 'Videos'],
+      ['sound', 'Audio'],
+      ['text', 'Text and PDF'],
     ],
   },
   {
     name: 'mb',
     label: 'Size',
     options: [
-      ['', 'any'],
-      ['1', 'over 1 MB'],
-      ['100', 'over 100 MB'],
-      ['1000', 'over 1 GB'],
+      ['', 'Any'],
+      ['1', 'Over 1 MB'],
+      ['100', 'Over 100 MB'],
+      ['1000', 'Over 1 GB'],
     ],
   },
   {
     name: 'days',
-    label: 'Changed',
+    label: 'Modified',
     options: [
-      ['', 'at any time'],
-      ['1', 'in the last day'],
-      ['7', 'in the last week'],
-      ['30', 'in the last 30 days'],
-      ['365', 'in the last year'],
+      ['', 'Any time'],
+      ['1', 'Last 24 hours'],
+      ['7', 'Last 7 days'],
+      ['30', 'Last 30 days'],
+      ['365', 'Last 12 months'],
     ],
   },
 ] as const;
@@ -58,7 +58,7 @@ export function Search() {
   const count = found.items.length;
   return (
     <Page
-      title={words === '' ? 'Search' : `Search for “${words}”`}
+      title={words === '' ? 'Search' : `Results for “${words}”`}
       about={
         path !== '/' && (
           <>
@@ -89,14 +89,14 @@ export function Search() {
           </label>
         ))}
       </div>
-      <p class="soft" role="status">
+      <p class="muted" role="status">
         {count > 0 &&
-          `${countText(count, 'name')} found${count >= foundMax ? '; there may be more' : found.isDone ? '' : ' so far'}.`}
+          `${countText(count, 'result')} found${count >= foundMax ? '; there may be more' : found.isDone ? '' : ' so far'}.`}
       </p>
       <Table
         of={found}
         rows={found.items}
-        empty="No name matches."
+        empty="No results."
         columns={[
           {
             head: 'Name',
@@ -109,14 +109,14 @@ export function Search() {
             ),
           },
           {
-            head: 'In',
+            head: 'Location',
             cell: (each) => (
               <a href={href('browse', parentOf(each.path))}>
                 <bdi>{nameOf(parentOf(each.path))}</bdi>
               </a>
             ),
           },
-          { head: 'Changed', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
+          { head: 'Modified', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
           { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
         ]}
       />

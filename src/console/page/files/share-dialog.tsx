@@ -23,8 +23,8 @@ export function askShare(folder: string, { name, kind, mayWrite }: Entry): Promi
       `Link to “${name}”`,
       <>
         <p>
-          People with this link can {use === 'add' ? 'send files into the folder' : 'see and download it'} until{' '}
-          {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy it now: it is not shown again.
+          Anyone with this link can {use === 'add' ? 'upload files to this folder' : 'view and download this item'} until{' '}
+          {exactText(link.endsMs).replace(/:\d\d$/, '')}. Copy the link now, because it will not be shown again.
         </p>
         <CopyLink url={gateway + link.path} />
         <Close />
@@ -33,24 +33,24 @@ export function askShare(folder: string, { name, kind, mayWrite }: Entry): Promi
   };
   return showDialog(
     `Share “${name}”`,
-    <Form verb="Make a link" does={make}>
+    <Form verb="Create link" does={make}>
       {kind === 'directory' && mayWrite && (
         <Choice
-          label="People with the link can"
+          label="Anyone with the link can"
           name="kind"
           options={[
-            ['read', 'see and download'],
-            ['add', 'send files, and see nothing'],
+            ['read', 'View and download'],
+            ['add', 'Upload only'],
           ]}
         />
       )}
       <Choice
-        label="The link works for"
+        label="Link expires in"
         name="lasts"
         options={[
-          [7 * dayMs, 'a week'],
-          [dayMs / 24, 'an hour'],
-          [dayMs, 'a day'],
+          [7 * dayMs, '7 days'],
+          [dayMs / 24, '1 hour'],
+          [dayMs, '1 day'],
           [30 * dayMs, '30 days'],
         ]}
       />

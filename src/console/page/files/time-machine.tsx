@@ -3,14 +3,14 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Entry } from '../../api/file-calls.ts';
-import { durationText } from '../../../base/words.ts';
+import { durationText } from '../../../base/description.ts';
 import { Button, Trouble } from '../parts/page.tsx';
 import { exactText, timeText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
 import { change } from '../state/notice.ts';
 import { focusAfterMove, go, href, nameOf } from '../state/place.ts';
 import { useAnswer } from '../state/use-answer.ts';
-import { deedWords } from './deed-words.ts';
+import { deedWords } from './deed-description.ts';
 
 export function TimeMachine({
   path,
@@ -33,13 +33,13 @@ export function TimeMachine({
       index: each.index as number,
       wallMs: each.wallMs as number,
       size: each.changes ?? 1,
-      words: deedWords(each),
+      description: deedWords(each),
     })),
     ...(past?.snapshots ?? []).map(({ index, wallMs, name, user }) => ({
       index,
       wallMs,
       size: 1,
-      words: `${user} made the snapshot “${name}”`,
+      description: `${user} created the snapshot “${name}”`,
     })),
   ].sort((one, other) => one.index - other.index);
   const index = at === undefined ? Number.POSITIVE_INFINITY : isIndex ? Number(at) : (moment.item ?? 0);
@@ -59,9 +59,9 @@ export function TimeMachine({
   };
   const restore = async (moment: string): Promise<void> => {
     const isDone = await change(
-      'The folder stays as it is',
+      'Could not restore the folder',
       () => call('copy', { pairs: [[path, path]], at: moment }),
-      () => `“${nameOf(path)}” is as it was.`,
+      () => `Restored “${nameOf(path)}”.`,
     );
     if (isDone) go(href('browse', path));
   };
@@ -72,11 +72,11 @@ export function TimeMachine({
       : exactText(Number.isNaN(askedMs) ? (step?.wallMs ?? askedMs) : askedMs);
   const tallest = Math.log(2 + Math.max(...steps.map(({ size }) => size), 1));
   return (
-    <section class="machine" aria-label="Time machine" data-keeps-focus>
+    <section class="time-machine" aria-label="Time machine" data-keeps-focus>
       <div class="head">
-        <strong>{log.isDone || step ? when : 'Looking back…'}</strong>
+        <strong>{log.isDone || step ? when : 'Loading history…'}</strong>
         <a class="button" href={href('browse', path)}>
-          Back to now
+          View current files
         </a>
       </div>
       <svg class="bars" viewBox={`0 0 ${Math.max(1, last)} 1`} preserveAspectRatio="none" aria-hidden="true">
@@ -88,31 +88,31 @@ export function TimeMachine({
         min={0}
         max={last}
         value={position}
-        aria-label="Moment"
-        aria-valuetext={step && `${timeText(step.wallMs)}, after ${step.words}`}
+        aria-label="Point in time"
+        aria-valuetext={step && `${timeText(step.wallMs)}, after ${step.description}`}
         onInput={({ currentTarget }) => setDragged(currentTarget.valueAsNumber)}
         onChange={({ currentTarget }) => stop(currentTarget.valueAsNumber)}
       />
       <p>
         {step !== undefined && step.index <= index && (
           <>
-            After <bdi>{step.words}</bdi>.{' '}
+            After <bdi>{step.description}</bdi>.{' '}
           </>
         )}
         {next !== undefined && (
           <span>
-            Next, <bdi>{next.words}</bdi>.{' '}
+            Next change: <bdi>{next.description}</bdi>.{' '}
           </span>
         )}
         {position === 0 && log.isDone && past !== undefined && (
-          <span class="soft">No earlier change is listed. The past is kept for {durationText(past.keptMs)} here.</span>
+          <span class="muted">No earlier changes to show. This folder’s history is kept for {durationText(past.keptMs)}.</span>
         )}
       </p>
       <Trouble failure={log.failure} />
       <div class="buttons">
         <Button does={() => stop(position - 1)}>‹ Earlier</Button>
         <Button does={() => stop(position + 1)}>Later ›</Button>
-        <label class="buttons soft">
+        <label class="buttons muted">
           Go to
           <input
             type="datetime-local"
@@ -120,8 +120,8 @@ export function TimeMachine({
           />
         </label>
         {at !== undefined && entry !== undefined && path !== '/' && (
-          <Button look="first" does={() => restore(at)}>
-            Make this folder as it was
+          <Button look="primary" does={() => restore(at)}>
+            Restore this folder
           </Button>
         )}
       </div>

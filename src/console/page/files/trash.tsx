@@ -19,7 +19,7 @@ export function Trash() {
       title="Trash"
       about={
         keptMs !== undefined &&
-        `Deleted files stay here for ${durationText(keptMs)}, unless their folder has a rule of its own.`
+        `Deleted files are kept for ${durationText(keptMs)}, unless their folder has its own retention policy.`
       }
     >
       <Table
@@ -37,7 +37,7 @@ export function Trash() {
               </span>
             ),
           },
-          { head: 'Was in', cell: ({ path }) => <bdi>{nameOf(parentOf(path))}</bdi> },
+          { head: 'Original location', cell: ({ path }) => <bdi>{nameOf(parentOf(path))}</bdi> },
           {
             head: 'Deleted',
             cell: ({ wallMs, user }) => (
@@ -47,7 +47,7 @@ export function Trash() {
             ),
           },
           { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
-          { head: 'Actions', kind: 'actions', cell: (node) => <Button does={() => putBack(node)}>Put back</Button> },
+          { head: 'Actions', kind: 'actions', cell: (node) => <Button does={() => putBack(node)}>Restore</Button> },
         ]}
       />
     </Page>
@@ -63,8 +63,8 @@ function putBack({ ino, path }: Item<'trash'>): Promise<boolean> {
     return call('putBack', { ino, to: below(folder, name) });
   };
   return change(
-    `Could not put back “${name}”`,
+    `Could not restore “${name}”`,
     work,
-    (_, extent) => `Put ${extent === 'all' ? '' : 'a part of '}“${name}” back into “${nameOf(folder)}”.`,
+    (_, extent) => `Restored ${extent === 'all' ? '' : 'part of '}“${name}” to “${nameOf(folder)}”.`,
   );
 }

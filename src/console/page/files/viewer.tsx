@@ -38,13 +38,13 @@ export function Viewer({ path, at, entry }: Viewed) {
     <>
       <div class="head">
         <Title text={entry.name} />
-        <fieldset class="buttons tools" disabled={isResting.value} aria-label="This file">
+        <fieldset class="buttons tools" disabled={isResting.value} aria-label="File actions">
           {at !== undefined && (
             <Button
-              look="first"
+              look="primary"
               does={async () => (await bringBack(folder, [entry.name], at)) && go(href('browse', path))}
             >
-              Bring back
+              Restore
             </Button>
           )}
           <a class="button" href={href('files', path, { at, save: '' })} download>
@@ -54,15 +54,15 @@ export function Viewer({ path, at, entry }: Viewed) {
             <Button does={() => askShare(folder, entry)}>Share</Button>
           ) : (
             <a class="button" href={href('browse', path)}>
-              Back to now
+              View current version
             </a>
           )}
           {at === undefined && entry.mayWrite && <Button does={discard}>Delete</Button>}
         </fieldset>
       </div>
-      {at !== undefined && <p>This is the version of {exactText(entry.mtimeMs)}.</p>}
+      {at !== undefined && <p>You are viewing the version from {exactText(entry.mtimeMs)}.</p>}
       {(before ?? after) !== undefined && (
-        <nav class="neighbours" aria-label="Other files">
+        <nav class="neighbours" aria-label="Previous and next file">
           {before === undefined ? <span /> : <a href={before}>‹ Previous</a>}
           {after !== undefined && <a href={after}>Next ›</a>}
         </nav>
@@ -80,12 +80,11 @@ function Content({ path, at, entry }: Viewed) {
   // The content id gives each version its own URL, so the browser's cache is never stale.
   const url = href('files', path, { at, content: entry.content });
   const [kind, fail] = [kindOf(entry), (): void => setFailed(true)];
-  if (entry.content === undefined && entry.bytes > 0) return <p class="empty">You may not read this file.</p>;
+  if (entry.content === undefined && entry.bytes > 0) return <p class="empty">You do not have permission to view this file.</p>;
   if (hasFailed || kind === 'other')
     return (
       <p class="empty">
-        {hasFailed ? 'This browser cannot show the file now.' : 'There is no preview for this kind of file.'} Download
-        it to open it.
+        {hasFailed ? 'The preview could not be loaded.' : 'This file type cannot be previewed.'} Download the file to open it.
       </p>
     );
   if (kind === 'picture') return <img src={url} alt={entry.name} onError={fail} />;
@@ -127,7 +126,7 @@ function Text({
     <div class="prose">
       {shown}
       {bytes > textBytesMax && (
-        <p class="soft">These are the first {sizeText(textBytesMax)}. Download the file to see all of it.</p>
+        <p class="muted">Showing the first {sizeText(textBytesMax)}. Download the file to see all of it.</p>
       )}
     </div>
   );
@@ -150,45 +149,45 @@ function Details({ path, at, entry }: Viewed) {
     at === undefined && version === versions.items[0];
   return (
     <>
-      <h2>Versions</h2>
+      <h2>Version history</h2>
       <Table
         of={versions}
         rows={versions.items}
-        empty="No versions are kept."
+        empty="No versions available."
         columns={[
-          { head: 'Changed', kind: 'main', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
-          { head: 'By', cell: ({ user }) => user },
+          { head: 'Modified', kind: 'main', cell: ({ mtimeMs }) => <Time ms={mtimeMs} /> },
+          { head: 'Modified by', cell: ({ user }) => user },
           { head: 'Size', kind: 'number', cell: ({ bytes }) => sizeText(bytes) },
           {
             head: 'Actions',
             kind: 'actions',
             cell: (version) =>
               isPresent(version) ? (
-                <span class="soft">the present one</span>
+                <span class="muted">Current version</span>
               ) : (
                 <>
                   <a class="button" href={href('browse', path, { at: String(version.index) })}>
                     Open
                   </a>{' '}
                   <Button does={() => bringBack(parentOf(path), [entry.name], String(version.index))}>
-                    Bring back
+                    Restore
                   </Button>
                 </>
               ),
           },
         ]}
       />
-      {disks !== undefined && <p class="soft">{placeText(entry, disks)}</p>}
+      {disks !== undefined && <p class="muted">{placeText(entry, disks)}</p>}
     </>
   );
 }
 
 function placeText({ bytes }: Entry, disks: readonly string[]): string {
   if (disks.length > 0) return `Stored on ${listText(disks)}.`;
-  if (bytes <= inlineBytesMax) return 'This file is so small that each tracker keeps it.';
+  if (bytes <= inlineBytesMax) return 'Stored on the trackers, because the file is very small.';
   return bytes <= bundledBytesMax
     ? 'Stored on the disks, together with other small files.'
-    : 'No disk reports a part of this file: it contains only zeros, or its disks are offline.';
+    : 'No disk reports any data for this file. Either it contains only zeros, or its disks are offline.';
 }
 
 /** The URLs of the previous and next files, which the arrow keys navigate to. */

@@ -14,11 +14,11 @@ export function CopyText({ label, text }: { readonly label: string; readonly tex
   };
   return (
     <div class="copy">
-      <span class="soft">{label}</span>
+      <span class="muted">{label}</span>
       <pre ref={element}>{text}</pre>
       <Button does={copy}>
         {isCopied.value ? 'Copied' : 'Copy'}
-        <span class="unseen"> {label}</span>
+        <span class="sr-only"> {label}</span>
       </Button>
     </div>
   );

@@ -95,7 +95,7 @@ export function Form({
       {children}
       <Trouble failure={failure.value} />
       <div class="buttons">
-        <button type="submit" class="first">
+        <button type="submit" class="primary">
           {verb}
         </button>
         {!isInPage && <Button does={closeDialog}>Cancel</Button>}

@@ -1,4 +1,4 @@
-// The frame around every page: the menu, the status bar (`Waterline`), and the notices at the bottom.
+// The frame around every page: the menu, the status bar, and the notices at the bottom.
 
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -24,18 +24,18 @@ const pages = [
   ['cluster', 'Cluster'],
 ] as const;
 const keys = [
-  ['Arrows, Home, End', 'move in a folder'],
-  ['Letters', 'jump to a name'],
-  ['Enter', 'open'],
-  ['Backspace', 'go to the folder above'],
-  ['Space', 'choose'],
-  ['Ctrl+A', 'choose all'],
-  ['Ctrl+X, Ctrl+C, Ctrl+V', 'cut, copy, paste'],
-  ['F2', 'rename'],
-  ['Delete', 'delete'],
-  ['Ctrl+Z', 'undo'],
-  ['/', 'search'],
-  ['?', 'show this list'],
+  ['Arrow keys, Home, End', 'Move between items'],
+  ['Letters', 'Jump to a name'],
+  ['Enter', 'Open'],
+  ['Backspace', 'Go to parent folder'],
+  ['Space', 'Select'],
+  ['Ctrl+A', 'Select all'],
+  ['Ctrl+X, Ctrl+C, Ctrl+V', 'Cut, copy, paste'],
+  ['F2', 'Rename'],
+  ['Delete', 'Delete'],
+  ['Ctrl+Z', 'Undo'],
+  ['/', 'Search'],
+  ['?', 'Show keyboard shortcuts'],
 ] as const;
 
 export function Frame({ children }: { readonly children: ComponentChildren }) {
@@ -63,7 +63,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }) {
           <a class="brand" href={`${base}/`}>
             OFFSHORE
           </a>
-          <nav aria-label="Pages">
+          <nav aria-label="Main">
             {pages
               .filter(([name]) => name !== 'cluster' || me.value?.rank !== 'user')
               .map(([name, text]) => (
@@ -113,19 +113,19 @@ function Waterline() {
   const enter = (code: string): Promise<void> => logIn(code).then(closeDialog);
   const lost = lostMs.value;
   const { alarm, text } = hasLoginEnded.value
-    ? { alarm: 'look', text: 'Your login has ended. Uploads wait.' }
+    ? { alarm: 'look', text: 'You have been logged out. Uploads are paused.' }
     : lost !== undefined
       ? {
           alarm: 'look',
-          text: `The gateway does not answer. You see things as of ${clockText(lost)}. The page keeps trying.`,
+          text: `The gateway is not responding. Last updated at ${clockText(lost)}. Reconnecting…`,
         }
-      : (sentence.value ?? { alarm: 'unknown', text: 'Asking the cluster…' });
+      : (sentence.value ?? { alarm: 'unknown', text: 'Checking cluster status…' });
   return (
-    <p class={`waterline is-${alarm}`} role="status">
+    <p class={`status-bar is-${alarm}`} role="status">
       <span>
         {text}{' '}
         {hasLoginEnded.value && (
-          <Button does={() => showDialog('Log in', <LoginForm enter={enter} />)}>Log in again to go on</Button>
+          <Button does={() => showDialog('Log in', <LoginForm enter={enter} />)}>Log in again</Button>
         )}
       </span>
     </p>
@@ -138,11 +138,11 @@ function NoticeLine() {
   const { text, operation, isTrouble } = shown;
   return (
     <div class="line">
-      <span class={isTrouble ? 'act' : undefined}>{text}</span>
+      <span class={isTrouble ? 'error' : undefined}>{text}</span>
       {operation !== undefined && <Button does={() => undo(operation)}>Undo</Button>}
       <Button
         look="quiet"
-        label="Hide this line"
+        label="Dismiss"
         does={() => {
           notice.value = undefined;
         }}
@@ -156,15 +156,15 @@ function NoticeLine() {
 function showAccount(): void {
   const hasKey = me.value?.key !== undefined;
   void showDialog(
-    hasKey ? `Logged in as ${me.value?.name}` : 'This cluster asks for no login',
+    hasKey ? `Logged in as ${me.value?.name}` : 'This cluster does not require a login',
     <>
       <div class="stack">
         {hasKey && <Button does={addDevice}>Add a device</Button>}
         <a class="button" href={href('connect')} onClick={closeDialog}>
-          Connect a program
+          Connect an app
         </a>
-        <Button does={showKeys}>Show keyboard shortcuts</Button>
-        {hasKey && <Button does={() => attempt('You are still logged in', logOut).then(closeDialog)}>Log out</Button>}
+        <Button does={showKeys}>Keyboard shortcuts</Button>
+        {hasKey && <Button does={() => attempt('Could not log out', logOut).then(closeDialog)}>Log out</Button>}
       </div>
       <Close />
     </>,
@@ -172,12 +172,12 @@ function showAccount(): void {
 }
 
 async function addDevice(): Promise<void> {
-  const invited = await attempt('No link was made', () => call('addDevice', {}));
+  const invited = await attempt('Could not create a login link', () => call('addDevice', {}));
   if (invited === undefined) return closeDialog();
   await showDialog(
     'Add a device',
     <>
-      <p>Scan the code with your phone, or open the link there. It works once, until {clockText(invited.endsMs)}.</p>
+      <p>Scan the code with your phone, or open the link on the other device. The link can be used once, and expires at {clockText(invited.endsMs)}.</p>
       <CopyLink url={loginUrl(invited.code)} />
       <Close />
     </>,

@@ -26,17 +26,17 @@ export function KeyTable({ user }: { readonly user: string | undefined }) {
           cell: ({ name, id }) => (
             <>
               <bdi>{name}</bdi>
-              {id === me.value?.key && <span class="soft"> (this browser)</span>}
+              {id === me.value?.key && <span class="muted"> (this browser)</span>}
             </>
           ),
         },
-        { head: 'Opens', cell: (key) => <bdi>{opens(key)}</bdi> },
+        { head: 'Access', cell: (key) => <bdi>{opens(key)}</bdi> },
         { head: 'Last used', cell: ({ usedMs }) => <Time ms={usedMs} /> },
-        { head: 'Ends', cell: ({ endsMs }) => <Time ms={endsMs} /> },
+        { head: 'Expires', cell: ({ endsMs }) => <Time ms={endsMs} /> },
         {
           head: 'Actions',
           kind: 'actions',
-          cell: (key) => key.id !== me.value?.key && <Button does={() => askEnd(key)}>End</Button>,
+          cell: (key) => key.id !== me.value?.key && <Button does={() => askEnd(key)}>Revoke</Button>,
         },
       ]}
     />
@@ -44,11 +44,11 @@ export function KeyTable({ user }: { readonly user: string | undefined }) {
 }
 
 function opens({ use, scopes }: Key): string {
-  if (use === 'metrics') return 'metrics';
+  if (use === 'metrics') return 'Metrics only';
   return (
     scopes
-      .map(({ path = 'a deleted folder', rights }) => `${path}${rights.includes('write') ? '' : ' (to read)'}`)
-      .join(', ') || 'everything'
+      .map(({ path = 'Deleted folder', rights }) => `${path}${rights.includes('write') ? '' : ' (read only)'}`)
+      .join(', ') || 'Full access'
   );
 }
 
@@ -56,14 +56,14 @@ function askEnd({ id, name }: Key): Promise<void> {
   const end = async (): Promise<void> => {
     const { made = [] } = await call('endKey', { id });
     const others = listText(made.map((key) => `“${key.name}”`));
-    const rest = made.length === 0 ? '' : ` The keys that it has created still work: ${others}.`;
-    notice.value = { text: `Ended the key “${name}”.${rest}`, isTrouble: rest !== '' };
+    const rest = made.length === 0 ? '' : ` Keys that were created with it are still valid: ${others}.`;
+    notice.value = { text: `Revoked the key “${name}”.${rest}`, isTrouble: rest !== '' };
     closeDialog();
   };
   return showDialog(
-    `End “${name}”`,
-    <Form verb="End the key" does={end}>
-      <p>The program or device with this key is locked out for good. The files stay.</p>
+    `Revoke “${name}”?`,
+    <Form verb="Revoke key" does={end}>
+      <p>The app or device that uses this key will lose access. This cannot be undone. No files will be deleted.</p>
     </Form>,
   );
 }

@@ -32,12 +32,12 @@ export function Login() {
     leave();
   };
   return (
-    <main class="door">
+    <main class="login">
       <p class="brand">OFFSHORE</p>
       <Title text={code === undefined ? 'Log in' : 'Welcome'} />
       {code !== undefined ? (
         <Form isInPage verb={`Log in as ${parseLoginCode(code)?.name}`} does={() => enter(code)}>
-          <p>This link works once. This browser then stays logged in.</p>
+          <p>This link can be used only once. You will stay logged in on this browser.</p>
         </Form>
       ) : failure?.problem.status === 401 ? (
         <LoginForm enter={enter} isInPage />
@@ -68,8 +68,8 @@ export function LoginForm({
       does={(field) => enter(findLoginCode(field('link')) ?? field('link').slice(0, 64))}
     >
       <p>
-        There are no passwords: a link logs you in. Get one with <em>Add a device</em> where you are logged in, with{' '}
-        <code>offshore console</code> in a terminal, or from the cluster's owner.
+        Log in with a link instead of a password. To get one, choose <em>Add a device</em> on a device where you are logged in, run{' '}
+        <code>offshore console</code> in a terminal, or ask your administrator.
       </p>
       <Field label="Login link" name="link" />
     </Form>

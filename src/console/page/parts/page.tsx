@@ -37,7 +37,7 @@ export function Page({
         <Title text={title} />
         {actions && <div class="buttons">{actions}</div>}
       </div>
-      {about && <p class="soft about">{about}</p>}
+      {about && <p class="muted about">{about}</p>}
       {children}
     </>
   );
@@ -45,7 +45,7 @@ export function Page({
 
 export function Trouble({ failure }: { readonly failure: Failure | undefined }) {
   return failure === undefined ? null : (
-    <p class="act" role="alert">
+    <p class="error" role="alert">
       {failureText(failure)}
     </p>
   );
@@ -77,7 +77,7 @@ export function Table<Row>({
         <tr>
           {columns.map(({ head, kind }) => (
             <th key={head} class={kind} scope="col">
-              <span class={kind === 'actions' ? 'unseen' : undefined}>{head}</span>
+              <span class={kind === 'actions' ? 'sr-only' : undefined}>{head}</span>
             </th>
           ))}
         </tr>
@@ -111,7 +111,7 @@ export function Button({
 }: {
   readonly does: () => unknown;
   readonly children: ComponentChildren;
-  readonly look?: 'first' | 'quiet';
+  readonly look?: 'primary' | 'quiet';
   readonly isOff?: boolean;
   readonly label?: string;
 }) {

@@ -10,7 +10,7 @@ export function QrCode({ text }: { readonly text: string }) {
   }, [text]);
   const path = rows.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : ''))).join('');
   return (
-    <svg class="qr" role="img" aria-label="The link as a QR code" viewBox={`0 0 ${rows.length} ${rows.length}`}>
+    <svg class="qr" role="img" aria-label="QR code for this link" viewBox={`0 0 ${rows.length} ${rows.length}`}>
       <path d={path} />
     </svg>
   );

@@ -28,5 +28,5 @@ export function timeText(ms: number): string {
 }
 
 export function Time({ ms }: { readonly ms: number | undefined }) {
-  return ms === undefined ? <span>never</span> : <span title={exactText(ms)}>{timeText(ms)}</span>;
+  return ms === undefined ? <span>Never</span> : <span title={exactText(ms)}>{timeText(ms)}</span>;
 }

@@ -37,7 +37,7 @@ const early = new Map<string, Promise<Response>>();
 export function toFailure(error: unknown): Failure {
   return error instanceof Failure
     ? error
-    : new Failure({ code: 'no-answer', status: 0, message: 'The gateway does not answer' });
+    : new Failure({ code: 'no-answer', status: 0, message: 'The gateway is not responding' });
 }
 
 /** Prefetches a response that the first page will need, in parallel with the request for the logged-in user. */
@@ -128,7 +128,7 @@ function fromProxy(status: number): Failure {
   return new Failure({
     code: 'proxy',
     status,
-    message: 'A proxy before the gateway refuses requests of 16 MiB',
-    hint: 'Raise its limit. In nginx: client_max_body_size 20m',
+    message: 'A proxy in front of the gateway rejected the request as too large',
+    hint: 'Raise the proxy’s request size limit to at least 17 MiB. For nginx: client_max_body_size 20m',
   });
 }

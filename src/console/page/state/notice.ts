@@ -53,6 +53,6 @@ export function undo(operation: string): Promise<boolean> {
   return change(
     'Nothing was undone',
     () => call('undo', { operation }),
-    (_, extent) => (extent === 'all' ? 'Undone.' : 'Only a part was undone.'),
+    (_, extent) => (extent === 'all' ? 'Undone.' : 'Some changes could not be undone.'),
   );
 }

@@ -22,24 +22,24 @@ export function useAnswer<Name extends CallName>(
   ask: Ask<Name> | undefined,
   everyMs?: number,
 ): Answer<Item<Name>> {
-  const asked = JSON.stringify(ask) as string | undefined;
+  const queryKey = JSON.stringify(ask) as string | undefined;
   const round = ownChanges.value;
-  const [state, setState] = useState<Answer<Item<Name>> & { readonly asked?: string; readonly round?: number }>(
+  const [state, setState] = useState<Answer<Item<Name>> & { readonly queryKey?: string; readonly round?: number }>(
     nothing,
   );
   useEffect(() => {
-    if (asked === undefined) return undefined;
+    if (queryKey === undefined) return undefined;
     const over = new AbortController();
     const load = async (): Promise<void> => {
       let items: Item<Name>[] = [];
-      for await (const part of stream(name, JSON.parse(asked), over.signal)) {
+      for await (const part of stream(name, JSON.parse(queryKey), over.signal)) {
         const soFar = items.concat(part);
         items = soFar;
         setState((old) =>
-          old.asked === asked && old.isDone ? old : { items: soFar, item: soFar[0], isDone: false, asked, round },
+          old.queryKey === queryKey && old.isDone ? old : { items: soFar, item: soFar[0], isDone: false, queryKey, round },
         );
       }
-      setState({ items, item: items[0], isDone: true, asked, round });
+      setState({ items, item: items[0], isDone: true, queryKey, round });
     };
     void (async () => {
       for (let failures = 0; !over.signal.aborted; ) {
@@ -47,10 +47,10 @@ export function useAnswer<Name extends CallName>(
         if (over.signal.aborted) return;
         if (failure !== undefined)
           setState((old) => ({
-            ...(old.asked === asked && failure.isPassing ? old : nothing),
+            ...(old.queryKey === queryKey && failure.isPassing ? old : nothing),
             isDone: true,
             failure,
-            asked,
+            queryKey,
           }));
         if (failure?.isPassing === true) await backOff(failures++);
         else if (everyMs === undefined) return;
@@ -58,6 +58,6 @@ export function useAnswer<Name extends CallName>(
       }
     })();
     return () => over.abort();
-  }, [name, asked, round, everyMs]);
-  return state.asked === asked ? state : nothing;
+  }, [name, queryKey, round, everyMs]);
+  return state.queryKey === queryKey ? state : nothing;
 }

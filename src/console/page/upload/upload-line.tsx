@@ -12,7 +12,7 @@ export function UploadLine() {
     const folder = remembered('unfinished');
     if (folder !== undefined)
       notice.value = {
-        text: `The upload to “${folder}” was interrupted. Drop the same files again: only the rest is sent.`,
+        text: `The upload to “${folder}” was interrupted. Drop the same files again to resume it.`,
       };
     remember('unfinished', undefined);
     const warn = (event: Event): void => void (running.peek() && event.preventDefault());
@@ -22,7 +22,7 @@ export function UploadLine() {
   const now = running.value;
   return now === undefined ? null : (
     <div class="line">
-      <progress aria-label="Upload" max={Math.max(1, now.bytes)} value={now.bytesSent} />
+      <progress aria-label="Upload progress" max={Math.max(1, now.bytes)} value={now.bytesSent} />
       <span>{progressText(now)}</span>
       <Button does={now.stop}>Stop</Button>
     </div>
@@ -32,10 +32,10 @@ export function UploadLine() {
 function progressText({ files, bytes, filesSent, bytesSent, beganMs, waits }: Running): string {
   const done =
     beganMs === undefined
-      ? 'Looking at the files'
+      ? 'Preparing upload'
       : `${numberText(filesSent)} of ${countText(files, 'file')} · ${sizeText(bytesSent)} of ${sizeText(bytes)}`;
   if (waits !== undefined)
-    return `${done} · waiting for ${waits.problem.status === 401 ? 'your login' : waits.problem.status === 0 ? 'the gateway' : 'the cluster'}`;
+    return `${done} · waiting for ${waits.problem.status === 401 ? 'you to log in' : waits.problem.status === 0 ? 'the gateway' : 'the cluster'}`;
   return beganMs === undefined || bytesSent === 0
     ? done
     : `${done} · ${durationText(((Date.now() - beganMs) * (bytes - bytesSent)) / bytesSent)} left`;

@@ -75,7 +75,7 @@ async function run(folder: string, found: AsyncIterable<Found>): Promise<void> {
     makeThumbnails(files).catch(() => undefined);
   } catch (error) {
     trouble = stopped.signal.aborted
-      ? 'You stopped the rest.'
+      ? 'Upload stopped.'
       : error instanceof Failure
         ? failureText(error)
         : 'The browser could not read the files.';
@@ -85,9 +85,9 @@ async function run(folder: string, found: AsyncIterable<Found>): Promise<void> {
   const said = [
     state.filesSent > 0
       ? `Uploaded ${countText(state.filesSent, 'file')} to “${nameOf(folder)}”.`
-      : 'No file was uploaded.',
-    skipped > 0 ? `${countText(skipped, 'file was', 'files were')} there already.` : '',
-    refusals.length > 0 ? `${countText(refusals.length, 'file was', 'files were')} refused. ${refusals[0]}` : '',
+      : 'No files were uploaded.',
+    skipped > 0 ? `Skipped ${countText(skipped, 'existing file')}.` : '',
+    refusals.length > 0 ? `Could not upload ${countText(refusals.length, 'file')}. ${refusals[0]}` : '',
     trouble,
   ];
   running.value = undefined;
@@ -143,19 +143,19 @@ async function askAboutClashes(
     closePrompt();
   };
   await showPrompt(
-    names.length === 1 ? 'A file has this name already' : `${countText(names.length, 'name')} are taken already`,
+    names.length === 1 ? 'A file with this name already exists' : `${countText(names.length, 'file')} already exist`,
     <>
       <p>
-        <bdi>{listText(names)}</bdi>. A file that you replace keeps its old version.
+        <bdi>{listText(names)}</bdi>. If you replace a file, the previous version is kept in its version history.
       </p>
       {editors.length > 0 && (
-        <p class="look">
+        <p class="warning">
           {listText(editors)} {editors.length === 1 ? 'is' : 'are'} editing {names.length === 1 ? 'it' : 'some of them'}{' '}
           right now.
         </p>
       )}
       <div class="buttons">
-        <Button look="first" does={choose('both')}>
+        <Button look="primary" does={choose('both')}>
           Keep both
         </Button>
         <Button does={choose('replace')}>Replace</Button>
@@ -175,13 +175,13 @@ async function mustFit(folder: string, files: readonly Planned[], progress: Prog
   if (bytes <= freeBytes) return;
   const room =
     quota === undefined
-      ? `the disks have ${sizeText(freeBytes)} left`
-      : `“${nameOf(quota)}” may hold ${sizeText(usedBytes + freeBytes)} and has ${sizeText(freeBytes)} left`;
+      ? `the cluster has ${sizeText(freeBytes)} available`
+      : `“${nameOf(quota)}” has ${sizeText(freeBytes)} left of its ${sizeText(usedBytes + freeBytes)} quota`;
   throw new Failure({
     code: 'no-room',
     status: 507,
-    message: `${sizeText(bytes)} do not fit: ${room}`,
-    hint: 'Sort a folder by size to see what is large',
+    message: `Not enough space for ${sizeText(bytes)}: ${room}`,
+    hint: 'Sort a folder by size to find large files',
   });
 }
 
