@@ -1,7 +1,7 @@
 // A box for each machine, with its disks and trackers. Selecting one simulates its loss.
 
 import { useState } from 'preact/hooks';
-import { durationText, sizeText } from '../../../base/statusText.ts';
+import { durationText, sizeText } from '../../../base/words.ts';
 import { Button, Loading, Page } from '../parts/page.tsx';
 import type { Item } from '../state/api.ts';
 import { status } from '../state/news.ts';

@@ -3,14 +3,14 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Entry } from '../../api/file-calls.ts';
-import { durationText } from '../../../base/description.ts';
+import { durationText } from '../../../base/words.ts';
 import { Button, Trouble } from '../parts/page.tsx';
 import { exactText, timeText } from '../parts/time.tsx';
 import { call } from '../state/api.ts';
 import { change } from '../state/notice.ts';
 import { focusAfterMove, go, href, nameOf } from '../state/place.ts';
 import { useAnswer } from '../state/use-answer.ts';
-import { deedWords } from './deed-description.ts';
+import { deedWords } from './deed-words.ts';
 
 export function TimeMachine({
   path,
